@@ -34,7 +34,7 @@ public sealed class ThreadGroupTests
     [Fact]
     public void Six_additions_have_924_orders_and_end_in_2_at_the_least()
     {
-        var sums = ThreadScenarios.Sums(2, 3).ToText();
+        var sums = ThreadScenarios.CountSums(2, 3).ToText();
 
         Assert.Contains("924 orders", sums, StringComparison.Ordinal);
         foreach (var (sum, orders) in new[] { (2, 8), (3, 300), (4, 416), (5, 180), (6, 20) })

@@ -9,49 +9,58 @@ namespace Workbook.Threads;
 /// <typeparam name="T">The type of the items.</typeparam>
 public sealed class Channel<T> : SharedObject
 {
-    private readonly Queue<Parcel> _parcels = new();
+    private readonly Queue<Envelope> _queue = new();
 
     // The send of item n completes once item n - capacity is received. So that receive happens
     // before the end of the send, and the sender needs the receiver's clock.
-    private readonly Dictionary<int, VectorClock> _received = [];
+    private readonly Dictionary<int, VectorClock> _receiverClockByItem = [];
     private readonly int _capacity;
-    private int _sent;
-    private int _taken;
+    private int _sentCount;
+    private int _receivedCount;
 
     internal Channel(ThreadGroup threads, string name, int capacity) : base(threads, name) => _capacity = capacity;
 
     /// <summary>Sends an item, and waits until the channel has room for it.</summary>
     public async Task Send(T item)
     {
-        var place = 0;
-        await Threads.Step(StepKind.Send, "sends to", this, thread =>
+        var itemIndex = 0;
+        await Threads.TakeStep(StepKind.Send, "sends to", this, thread =>
         {
-            place = _sent++;
-            _parcels.Enqueue(new Parcel(item, thread.Clock));
-            if (HasRoom(place)) Learn(thread, place);
+            itemIndex = _sentCount;
+            _sentCount++;
+            _queue.Enqueue(new Envelope(item, thread.Clock));
+            if (HasRoom(itemIndex)) MergeReceiverClock(thread, itemIndex);
             return item;
         });
-        if (HasRoom(place)) return;
-        await Threads.Step(StepKind.FinishSend, "has sent to", this, thread => Learn(thread, place), wait: new(
-            () => HasRoom(place), () => $"a receiver on {this}"));
+        if (HasRoom(itemIndex)) return;
+
+        var wait = new WaitCondition(() => HasRoom(itemIndex), () => $"a receiver on {this}");
+        await Threads.TakeStep(
+            StepKind.FinishSend, "has sent to", this, thread => MergeReceiverClock(thread, itemIndex), wait: wait);
     }
 
     /// <summary>Waits until an item is available, and takes it.</summary>
-    public Task<T> Receive() => Threads.Step(StepKind.Receive, "receives from", this, thread =>
+    public Task<T> Receive()
     {
-        var parcel = _parcels.Dequeue();
-        thread.Learn(parcel.Sender);
-        _received[_taken++] = thread.Clock;
-        return parcel.Item;
-    }, wait: new(() => _parcels.Count > 0, () => $"a sender on {this}"));
-
-    private bool HasRoom(int place) => place < _taken + _capacity;
-
-    private object? Learn(GroupThread thread, int place)
-    {
-        if (_received.Remove(place - _capacity, out var receiver)) thread.Learn(receiver);
-        return null;
+        var wait = new WaitCondition(() => _queue.Count > 0, () => $"a sender on {this}");
+        return Threads.TakeStep(StepKind.Receive, "receives from", this, TakeItem, wait: wait);
     }
 
-    private sealed record Parcel(T Item, VectorClock Sender);
+    private T TakeItem(GroupThread thread)
+    {
+        var envelope = _queue.Dequeue();
+        thread.MergeClock(envelope.SenderClock);
+        _receiverClockByItem[_receivedCount] = thread.Clock;
+        _receivedCount++;
+        return envelope.Item;
+    }
+
+    private bool HasRoom(int itemIndex) => itemIndex < _receivedCount + _capacity;
+
+    private void MergeReceiverClock(GroupThread thread, int itemIndex)
+    {
+        if (_receiverClockByItem.Remove(itemIndex - _capacity, out var clock)) thread.MergeClock(clock);
+    }
+
+    private sealed record Envelope(T Item, VectorClock SenderClock);
 }

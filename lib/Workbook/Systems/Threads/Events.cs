@@ -34,20 +34,24 @@ internal sealed record StepTaken(StepKind Kind, string What, object? Result) : T
 {
     private const int MaxItems = 8;
 
-    public override string Text { get; } = Result is null ? What : $"{What}: {Said(Result)}";
+    public override string Text { get; } = Result is null ? What : $"{What}: {FormatValue(Result)}";
 
     /// <summary>A value as a person would say it.</summary>
-    public static string Said(object value) => value switch
+    public static string FormatValue(object value) => value switch
     {
-        bool isSo => isSo ? "yes" : "no",
+        bool isTrue => isTrue ? "yes" : "no",
         string text => text,
-        IEnumerable items => Said([.. items.Cast<object>().Take(MaxItems + 1)]),
+        IEnumerable items => FormatList(items),
         IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),
         _ => value.ToString() ?? "",
     };
 
-    private static string Said(object[] items) =>
-        $"[{string.Join(' ', items.Take(MaxItems).Select(Said))}{(items.Length > MaxItems ? " …" : "")}]";
+    private static string FormatList(IEnumerable items)
+    {
+        var firstItems = items.Cast<object>().Take(MaxItems + 1).ToList();
+        var text = string.Join(' ', firstItems.Take(MaxItems).Select(FormatValue));
+        return firstItems.Count > MaxItems ? $"[{text} …]" : $"[{text}]";
+    }
 }
 
 /// <summary>A thread waits, and no other thread can take a step that would end its wait.</summary>

@@ -17,31 +17,33 @@ public sealed class Mutex : SharedObject
 
     internal bool IsFree => _owner is null;
 
-    internal string Held => $"{this}, which {_owner} holds";
+    internal string HolderDescription => $"{this}, which {_owner} holds";
 
     /// <summary>
     /// Waits until the lock is free, and takes it. A thread that takes it twice waits forever.
     /// </summary>
-    public Task Lock() => Threads.Step(StepKind.Lock, "locks", this, Take, wait: new(() => IsFree, () => Held));
+    public Task Lock()
+    {
+        var wait = new WaitCondition(() => IsFree, () => HolderDescription);
+        return Threads.TakeStep(StepKind.Lock, "locks", this, Acquire, wait: wait);
+    }
 
     /// <summary>Releases the lock.</summary>
     /// <exception cref="InvalidOperationException">The thread does not hold the lock.</exception>
-    public Task Unlock() => Threads.Step(StepKind.Unlock, "unlocks", this, thread => Release(thread, "unlocks"));
+    public Task Unlock() => Threads.TakeStep(StepKind.Unlock, "unlocks", this, thread => Release(thread, "unlocks"));
 
-    internal object? Take(GroupThread thread)
+    internal void Acquire(GroupThread thread)
     {
         _owner = thread;
-        thread.Learn(_clock);
-        return null;
+        thread.MergeClock(_clock);
     }
 
-    internal object? Release(GroupThread thread, string what)
+    internal void Release(GroupThread thread, string action)
     {
         if (_owner != thread)
-            throw new InvalidOperationException($"{thread} {what} {this} without having it: lock it first.");
+            throw new InvalidOperationException($"{thread} {action} {this} without having it: lock it first.");
         _clock = _clock.Merge(thread.Clock);
         _owner = null;
-        return null;
     }
 }
 
@@ -53,7 +55,7 @@ public sealed class Mutex : SharedObject
 public sealed class Condition : SharedObject
 {
     private readonly Mutex _mutex;
-    private readonly Queue<Waiter> _waiting = new();
+    private readonly Queue<Waiter> _waiters = new();
 
     internal Condition(ThreadGroup threads, Mutex mutex, string name) : base(threads, name) => _mutex = mutex;
 
@@ -65,38 +67,46 @@ public sealed class Condition : SharedObject
     public async Task Wait()
     {
         var waiter = new Waiter();
-        await Threads.Step(StepKind.Wait, $"waits on {this} and frees", _mutex, thread =>
+        await Threads.TakeStep(StepKind.Wait, $"waits on {this} and frees", _mutex, thread =>
         {
             _mutex.Release(thread, $"waits for {this} under");
-            _waiting.Enqueue(waiter);
-            return (object?)null;
+            _waiters.Enqueue(waiter);
         });
-        await Threads.Step(StepKind.Wake, "wakes and locks", _mutex, thread =>
+
+        var wait = new WaitCondition(
+            () => waiter.SignalClock is not null && _mutex.IsFree,
+            () => waiter.SignalClock is null ? $"a signal on {this}" : _mutex.HolderDescription);
+        await Threads.TakeStep(StepKind.Wake, "wakes and locks", _mutex, RetakeLock, wait: wait);
+
+        void RetakeLock(GroupThread thread)
         {
-            thread.Learn(waiter.Signal!);
-            return _mutex.Take(thread);
-        }, wait: new(() => waiter.Signal is not null && _mutex.IsFree, () =>
-            waiter.Signal is null ? $"a signal on {this}" : _mutex.Held));
+            thread.MergeClock(waiter.SignalClock!);
+            _mutex.Acquire(thread);
+        }
     }
 
     /// <summary>Wakes the thread that has waited longest, if there is one.</summary>
-    public Task Signal() => Threads.Step(StepKind.Signal, $"signals {this} of", _mutex, thread => Wake(thread, 1));
+    public Task Signal() =>
+        Threads.TakeStep(StepKind.Signal, $"signals {this} of", _mutex, thread => WakeWaiters(thread, maxCount: 1));
 
     /// <summary>Wakes all waiting threads.</summary>
-    public Task Broadcast() =>
-        Threads.Step(StepKind.Signal, $"signals all at {this} of", _mutex, thread => Wake(thread, _waiting.Count));
+    public Task Broadcast() => Threads.TakeStep(
+        StepKind.Signal, $"signals all at {this} of", _mutex, thread => WakeWaiters(thread, _waiters.Count));
 
-    private object? Wake(GroupThread thread, int most)
+    private void WakeWaiters(GroupThread thread, int maxCount)
     {
-        for (var woken = 0; woken < most && _waiting.TryDequeue(out var waiter); woken++)
-            waiter.Signal = thread.Clock;
-        return null;
+        var count = Math.Min(maxCount, _waiters.Count);
+        for (var i = 0; i < count; i++)
+        {
+            var waiter = _waiters.Dequeue();
+            waiter.SignalClock = thread.Clock;
+        }
     }
 
     private sealed class Waiter
     {
         /// <summary>The clock of the thread that signaled; null before the signal.</summary>
-        public VectorClock? Signal { get; set; }
+        public VectorClock? SignalClock { get; set; }
     }
 }
 
@@ -116,29 +126,36 @@ public sealed class WaitGroup : SharedObject
     /// <summary>
     /// Adds to the count. Call it before you start a thread, because nobody waits for a count of 0.
     /// </summary>
-    public Task Add(int count) => Threads.Step(StepKind.AddToGroup, "adds to", this, _ => _count += count);
+    public Task Add(int count) => Threads.TakeStep(StepKind.AddToGroup, "adds to", this, _ =>
+    {
+        _count += count;
+        return _count;
+    });
 
     /// <summary>Subtracts 1 from the count.</summary>
     /// <exception cref="InvalidOperationException">The count is already 0.</exception>
-    public Task Done() => Threads.Step(StepKind.LeaveGroup, "is done with one of", this, thread =>
+    public Task Done() => Threads.TakeStep(StepKind.LeaveGroup, "is done with one of", this, thread =>
     {
         if (_count == 0)
             throw new InvalidOperationException(
                 $"{thread} is done with one of {this}, of which none is left: add to it first.");
         _clock = _clock.Merge(thread.Clock);
-        return --_count;
+        _count--;
+        return _count;
     });
 
     /// <summary>Waits until the count is 0.</summary>
-    public Task Wait() => Threads.Step(
+    public Task Wait() => Threads.TakeStep(
         StepKind.WaitForGroup,
         "has waited for",
         this,
-        thread =>
-        {
-            thread.Learn(_clock);
-            return (object?)null;
-        },
-        changes: false,
-        wait: new(() => _count == 0, () => $"{this}, of which {_count} {(_count == 1 ? "is" : "are")} not done"));
+        thread => thread.MergeClock(_clock),
+        isWrite: false,
+        wait: new(() => _count == 0, DescribeWait));
+
+    private string DescribeWait()
+    {
+        var verb = _count == 1 ? "is" : "are";
+        return $"{this}, of which {_count} {verb} not done";
+    }
 }

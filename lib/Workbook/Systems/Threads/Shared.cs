@@ -6,7 +6,11 @@ namespace Workbook.Threads;
 /// </summary>
 public abstract class SharedObject
 {
-    private protected SharedObject(ThreadGroup threads, string name) => (Threads, Name) = (threads, name);
+    private protected SharedObject(ThreadGroup threads, string name)
+    {
+        Threads = threads;
+        Name = name;
+    }
 
     /// <summary>Its name, for traces and sentences.</summary>
     public string Name { get; }
@@ -22,13 +26,18 @@ public abstract class SharedObject
 /// between any two steps. Two unordered accesses, at least one of them a write, are a
 /// <see cref="Race"/>, which is recorded even if it does no harm.
 /// </summary>
+/// <remarks>
+/// Races are found with vector clocks. The variable remembers its last write, and each thread's
+/// last read since then. An earlier access happens before a new one if the new thread's clock
+/// includes its step. A read is checked against the write, and a write against all of them.
+/// </remarks>
 /// <typeparam name="T">
 /// The value's type: a number, or a collection that is changed in place.
 /// </typeparam>
 public sealed class Shared<T> : SharedObject
 {
-    private readonly List<Access> _reads = [];
-    private Access? _write;
+    private readonly List<Access> _readsSinceWrite = [];
+    private Access? _lastWrite;
 
     internal Shared(ThreadGroup threads, string name, T value) : base(threads, name) => Value = value;
 
@@ -44,50 +53,56 @@ public sealed class Shared<T> : SharedObject
     /// <summary>
     /// Reads a part of the value, in one step: <c>fetched.Read(pages => pages.Contains(url))</c>.
     /// </summary>
-    public Task<TPart> Read<TPart>(Func<T, TPart> part) => Threads.Step(StepKind.Read, "reads", this, thread =>
+    public Task<TPart> Read<TPart>(Func<T, TPart> part) => Threads.TakeStep(StepKind.Read, "reads", this, thread =>
     {
-        NoteRaces(thread, _write);
-        _reads.RemoveAll(read => read.Thread == thread);
-        _reads.Add(new Access(thread, Threads.Steps, thread.Clock[thread.Id], IsWrite: false));
+        DetectRaces(thread, _lastWrite);
+        _readsSinceWrite.RemoveAll(read => read.Thread == thread);
+        _readsSinceWrite.Add(new Access(thread, Threads.Steps, thread.Clock[thread.Id], IsWrite: false));
         return part(Value);
-    }, changes: false);
+    }, isWrite: false);
 
     /// <summary>Writes the variable, in one step.</summary>
-    public Task Write(T value) => Threads.Step(StepKind.Write, "writes", this, thread => Written(thread, value));
+    public Task Write(T value) =>
+        Threads.TakeStep(StepKind.Write, "writes", this, thread => RecordWrite(thread, value));
 
     /// <summary>
     /// Changes a collection in place, in one step: <c>fetched.Change(pages => pages.Add(url))</c>.
     /// </summary>
-    public Task Change(Action<T> change) => Threads.Step(StepKind.Change, "changes", this, thread =>
+    public Task Change(Action<T> change) => Threads.TakeStep(StepKind.Change, "changes", this, thread =>
     {
         change(Value);
-        return Written(thread, Value);
+        return RecordWrite(thread, Value);
     });
 
     /// <summary>
     /// Changes a collection and returns a result, in one step: <c>queue.Take(items =>
     /// items.Dequeue())</c>.
     /// </summary>
-    public Task<TPart> Take<TPart>(Func<T, TPart> take) => Threads.Step(StepKind.Take, "takes from", this, thread =>
+    public Task<TPart> Take<TPart>(Func<T, TPart> take) => Threads.TakeStep(StepKind.Take, "takes from", this, thread =>
     {
-        Written(thread, Value);
+        RecordWrite(thread, Value);
         return take(Value);
     });
 
-    private T Written(GroupThread thread, T value)
+    private T RecordWrite(GroupThread thread, T value)
     {
-        NoteRaces(thread, [_write, .. _reads]);
-        _reads.Clear();
-        _write = new Access(thread, Threads.Steps, thread.Clock[thread.Id], IsWrite: true);
-        return Value = value;
+        DetectRaces(thread, [_lastWrite, .. _readsSinceWrite]);
+        _readsSinceWrite.Clear();
+        _lastWrite = new Access(thread, Threads.Steps, thread.Clock[thread.Id], IsWrite: true);
+        Value = value;
+        return value;
     }
 
-    private void NoteRaces(GroupThread thread, params ReadOnlySpan<Access?> earlier)
+    private void DetectRaces(GroupThread thread, params ReadOnlySpan<Access?> earlierAccesses)
     {
-        foreach (var access in earlier)
+        foreach (var access in earlierAccesses)
         {
-            if (access is null || thread.Clock[access.Thread.Id] >= access.OwnStep) continue;
-            Threads.Note(new Race(Name, access.Thread.Name, access.Step, access.IsWrite, thread.Name, Threads.Steps));
+            if (access is null) continue;
+            var happensBefore = thread.Clock[access.Thread.Id] >= access.OwnStep;
+            if (happensBefore) continue;
+
+            var race = new Race(Name, access.Thread.Name, access.Step, access.IsWrite, thread.Name, Threads.Steps);
+            Threads.RecordRace(race);
         }
     }
 
@@ -111,7 +126,11 @@ public sealed class Shared<T> : SharedObject
 public sealed record Race(string Variable, string First, int FirstStep, bool FirstWrites, string Second, int SecondStep)
 {
     /// <summary>One sentence that names the threads, the variable and the steps.</summary>
-    public override string ToString() =>
-        $"{First} {(FirstWrites ? "wrote" : "read")} “{Variable}” in step {FirstStep}, {Second} {(FirstWrites ? "used" : "wrote")} it "
-        + $"in step {SecondStep}, and nothing orders the two.";
+    public override string ToString()
+    {
+        var firstVerb = FirstWrites ? "wrote" : "read";
+        var secondVerb = FirstWrites ? "used" : "wrote";
+        return $"{First} {firstVerb} “{Variable}” in step {FirstStep}, {Second} {secondVerb} it "
+            + $"in step {SecondStep}, and nothing orders the two.";
+    }
 }

@@ -19,7 +19,7 @@ public sealed class ThreadGroup
     // A run with more steps than this is treated as an endless loop.
     private const int MaxSteps = 200_000;
 
-    private const string NoStep =
+    private const string ForeignWaitMessage =
         "waits for something that is no step of this group, such as real time: use Sleep, a lock or a channel";
 
     // The scheduler itself notices an endless loop and a deadlock, in any program.
@@ -31,10 +31,10 @@ public sealed class ThreadGroup
 
     private readonly List<GroupThread> _threads = [];
     private readonly HashSet<string> _names = [];
-    private readonly Queue<(GroupThread Thread, Func<Task> Code)> _starting = new();
+    private readonly Queue<(GroupThread Thread, Func<Task> Code)> _threadsToStart = new();
     private readonly List<Race> _races = [];
     private readonly StepScheduler _scheduler;
-    private GroupThread? _running;
+    private GroupThread? _runningThread;
 
     /// <summary>A group without threads, at virtual time 0.</summary>
     /// <param name="seed">
@@ -43,7 +43,7 @@ public sealed class ThreadGroup
     public ThreadGroup(Schedule? seed = null)
     {
         Simulation = new Simulation(seed ?? 1UL) { View = new TraceView { Title = "Threads" } };
-        _scheduler = new(Simulation, NoStep);
+        _scheduler = new(Simulation, ForeignWaitMessage);
     }
 
     /// <summary>The simulation that runs the threads. Its trace has one line per step.</summary>
@@ -93,7 +93,7 @@ public sealed class ThreadGroup
     /// </summary>
     /// <param name="name">The thread's name. A number is added if the name is taken.</param>
     /// <param name="code">The thread's code.</param>
-    public ThreadGroup Go(string name, Func<Task> code) => Start(name, code, isMain: false);
+    public ThreadGroup Go(string name, Func<Task> code) => StartThread(name, code, isMain: false);
 
     /// <summary>Starts a thread named by its number: T1, T2…</summary>
     public ThreadGroup Go(Func<Task> code) => Go($"T{_threads.Count + 1}", code);
@@ -111,11 +111,11 @@ public sealed class ThreadGroup
     /// <inheritdoc cref="Run()"/>
     public ThreadGroup Run(Func<Task> main)
     {
-        Start("main", main, isMain: true);
+        StartThread("main", main, isMain: true);
         var thread = _threads[^1];
         RunUntil(() => thread.HasEnded);
-        foreach (var dropped in _threads.Where(other => other.Next is { IsScheduled: true }))
-            _scheduler.Cancel(dropped.Next!);
+        foreach (var droppedThread in _threads.Where(other => other.NextStep is { IsScheduled: true }))
+            _scheduler.Cancel(droppedThread.NextStep!);
         return this;
     }
 
@@ -135,7 +135,9 @@ public sealed class ThreadGroup
     public ScenarioRun Play(Property property, Func<string?> wrong, Func<Task>? main = null) =>
         ScenarioRun.Play(Simulation, run =>
         {
-            _ = main is null ? Run() : Run(main);
+            if (main is null) Run();
+            else Run(main);
+
             if (IsOver && wrong() is { } sentence) run.Judge(new Violation(property, sentence));
         });
 
@@ -149,18 +151,21 @@ public sealed class ThreadGroup
     public ScenarioRun Play(Func<Task>? main = null) => Play(Termination, () => null, main);
 
     /// <summary>Pauses only the calling thread, for a virtual time of 0 or more.</summary>
-    public Task Sleep(TimeSpan length) => Ask(new ThreadStep<object?>(
-        Caller("sleeps"),
-        StepKind.Sleep,
-        FormattableString.Invariant($"sleeps {length.TotalMilliseconds:0.###} ms"),
-        null,
-        _ => null,
-        false,
-        null)
+    public Task Sleep(TimeSpan length)
     {
-        Sleep = length >= TimeSpan.Zero ? length : throw new ArgumentOutOfRangeException(
-            nameof(length), length, "Time only goes forward; give a length of 0 or more."),
-    });
+        var caller = GetCallingThread("sleeps");
+        if (length < TimeSpan.Zero)
+            throw new ArgumentOutOfRangeException(
+                nameof(length), length, "Time only goes forward; give a length of 0 or more.");
+
+        var description = FormattableString.Invariant($"sleeps {length.TotalMilliseconds:0.###} ms");
+        var step = new ThreadStep<object?>(
+            caller, StepKind.Sleep, description, target: null, effect: _ => null, isWrite: false, wait: null)
+        {
+            SleepTime = length,
+        };
+        return AnnounceStep(step);
+    }
 
     /// <summary>
     /// Waits until a thread has ended. All its steps happen before the caller's next step.
@@ -172,11 +177,14 @@ public sealed class ThreadGroup
         var other = _threads.Find(started => started.Name == thread)
             ?? throw new ArgumentException(
                 $"There is no thread {thread} to wait for; there are {string.Join(", ", Threads)}.");
-        return Ask(new ThreadStep<object?>(Caller($"joins {thread}"), StepKind.Join, $"joins {thread}", null, self =>
-        {
-            self.Learn(other.Clock);
-            return null;
-        }, false, new(() => other.HasEnded, () => $"the end of {thread}")));
+
+        var description = $"joins {thread}";
+        var caller = GetCallingThread(description);
+        var effect = WithNullResult(self => self.MergeClock(other.Clock));
+        var wait = new WaitCondition(() => other.HasEnded, () => $"the end of {thread}");
+        var step = new ThreadStep<object?>(
+            caller, StepKind.Join, description, target: null, effect, isWrite: false, wait);
+        return AnnounceStep(step);
     }
 
     // The scheduler: threads take turns, and only one runs at a time, from one step to its next.
@@ -184,51 +192,72 @@ public sealed class ThreadGroup
     /// <summary>
     /// The running thread announces its next step, and pauses until its turn comes.
     /// </summary>
-    internal Task<T> Step<T>(
+    internal Task<T> TakeStep<T>(
         StepKind kind,
-        string what,
-        SharedObject on,
+        string action,
+        SharedObject target,
         Func<GroupThread, T> effect,
-        bool changes = true,
-        Wait? wait = null) =>
-        Ask(new ThreadStep<T>(Caller($"{what} {on}"), kind, $"{what} {on}", on, effect, changes, wait));
-
-    internal void Note(Race race)
+        bool isWrite = true,
+        WaitCondition? wait = null)
     {
-        if (!_races.Exists(
-            known => (known.Variable, known.First, known.Second) == (race.Variable, race.First, race.Second)))
-        {
-            _races.Add(race);
-        }
+        var description = $"{action} {target}";
+        var caller = GetCallingThread(description);
+        return AnnounceStep(new ThreadStep<T>(caller, kind, description, target, effect, isWrite, wait));
+    }
+
+    /// <summary>The running thread announces a step that has no result.</summary>
+    internal Task TakeStep(
+        StepKind kind,
+        string action,
+        SharedObject target,
+        Action<GroupThread> effect,
+        bool isWrite = true,
+        WaitCondition? wait = null) =>
+        TakeStep(kind, action, target, WithNullResult(effect), isWrite, wait);
+
+    internal void RecordRace(Race race)
+    {
+        var isKnown = _races.Exists(
+            other => (other.Variable, other.First, other.Second) == (race.Variable, race.First, race.Second));
+        if (!isKnown) _races.Add(race);
     }
 
     /// <summary>Performs a step, and runs the thread's code up to its next step.</summary>
-    internal void Do(ThreadStep step)
+    internal void ExecuteStep(ThreadStep step)
     {
         var thread = step.Thread;
         Steps++;
-        thread.Tick();
-        thread.Next = null;
-        var result = step.Act();
-        if (_scheduler.IsTraced) _scheduler.Note(thread.Name, new StepTaken(step.Kind, step.What, result));
-        Enter(thread, step.Continue);
-        Continue();
+        thread.TickClock();
+        thread.NextStep = null;
+        var result = step.ApplyEffect();
+        if (_scheduler.IsTraced) _scheduler.Note(thread.Name, new StepTaken(step.Kind, step.Description, result));
+        RunAsThread(thread, step.ResumeThread);
+        ScheduleThreads();
     }
 
-    private ThreadGroup Start(string name, Func<Task> code, bool isMain)
+    private static Func<GroupThread, object?> WithNullResult(Action<GroupThread> effect) => thread =>
     {
-        var (unique, copies) = (name, 1);
-        while (!_names.Add(unique)) unique = $"{name} {++copies}";
-        var thread = new GroupThread(this, unique, _threads.Count, Simulation.Random.Fork(unique)) { IsMain = isMain };
-        if (_running is not null) thread.Learn(_running.Clock);
+        effect(thread);
+        return null;
+    };
+
+    private ThreadGroup StartThread(string name, Func<Task> code, bool isMain)
+    {
+        var uniqueName = name;
+        for (var number = 2; _names.Contains(uniqueName); number++) uniqueName = $"{name} {number}";
+        _names.Add(uniqueName);
+
+        var random = Simulation.Random.Fork(uniqueName);
+        var thread = new GroupThread(this, uniqueName, _threads.Count, random) { IsMain = isMain };
+        if (_runningThread is not null) thread.MergeClock(_runningThread.Clock);
         _threads.Add(thread);
-        _starting.Enqueue((thread, code));
+        _threadsToStart.Enqueue((thread, code));
         return this;
     }
 
     private ThreadGroup RunUntil(Func<bool> isOver)
     {
-        Continue();
+        ScheduleThreads();
         while (!isOver() && Simulation.Step())
         {
             if (Steps > MaxSteps)
@@ -238,69 +267,77 @@ public sealed class ThreadGroup
 
         // If a step is still scheduled, the run was cut off, and that is no deadlock.
         IsOver = isOver();
-        var isStuck = !IsOver && !_threads.Exists(thread => thread.Next is { IsScheduled: true });
-        Simulation.Judge(isStuck ? Deadlock() : null);
+        var isStuck = !IsOver && !_threads.Exists(thread => thread.NextStep is { IsScheduled: true });
+        Simulation.Judge(isStuck ? ReportDeadlock() : null);
         return this;
     }
 
-    private Violation Deadlock()
+    private Violation ReportDeadlock()
     {
-        var stuck = _threads.FindAll(thread => thread.Next is not null);
-        foreach (var thread in stuck) _scheduler.Note(thread.Name, new ThreadStuck());
-        var waits = stuck.Select(thread => $"{thread} waits for {thread.Next!.WaitsFor}");
+        var stuckThreads = _threads.FindAll(thread => thread.NextStep is not null);
+        foreach (var thread in stuckThreads) _scheduler.Note(thread.Name, new ThreadStuck());
+        var waits = stuckThreads.Select(thread => $"{thread} waits for {thread.NextStep!.WaitsFor}");
         return new(Property.NoDeadlock, $"No thread can continue, because {string.Join("; ", waits)}.");
     }
 
     /// <summary>
     /// Starts the new threads, and schedules the next step of every thread that is not blocked.
     /// </summary>
-    private void Continue()
+    private void ScheduleThreads()
     {
-        while (_starting.TryDequeue(out var next)) Enter(next.Thread, () => Observe(next.Thread, next.Code));
+        while (_threadsToStart.TryDequeue(out var next))
+            RunAsThread(next.Thread, () => RunToCompletion(next.Thread, next.Code));
+
         foreach (var thread in _threads)
         {
-            if (thread.Next is not { } step || step.MayHappen == step.IsScheduled) continue;
-            if (step.IsScheduled) _scheduler.Cancel(step);
-            else _scheduler.Schedule(thread.Name, step, step.Sleep, StepTime.Draw(thread.Random));
+            if (thread.NextStep is not { } step) continue;
+            var isReady = step.IsReady;
+            if (isReady && !step.IsScheduled)
+                _scheduler.Schedule(thread.Name, step, step.SleepTime, StepTime.Draw(thread.Random));
+            else if (!isReady && step.IsScheduled)
+                _scheduler.Cancel(step);
         }
     }
 
-    private Task<T> Ask<T>(ThreadStep<T> step)
+    private Task<T> AnnounceStep<T>(ThreadStep<T> step)
     {
-        step.Thread.Next = step;
+        step.Thread.NextStep = step;
         return step.Task;
     }
 
     /// <summary>The running thread. It must have awaited its previous step.</summary>
-    private GroupThread Caller(string what)
+    private GroupThread GetCallingThread(string action)
     {
-        if (_running is not { } thread)
+        if (_runningThread is not { } thread)
             throw new InvalidOperationException(
-                $"Nobody {what}: only code that was started by Go or Run takes steps. From outside look at Value.");
-        if (thread.Next is not { } open) return thread;
-        throw Failed(thread,
-            $"it {what} while it still {open.What}: an await is missing. What is to run beside it is started by Go");
+                $"Nobody {action}: only code that was started by Go or Run takes steps. From outside look at Value.");
+        if (thread.NextStep is not { } pendingStep) return thread;
+        throw FailThread(thread,
+            $"it {action} while it still {pendingStep.Description}: an await is missing. "
+            + "What is to run beside it is started by Go");
     }
 
-    private void Enter(GroupThread thread, Action code)
+    private void RunAsThread(GroupThread thread, Action code)
     {
-        _running = thread;
+        _runningThread = thread;
         _scheduler.Run(thread.Name, code);
-        _running = null;
-        if (thread.HasEnded == (thread.Next is null)) return;
-        Failed(thread, thread.HasEnded
-            ? $"it ends while it still {thread.Next!.What}: an await is missing"
-            : $"it {NoStep}");
+        _runningThread = null;
+
+        // Now the thread must either have ended, or wait for its next step.
+        if (thread.HasEnded && thread.NextStep is not null)
+            FailThread(thread, $"it ends while it still {thread.NextStep.Description}: an await is missing");
+        else if (!thread.HasEnded && thread.NextStep is null)
+            FailThread(thread, $"it {ForeignWaitMessage}");
     }
 
-    private InvalidOperationException Failed(GroupThread thread, string why)
+    private InvalidOperationException FailThread(GroupThread thread, string reason)
     {
-        var exception = new InvalidOperationException(why);
+        var exception = new InvalidOperationException(reason);
         _scheduler.Fail(thread.Name, exception);
         return exception;
     }
 
-    private async void Observe(GroupThread thread, Func<Task> code)
+    private async void RunToCompletion(GroupThread thread, Func<Task> code)
     {
         try
         {

@@ -18,73 +18,75 @@ internal sealed class GroupThread(ThreadGroup group, string name, int number, Rn
     public VectorClock Clock { get; private set; } = VectorClock.Empty;
 
     /// <summary>The thread's next step; null while its code runs, and after it has ended.</summary>
-    public ThreadStep? Next { get; set; }
+    public ThreadStep? NextStep { get; set; }
 
     public bool HasEnded { get; set; }
 
     /// <summary>Whether the whole group ends with it.</summary>
     public bool IsMain { get; init; }
 
-    public void Tick() => Clock = Clock.Tick(Id);
+    public void TickClock() => Clock = Clock.Tick(Id);
 
-    public void Learn(VectorClock other) => Clock = Clock.Merge(other);
+    public void MergeClock(VectorClock other) => Clock = Clock.Merge(other);
 
     public override string ToString() => name;
 }
 
 /// <summary>The condition that a step must wait for.</summary>
-/// <param name="IsOver">Whether the step may happen now.</param>
-/// <param name="What">The end of the sentence “T1 waits for …”.</param>
-internal sealed record Wait(Func<bool> IsOver, Func<string> What);
+/// <param name="IsMet">Whether the step may happen now.</param>
+/// <param name="Describe">The end of the sentence “T1 waits for …”.</param>
+internal sealed record WaitCondition(Func<bool> IsMet, Func<string> Describe);
 
 /// <summary>
 /// A thread's next step. When its turn comes, the step happens, and the thread's code runs up to
 /// the following step.
 /// </summary>
 internal abstract class ThreadStep(
-    GroupThread thread, StepKind kind, string what, SharedObject? on, bool changes, Wait? wait) : AtomicStep
+    GroupThread thread, StepKind kind, string description, SharedObject? target, bool isWrite, WaitCondition? wait)
+    : AtomicStep
 {
     public GroupThread Thread => thread;
 
     public StepKind Kind => kind;
 
-    public string What => what;
+    public string Description => description;
 
     /// <summary>The time that the thread sleeps before the step.</summary>
-    public TimeSpan Sleep { get; init; }
+    public TimeSpan SleepTime { get; init; }
 
-    public bool MayHappen => wait is null || wait.IsOver();
+    public bool IsReady => wait is null || wait.IsMet();
 
-    public string WaitsFor => wait?.What() ?? "its turn";
+    public string WaitsFor => wait?.Describe() ?? "its turn";
 
-    public override void Execute() => thread.Group.Do(this);
+    public override void Execute() => thread.Group.ExecuteStep(this);
 
     /// <summary>
     /// Two steps can change places unless they touch one object and one of them changes it, or one
     /// may end the run.
     /// </summary>
     public override bool CommutesWith(AtomicStep other) =>
-        other is ThreadStep step && !thread.IsMain && !step.Thread.IsMain && !step.Touches(on, changes);
+        other is ThreadStep step && !thread.IsMain && !step.Thread.IsMain && !step.ConflictsWith(target, isWrite);
 
     /// <summary>Performs the step, and returns its result, such as a value that was read.</summary>
-    public abstract object? Act();
+    public abstract object? ApplyEffect();
 
     /// <summary>Resumes the thread's code.</summary>
-    public abstract void Continue();
+    public abstract void ResumeThread();
 
-    private bool Touches(SharedObject? other, bool isChange) => on is not null && on == other && (changes || isChange);
+    private bool ConflictsWith(SharedObject? other, bool isOtherWrite) =>
+        target is not null && target == other && (isWrite || isOtherWrite);
 }
 
 /// <summary>A step that returns a result to its thread.</summary>
 internal sealed class ThreadStep<T>(
     GroupThread thread,
     StepKind kind,
-    string what,
-    SharedObject? on,
+    string description,
+    SharedObject? target,
     Func<GroupThread, T> effect,
-    bool changes,
-    Wait? wait)
-    : ThreadStep(thread, kind, what, on, changes, wait)
+    bool isWrite,
+    WaitCondition? wait)
+    : ThreadStep(thread, kind, description, target, isWrite, wait)
 {
     private readonly TaskCompletionSource<T> _result = new();
     private T _value = default!;
@@ -92,11 +94,12 @@ internal sealed class ThreadStep<T>(
 
     public Task<T> Task => _result.Task;
 
-    public override object? Act()
+    public override object? ApplyEffect()
     {
         try
         {
-            return _value = effect(Thread);
+            _value = effect(Thread);
+            return _value;
         }
         catch (Exception exception)
         {
@@ -106,7 +109,7 @@ internal sealed class ThreadStep<T>(
         }
     }
 
-    public override void Continue()
+    public override void ResumeThread()
     {
         if (_exception is null) _result.SetResult(_value);
         else _result.SetException(_exception);

@@ -11,7 +11,7 @@ namespace Workbook.Threads;
 /// </code></example>
 public sealed class Web : IEnumerable<string>
 {
-    private readonly Dictionary<string, IReadOnlyList<string>> _links = [];
+    private readonly Dictionary<string, IReadOnlyList<string>> _linksByPage = [];
 
     /// <summary>
     /// The web of the Go tour, which the lecture crawls: four pages, and a link to a missing one.
@@ -38,27 +38,34 @@ public sealed class Web : IEnumerable<string>
     /// <summary>Adds a page, or adds more links to an existing page.</summary>
     public void Add(string page, params string[] links)
     {
-        First = _links.Count == 0 ? page : First;
-        _links[page] = [.. Links(page) ?? [], .. links];
+        if (_linksByPage.Count == 0) First = page;
+        var oldLinks = LinksOf(page) ?? [];
+        _linksByPage[page] = [.. oldLinks, .. links];
     }
 
     /// <summary>The links of a page; null when it is missing.</summary>
-    public IReadOnlyList<string>? Links(string page) => _links.GetValueOrDefault(page);
+    public IReadOnlyList<string>? LinksOf(string page) => _linksByPage.GetValueOrDefault(page);
 
     /// <summary>
     /// All pages that can be reached from the first, including missing ones. A crawler must fetch
     /// each of them once.
     /// </summary>
-    public IReadOnlyList<string> Reachable()
+    public IReadOnlyList<string> FindReachablePages()
     {
-        List<string> found = [First];
-        for (var next = 0; next < found.Count; next++)
-            found.AddRange((Links(found[next]) ?? []).Distinct().Except(found).ToList());
-        return found;
+        // This is a breadth-first search, and the list is also its queue.
+        List<string> pages = [First];
+        for (var next = 0; next < pages.Count; next++)
+        {
+            var links = LinksOf(pages[next]) ?? [];
+            var newPages = links.Except(pages).ToList();
+            pages.AddRange(newPages);
+        }
+
+        return pages;
     }
 
     /// <summary>The pages that exist.</summary>
-    public IEnumerator<string> GetEnumerator() => _links.Keys.GetEnumerator();
+    public IEnumerator<string> GetEnumerator() => _linksByPage.Keys.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 }

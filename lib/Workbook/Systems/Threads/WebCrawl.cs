@@ -40,7 +40,7 @@ public sealed partial class WebCrawl
     private readonly List<string> _fetches = [];
     private readonly Shared<HashSet<string>> _fetched;
     private readonly Mutex _lock;
-    private readonly Channel<IReadOnlyList<string>> _lists;
+    private readonly Channel<IReadOnlyList<string>> _linkLists;
 
     /// <summary>A crawl that has not begun.</summary>
     /// <param name="web">The pages to crawl.</param>
@@ -55,11 +55,14 @@ public sealed partial class WebCrawl
         ThreadRules? rules = null,
         TimeSpan? pageTime = null)
     {
-        (_web, _style, _rules, _pageTime) = (web, style, rules ?? ThreadRules.All, pageTime ?? 100.Milliseconds());
+        _web = web;
+        _style = style;
+        _rules = rules ?? ThreadRules.All;
+        _pageTime = pageTime ?? 100.Milliseconds();
         Threads = new ThreadGroup(seed);
         _fetched = Threads.Shared("fetched", new HashSet<string>());
         _lock = Threads.Mutex();
-        _lists = Threads.Channel<IReadOnlyList<string>>("lists");
+        _linkLists = Threads.Channel<IReadOnlyList<string>>("lists");
     }
 
     /// <summary>The threads of the crawl.</summary>
@@ -76,25 +79,25 @@ public sealed partial class WebCrawl
     /// <exception cref="SimulationException">The threads are deadlocked.</exception>
     public CrawlRun Run()
     {
-        Threads.Run(Main);
-        return new(
-            _style,
-            _fetches.Count,
-            TimeSpan.FromMilliseconds(Math.Round(Threads.Time.TotalMilliseconds)),
-            Threads.Threads.Count);
+        Threads.Run(RunMainThread);
+        var time = TimeSpan.FromMilliseconds(Math.Round(Threads.Time.TotalMilliseconds));
+        return new(_style, _fetches.Count, time, Threads.Threads.Count);
     }
 
-    private Task Main() => _style switch
+    private Task RunMainThread() => _style switch
     {
         CrawlStyle.Serial => Serial(_web.First),
         CrawlStyle.Mutex => ConcurrentMutex(_web.First),
         _ => ConcurrentChannel(_web.First),
     };
 
+    // The three crawlers have the names that they have in crawler.go.
+
     private async Task Serial(string url)
     {
         if (!_fetched.Value.Add(url)) return;
-        foreach (var link in await Fetch(url) ?? []) await Serial(link);
+        var links = await Fetch(url);
+        foreach (var link in links ?? []) await Serial(link);
     }
 
     private async Task ConcurrentMutex(string url)
@@ -127,29 +130,31 @@ public sealed partial class WebCrawl
     {
         // A separate thread sends the first list, because a sender waits for a receiver, and this
         // thread is the only receiver.
-        Threads.Go("first", () => _lists.Send([url]));
-        var known = new HashSet<string>();
+        Threads.Go("first", () => _linkLists.Send([url]));
+        var knownPages = new HashSet<string>();
+
+        // Each worker sends one list, so each list means that one worker has finished.
         for (var workers = 1; workers > 0; workers--)
         {
-            foreach (var link in await _lists.Receive())
+            foreach (var link in await _linkLists.Receive())
             {
-                if (!known.Add(link)) continue;
+                if (!knownPages.Add(link)) continue;
                 workers++;
-                Threads.Go(link, () => Worker(link));
+                Threads.Go(link, () => RunWorker(link));
             }
         }
     }
 
-    private async Task Worker(string url)
+    private async Task RunWorker(string url)
     {
         var links = await Fetch(url);
-        if (links is not null || _rules.AnswerAlways) await _lists.Send(links ?? []);
+        if (links is not null || _rules.AnswerAlways) await _linkLists.Send(links ?? []);
     }
 
     private async Task<IReadOnlyList<string>?> Fetch(string url)
     {
         _fetches.Add(url);
         await Threads.Sleep(_pageTime);
-        return _web.Links(url);
+        return _web.LinksOf(url);
     }
 }

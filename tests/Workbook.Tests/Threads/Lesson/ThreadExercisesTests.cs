@@ -101,7 +101,7 @@ public sealed class ThreadExercisesTests
     [Fact]
     public void Waiting_for_a_signal_takes_few_steps_and_is_not_late()
     {
-        var table = ThreadFigures.WaysToWait().ToText();
+        var table = ThreadFigures.CompareWaysToWait().ToText();
 
         Assert.Matches(@"wait for a signal\W+\d{2}\W+45", table);
         Assert.Matches(@"check every 50 ms\W+\d{2,3}\W+50", table);
@@ -114,10 +114,10 @@ public sealed class ThreadExercisesTests
         {
             double[] shares =
             [
-                ThreadFigures.Found(web, 1_000),
-                ThreadFigures.Found(web, 1_000, depth: 3),
-                ThreadFigures.Found(web, 1_000, depth: 2),
-                ThreadFigures.Promised(web),
+                ThreadFigures.MeasureRacePercent(web, 1_000),
+                ThreadFigures.MeasureRacePercent(web, 1_000, depth: 3),
+                ThreadFigures.MeasureRacePercent(web, 1_000, depth: 2),
+                ThreadFigures.ComputeGuaranteedPercent(web),
             ];
 
             Assert.Equal(shares.OrderDescending(), shares);

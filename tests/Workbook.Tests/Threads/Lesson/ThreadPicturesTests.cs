@@ -12,7 +12,7 @@ public sealed class ThreadPicturesTests
     [InlineData("2 1111 2 1 2222 1", "After 6 additions, n is 2", 2)]
     public void An_order_shows_its_sum_and_its_stale_writes(string order, string title, int stale)
     {
-        var picture = ThreadPictures.Interleaving(order);
+        var picture = ThreadPictures.DrawInterleaving(order);
 
         Assert.Equal(title, picture.Title);
         Assert.Equal(stale, picture.Strips.Sum(strip => strip.Cells.Count(cell => cell.Accent == Accent.Culprit)));
@@ -20,12 +20,12 @@ public sealed class ThreadPicturesTests
 
     [Fact]
     public void An_order_with_a_third_thread_is_refused() =>
-        Assert.Throws<ArgumentException>(() => ThreadPictures.Interleaving("123"));
+        Assert.Throws<ArgumentException>(() => ThreadPictures.DrawInterleaving("123"));
 
     [Fact]
     public void The_thick_links_of_a_crawl_reach_each_page_once() => Assert.Equal(
         ["pkg", "cmd", "fmt", "os"],
-        ThreadPictures.TutorialCrawl().Links.Where(link => link.Accent == Accent.Strong).Select(link => link.To));
+        ThreadPictures.DrawTutorialCrawl().Links.Where(link => link.Accent == Accent.Strong).Select(link => link.To));
 
     [Theory]
     [InlineData(nameof(ThreadRules.LockSharedData), "(?s)It is not.*It is not.*fetches it.*fetches it")]
@@ -40,7 +40,7 @@ public sealed class ThreadPicturesTests
     [Fact]
     public void A_run_is_shown_with_a_column_for_each_thread()
     {
-        var steps = ThreadGroupTests.Adding(out _, withLock: false).Steps().ToText();
+        var steps = ThreadGroupTests.Adding(out _, withLock: false).ListSteps().ToText();
 
         Assert.Matches(@"step\W+T1\W+T2", steps);
         Assert.Contains("writes “n”: 1", steps, StringComparison.Ordinal);

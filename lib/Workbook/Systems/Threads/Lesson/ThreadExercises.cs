@@ -13,18 +13,18 @@ public sealed class Ballot
     /// <summary>The number of votes that the candidate needs.</summary>
     public const int Needed = 5;
 
-    private const int Servers = 10;
+    private const int ServerCount = 10;
 
-    private readonly TimeSpan _apart;
-    private int _asked;
+    private readonly TimeSpan _voteInterval;
+    private int _requestCount;
 
     /// <param name="seed">Decides which thread is next. 1 when left out.</param>
-    /// <param name="apart">
+    /// <param name="voteInterval">
     /// The time between two votes. When left out, all votes come at once.
     /// </param>
-    internal Ballot(Schedule? seed = null, TimeSpan apart = default)
+    internal Ballot(Schedule? seed = null, TimeSpan voteInterval = default)
     {
-        _apart = apart;
+        _voteInterval = voteInterval;
         Threads = new ThreadGroup(seed);
         Votes = Threads.Shared("votes", 0);
         Lock = Threads.Mutex();
@@ -44,12 +44,16 @@ public sealed class Ballot
     public Condition Counted { get; }
 
     /// <summary>Waits until this thread's server has said yes.</summary>
-    public Task Answer() => Threads.Sleep(++_asked * _apart);
+    public Task Answer()
+    {
+        _requestCount++;
+        return Threads.Sleep(_requestCount * _voteInterval);
+    }
 
     /// <summary>Starts a thread for each server.</summary>
-    internal ThreadGroup Ask(Func<Ballot, Task> vote)
+    internal ThreadGroup RequestVotes(Func<Ballot, Task> vote)
     {
-        for (var server = 1; server <= Servers; server++) Threads.Go($"s{server}", () => vote(this));
+        for (var server = 1; server <= ServerCount; server++) Threads.Go($"s{server}", () => vote(this));
         return Threads;
     }
 }
@@ -57,9 +61,9 @@ public sealed class Ballot
 /// <summary>Thirteen pages, linked as a tree of three levels. Each takes 100 ms to fetch.</summary>
 public sealed class PageTree
 {
-    internal const int Pages = 13;
+    internal const int PageCount = 13;
 
-    private int _open;
+    private int _activeFetches;
 
     internal PageTree() => Places = Threads.Channel<string>("places", capacity: 3);
 
@@ -71,7 +75,7 @@ public sealed class PageTree
     /// </summary>
     public Channel<string> Places { get; }
 
-    internal int Fetched { get; private set; }
+    internal int FetchCount { get; private set; }
 
     internal int MaxAtOnce { get; private set; }
 
@@ -79,11 +83,15 @@ public sealed class PageTree
     /// <returns>The page's links. No two pages link to the same page.</returns>
     public async Task<IReadOnlyList<string>> Fetch(string page)
     {
-        MaxAtOnce = Math.Max(MaxAtOnce, ++_open);
+        _activeFetches++;
+        MaxAtOnce = Math.Max(MaxAtOnce, _activeFetches);
         await Threads.Sleep(100.Milliseconds());
-        _open--;
-        Fetched++;
-        return page.Length < 3 ? [.. "abc".Select(letter => $"{page}{letter}")] : [];
+        _activeFetches--;
+        FetchCount++;
+
+        // A page's name has one character per level: /, /a, /ab.
+        var isLeaf = page.Length >= 3;
+        return isLeaf ? [] : [$"{page}a", $"{page}b", $"{page}c"];
     }
 
     /// <summary>Starts a thread for each of the pages, and waits until all have ended.</summary>
@@ -109,31 +117,36 @@ public static class ThreadExercises
     /// <param name="wait">The candidate's code. It returns once there are five votes.</param>
     public static ExerciseResult CheckVotes(Func<Ballot, Task> vote, Func<Ballot, Task> wait)
     {
-        const int orders = 500, fifth = 45;
-        var slow = new Ballot(apart: 9.Milliseconds());
-        var run = Play(slow);
-        if (slow.Threads.Races is [var race, ..])
+        const int orderCount = 500;
+        const int fifthVoteMs = 45;
+        var slowBallot = new Ballot(voteInterval: 9.Milliseconds());
+        var run = PlayBallot(slowBallot);
+        if (slowBallot.Threads.Races is [var race, ..])
             return ExerciseResult.NotYet($"There is a race, so a vote can be lost or missed. {race}");
-        if (run.Violation is { } always) return ExerciseResult.NotYet(always);
-        var found = Explore.Seeds(orders, schedule => Play(new Ballot(schedule)));
-        if (found.Counterexample is { } wrong)
-            return ExerciseResult.NotYet(
-                $"Wrong in {found.Violations.Count} of {orders} orders. For example: {wrong.Violation}");
+        if (run.Violation is { } failure) return ExerciseResult.NotYet(failure);
 
-        var (time, steps) = (slow.Threads.Time.TotalMilliseconds, slow.Threads.Steps);
-        if (time > 2 * fifth)
+        var search = Explore.Seeds(orderCount, schedule => PlayBallot(new Ballot(schedule)));
+        if (search.Counterexample is { } failedRun)
             return ExerciseResult.NotYet(
-                $"Right, but it takes {time:0} ms instead of {fifth}: the votes come one after the other. Who holds the lock meanwhile?");
+                $"Wrong in {search.Violations.Count} of {orderCount} orders. For example: {failedRun.Violation}");
+
+        var time = slowBallot.Threads.Time.TotalMilliseconds;
+        var steps = slowBallot.Threads.Steps;
+        if (time > 2 * fifthVoteMs)
+            return ExerciseResult.NotYet(
+                $"Right, but it takes {time:0} ms instead of {fifthVoteMs}: the votes come one after the other. "
+                + "Who holds the lock meanwhile?");
         if (steps > 1_000)
             return ExerciseResult.NotYet(
                 $"Right, but it keeps a processor busy: {steps:N0} steps, mostly to check the count.");
-        if (time > fifth + 1)
+        if (time > fifthVoteMs + 1)
             return ExerciseResult.NotYet(
-                $"Right, but late: the fifth vote comes after {fifth} ms, and the candidate goes on after {time:0}.");
+                $"Right, but late: the fifth vote comes after {fifthVoteMs} ms, "
+                + $"and the candidate goes on after {time:0}.");
         return ExerciseResult.Right(
-            $"Right in {orders} orders. The candidate continues at the fifth vote, after only {steps} steps.");
+            $"Right in {orderCount} orders. The candidate continues at the fifth vote, after only {steps} steps.");
 
-        ScenarioRun Play(Ballot ballot) => ballot.Ask(vote).Play(
+        ScenarioRun PlayBallot(Ballot ballot) => ballot.RequestVotes(vote).Play(
             ThreadProperties.ConditionHolds,
             () => ballot.Votes.Value < Ballot.Needed ? $"The candidate goes on with {ballot.Votes.Value}." : null,
             () => wait(ballot));
@@ -145,18 +158,21 @@ public static class ThreadExercises
     /// <param name="crawl">Fetches a page, and every page that can be reached from it.</param>
     public static ExerciseResult CheckLimit(Func<PageTree, string, Task> crawl)
     {
-        const int best = 500;
+        const int bestTimeMs = 500;
         var tree = new PageTree();
-        if (tree.Threads.Play(() => crawl(tree, "/")).Violation is { } wrong)
-            return ExerciseResult.NotYet($"{wrong} Does a thread keep its place while its children need one?");
+        var run = tree.Threads.Play(() => crawl(tree, "/"));
+        if (run.Violation is { } failure)
+            return ExerciseResult.NotYet($"{failure} Does a thread keep its place while its children need one?");
+
         var time = tree.Threads.Time.TotalMilliseconds;
-        if (tree.Fetched != PageTree.Pages)
+        if (tree.FetchCount != PageTree.PageCount)
             return ExerciseResult.NotYet(
-                $"{tree.Fetched} pages were fetched when the first thread came to its end, and there are {PageTree.Pages}.");
+                $"{tree.FetchCount} pages were fetched when the first thread came to its end, "
+                + $"and there are {PageTree.PageCount}.");
         if (tree.MaxAtOnce > 3) return ExerciseResult.NotYet($"{tree.MaxAtOnce} pages are fetched at a time.");
-        if (time > best + 1)
+        if (time > bestTimeMs + 1)
             return ExerciseResult.NotYet(
-                $"Never more than {tree.MaxAtOnce} at a time, but it takes {time:0} ms, and {best} would do.");
+                $"Never more than {tree.MaxAtOnce} at a time, but it takes {time:0} ms, and {bestTimeMs} would do.");
         return ExerciseResult.Right($"Thirteen pages in {time:0} ms, three at a time.");
     }
 }

@@ -6,7 +6,8 @@ namespace Workbook.Threads;
 /// <summary>Pictures of threads: their steps as a table or as strips, and a crawl.</summary>
 public static class ThreadPictures
 {
-    private const int Most = 60;
+    private const int MaxTableRows = 60;
+    private const int MaxTurnsWithLongLabels = 6;
 
     /// <summary>
     /// Runs two threads that each add 1 to n, interleaved in the order you choose, and draws them.
@@ -16,40 +17,50 @@ public static class ThreadPictures
     /// and writing it. Spaces are ignored.
     /// </param>
     /// <exception cref="ArgumentException">The order has other characters, or is empty.</exception>
-    public static StripDiagram Interleaving(string order)
+    public static StripDiagram DrawInterleaving(string order)
     {
         var turns = order.Replace(" ", "");
         if (turns.Length == 0 || turns.Any(turn => turn is not ('1' or '2')))
             throw new ArgumentException("Write the order as the digits 1 and 2, such as “1212”.", nameof(order));
-        var (reads, writes) = turns.Length > 6 ? ("r", "w") : ("reads ", "writes ");
+
+        var hasShortLabels = turns.Length > MaxTurnsWithLongLabels;
+        var readLabel = hasShortLabels ? "r" : "reads ";
+        var writeLabel = hasShortLabels ? "w" : "writes ";
         List<StripCell>[] steps = [[], []];
         List<StripCell> values = [];
-        var (n, seen) = (0, new int[2]);
-        foreach (var (at, thread) in turns.Select(turn => turn - '1').Index())
+        var n = 0;
+        var lastReadByThread = new int[2];
+        foreach (var (time, turn) in turns.Index())
         {
+            var thread = turn == '1' ? 0 : 1;
             var isRead = steps[thread].Count % 2 == 0;
-            var accent = !isRead && seen[thread] != n ? Accent.Culprit : Accent.Normal;
-            if (isRead) seen[thread] = n;
-            else n = seen[thread] + 1;
-            steps[thread].Add(new(at, at + 1, $"{(isRead ? reads : writes)}{n}", thread, accent));
-            values.Add(new(at, at + 1, $"{n}"));
+            var isStaleWrite = !isRead && lastReadByThread[thread] != n;
+            if (isRead) lastReadByThread[thread] = n;
+            else n = lastReadByThread[thread] + 1;
+
+            var label = isRead ? readLabel : writeLabel;
+            var accent = isStaleWrite ? Accent.Culprit : Accent.Normal;
+            steps[thread].Add(new(time, time + 1, $"{label}{n}", Hue: thread, accent));
+            values.Add(new(time, time + 1, $"{n}"));
         }
 
-        var title = $"After {Words.Count(steps.Sum(own => own.Count / 2), "addition")}, n is {n}";
+        var additionCount = steps.Sum(cells => cells.Count / 2);
+        var hasStaleWrite = steps.Any(cells => cells.Exists(cell => cell.Accent == Accent.Culprit));
+        var title = $"After {Words.Count(additionCount, "addition")}, n is {n}";
         return new(title, [new("T1", steps[0]), new("T2", steps[1]), new("n", values)])
         {
             Ticks = [(turns.Length, "time →")],
-            Note = steps.Any(own => own.Exists(step => step.Accent == Accent.Culprit))
-                ? "A red write is based on an outdated read."
-                : "",
+            Note = hasStaleWrite ? "A red write is based on an outdated read." : "",
         };
     }
 
     /// <summary>Crawls the lecture's web, and draws which links led to a fetch.</summary>
-    public static BoxDiagram TutorialCrawl()
+    public static BoxDiagram DrawTutorialCrawl()
     {
         var crawl = new WebCrawl(Web.Tutorial);
         crawl.Run();
+
+        // A thread is named after its link, and changes the set only if its page is new.
         var fetchers = crawl.Threads.Simulation.Trace.Records
             .Where(step => step.Event is StepTaken { Kind: StepKind.Change })
             .Select(step => step.Node.Name).ToHashSet();
@@ -58,8 +69,11 @@ public static class ThreadPictures
             new("/", 1.5, 0, "start"), new("pkg", 1.5, 1.5), new("cmd", 3.5, 1.5, "missing"),
             new("fmt", 0, 3), new("os", 3, 3),
         ];
-        var links = Web.Tutorial.SelectMany(page => Web.Tutorial.Links(page)!.Select(link =>
-            new DiagramLink(page, link, Accent: fetchers.Contains($"{page}→{link}") ? Accent.Strong : Accent.Pale)));
+        var links =
+            from page in Web.Tutorial
+            from link in Web.Tutorial.LinksOf(page)!
+            let isFetch = fetchers.Contains($"{page}→{link}")
+            select new DiagramLink(page, link, Accent: isFetch ? Accent.Strong : Accent.Pale);
         return new("Five pages and their links", pages, links)
         {
             Note = "A thick link leads the crawler to a new page. A faint link leads to a page that it already knows.",
@@ -70,20 +84,21 @@ public static class ThreadPictures
     /// The steps of a run, with a column for each thread that took a step. For a long run, only the
     /// last steps are shown.
     /// </summary>
-    public static Table Steps(this ThreadGroup threads)
+    public static Table ListSteps(this ThreadGroup threads)
     {
         var notes = threads.Simulation.Trace.Records.Where(record => record.Kind == TraceKind.Note);
-        var all = notes.Select((record, index) => new Row(index + 1, record.Node, record.Text)).ToList();
-        var shown = all.TakeLast(Most).ToList();
+        var allSteps = notes.Select((record, index) => new Row(index + 1, record.Node, record.Text)).ToList();
+        var shownSteps = allSteps.TakeLast(MaxTableRows).ToList();
         var title = "Step by step";
-        if (shown.Count < all.Count)
-            title = FormattableString.Invariant($"{title} (the last {Most} of {all.Count:N0} steps)");
-        var columns = shown.Select(step => step.Thread)
-            .Distinct()
-            .OrderBy(thread => all.FindIndex(step => step.Thread == thread));
-        return Table.Of<Row>(title, shown, [("step", step => step.Step), .. columns.Select(Column)]);
+        if (shownSteps.Count < allSteps.Count)
+            title = FormattableString.Invariant($"{title} (the last {MaxTableRows} of {allSteps.Count:N0} steps)");
 
-        static (string, Func<Row, object?>) Column(NodeId thread) =>
+        var columns = shownSteps.Select(step => step.Thread)
+            .Distinct()
+            .OrderBy(thread => allSteps.FindIndex(step => step.Thread == thread));
+        return Table.Of<Row>(title, shownSteps, [("step", step => step.Step), .. columns.Select(CreateColumn)]);
+
+        static (string, Func<Row, object?>) CreateColumn(NodeId thread) =>
             (thread.Name, step => step.Thread == thread ? step.Text : "");
     }
 

@@ -7,23 +7,33 @@ namespace Workbook.Threads;
 internal static class ThreadDiagrams
 {
     /// <summary>One frame of a story: a row per thread, and its steps up to this one.</summary>
-    public static StripDiagram UpTo(List<TraceRecord> steps, int now)
+    public static StripDiagram DrawStepsUpTo(List<TraceRecord> steps, int currentIndex)
     {
-        var accent = now == steps.Count - 1 ? Accent.Culprit : Accent.Strong;
-        var rows = steps.Index().GroupBy(step => step.Item.Node.Name).Select((own, row) => new Strip(own.Key,
-        [
-            .. own.Where(step => step.Index <= now).Select(step => new StripCell(
-                step.Index, step.Index + 1, Brief(step.Item), row, step.Index == now ? accent : Accent.Normal)),
-        ]));
+        var currentAccent = currentIndex == steps.Count - 1 ? Accent.Culprit : Accent.Strong;
+        var stepsByThread = steps.Index().GroupBy(step => step.Item.Node.Name);
+        var rows = new List<Strip>();
+        foreach (var threadSteps in stepsByThread)
+        {
+            var cells = new List<StripCell>();
+            foreach (var (index, step) in threadSteps)
+            {
+                if (index > currentIndex) break;
+                var accent = index == currentIndex ? currentAccent : Accent.Normal;
+                cells.Add(new(index, index + 1, LabelOf(step), Hue: rows.Count, accent));
+            }
+
+            rows.Add(new Strip(threadSteps.Key, cells));
+        }
+
         return new("The steps so far", rows) { Ticks = [(steps.Count, "time →")] };
     }
 
     /// <summary>A word or two for each kind of step that the stories tell.</summary>
-    private static string Brief(TraceRecord step) => step.Event switch
+    private static string LabelOf(TraceRecord step) => step.Event switch
     {
-        StepTaken(StepKind.Read, _, { } value) => $"reads {StepTaken.Said(value)}",
-        StepTaken(StepKind.Take, _, ThreadScenarios.NoItem) => "takes none",
-        StepTaken(StepKind.Take, _, { } item) => $"takes {StepTaken.Said(item)}",
+        StepTaken { Kind: StepKind.Read, Result: { } value } => $"reads {StepTaken.FormatValue(value)}",
+        StepTaken { Kind: StepKind.Take, Result: ThreadScenarios.NoItem } => "takes none",
+        StepTaken { Kind: StepKind.Take, Result: { } item } => $"takes {StepTaken.FormatValue(item)}",
         StepTaken { Kind: StepKind.Change } => "adds",
         StepTaken { Kind: StepKind.Lock } => "locks",
         StepTaken { Kind: StepKind.Wait } => "waits",

@@ -4,7 +4,10 @@ namespace Workbook.Threads;
 
 public sealed partial record ThreadRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. “L2” is lecture 2, and a number at
+    /// the end of a row is the minimum number of seeds to explore.
+    /// </summary>
     public static RuleTable<ThreadRules> Table { get; } = new("Threads")
     {
         {
@@ -29,6 +32,6 @@ public sealed partial record ThreadRules
         { nameof(CallWithoutLock), "L2",
             "two servers call each other, and each waits forever for the other's lock",
             ThreadScenarios.TwoServers, 100 },
-        { nameof(FetchWithoutLock), "L2", "pages are fetched one at a time", ThreadScenarios.CostOfFetchingUnderLock },
+        { nameof(FetchWithoutLock), "L2", "pages are fetched one at a time", ThreadScenarios.MeasureLockedFetchCost },
     };
 }

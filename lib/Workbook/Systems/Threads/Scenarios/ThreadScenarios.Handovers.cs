@@ -14,88 +14,101 @@ public static partial class ThreadScenarios
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static ScenarioRun Handovers(Schedule schedule)
     {
-        var (threads, random) = (new ThreadGroup(schedule), new Rng(schedule.Seed).Fork("uses"));
-        var (racy, work) = (new List<string>(), threads.WaitGroup());
-        var played = threads.Play(ThreadProperties.ExactRaces, Wrong, Main);
-        return played.Violation is null && !threads.IsOver && !threads.Simulation.IsTruncated
-            ? played.WithViolation(new(Property.NoDeadlock, "The run ends before its main thread does."))
-            : played;
+        var threads = new ThreadGroup(schedule);
+        var random = new Rng(schedule.Seed).Fork("uses");
+        var expectedRaces = new List<string>();
+        var waitGroup = threads.WaitGroup();
+        var result = threads.Play(ThreadProperties.ExactRaces, CheckRaces, RunMainThread);
+        if (result.Violation is not null || threads.IsOver || threads.Simulation.IsTruncated) return result;
+        return result.WithViolation(new(Property.NoDeadlock, "The run ends before its main thread does."));
 
-        string? Wrong()
+        string? CheckRaces()
         {
-            var found = threads.Races.Select(race => race.Variable).ToList();
-            return found.Except(racy).Select(name => $"It reports a race on “{name}”, which has none.")
-                .Concat(racy.Except(found).Select(name => $"It misses the race on “{name}”.")).FirstOrDefault();
+            var reportedRaces = threads.Races.Select(race => race.Variable).ToList();
+            if (reportedRaces.Except(expectedRaces).FirstOrDefault() is { } falseRace)
+                return $"It reports a race on “{falseRace}”, which has none.";
+            if (expectedRaces.Except(reportedRaces).FirstOrDefault() is { } missedRace)
+                return $"It misses the race on “{missedRace}”.";
+            return null;
         }
 
         // Starting a thread and joining it order the main thread's writes.
-        async Task Main()
+        async Task RunMainThread()
         {
-            await work.Add(1);
-            foreach (var (name, give, take) in WaysToHandOver(threads, work))
+            await waitGroup.Add(1);
+            foreach (var (name, release, acquire) in CreateHandovers(threads, waitGroup))
             {
                 var variable = threads.Shared(name, 0);
-                var (isLate, firstWrites, secondWrites) = (random.Chance(0.5), random.Chance(0.6), random.Chance(0.6));
-                if (isLate && (firstWrites || secondWrites)) racy.Add(name);
+                var isLate = random.Chance(0.5);
+                var firstWrites = random.Chance(0.6);
+                var secondWrites = random.Chance(0.6);
+                if (isLate && (firstWrites || secondWrites)) expectedRaces.Add(name);
+
                 await variable.Write(1);
-                threads.Go($"{name} 1", () => InOrder(isLate, give, () => Use(variable, firstWrites)));
-                threads.Go($"{name} 2", () => InOrder(true, take, () => Use(variable, secondWrites)));
+                threads.Go($"{name} 1", () => RunThread(variable, firstWrites, release, synchronizesFirst: isLate));
+                threads.Go($"{name} 2", () => RunThread(variable, secondWrites, acquire, synchronizesFirst: true));
                 await threads.Join($"{name} 1");
                 await threads.Join($"{name} 2");
                 await variable.Write(3);
             }
         }
 
-        static async Task Use(Shared<int> variable, bool writes)
+        static async Task UseVariable(Shared<int> variable, bool writes)
         {
             var value = await variable.Read();
             if (writes) await variable.Write(value + 1);
         }
 
-        static async Task InOrder(bool synchronizesFirst, Func<Task> synchronize, Func<Task> use)
+        static async Task RunThread(Shared<int> variable, bool writes, Func<Task> synchronize, bool synchronizesFirst)
         {
             if (synchronizesFirst) await synchronize();
-            await use();
+            await UseVariable(variable, writes);
             if (!synchronizesFirst) await synchronize();
         }
     }
 
-    /// <summary>
-    /// In each way, all that one thread did before <c>Give</c> happens before the end of the other
-    /// thread's <c>Take</c>. A sleep decides who comes first, but orders nothing.
-    /// </summary>
-    private static (string Name, Func<Task> Give, Func<Task> Take)[] WaysToHandOver(ThreadGroup threads, WaitGroup work)
+    /// <summary>A sleep makes a thread come second, but creates no happens-before order.</summary>
+    private static Handover[] CreateHandovers(ThreadGroup threads, WaitGroup waitGroup)
     {
         var mutex = threads.Mutex();
-        var changed = threads.Condition(mutex);
-        var (items, meeting, places) =
-            (threads.Channel<int>("items", 1), threads.Channel<int>("meeting"), threads.Channel<int>("places", 2));
+        var condition = threads.Condition(mutex);
+        var oneSlotChannel = threads.Channel<int>("items", capacity: 1);
+        var unbufferedChannel = threads.Channel<int>("meeting");
+        var twoSlotChannel = threads.Channel<int>("places", capacity: 2);
         return
         [
-            ("lock", () => Locked(() => Task.CompletedTask), () => Later(() => Locked(() => Task.CompletedTask))),
-            ("signal", () => Later(changed.Signal), () => Locked(changed.Wait)),
-            ("wait group", work.Done, work.Wait),
-            ("send", () => items.Send(1), items.Receive),
-            ("receive", meeting.Receive, () => meeting.Send(1)),
-            ("full buffer", places.Receive, Overfill),
+            new("lock", Release: LockAndUnlock, Acquire: () => RunLater(LockAndUnlock)),
+            new("signal", Release: () => RunLater(condition.Signal), Acquire: () => RunLocked(condition.Wait)),
+            new("wait group", Release: waitGroup.Done, Acquire: waitGroup.Wait),
+            new("send", Release: () => oneSlotChannel.Send(1), Acquire: oneSlotChannel.Receive),
+            new("receive", Release: unbufferedChannel.Receive, Acquire: () => unbufferedChannel.Send(1)),
+            new("full buffer", Release: twoSlotChannel.Receive, Acquire: OverfillBuffer),
         ];
 
-        async Task Locked(Func<Task> step)
+        Task LockAndUnlock() => RunLocked(() => Task.CompletedTask);
+
+        async Task RunLocked(Func<Task> step)
         {
             await mutex.Lock();
             await step();
             await mutex.Unlock();
         }
 
-        async Task Later(Func<Task> step)
+        async Task RunLater(Func<Task> step)
         {
             await threads.Sleep(1.Milliseconds());
             await step();
         }
 
-        async Task Overfill()
+        async Task OverfillBuffer()
         {
-            for (var item = 0; item < 3; item++) await places.Send(item);
+            for (var item = 0; item < 3; item++) await twoSlotChannel.Send(item);
         }
     }
+
+    /// <summary>
+    /// One way to synchronize. All that one thread did before <c>Release</c> happens before the end
+    /// of the other thread's <c>Acquire</c>.
+    /// </summary>
+    private sealed record Handover(string Name, Func<Task> Release, Func<Task> Acquire);
 }

@@ -28,29 +28,39 @@ public static partial class ThreadScenarios
     /// The smallest acceptable sum; the total number of additions when left out.
     /// </param>
     public static ScenarioRun Add(
-        Schedule schedule, int threads = 2, int additions = 3, ThreadRules? rules = null, int? atLeast = null) =>
-        Add(schedule, threads, additions, rules, n => n < (atLeast ?? threads * additions)
-            ? $"n is {n} after {threads * additions} additions."
-            : null);
+        Schedule schedule, int threads = 2, int additions = 3, ThreadRules? rules = null, int? atLeast = null)
+    {
+        var total = threads * additions;
+        var minSum = atLeast ?? total;
+        return PlayAdditions(schedule, threads, additions, rules, JudgeSum);
+
+        string? JudgeSum(int sum) => sum < minSum ? $"n is {sum} after {total} additions." : null;
+    }
 
     /// <summary>
     /// Counts how many orders lead to each sum when threads add 1 without a lock. It tries at most
     /// 100,000 orders.
     /// </summary>
     /// <inheritdoc cref="Add(Schedule, int, int, ThreadRules?, int?)"/>
-    public static Table Sums(int threads = 2, int additions = 3)
+    public static Table CountSums(int threads = 2, int additions = 3)
     {
-        var orders = new ConcurrentDictionary<int, int>();
-        var open = ThreadRules.All with { LockSharedData = false };
-        var all = Explore.Everything(schedule => Add(schedule, threads, additions, open, sum =>
+        var orderCountBySum = new ConcurrentDictionary<int, int>();
+        var noLockRules = ThreadRules.All with { LockSharedData = false };
+        var search = Explore.Everything(
+            schedule => PlayAdditions(schedule, threads, additions, noLockRules, RecordSum), runs: 100_000);
+
+        var qualifier = search.IsComplete ? "" : "the first ";
+        var title = FormattableString.Invariant(
+            $"{threads} threads add 1, {additions} times each: {qualifier}{search.Runs:N0} orders");
+        var rows = orderCountBySum.OrderBy(row => row.Key);
+        return Table.Of(title, rows, ("n in the end", row => row.Key), ("orders", row => row.Value));
+
+        // No sum counts as a failure here.
+        string? RecordSum(int sum)
         {
-            orders.AddOrUpdate(sum, 1, (_, count) => count + 1);
+            orderCountBySum.AddOrUpdate(sum, 1, (_, count) => count + 1);
             return null;
-        }), runs: 100_000);
-        return Table.Of(
-            FormattableString.Invariant(
-                $"{threads} threads add 1, {additions} times each: {(all.IsComplete ? "" : "the first ")}{all.Runs:N0} orders"),
-            orders.OrderBy(sum => sum.Key), ("n in the end", sum => sum.Key), ("orders", sum => sum.Value));
+        }
     }
 
     /// <summary>A crawl with a thread for each link.</summary>
@@ -71,13 +81,14 @@ public static partial class ThreadScenarios
         new WebCrawl(web, CrawlStyle.Channel, schedule, rules, pageTime).Play();
 
     /// <summary>
-    /// A crawl of a web with circles, a doubled link and a missing page. The seed picks the style.
+    /// A crawl of a web with cycles, a doubled link and a missing page. The seed picks the style.
     /// </summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static ScenarioRun TangledCrawl(Schedule schedule)
     {
         var web = new Web { { "a", "a", "b", "b", "nowhere" }, { "b", "a", "nowhere" } };
-        return new WebCrawl(web, (CrawlStyle)(schedule.Seed % 3), schedule, pageTime: TimeSpan.Zero).Play();
+        var style = (CrawlStyle)(schedule.Seed % 3);
+        return new WebCrawl(web, style, schedule, pageTime: TimeSpan.Zero).Play();
     }
 
     /// <summary>
@@ -88,19 +99,19 @@ public static partial class ThreadScenarios
     public static ScenarioRun GoBeforeSerial(Schedule schedule)
     {
         var threads = new ThreadGroup(schedule);
-        var fetched = new HashSet<string>();
-        return threads.Play(ThreadProperties.EachPageOnce, Missing, () => Serial("/"));
+        var fetchedPages = new HashSet<string>();
+        return threads.Play(ThreadProperties.EachPageOnce, CheckPageCount, () => CrawlPage("/"));
 
-        string? Missing() => fetched.Count < 5
-            ? $"Only {fetched.Count} of 5 pages were fetched when the main thread ended the program."
+        string? CheckPageCount() => fetchedPages.Count < 5
+            ? $"Only {fetchedPages.Count} of 5 pages were fetched when the main thread ended the program."
             : null;
 
-        async Task Serial(string url)
+        async Task CrawlPage(string url)
         {
-            if (fetched.Contains(url)) return;
+            if (fetchedPages.Contains(url)) return;
             await threads.Sleep(100.Milliseconds());
-            fetched.Add(url);
-            foreach (var link in Web.Tutorial.Links(url) ?? []) threads.Go($"{url}→{link}", () => Serial(link));
+            fetchedPages.Add(url);
+            foreach (var link in Web.Tutorial.LinksOf(url) ?? []) threads.Go($"{url}→{link}", () => CrawlPage(link));
         }
     }
 
@@ -110,36 +121,44 @@ public static partial class ThreadScenarios
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static ScenarioRun TwoTakers(Schedule schedule, ThreadRules? rules = null)
     {
+        rules ??= ThreadRules.All;
         var threads = new ThreadGroup(schedule);
         var queue = threads.Shared("queue", new Queue<string>());
         var mutex = threads.Mutex();
-        var filled = threads.Condition(mutex, "filled");
+        var itemAdded = threads.Condition(mutex, "filled");
         string? loser = null;
-        return threads.Go("T1", () => Take("T1")).Go("T2", () => Take("T2")).Go("P", Put)
-            .Play(ThreadProperties.ConditionHolds, () => loser is null ? null : $"{loser} takes from an empty queue.")
-            .Explained(step => ThreadExplanation.EmptyQueue(step, loser!), "A thread wakes up, and its item is gone",
-                "the thread checks the queue again, and goes back to sleep");
+        threads.Go("T1", () => TakeItem("T1"));
+        threads.Go("T2", () => TakeItem("T2"));
+        threads.Go("P", PutItems);
 
-        async Task Take(string name)
+        var result = threads.Play(
+            ThreadProperties.ConditionHolds, () => loser is null ? null : $"{loser} takes from an empty queue.");
+        return result.WithStory(
+            step => ThreadExplanation.ExplainEmptyQueue(step, loser!),
+            headline: "A thread wakes up, and its item is gone",
+            explanation: "the thread checks the queue again, and goes back to sleep");
+
+        async Task TakeItem(string name)
         {
             await mutex.Lock();
             while (await queue.Read(items => items.Count) == 0)
             {
-                await filled.Wait();
-                if (rules?.LookAgainAfterWait == false) break;
+                await itemAdded.Wait();
+                if (!rules.LookAgainAfterWait) break;
             }
 
-            if (await queue.Take(items => items.TryDequeue(out var item) ? item : NoItem) == NoItem) loser = name;
+            var item = await queue.Take(items => items.Count > 0 ? items.Dequeue() : NoItem);
+            if (item == NoItem) loser = name;
             await mutex.Unlock();
         }
 
-        async Task Put()
+        async Task PutItems()
         {
             foreach (var item in new[] { "a", "b" })
             {
                 await mutex.Lock();
                 await queue.Change(items => items.Enqueue(item));
-                await filled.Signal();
+                await itemAdded.Signal();
                 await mutex.Unlock();
             }
         }
@@ -151,25 +170,30 @@ public static partial class ThreadScenarios
     /// <inheritdoc cref="TwoTakers"/>
     public static ScenarioRun Votes(Schedule schedule, ThreadRules? rules = null)
     {
+        rules ??= ThreadRules.All;
         var threads = new ThreadGroup(schedule);
         var votes = threads.Shared("votes", new List<string>());
         var mutex = threads.Mutex();
-        var counted = threads.Condition(mutex, "counted");
-        foreach (var server in new[] { "s1", "s2", "s3" }) threads.Go(server, () => Vote(server));
-        return threads.Play(async () =>
+        var voteCounted = threads.Condition(mutex, "counted");
+        foreach (var server in new[] { "s1", "s2", "s3" }) threads.Go(server, () => CastVote(server));
+        return threads.Play(WaitForVotes).WithStory(
+            step => ThreadExplanation.ExplainLostSignal(step, threads.Simulation),
+            headline: "A wake-up signal is lost",
+            explanation: "a voter needs the lock, so it can't come between the candidate's check and its sleep");
+
+        async Task WaitForVotes()
         {
             await mutex.Lock();
-            while (await votes.Read(names => names.Count) < 3) await counted.Wait();
+            while (await votes.Read(names => names.Count) < 3) await voteCounted.Wait();
             await mutex.Unlock();
-        }).Explained(step => ThreadExplanation.LostSignal(step, threads.Simulation), "A wake-up signal is lost",
-            "a voter needs the lock, so it can't come between the candidate's check and its sleep");
+        }
 
-        async Task Vote(string server)
+        async Task CastVote(string server)
         {
-            if (rules?.ChangeUnderLock != false) await mutex.Lock();
+            if (rules.ChangeUnderLock) await mutex.Lock();
             await votes.Change(names => names.Add(server));
-            await counted.Signal();
-            if (rules?.ChangeUnderLock != false) await mutex.Unlock();
+            await voteCounted.Signal();
+            if (rules.ChangeUnderLock) await mutex.Unlock();
         }
     }
 
@@ -180,50 +204,60 @@ public static partial class ThreadScenarios
     /// <inheritdoc cref="TwoTakers"/>
     public static ScenarioRun TwoServers(Schedule schedule, ThreadRules? rules = null)
     {
+        rules ??= ThreadRules.All;
         var threads = new ThreadGroup(schedule);
-        var (a, b) = (threads.Mutex("lock of A"), threads.Mutex("lock of B"));
-        return threads.Go("A", () => Tell(a, b)).Go("B", () => Tell(b, a)).Play()
-            .Explained(ThreadExplanation.CrossedCalls, "Two servers wait for each other",
-                "a server releases its lock before it calls");
+        var lockOfA = threads.Mutex("lock of A");
+        var lockOfB = threads.Mutex("lock of B");
+        threads.Go("A", () => CallOtherServer(lockOfA, lockOfB));
+        threads.Go("B", () => CallOtherServer(lockOfB, lockOfA));
+        return threads.Play().WithStory(
+            ThreadExplanation.ExplainCrossedCalls,
+            headline: "Two servers wait for each other",
+            explanation: "a server releases its lock before it calls");
 
-        async Task Tell(Mutex own, Mutex other)
+        async Task CallOtherServer(Mutex ownLock, Mutex otherLock)
         {
-            await own.Lock();
-            if (rules?.CallWithoutLock != false) await own.Unlock();
-            await other.Lock();
-            await other.Unlock();
-            if (rules?.CallWithoutLock == false) await own.Unlock();
+            await ownLock.Lock();
+            if (rules.CallWithoutLock) await ownLock.Unlock();
+            await otherLock.Lock();
+            await otherLock.Unlock();
+            if (!rules.CallWithoutLock) await ownLock.Unlock();
         }
     }
 
     /// <summary>A sentence on the cost of holding the lock during a fetch.</summary>
-    internal static string CostOfFetchingUnderLock()
+    internal static string MeasureLockedFetchCost()
     {
-        var (with, without) = (Time(ThreadRules.All), Time(ThreadRules.All with { FetchWithoutLock = false }));
+        var parallelMs = MeasureMilliseconds(ThreadRules.All);
+        var serialMs = MeasureMilliseconds(ThreadRules.All with { FetchWithoutLock = false });
         return FormattableString.Invariant(
-            $"Five pages of 100 ms take {without:0} ms instead of {with:0} ms: they are fetched one at a time.");
+            $"Five pages of 100 ms take {serialMs:0} ms instead of {parallelMs:0} ms: they are fetched one at a time.");
 
-        static double Time(ThreadRules rules) => new WebCrawl(Web.Tutorial, rules: rules).Run().Time.TotalMilliseconds;
+        static double MeasureMilliseconds(ThreadRules rules) =>
+            new WebCrawl(Web.Tutorial, rules: rules).Run().Time.TotalMilliseconds;
     }
 
-    private static ScenarioRun Add(
-        Schedule schedule, int count, int additions, ThreadRules? rules, Func<int, string?> wrong)
+    private static ScenarioRun PlayAdditions(
+        Schedule schedule, int count, int additions, ThreadRules? rules, Func<int, string?> judgeSum)
     {
         if (count < 1 || additions < 0)
             throw new ArgumentException($"{count} threads cannot add 1 {additions} times; give 1 thread or more.");
+
+        rules ??= ThreadRules.All;
         var threads = new ThreadGroup(schedule);
         var n = threads.Shared("n", 0);
         var mutex = threads.Mutex();
         for (var thread = 0; thread < count; thread++) threads.Go(AddOnes);
-        return threads.Play(ThreadProperties.Atomicity, () => wrong(n.Value));
+        return threads.Play(ThreadProperties.Atomicity, () => judgeSum(n.Value));
 
         async Task AddOnes()
         {
             for (var addition = 0; addition < additions; addition++)
             {
-                if (rules?.LockSharedData != false) await mutex.Lock();
-                await n.Write(await n.Read() + 1);
-                if (rules?.LockSharedData != false) await mutex.Unlock();
+                if (rules.LockSharedData) await mutex.Lock();
+                var value = await n.Read();
+                await n.Write(value + 1);
+                if (rules.LockSharedData) await mutex.Unlock();
             }
         }
     }

@@ -10,33 +10,48 @@ public sealed partial class WebCrawl
     /// </summary>
     public ScenarioRun Play()
     {
-        var played = Threads.Play(ThreadProperties.EachPageOnce, Wrong, Main);
+        var result = Threads.Play(ThreadProperties.EachPageOnce, CheckFetches, RunMainThread);
+        var repeatedPage = FindRepeatedPage();
 
-        // The captions describe a missing rule. With all rules on, only an edit can fail.
-        if (_rules == ThreadRules.All) return Repeated().Key is { } twice ? FetchedTwice(twice, null) : played;
+        // The captions describe a missing rule. With all rules on, only a mutant can fail.
+        if (_rules == ThreadRules.All)
+            return repeatedPage is null ? result : ExplainDoubleFetch(repeatedPage, explanation: null);
+
         if (_style == CrawlStyle.Channel)
         {
-            return played.Explained(step => ThreadExplanation.Unanswered(step, _web),
-                "The coordinator waits forever", "a worker whose page is missing sends an empty list");
+            return result.WithStory(
+                step => ThreadExplanation.ExplainMissingAnswer(step, _web),
+                headline: "The coordinator waits forever",
+                explanation: "a worker whose page is missing sends an empty list");
         }
 
-        return Repeated().Key is { } page
-            ? FetchedTwice(page, "one thread checks and adds under the lock, so the other finds the page")
-            : played.Explained(ThreadExplanation.Uncounted,
-                "The crawler stops too early", "a parent counts each child before starting it, and so has to wait");
+        if (repeatedPage is not null)
+        {
+            return ExplainDoubleFetch(
+                repeatedPage, "one thread checks and adds under the lock, so the other finds the page");
+        }
 
-        ScenarioRun FetchedTwice(string url, string? explanation) => played.Explained(
-            step => ThreadExplanation.FetchedTwice(step, url), "A page is fetched twice", explanation);
+        return result.WithStory(
+            ThreadExplanation.ExplainUncountedChild,
+            headline: "The crawler stops too early",
+            explanation: "a parent counts each child before starting it, and so has to wait");
+
+        ScenarioRun ExplainDoubleFetch(string url, string? explanation) => result.WithStory(
+            step => ThreadExplanation.ExplainDoubleFetch(step, url), "A page is fetched twice", explanation);
     }
 
-    private KeyValuePair<string, int> Repeated() =>
-        _fetches.CountBy(page => page).FirstOrDefault(page => page.Value > 1);
+    private string? FindRepeatedPage() =>
+        _fetches.GroupBy(page => page).FirstOrDefault(fetches => fetches.Count() > 1)?.Key;
 
-    private string? Wrong()
+    private string? CheckFetches()
     {
-        var pages = _web.Reachable();
-        var (again, times) = Repeated();
-        if (times > 1) return $"Page {again} was fetched {times} times.";
+        var pages = _web.FindReachablePages();
+        if (FindRepeatedPage() is { } repeatedPage)
+        {
+            var fetchCount = _fetches.Count(page => page == repeatedPage);
+            return $"Page {repeatedPage} was fetched {fetchCount} times.";
+        }
+
         return _fetches.Count < pages.Count ? $"Only {_fetches.Count} of {pages.Count} pages were fetched." : null;
     }
 }
