@@ -28,7 +28,8 @@ public sealed class LockTests
     {
         var network = new NetworkOptions { Delay = Delay.Constant(milliseconds.Milliseconds()) };
 
-        Assert.Null(new LockCluster(new(1, network), clients: 2).RunFor(40 * milliseconds.Milliseconds()).Waiting());
+        Assert.Null(new LockCluster(new(1, network), clients: 2).RunFor(40 * milliseconds.Milliseconds())
+            .DescribeWaitingClient());
         Assert.Equal("ab", new RpcCluster(network: network).Append("x", "a").Append("x", "b").Get("x"));
     }
 }

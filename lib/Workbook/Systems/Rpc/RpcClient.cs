@@ -23,9 +23,9 @@ public sealed class RpcClient(NodeId server, Func<StoreClient, Task>? script = n
     /// <summary>
     /// The client has only one call open at a time, so it has the replies to all earlier calls.
     /// </summary>
-    protected override Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost) =>
-        Ask(
-            server,
-            new RpcRequest(request.Sequence - 1, request with { ClientId = clientId ?? request.ClientId }),
-            atMost);
+    protected override Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
+    {
+        var body = request with { ClientId = clientId ?? request.ClientId };
+        return Ask(server, new RpcRequest(SeenUpTo: request.Sequence - 1, body), atMost);
+    }
 }

@@ -18,19 +18,32 @@ public sealed class VersionServer : Process
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is GetVersion get)
-            Answer(_data.ContainsKey(get.Key) ? VersionResult.Done : VersionResult.NoKey, get.Key);
-        if (message is not PutVersion put) return;
-        var isRight = put.Version == _data.GetValueOrDefault(put.Key).Version;
-        if (isRight) _data[put.Key] = (put.Value, put.Version + 1);
-        var refusal = _data.ContainsKey(put.Key) ? VersionResult.WrongVersion : VersionResult.NoKey;
-        Answer(isRight ? VersionResult.Done : refusal, put.Key);
-
-        void Answer(VersionResult result, string key)
+        switch (message)
         {
-            var (value, version) = _data.GetValueOrDefault(key);
-            from.Reply(new VersionReply(result, value ?? "", version));
+            case GetVersion get:
+                var getResult = _data.ContainsKey(get.Key) ? VersionResult.Done : VersionResult.NoKey;
+                from.Reply(CreateReply(getResult, get.Key));
+                break;
+            case PutVersion put:
+                var putResult = ApplyPut(put);
+                from.Reply(CreateReply(putResult, put.Key));
+                break;
         }
+    }
+
+    private VersionResult ApplyPut(PutVersion put)
+    {
+        var isCurrentVersion = put.Version == _data.GetValueOrDefault(put.Key).Version;
+        if (!isCurrentVersion) return _data.ContainsKey(put.Key) ? VersionResult.WrongVersion : VersionResult.NoKey;
+
+        _data[put.Key] = (put.Value, put.Version + 1);
+        return VersionResult.Done;
+    }
+
+    private VersionReply CreateReply(VersionResult result, string key)
+    {
+        var (value, version) = _data.GetValueOrDefault(key);
+        return new VersionReply(result, value ?? "", version);
     }
 }
 
@@ -43,7 +56,7 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
 {
     internal const string Key = "lock";
 
-    private Task _last = Task.CompletedTask;
+    private Task _lastTurn = Task.CompletedTask;
 
     /// <summary>Whether the client has acquired and released the lock.</summary>
     public bool IsDone { get; private set; }
@@ -55,7 +68,11 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
     internal bool IsHolding { get; private set; }
 
     /// <summary>Acquires the lock and releases it, after this client's earlier turns.</summary>
-    internal Task TakeTurn() => _last = TakeTurnAfter(_last);
+    internal Task TakeTurn()
+    {
+        _lastTurn = TakeTurnAfter(_lastTurn);
+        return _lastTurn;
+    }
 
     /// <inheritdoc/>
     protected override void Start() => Spawn(TakeTurn);
@@ -65,10 +82,10 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
     {
     }
 
-    private async Task TakeTurnAfter(Task earlier)
+    private async Task TakeTurnAfter(Task earlierTurn)
     {
-        await earlier;
-        var version = await Lock();
+        await earlierTurn;
+        var version = await AcquireLock();
         IsHolding = true;
         await Sleep(10.Milliseconds());
         IsHolding = false;
@@ -78,26 +95,32 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
 
     /// <summary>Waits until it has the lock.</summary>
     /// <returns>The key's version while this client holds the lock.</returns>
-    private async Task<long> Lock()
+    private async Task<long> AcquireLock()
     {
         while (true)
         {
             IsRefused = false;
-            var (now, _) = await Ask(new GetVersion(Key));
-            var put = now.Value.Length == 0 ? await Put(UniqueName, now.Version) : VersionResult.WrongVersion;
+            var (lockState, _) = await CallServer(new GetVersion(Key));
+            var isFree = lockState.Value.Length == 0;
+            var putResult = isFree ? await Put(UniqueName, lockState.Version) : VersionResult.WrongVersion;
 
-            // After Maybe, the client holds the lock if the key contains its name.
-            var isMine = put == VersionResult.Done
-                || (put == VersionResult.Maybe && (await Ask(new GetVersion(Key))).Reply.Value == UniqueName);
+            var isMine = putResult == VersionResult.Done;
+            if (putResult == VersionResult.Maybe)
+            {
+                // The client holds the lock if the key contains its name.
+                var (stateAfterPut, _) = await CallServer(new GetVersion(Key));
+                isMine = stateAfterPut.Value == UniqueName;
+            }
+
             IsRefused = !isMine;
-            if (isMine) return now.Version + 1;
+            if (isMine) return lockState.Version + 1;
             await Sleep(50.Milliseconds());
         }
     }
 
     private async Task<VersionResult> Put(string value, long version)
     {
-        var (reply, attempts) = await Ask(new PutVersion(Key, value, version));
+        var (reply, attempts) = await CallServer(new PutVersion(Key, value, version));
 
         // The network may copy a request, too. Then the key has this put's own value.
         var isRepeated = attempts > 1 || reply.Value == value;
@@ -105,13 +128,13 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
         return isUnsure && rules.SayMaybe ? VersionResult.Maybe : reply.Result;
     }
 
-    internal async Task<(VersionReply Reply, int Attempts)> Ask(Message request)
+    internal async Task<(VersionReply Reply, int Attempts)> CallServer(Message request)
     {
         var attempts = new RetriedCall();
-        for (var sent = 1; ; sent++)
+        for (var attemptCount = 1; ; attemptCount++)
         {
-            if (await Call<VersionReply>(server, request, 100.Milliseconds(), attempts) is { } reply)
-                return (reply, sent);
+            var reply = await Call<VersionReply>(server, request, 100.Milliseconds(), attempts);
+            if (reply is not null) return (reply, attemptCount);
         }
     }
 }

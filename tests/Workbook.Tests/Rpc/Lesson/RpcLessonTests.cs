@@ -13,9 +13,9 @@ public sealed class RpcLessonTests
     {
         Assert.Equal(
             loss,
-            RpcFigures.ShareDoneAgain(loss, 5_000, RpcRules.All with { FilterDuplicates = false }),
+            RpcFigures.MeasureDuplicateShare(loss, 5_000, RpcRules.All with { FilterDuplicates = false }),
             tolerance: 0.02);
-        Assert.Equal(0, RpcFigures.ShareDoneAgain(loss, 500, RpcRules.All));
+        Assert.Equal(0, RpcFigures.MeasureDuplicateShare(loss, 500, RpcRules.All));
     }
 
     [Theory]

@@ -8,7 +8,7 @@ namespace Workbook.Rpc;
 internal sealed class NodeProcess : IDisposable
 {
     private readonly Process _process;
-    private readonly TaskCompletionSource _saysSomething = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _firstLinePrinted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _firstLine;
 
     /// <param name="name">The prefix for its lines in the log.</param>
@@ -25,12 +25,12 @@ internal sealed class NodeProcess : IDisposable
             StandardErrorEncoding = Encoding.UTF8,
         };
         _process = new Process { StartInfo = start };
-        _process.OutputDataReceived += (_, line) => Hear(line.Data, log);
-        _process.ErrorDataReceived += (_, line) => Hear(line.Data, log);
+        _process.OutputDataReceived += (_, line) => OnLinePrinted(line.Data, log);
+        _process.ErrorDataReceived += (_, line) => OnLinePrinted(line.Data, log);
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        Ended = ExitCode();
+        Ended = WaitForExit();
     }
 
     /// <summary>
@@ -39,25 +39,26 @@ internal sealed class NodeProcess : IDisposable
     /// <exception cref="PlatformNotSupportedException">
     /// The program is missing, as in a browser.
     /// </exception>
-    public static IReadOnlyList<string> Workbook
+    public static IReadOnlyList<string> WorkbookCommand
     {
         get
         {
-            var program = Places().FirstOrDefault(File.Exists) ?? throw new PlatformNotSupportedException(
+            var program = ListProgramPaths().FirstOrDefault(File.Exists) ?? throw new PlatformNotSupportedException(
                 "This starts programs of its own, and finds none: run it on your own machine, in the workbook's folder, after `dotnet build`.");
-            return [Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory()), program];
+            var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
+            return [dotnet, program];
         }
     }
 
     public string Name { get; }
 
-    /// <summary>Completes with its exit code, when all that it printed has been heard.</summary>
+    /// <summary>Completes with its exit code, once all its output has been logged.</summary>
     public Task<int> Ended { get; }
 
     /// <summary>The first line that it prints; null when it ends without one.</summary>
-    public async Task<string?> FirstLine(CancellationToken cancellation)
+    public async Task<string?> ReadFirstLine(CancellationToken cancellation)
     {
-        await Task.WhenAny(_saysSomething.Task, Ended).WaitAsync(cancellation).ConfigureAwait(false);
+        await Task.WhenAny(_firstLinePrinted.Task, Ended).WaitAsync(cancellation).ConfigureAwait(false);
         return _firstLine;
     }
 
@@ -77,27 +78,27 @@ internal sealed class NodeProcess : IDisposable
     public void Dispose() => _process.Dispose();
 
     /// <summary>The tool has the program beside the library; a clone has it in its build.</summary>
-    private static IEnumerable<string> Places()
+    private static IEnumerable<string> ListProgramPaths()
     {
         const string program = "Workbook.Cli.dll";
         var library = Path.GetDirectoryName(typeof(NodeProcess).Assembly.Location);
         if (library is not null) yield return Path.Combine(library, program);
-        foreach (var begin in (string?[])[library, Environment.CurrentDirectory])
+        foreach (var startFolder in (string?[])[library, Environment.CurrentDirectory])
         {
-            for (var folder = begin; folder is not null; folder = Path.GetDirectoryName(folder))
+            for (var folder = startFolder; folder is not null; folder = Path.GetDirectoryName(folder))
                 yield return Path.Combine(folder, "lib/Workbook.Cli/bin/Release/net10.0", program);
         }
     }
 
-    private void Hear(string? line, Action<string> log)
+    private void OnLinePrinted(string? line, Action<string> log)
     {
         if (line is null) return;
         _firstLine ??= line;
-        _saysSomething.TrySetResult();
+        _firstLinePrinted.TrySetResult();
         log($"{Name}: {line}");
     }
 
-    private async Task<int> ExitCode()
+    private async Task<int> WaitForExit()
     {
         await _process.WaitForExitAsync().ConfigureAwait(false);
         return _process.ExitCode;

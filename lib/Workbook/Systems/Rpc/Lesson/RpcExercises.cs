@@ -18,23 +18,24 @@ public static class RpcExercises
     public static ExerciseResult CheckForget(TimeSpan moment)
     {
         var records = RpcScenarios.ForgottenTooEarly(1).Run.Trace.Records.ToList();
-        var answered = First(TraceKind.Sent, message => message is KeyValueReply);
-        var heard = First(TraceKind.Delivered, message => message is KeyValueReply);
-        var told = First(TraceKind.Delivered, message => message is RpcRequest { SeenUpTo: > 0 });
-        if (moment < answered)
+        var replySentAt = FindFirstTime(TraceKind.Sent, message => message is KeyValueReply);
+        var replyReceivedAt = FindFirstTime(TraceKind.Delivered, message => message is KeyValueReply);
+        var acknowledgedAt = FindFirstTime(TraceKind.Delivered, message => message is RpcRequest { SeenUpTo: > 0 });
+
+        if (moment < replySentAt)
             return ExerciseResult.NotYet(
-                $"There is nothing to forget yet: the call is answered after {answered.TotalMilliseconds:0} ms.");
-        if (moment < heard)
+                $"There is nothing to forget yet: the call is answered after {replySentAt.TotalMilliseconds:0} ms.");
+        if (moment < replyReceivedAt)
             return ExerciseResult.NotYet(
                 "That reply is lost. The repeated call would look new, and the server would append again.");
-        if (moment < told) return ExerciseResult.NotYet("The client has the reply now. But how does the server know?");
-        return moment >= told + 1.Milliseconds()
-            ? ExerciseResult.NotYet("That is safe, but the server could have discarded it earlier.")
-            : ExerciseResult.Right(
-                "At that moment call #2 arrives, and tells the server that c1 has the reply to call #1.");
+        if (moment < acknowledgedAt)
+            return ExerciseResult.NotYet("The client has the reply now. But how does the server know?");
+        if (moment >= acknowledgedAt + 1.Milliseconds())
+            return ExerciseResult.NotYet("That is safe, but the server could have discarded it earlier.");
+        return ExerciseResult.Right(
+            "At that moment call #2 arrives, and tells the server that c1 has the reply to call #1.");
 
-        TimeSpan First(TraceKind kind, Func<Message, bool> picks) =>
-            records.First(
-                record => record.Kind == kind && record.Message is { } message && picks(message)).Time.SinceStart;
+        TimeSpan FindFirstTime(TraceKind kind, Func<Message?, bool> matches) =>
+            records.First(record => record.Kind == kind && matches(record.Message)).Time.SinceStart;
     }
 }

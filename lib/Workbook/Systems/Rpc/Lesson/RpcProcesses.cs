@@ -25,12 +25,12 @@ public static class RpcProcesses
     /// </exception>
     public static async Task<Table> KillServer()
     {
-        string[] who = ["server", "server, killed and started again", "client", "client"];
+        string[] processNames = ["server", "server, killed and started again", "client", "client"];
         var runs = await Task.WhenAll(KillServer(durableTable: true), KillServer(durableTable: false));
         return Table.Of(
             "What the processes say",
-            Enumerable.Range(0, who.Length),
-            ("process", row => who[row]),
+            Enumerable.Range(0, processNames.Length),
+            ("process", row => processNames[row]),
             ("replies on the disk", row => runs[0][row]),
             ("replies in memory", row => runs[1][row]));
     }
@@ -41,28 +41,31 @@ public static class RpcProcesses
     /// </summary>
     internal static async Task<IReadOnlyList<string>> KillServer(bool durableTable)
     {
-        const string remark = "“(.*)”$", answer = "^client: ((append|get) .*)$";
+        const string notePattern = "“(.*)”$";
+        const string answerPattern = "^client: ((append|get) .*)$";
         var disk = Directory.CreateTempSubdirectory("workbook-server-");
         var processes = new List<NodeProcess>();
-        string[] server =
-        [
-            "rpc-server",
-            "--folder",
-            disk.FullName,
-            .. durableTable ? Array.Empty<string>() : ["--replies-in-memory"],
-        ];
+        List<string> serverArgs = ["rpc-server", "--folder", disk.FullName];
+        if (!durableTable) serverArgs.Add("--replies-in-memory");
+
         try
         {
-            var (first, says) = Start("server", remark, [.. server, "--cut", "c1"]);
-            var address = await first.FirstLine(default).WaitAsync(Timeout)
+            var (firstServer, firstServerLines) = StartNode("server", notePattern, [.. serverArgs, "--cut", "c1"]);
+            var address = await firstServer.ReadFirstLine(CancellationToken.None).WaitAsync(Timeout)
                 ?? throw new IOException("The server did not start.");
-            var (_, hears) = Start(
-                "client", answer, "rpc-client", "--server", address, "--name", "c1", "append", "k", "a", "get", "k");
-            var before = await Next(says);
-            first.Kill();
-            await first.Ended;
-            var (_, saysThen) = Start("server", remark, [.. server, "--listen", address.Split(':')[^1]]);
-            return [before, await Next(saysThen), await Next(hears), await Next(hears)];
+
+            string[] clientArgs = ["rpc-client", "--server", address, "--name", "c1", "append", "k", "a", "get", "k"];
+            var (_, clientLines) = StartNode("client", answerPattern, clientArgs);
+            var actionBeforeKill = await ReadLine(firstServerLines);
+            firstServer.Kill();
+            await firstServer.Ended;
+
+            var port = address.Split(':')[^1];
+            var (_, secondServerLines) = StartNode("server", notePattern, [.. serverArgs, "--listen", port]);
+            var actionAfterRestart = await ReadLine(secondServerLines);
+            var appendAnswer = await ReadLine(clientLines);
+            var getAnswer = await ReadLine(clientLines);
+            return [actionBeforeKill, actionAfterRestart, appendAnswer, getAnswer];
         }
         finally
         {
@@ -76,17 +79,19 @@ public static class RpcProcesses
             BusyFiles.Discard(disk.FullName);
         }
 
-        (NodeProcess Process, ChannelReader<string> Says) Start(string name, string kind, params string[] arguments)
+        // The channel gets the pattern's first group from each line that matches.
+        (NodeProcess Process, ChannelReader<string> Lines) StartNode(string name, string pattern, string[] arguments)
         {
-            var says = Channel.CreateUnbounded<string>();
-            var process = new NodeProcess(name, [.. NodeProcess.Workbook, "node", .. arguments], text =>
+            var lines = Channel.CreateUnbounded<string>();
+            var process = new NodeProcess(name, [.. NodeProcess.WorkbookCommand, "node", .. arguments], text =>
             {
-                if (Regex.Match(text, kind) is { Success: true } found) says.Writer.TryWrite(found.Groups[1].Value);
+                var match = Regex.Match(text, pattern);
+                if (match.Success) lines.Writer.TryWrite(match.Groups[1].Value);
             });
             processes.Add(process);
-            return (process, says.Reader);
+            return (process, lines.Reader);
         }
 
-        static Task<string> Next(ChannelReader<string> says) => says.ReadAsync().AsTask().WaitAsync(Timeout);
+        static Task<string> ReadLine(ChannelReader<string> lines) => lines.ReadAsync().AsTask().WaitAsync(Timeout);
     }
 }

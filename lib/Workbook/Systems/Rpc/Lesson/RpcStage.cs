@@ -10,11 +10,12 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 {
     internal const string Key = "x";
 
-    private const string LostReply = "1ms c1 append a; 17ms lose message 1 from server to c1";
+    private const string LostReplyScript = "1ms c1 append a; 17ms lose message 1 from server to c1";
 
-    private RpcCaptions Explanation => field ??= new(this);
+    private RpcCaptions CallCaptions => field ??= new(this);
 
-    private RpcStagePicture Calls => field ??= new(Run, savesReplies: Without != nameof(RpcRules.FilterDuplicates));
+    private RpcStagePicture CallPicture =>
+        field ??= new(Run, savesReplies: Without != nameof(RpcRules.FilterDuplicates));
 
     protected internal override string Title => "Was the call carried out?";
 
@@ -43,7 +44,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
             {
                 Button = "Append “a”, and lose the reply",
                 Move = "c1 append a",
-                Script = LostReply,
+                Script = LostReplyScript,
                 Until = 30.Milliseconds(),
             },
             new GuidedStep(
@@ -64,7 +65,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 + "table, under the client's name and the number. The reply is lost, as before.")
             {
                 Button = "Save replies",
-                Script = $"seed 1; {LostReply}",
+                Script = $"seed 1; {LostReplyScript}",
                 Until = 30.Milliseconds(),
             },
             new GuidedStep(
@@ -80,10 +81,10 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
     protected internal override Scoreboard Score => new(
         "A change runs at most once.",
         Broken is null,
-        ($"{Calls.Watched?.Attempts ?? 0}×", "sent"),
-        ($"{Calls.Watched?.Executions.Count ?? 0}×", "run"));
+        ($"{CallPicture.ScoreboardCall?.Attempts ?? 0}×", "sent"),
+        ($"{CallPicture.ScoreboardCall?.Executions.Count ?? 0}×", "run"));
 
-    protected internal override StageView Picture => Calls.Current;
+    protected internal override StageView Picture => CallPicture.View;
 
     protected internal override string People => "c1 Alice, c2 Bob";
 
@@ -98,15 +99,17 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Button("c1", "append a", client => client.Append(Key, "a")),
-        Button("c1", "erase", client => client.Put(Key, "")),
-        Button("c2", "append b", client => client.Append(Key, "b")),
-        Button("c2", "read", client => client.Get(Key)) with { IsRead = true },
+        CreateButton("c1", "append a", client => client.Append(Key, "a")),
+        CreateButton("c1", "erase", client => client.Put(Key, "")),
+        CreateButton("c2", "append b", client => client.Append(Key, "b")),
+        CreateButton("c2", "read", client => client.Get(Key)) with { IsRead = true },
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
-    [
-        new("make a client ask a third time for work that is already done", () => Explanation.IsKeptWaiting)
+        [ThirdAttemptChallenge, LateCallChallenge, ForgottenCallChallenge];
+
+    private Challenge ThirdAttemptChallenge =>
+        new("make a client ask a third time for work that is already done", () => CallCaptions.HasAskedThreeTimes)
         {
             Hint = "The server must hear the client once, and the client must never hear the server.",
             Lesson = "A lost request, a lost reply and a dead server all look the same to the client: silence. "
@@ -118,8 +121,10 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 40ms cut c1 server — Don't let c1 find out by asking again.
                 """,
             Missed = () => AreAllCallsOver ? "No client waits for a reply any more, so nobody will ask again." : null,
-        },
-        new("make an old call undo a newer one", () => Broken is not null && Explanation.IsOvertaken)
+        };
+
+    private Challenge LateCallChallenge =>
+        new("make an old call undo a newer one", () => Broken is not null && CallCaptions.HasLateCallArrived)
         {
             Hint = "The server drops a saved reply when its client's next call arrives. Is every attempt gone by then?",
             Lesson = "A request that seems lost may only be late, and its saved reply may be gone by then. So the "
@@ -131,13 +136,15 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 130ms c1 append a — The second attempt has worked, so c1 moves on.
                 160ms release message 1 from c1 to server — Will the old request erase the a?
                 """,
-            Missed = NoTryLeft,
+            Missed = ExplainNoAttemptLeft,
             Stopped = record => record.Event is OldCallIgnored
                 ? "The server has dropped this call's reply, but it still knows that the call's number is old."
                 : null,
-        },
+        };
+
+    private Challenge ForgottenCallChallenge =>
         new("make the server forget a call in a crash, and execute it again",
-            () => Broken is not null && Explanation.IsFromEarlierBoot(Explanation.Server.LastDone!))
+            () => Broken is not null && CallCaptions.IsFromEarlierBoot(CallCaptions.Server.LastExecutedCall!))
         {
             Hint = "x is on disk. Suppose that the saved replies are only in memory. When are they needed?",
             Lesson = "The data survived the crash, but no saved reply did, so the duplicate looked new. "
@@ -149,13 +156,9 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 30ms crash server — The server has saved the reply, but only in memory.
                 50ms restart server — What does it still know?
                 """,
-            Missed = NoTryLeft,
-            Stopped = record => Explanation.Recognized(record) is { } call && Explanation.IsFromEarlierBoot(call)
-                ? $"The server still knows {RpcCaptions.Name(call)}, "
-                    + "because it wrote the reply to disk together with x."
-                : null,
-        },
-    ];
+            Missed = ExplainNoAttemptLeft,
+            Stopped = ExplainDurableReply,
+        };
 
     private bool AreAllCallsOver => Run.Requests.Count > 0 && Run.Requests.All(request => !request.IsOpen);
 
@@ -171,45 +174,68 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
         RpcServer => new(""),
-        RpcClient { IsWaiting: true } when Explanation.LatestCalls.TryGetValue(process.Self, out var last) =>
-            new("waits", Emphasis.Active, process.Self == "c1" ? 0 : 1)
+        RpcClient { IsWaiting: true } when CallCaptions.LatestCalls.TryGetValue(process.Self, out var call) =>
+            new("waits", Emphasis.Active, Hue: process.Self == "c1" ? 0 : 1)
             {
-                Countdown = (last.Sent, 100.Milliseconds()),
+                Countdown = (call.LastSentAt, 100.Milliseconds()),
             },
         _ => new("client"),
     };
 
     protected internal override string? Label(Message message) => message switch
     {
-        RpcRequest request => Words(request.Body),
-        KeyValueReply reply => Answer(reply),
+        RpcRequest request => DescribeCall(request.Body),
+        KeyValueReply reply => DescribeReply(reply),
         _ => null,
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        Calls.Follow(record);
-        return Explanation.Explain(record);
+        CallPicture.ApplyRecord(record);
+        return CallCaptions.Explain(record);
     }
 
     /// <summary>The property is judged at each execution, before any client could notice.</summary>
     protected internal override Violation? Judge() => null;
 
     /// <summary>A call with its number: <c>#1: append a</c>.</summary>
-    internal static string Words(KeyValueRequest call) =>
-        $"#{call.Sequence}: {call switch { Append append => $"append {append.Value}", Put => "erase", _ => "read" }}";
+    internal static string DescribeCall(KeyValueRequest call)
+    {
+        var operation = call switch
+        {
+            Append append => $"append {append.Value}",
+            Put => "erase",
+            _ => "read",
+        };
+        return $"#{call.Sequence}: {operation}";
+    }
 
-    /// <summary>
-    /// A late attempt has left the network a moment before the server executes it.
-    /// </summary>
-    private string? NoTryLeft() =>
-        AreAllCallsOver && !Explanation.IsOvertaken && !Run.Network.Coming().Any(sent => sent.Message is RpcRequest)
-            ? "The call is over, and none of its attempts is left in the network."
-            : null;
+    private string? ExplainDurableReply(TraceRecord record)
+    {
+        var call = CallCaptions.FindDuplicateCall(record);
+        if (call is null || !CallCaptions.IsFromEarlierBoot(call)) return null;
+        return $"The server still knows {RpcCaptions.NameOf(call)}, "
+            + "because it wrote the reply to disk together with x.";
+    }
 
-    private static string Answer(KeyValueReply reply) =>
-        reply is { Err: Err.Ok, Value: null } ? "done" : RpcCaptions.Quoted(reply.Value);
+    private string? ExplainNoAttemptLeft()
+    {
+        if (!AreAllCallsOver) return null;
 
-    private static ClientOperation Button(NodeId client, string name, Func<RpcClient, Task<KeyValueReply>> call) =>
-        new(client, name, async process => Answer(await call((RpcClient)process)));
+        // A late attempt leaves the network a moment before the server executes it.
+        if (CallCaptions.HasLateCallArrived) return null;
+        if (Run.Network.Coming().Any(delivery => delivery.Message is RpcRequest)) return null;
+        return "The call is over, and none of its attempts is left in the network.";
+    }
+
+    private static string DescribeReply(KeyValueReply reply) =>
+        reply is { Err: Err.Ok, Value: null } ? "done" : RpcCaptions.Quote(reply.Value);
+
+    private static ClientOperation CreateButton(
+        NodeId client, string name, Func<RpcClient, Task<KeyValueReply>> call) =>
+        new(client, name, async process =>
+        {
+            var reply = await call((RpcClient)process);
+            return DescribeReply(reply);
+        });
 }

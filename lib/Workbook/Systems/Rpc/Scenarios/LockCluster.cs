@@ -6,7 +6,7 @@ namespace Workbook.Rpc;
 /// <summary>A server with versions, and clients that each take its lock when they boot.</summary>
 internal sealed class LockCluster : Cluster<LockCluster>
 {
-    private static readonly Property HonestFailure = new(
+    private static readonly Property DefiniteFailure = new(
         "Definite failure", "A put that is reported as failed has not happened.", "A client locks itself out");
 
     private static readonly Property MutualExclusion = new(
@@ -34,7 +34,7 @@ internal sealed class LockCluster : Cluster<LockCluster>
         run.Add(RpcCluster.Server, () => new VersionServer());
         foreach (var name in _clients) run.Add(name, () => new LockClient(RpcCluster.Server, rules ?? RpcRules.All));
         run.Operations = [.. _clients.Select(name => new ClientOperation(name, "take the lock", TakeTurn))];
-        run.Always(LockedOut).Always(TwoHolders);
+        run.Always(FindLockedOutClient).Always(FindTwoHolders);
         run.Network.Sending += CheckAnswer;
     }
 
@@ -46,41 +46,55 @@ internal sealed class LockCluster : Cluster<LockCluster>
     private string? Holder => Run.Process<VersionServer>(RpcCluster.Server)[LockClient.Key];
 
     /// <summary>A client that has not had the lock yet, in one sentence; or null.</summary>
-    public string? Waiting() => Clients.Where(client => !client.IsDone)
-        .Select(client => $"{client.Self} still waits for the lock").FirstOrDefault();
+    public string? DescribeWaitingClient()
+    {
+        var waitingClient = Clients.FirstOrDefault(client => !client.IsDone);
+        return waitingClient is null ? null : $"{waitingClient.Self} still waits for the lock";
+    }
 
     /// <summary>Every client must get the lock, and in the end it must be free.</summary>
     public override LockCluster Quiesce()
     {
-        if (base.Quiesce().Run.IsTruncated) return this;
-        Run.Eventually(
-            Property.Answered, () => Waiting() ?? (Holder == "" ? null : "The lock is taken"), LivenessTimeout)
-            .RunToDeadlines();
+        base.Quiesce();
+        if (Run.IsTruncated) return this;
+
+        Run.Eventually(Property.Answered, DescribeUnfinishedWork, LivenessTimeout).RunToDeadlines();
         return this;
+
+        string? DescribeUnfinishedWork()
+        {
+            if (DescribeWaitingClient() is { } sentence) return sentence;
+            return Holder == "" ? null : "The lock is taken";
+        }
     }
 
     /// <summary>Gets and puts beside the lock, with old, current and future versions.</summary>
-    public IEnumerable<ClientOperation> OtherRequests(Rng random) =>
-        _clients.Select(name => new ClientOperation(name, "use another key", async client =>
-        {
-            var key = random.Pick(["x", "y"]);
-            var version = Math.Max(0, Lookup(key).Version + random.Pick([-1, 0, 0, 1]));
-            var put = new PutVersion(key, random.Pick(["", "a", "b"]), version);
-            var (reply, _) = await ((LockClient)client).Ask(random.Pick<Message>([put, new GetVersion(key)]));
-            return $"{reply.Result}";
-        }));
+    public IEnumerable<ClientOperation> CreateOtherRequests(Rng random) =>
+        _clients.Select(name =>
+            new ClientOperation(name, "use another key", client => SendRandomRequest(client, random)));
 
-    private VersionReply Lookup(string key) => _model.GetValueOrDefault(key, new(VersionResult.NoKey));
+    private async Task<string> SendRandomRequest(Process client, Rng random)
+    {
+        var key = random.Pick(["x", "y"]);
+        var versionOffset = random.Pick([-1, 0, 0, 1]);
+        var version = Math.Max(0, ReadModel(key).Version + versionOffset);
+        var put = new PutVersion(key, random.Pick(["", "a", "b"]), version);
+        var request = random.Pick<Message>([put, new GetVersion(key)]);
+        var (reply, _) = await ((LockClient)client).CallServer(request);
+        return $"{reply.Result}";
+    }
+
+    private VersionReply ReadModel(string key) => _model.GetValueOrDefault(key, new(VersionResult.NoKey));
 
     /// <summary>Compares each answer with a model, at the moment when it is sent.</summary>
-    private void CheckAnswer(Delivery sent)
+    private void CheckAnswer(Delivery delivery)
     {
-        if (!sent.IsAnswer) _requests[(sent.From.Id, sent.Call)] = sent.Message;
-        if (sent.Message is not VersionReply reply) return;
-        var request = _requests.GetValueOrDefault((sent.To.Id, sent.Call));
+        if (!delivery.IsAnswer) _requests[(delivery.From.Id, delivery.Call)] = delivery.Message;
+        if (delivery.Message is not VersionReply reply) return;
+        var request = _requests.GetValueOrDefault((delivery.To.Id, delivery.Call));
         var expected = request switch
         {
-            GetVersion get => Lookup(get.Key),
+            GetVersion get => ReadModel(get.Key),
             PutVersion put => reply with { Result = ApplyToModel(put) },
             _ => reply,
         };
@@ -89,7 +103,7 @@ internal sealed class LockCluster : Cluster<LockCluster>
 
     private VersionResult ApplyToModel(PutVersion put)
     {
-        var version = Lookup(put.Key).Version;
+        var version = ReadModel(put.Key).Version;
         if (put.Version != version) return version == 0 ? VersionResult.NoKey : VersionResult.WrongVersion;
         _model[put.Key] = new(VersionResult.Done, put.Value, version + 1);
         return VersionResult.Done;
@@ -101,11 +115,17 @@ internal sealed class LockCluster : Cluster<LockCluster>
         return "done";
     }
 
-    private Violation? LockedOut() => Clients.Any(client => client.IsRefused && client.Self.Name == Holder)
-        ? new(HonestFailure, $"{Holder} holds the lock but thinks that its put failed, so it will never release it.")
-        : null;
+    private Violation? FindLockedOutClient()
+    {
+        if (!Clients.Any(client => client.IsRefused && client.Self.Name == Holder)) return null;
+        var sentence = $"{Holder} holds the lock but thinks that its put failed, so it will never release it.";
+        return new(DefiniteFailure, sentence);
+    }
 
-    private Violation? TwoHolders() => Clients.Where(client => client.IsHolding).ToList() is [var first, var other, ..]
-        ? new(MutualExclusion, $"{first.Self} and {other.Self} both hold the lock.")
-        : null;
+    private Violation? FindTwoHolders()
+    {
+        var holders = Clients.Where(client => client.IsHolding).ToList();
+        if (holders.Count < 2) return null;
+        return new(MutualExclusion, $"{holders[0].Self} and {holders[1].Self} both hold the lock.");
+    }
 }

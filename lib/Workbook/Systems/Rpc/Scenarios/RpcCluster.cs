@@ -29,7 +29,8 @@ public sealed class RpcCluster : StoreCluster<RpcCluster>
     {
         Run.View = RpcDiagrams.View;
         Run.Add(Server, () => new RpcServer(rules ?? RpcRules.All, handling ?? Delay.Constant(1.Milliseconds())));
-        AddClients(clients, () => new RpcClient(Server, clientId: rules is { OwnClientId: false } ? "c" : null));
+        var sharedClientId = rules is { OwnClientId: false } ? "c" : null;
+        AddClients(clients, () => new RpcClient(Server, clientId: sharedClientId));
     }
 
     /// <inheritdoc/>

@@ -9,24 +9,24 @@ internal static class RpcDiagrams
     public static TraceView View { get; } = new()
     {
         Title = "Calls to a server",
-        Label = Label,
+        Label = LabelOf,
         ColorBy = message => (message as RpcRequest)?.Body.Sequence,
-        Mark = record => record.Event is LinkSlowed link ? link.IsRepair ? "fast again" : "slow link" : record.Text,
+        Mark = MarkOf,
         Describes = Describe,
     };
 
     /// <summary>Follows the writes of a scripted scenario, and their duplicates.</summary>
     public static string? ExplainCall(Simulation run, TraceRecord record) => record switch
     {
-        { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get and var call } } => IsRepeated(run, record)
-            ? $"{record.Node} has no reply yet, so it sends call #{call.Sequence} again."
+        { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get } request } => IsRepeated(run, record)
+            ? $"{record.Node} has no reply yet, so it sends call #{request.Body.Sequence} again."
             : $"{Describe(record)}.",
         { Kind: TraceKind.Dropped, Message: KeyValueReply } => "The server executes the call, but its reply is lost.",
         { Event: NodeCrashed } => "The server crashes, and loses everything that is only in memory.",
         { Event: ReplyRepeated } => "The server has a saved reply for this client ID and number, and just sends that.",
         { Event: OldCallIgnored } => "The late copy arrives. Its number is old, so the server ignores it.",
-        { Event: WriteExecuted } when Until(run, record).Count(IsWrite) > Writes(Until(run, record)) =>
-            $"The other copy of call #{LatestCall(run, record)} looks new, so the server executes it, too. "
+        { Event: WriteExecuted } when HasDuplicateExecution(RecordsUpTo(run, record)) =>
+            $"The other copy of call #{FindLatestCallNumber(run, record)} looks new, so the server executes it, too. "
             + $"Now {record.Text}.",
         _ => null,
     };
@@ -45,19 +45,27 @@ internal static class RpcDiagrams
         _ => null,
     };
 
-    private static string Label(Message message) => message switch
+    private static string? MarkOf(TraceRecord record) => record.Event switch
+    {
+        LinkSlowed { IsRepair: true } => "fast again",
+        LinkSlowed => "slow link",
+        _ => record.Text,
+    };
+
+    private static string LabelOf(Message message) => message switch
     {
         RpcRequest { Body: var call } => $"#{call.Sequence}: {StoreWords.Of(call)}",
         GetVersion get => $"read “{get.Key}”",
         PutVersion put => $"put “{put.Value}” if version {put.Version}",
         VersionReply { Result: VersionResult.WrongVersion } => "wrong version",
-        VersionReply reply => $"{(reply.Value.Length == 0 ? "free" : $"“{reply.Value}”")}, version {reply.Version}",
+        VersionReply { Value: "" } reply => $"free, version {reply.Version}",
+        VersionReply reply => $"“{reply.Value}”, version {reply.Version}",
         _ => StoreWords.Of(message),
     };
 
     private static string? Describe(TraceRecord record) => record switch
     {
-        { Message: RpcRequest } => $"{record.Node} sends call {Label(record.Message)}",
+        { Message: RpcRequest } => $"{record.Node} sends call {LabelOf(record.Message)}",
         { Message: GetVersion } => $"{record.Node} asks who holds the lock",
         { Message: KeyValueReply { Value: null } } => $"the server tells {record.Peer} that the call is done",
         { Message: KeyValueReply } => $"the server answers {record.Peer}'s get",
@@ -67,19 +75,27 @@ internal static class RpcDiagrams
         _ => null,
     };
 
-    private static bool IsWrite(TraceRecord record) => record.Event is WriteExecuted;
+    private static bool HasDuplicateExecution(IEnumerable<TraceRecord> records)
+    {
+        var executionCount = records.Count(record => record.Event is WriteExecuted);
+        var distinctWrites = records
+            .Where(record => record is { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get } })
+            .DistinctBy(record => record.Message);
+        return executionCount > distinctWrites.Count();
+    }
 
-    private static int Writes(IEnumerable<TraceRecord> records) => records
-        .Where(record => record is { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get } })
-        .DistinctBy(record => record.Message).Count();
-
-    private static long? LatestCall(Simulation run, TraceRecord record) => Until(run, record)
-        .Where(earlier => earlier.Kind == TraceKind.Delivered)
-        .Select(earlier => earlier.Message).OfType<RpcRequest>().LastOrDefault()?.Body.Sequence;
+    private static long? FindLatestCallNumber(Simulation run, TraceRecord record)
+    {
+        var deliveredRequests = RecordsUpTo(run, record)
+            .Where(earlier => earlier.Kind == TraceKind.Delivered)
+            .Select(earlier => earlier.Message)
+            .OfType<RpcRequest>();
+        return deliveredRequests.LastOrDefault()?.Body.Sequence;
+    }
 
     private static bool IsRepeated(Simulation run, TraceRecord sent) =>
-        Until(run, sent).Count(record => record.Kind == TraceKind.Sent && record.Message == sent.Message) > 1;
+        RecordsUpTo(run, sent).Count(record => record.Kind == TraceKind.Sent && record.Message == sent.Message) > 1;
 
-    private static IEnumerable<TraceRecord> Until(Simulation run, TraceRecord last) =>
+    private static IEnumerable<TraceRecord> RecordsUpTo(Simulation run, TraceRecord last) =>
         run.Trace.Records.TakeWhile(record => record.Index <= last.Index);
 }

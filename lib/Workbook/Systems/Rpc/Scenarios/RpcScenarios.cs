@@ -9,18 +9,18 @@ namespace Workbook.Rpc;
 /// </summary>
 public static class RpcScenarios
 {
-    private static readonly TimeSpan Until = 800.Milliseconds();
+    private static readonly TimeSpan ChaosDuration = 800.Milliseconds();
 
-    private static readonly NetworkOptions Steady = new() { Delay = Delay.Constant(10.Milliseconds()) };
+    private static readonly NetworkOptions SteadyNetwork = new() { Delay = Delay.Constant(10.Milliseconds()) };
 
-    private static readonly StoreWorkload Load = new()
+    private static readonly StoreWorkload ChaosWorkload = new()
     {
         Keys = ["x", "y"],
         Every = 40.Milliseconds(),
         Gets = 0.4,
         Appends = 0.4,
         Puts = 0.2,
-        Until = Until,
+        Until = ChaosDuration,
     };
 
     /// <summary>
@@ -30,12 +30,17 @@ public static class RpcScenarios
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static ScenarioRun Chaos(Schedule schedule, RpcRules? rules = null)
     {
-        var late = Delay.Uniform(0.Milliseconds(), 300.Milliseconds());
-        var network = new NetworkOptions { Loss = 0.05, Duplication = 0.05, Reordering = 0.1, ReorderDelay = late };
-        var store = new RpcCluster(2, schedule, rules, network, Delay.Uniform(0.Milliseconds(), 10.Milliseconds()));
-        var crashes =
-            new FaultProfile { Until = Until, CrashEvery = 200.Milliseconds(), RestartAfter = 20.Milliseconds() };
-        return store.Play(Load, crashes.Draw(schedule.Seed, store.Servers));
+        var delay = Delay.Uniform(0.Milliseconds(), 300.Milliseconds());
+        var network = new NetworkOptions { Loss = 0.05, Duplication = 0.05, Reordering = 0.1, ReorderDelay = delay };
+        var handling = Delay.Uniform(0.Milliseconds(), 10.Milliseconds());
+        var store = new RpcCluster(clients: 2, schedule, rules, network, handling);
+        var crashes = new FaultProfile
+        {
+            Until = ChaosDuration,
+            CrashEvery = 200.Milliseconds(),
+            RestartAfter = 20.Milliseconds(),
+        };
+        return store.Play(ChaosWorkload, crashes.Draw(schedule.Seed, store.Servers));
     }
 
     /// <summary>
@@ -43,62 +48,81 @@ public static class RpcScenarios
     /// puts 20. Finally the slow copy arrives, and c1 reads the key.
     /// </summary>
     /// <inheritdoc cref="Chaos" path="/param"/>
-    public static ScenarioRun LatePut(Schedule schedule, RpcRules? rules = null) =>
-        Script(new(1, schedule, rules), rules, "An old put overwrites a newer one", expected: "20", store =>
+    public static ScenarioRun LatePut(Schedule schedule, RpcRules? rules = null)
+    {
+        var store = new RpcCluster(clients: 1, schedule, rules);
+        return PlayScript(store, rules, "An old put overwrites a newer one", expected: "20", () =>
         {
-            store.SlowOneWay("c1", RpcCluster.Server, 240.Milliseconds());
-            store.Run.At(50.Milliseconds(), () => store.SlowOneWay("c1", RpcCluster.Server, -240.Milliseconds()));
+            var extraDelay = 240.Milliseconds();
+            store.SlowOneWay("c1", RpcCluster.Server, extraDelay);
+            store.Run.At(50.Milliseconds(), () => store.SlowOneWay("c1", RpcCluster.Server, -extraDelay));
             store.Put("k", "10").Put("k", "20").RunFor(150.Milliseconds());
         });
+    }
 
     /// <summary>
     /// c1 appends to a key, and the reply is lost. The server reboots before c1 asks again.
     /// </summary>
     /// <inheritdoc cref="Chaos" path="/param"/>
-    public static ScenarioRun ServerRestarts(Schedule schedule, RpcRules? rules = null) =>
-        Script(new(1, schedule, rules), rules, "The server appends again after a crash", expected: "a", store =>
+    public static ScenarioRun ServerRestarts(Schedule schedule, RpcRules? rules = null)
+    {
+        var store = new RpcCluster(clients: 1, schedule, rules);
+        return PlayScript(store, rules, "The server appends again after a crash", expected: "a", () =>
         {
             LoseReplies(store.Run, from: TimeSpan.Zero);
             store.Run.At(60.Milliseconds(), () => store.Crash(RpcCluster.Server));
             store.Run.At(80.Milliseconds(), () => store.Restart(RpcCluster.Server));
             store.Append("k", "a");
         });
+    }
 
     /// <summary>c1 appends to a key. The reply is lost, so c1 sends the call again.</summary>
     /// <inheritdoc cref="Chaos" path="/param"/>
-    public static ScenarioRun ForgottenTooEarly(Schedule schedule, RpcRules? rules = null) =>
-        Script(new(1, schedule, rules), rules, "A lost reply makes the server append twice", expected: "a", store =>
+    public static ScenarioRun ForgottenTooEarly(Schedule schedule, RpcRules? rules = null)
+    {
+        var store = new RpcCluster(clients: 1, schedule, rules);
+        return PlayScript(store, rules, "A lost reply makes the server append twice", expected: "a", () =>
         {
             LoseReplies(store.Run, from: TimeSpan.Zero);
             store.Append("k", "a");
         });
+    }
 
     /// <summary>c1 appends to a key, and asks again while the handler is still running.</summary>
     /// <inheritdoc cref="Chaos" path="/param"/>
-    public static ScenarioRun SlowHandler(Schedule schedule, RpcRules? rules = null) => Script(
-        new(1, schedule, rules, handling: Delay.Constant(150.Milliseconds())),
-        rules, "A slow append runs twice", expected: "a", store => store.Append("k", "a").RunFor(100.Milliseconds()));
+    public static ScenarioRun SlowHandler(Schedule schedule, RpcRules? rules = null)
+    {
+        var store = new RpcCluster(clients: 1, schedule, rules, handling: Delay.Constant(150.Milliseconds()));
+        return PlayScript(store, rules, "A slow append runs twice", expected: "a",
+            () => store.Append("k", "a").RunFor(100.Milliseconds()));
+    }
 
     /// <summary>c1 puts 1, and c2 puts 2, each in its first call. Then c1 reads the key.</summary>
     /// <inheritdoc cref="Chaos" path="/param"/>
-    public static ScenarioRun TwoClientsOneId(Schedule schedule, RpcRules? rules = null) => Script(
-        new(2, schedule, rules),
-        rules, "c2's put is lost", expected: "2", store => store.Put("k", "1").Put("k", "2", client: "c2"));
+    public static ScenarioRun TwoClientsOneId(Schedule schedule, RpcRules? rules = null)
+    {
+        var store = new RpcCluster(clients: 2, schedule, rules);
+        return PlayScript(store, rules, "c2's put is lost", expected: "2",
+            () => store.Put("k", "1").Put("k", "2", client: "c2"));
+    }
 
     /// <summary>
     /// Two clients want a lock, which is a key with versions. One message in ten is lost.
     /// </summary>
     /// <inheritdoc cref="Chaos" path="/param"/>
-    public static ScenarioRun Lock(Schedule schedule, RpcRules? rules = null) =>
-        Lock(new LockCluster(new(schedule, Steady with { Loss = 0.1 }), clients: 2, rules));
+    public static ScenarioRun Lock(Schedule schedule, RpcRules? rules = null)
+    {
+        var run = new Simulation(schedule, SteadyNetwork with { Loss = 0.1 });
+        return PlayLockTurns(new LockCluster(run, clients: 2, rules));
+    }
 
     /// <summary>c1 takes a lock with a versioned put, and the reply is lost.</summary>
     /// <inheritdoc cref="Chaos" path="/param"/>
     public static ScenarioRun LockWithLostReply(Schedule schedule, RpcRules? rules = null)
     {
-        var run = new Simulation(schedule, Steady);
+        var run = new Simulation(schedule, SteadyNetwork);
         LoseReplies(run, from: 25.Milliseconds());
-        return Lock(new LockCluster(run, clients: 1, rules));
+        return PlayLockTurns(new LockCluster(run, clients: 1, rules));
     }
 
     /// <summary>The <see cref="HardScenario"/>, for at-most-once calls.</summary>
@@ -107,7 +131,8 @@ public static class RpcScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var handling = Delay.Uniform(TimeSpan.Zero, random.Pick([1, 10, 250]).Milliseconds());
-        var store = new RpcCluster(random.Next(1, 5), schedule, rules, handling: handling).ExpectFaultCoverage();
+        var clients = random.Next(1, 5);
+        var store = new RpcCluster(clients, schedule, rules, handling: handling).ExpectFaultCoverage();
         store.Run.Operations = [.. store.RequestsOn("x"), .. store.RequestsOn("y")];
         return HardScenario.Play(store, new Swarm(Request: 25.Milliseconds(), Timeout: 200.Milliseconds()));
     }
@@ -119,14 +144,17 @@ public static class RpcScenarios
     /// <inheritdoc cref="Chaos" path="/param"/>
     public static ScenarioRun HardLock(Schedule schedule, RpcRules? rules = null)
     {
-        var locks = new LockCluster(new(schedule, Steady), new Rng(schedule.Seed).Fork("cluster").Next(1, 5), rules);
-        locks.Run.Operations = [.. locks.Run.Operations, .. locks.OtherRequests(new Rng(schedule.Seed).Fork("keys"))];
+        var clients = new Rng(schedule.Seed).Fork("cluster").Next(1, 5);
+        var locks = new LockCluster(new Simulation(schedule, SteadyNetwork), clients, rules);
+        var otherRequests = locks.CreateOtherRequests(new Rng(schedule.Seed).Fork("keys"));
+        locks.Run.Operations = [.. locks.Run.Operations, .. otherRequests];
+
         var swarm = new Swarm(Request: 70.Milliseconds(), Timeout: 300.Milliseconds());
         return HardScenario.Play(locks, swarm with { Kinds = FaultKinds.All & ~FaultKinds.Crashes });
     }
 
-    private static ScenarioRun Lock(LockCluster locks) =>
-        locks.Play(_ => locks.Run.Eventually(Property.Answered, locks.Waiting, 10.Seconds()));
+    private static ScenarioRun PlayLockTurns(LockCluster locks) =>
+        locks.Play(_ => locks.Run.Eventually(Property.Answered, locks.DescribeWaitingClient, 10.Seconds()));
 
     private static void LoseReplies(Simulation run, TimeSpan from)
     {
@@ -137,22 +165,23 @@ public static class RpcScenarios
     /// <summary>
     /// Plays the writes, lets c1 read k, and puts the checker's verdict in words.
     /// </summary>
-    private static ScenarioRun Script(
-        RpcCluster store, RpcRules? rules, string headline, string expected, Action<RpcCluster> writes)
+    private static ScenarioRun PlayScript(
+        RpcCluster store, RpcRules? rules, string headline, string expected, Action sendWrites)
     {
-        string? found = null;
+        string? actual = null;
         store.DrawFromNow([.. store.Clients, RpcCluster.Server]);
-        var played = store.Explain(record => RpcDiagrams.ExplainCall(store.Run, record)).Play(_ =>
+        store.Explain(record => RpcDiagrams.ExplainCall(store.Run, record));
+        var result = store.Play(_ =>
         {
-            writes(store);
-            found = store.Get("k");
+            sendWrites();
+            actual = store.Get("k");
         });
-        if (played.Broken is not { } broken) return played;
-        var sentence = $"c1 reads “{found}” instead of “{expected}”{Because(rules)}.";
-        return played.WithViolation(new(broken.Property, sentence) { Headline = headline });
+        if (result.Broken is not { } violation) return result;
+        var sentence = $"c1 reads “{actual}” instead of “{expected}”{DescribeCause(rules)}.";
+        return result.WithViolation(new(violation.Property, sentence) { Headline = headline });
     }
 
-    private static string Because(RpcRules? rules) => rules switch
+    private static string DescribeCause(RpcRules? rules) => rules switch
     {
         { FilterDuplicates: false } => ", because the server executes every copy of a call",
         { KeepUntilSeen: false } => ", because the server discarded its reply before c1 had it",
