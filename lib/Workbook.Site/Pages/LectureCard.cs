@@ -41,9 +41,21 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     internal bool IsExtra => Name.StartsWith("extra-", StringComparison.Ordinal);
 
     /// <summary>Its short name: <c>5</c>, <c>lab 2</c>, <c>lock lab</c>, or its topic.</summary>
-    public string Short => IsLab && Name.Split('-')[1] is var lab
-        ? lab.All(char.IsAsciiDigit) ? $"lab {lab}" : $"{lab} lab"
-        : Number is { } number ? (number.TrimStart('0') is { Length: > 0 } digits ? digits : "0") : Topic;
+    public string Short
+    {
+        get
+        {
+            if (IsLab)
+            {
+                var lab = Name.Split('-')[1];
+                return lab.All(char.IsAsciiDigit) ? $"lab {lab}" : $"{lab} lab";
+            }
+
+            if (Number is null) return Topic;
+            var digits = Number.TrimStart('0');
+            return digits.Length > 0 ? digits : "0";
+        }
+    }
 
     /// <summary>The page's address, relative to the site's folder.</summary>
     public string Href => Uri.EscapeDataString(Name) + ".html";
@@ -59,8 +71,9 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     {
         get
         {
-            var digits = Name.TakeWhile(char.IsAsciiDigit).Count();
-            return digits is > 0 and < 4 && digits < Name.Length && Name[digits] == '-' ? Name[..digits] : null;
+            var digitCount = Name.TakeWhile(char.IsAsciiDigit).Count();
+            var isHyphenNext = digitCount < Name.Length && Name[digitCount] == '-';
+            return isHyphenNext && digitCount is >= 1 and <= 3 ? Name[..digitCount] : null;
         }
     }
 }
@@ -117,15 +130,15 @@ public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVe
 
     internal bool HasPractice => Course.Contains(CoursePage.Practice);
 
-    internal LectureCard? Before(LectureCard lecture) => Beside(lecture, -1);
+    internal LectureCard? FindPrevious(LectureCard lecture) => FindNeighbor(lecture, -1);
 
-    internal LectureCard? After(LectureCard lecture) => Beside(lecture, +1);
+    internal LectureCard? FindNext(LectureCard lecture) => FindNeighbor(lecture, +1);
 
-    private LectureCard? Beside(LectureCard lecture, int step)
+    private LectureCard? FindNeighbor(LectureCard lecture, int offset)
     {
         for (var index = 0; index < Lectures.Count; index++)
         {
-            if (Lectures[index].Name == lecture.Name) return Lectures.ElementAtOrDefault(index + step);
+            if (Lectures[index].Name == lecture.Name) return Lectures.ElementAtOrDefault(index + offset);
         }
 
         return null;

@@ -12,7 +12,7 @@ internal static class MissingPage
     /// <summary>
     /// Finds the site's folder: the nearest folder above the wrong address that has our license.
     /// </summary>
-    private static readonly string FindSite = $$"""
+    private static readonly string FindSiteScript = $$"""
         <script>
         (async function () {
           if (location.protocol === "file:") return;
@@ -32,7 +32,8 @@ internal static class MissingPage
     public static string Of(string? address, CourseCover cover)
     {
         var title = cover.Title;
-        var (page, site) = (CoursePage.Missing, WebUtility.HtmlEncode(address ?? ""));
+        var page = CoursePage.Missing;
+        var site = WebUtility.HtmlEncode(address ?? "");
         return $$"""
             <!DOCTYPE html>
             <html lang="en">
@@ -63,8 +64,8 @@ internal static class MissingPage
             <p>{{page.Summary}} The link may be old, or it may have a typo.</p>
             <p><a href="{{site}}{{CoursePage.First.Href}}">Go to the first page of {{WebUtility.HtmlEncode(title)}}</a></p>
             </main>
-            {{LicenseText.Foot(site, cover)}}
-            {{(address is null ? FindSite : "")}}
+            {{LicenseText.RenderFooter(site, cover)}}
+            {{(address is null ? FindSiteScript : "")}}
             </body>
             </html>
 

@@ -15,30 +15,34 @@ public sealed record SearchRecord(string Page, string Title, string Section, str
 internal sealed class SearchRecords(string page, string title)
 {
     private readonly List<SearchRecord> _records = [];
-    private readonly List<string> _text = [];
+    private readonly List<string> _paragraphs = [];
     private string _section = "";
     private string _id = "";
     private bool _isContinued;
 
     /// <summary>A new section begins.</summary>
-    public void Begin(string section, string id)
+    public void BeginSection(string section, string id)
     {
-        End();
-        (_section, _id, _isContinued) = (section, id, false);
+        EndSection();
+        _section = section;
+        _id = id;
+        _isContinued = false;
     }
 
     /// <summary>The section's text from here on is found at a place of its own.</summary>
-    public void Continue(string id)
+    public void ContinueSection(string id)
     {
         var section = _section;
-        End();
-        (_section, _id, _isContinued) = (section, id, true);
+        EndSection();
+        _section = section;
+        _id = id;
+        _isContinued = true;
     }
 
     /// <summary>Text of the section.</summary>
-    public void Add(string text)
+    public void AddText(string text)
     {
-        if (!string.IsNullOrWhiteSpace(text)) _text.Add(text.Trim());
+        if (!string.IsNullOrWhiteSpace(text)) _paragraphs.Add(text.Trim());
     }
 
     /// <summary>A piece of code in the section.</summary>
@@ -48,15 +52,16 @@ internal sealed class SearchRecords(string page, string title)
     /// <summary>All records so far.</summary>
     public IReadOnlyList<SearchRecord> ToArray()
     {
-        End();
+        EndSection();
         return [.. _records];
     }
 
-    private void End()
+    private void EndSection()
     {
-        if (_text.Count > 0 || (_section.Length > 0 && !_isContinued))
-            _records.Add(new SearchRecord(page, title, _section, _id, string.Join('\n', _text), ""));
-        _text.Clear();
-        (_section, _id) = ("", "");
+        if (_paragraphs.Count > 0 || (_section.Length > 0 && !_isContinued))
+            _records.Add(new SearchRecord(page, title, _section, _id, string.Join('\n', _paragraphs), ""));
+        _paragraphs.Clear();
+        _section = "";
+        _id = "";
     }
 }

@@ -8,7 +8,7 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal static class WaitingPage
 {
-    private const string Refresh = """<meta name="workbook-waiting"><meta http-equiv="refresh" content="2">""";
+    private const string RefreshTags = """<meta name="workbook-waiting"><meta http-equiv="refresh" content="2">""";
 
     /// <summary>The script that tells the reader of an early page what does not work yet.</summary>
     public static string Note { get; } = $"<script>{SiteAssets.UnfinishedScript}</script>\n";
@@ -17,25 +17,26 @@ internal static class WaitingPage
     public static string First => Of(CoursePage.First.Href, CoursePage.First.Title);
 
     /// <summary>Whether a page only waits for the real one.</summary>
-    public static bool IsOne(string html) => html.Contains(Refresh, StringComparison.Ordinal);
+    public static bool IsWaitingPage(string html) => html.Contains(RefreshTags, StringComparison.Ordinal);
 
     /// <summary>A page that reloads itself until the real one has taken its place.</summary>
     /// <param name="page">Its address, relative to the site's folder.</param>
     /// <param name="title">Its title, as plain text.</param>
     public static string Of(string page, string title)
     {
-        var up = string.Concat(Enumerable.Repeat("../", page.AsSpan().Count('/')));
-        var first = CoursePage.First.Href;
+        var sitePath = string.Concat(Enumerable.Repeat("../", page.AsSpan().Count('/')));
+        var firstPage = CoursePage.First.Href;
+        var homeLink = page == firstPage ? "" : $"<p><a href=\"{sitePath}{firstPage}\">Go to the first page</a></p>";
         return $"""
             <!DOCTYPE html>
             <html lang="en">
             <head>
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
-            {Refresh}
+            {RefreshTags}
             <title>{WebUtility.HtmlEncode(title)}</title>
             <script>{SiteAssets.ThemeScript}</script>
-            <link rel="stylesheet" href="{up}{SiteAssets.Address("workbook.css")}">
+            <link rel="stylesheet" href="{sitePath}{SiteAssets.AddressOf("workbook.css")}">
             </head>
             <body>
             <div class="prose" role="main" style="max-width:40rem;margin:15vh auto;padding:0 1.25rem">
@@ -44,7 +45,7 @@ internal static class WaitingPage
             It will load by itself. The lectures and labs come in order, within a few minutes.</p>
             <p>If you have stopped the command that makes the site, start it again.
             It continues where it stopped.</p>
-            {(page == first ? "" : $"<p><a href=\"{up}{first}\">Go to the first page</a></p>")}
+            {homeLink}
             </div>
             </body>
             </html>

@@ -20,7 +20,7 @@ internal static partial class AssetFiles
     /// <param name="cache">Keeps the minified texts, which take most of a second to make.</param>
     public static void WriteOwn(string site, CourseCover cover, ContentCache? cache)
     {
-        PageWriter.WriteFile(Path.Combine(site, SiteAssets.ManifestFile), SiteAssets.Manifest(cover.Title));
+        PageWriter.WriteFile(Path.Combine(site, SiteAssets.ManifestFile), SiteAssets.CreateManifest(cover.Title));
         PageWriter.WriteFile(Path.Combine(site, "assets", SiteAssets.StoragePage.Name), SiteAssets.StoragePage.Text);
         PageWriter.WriteFile(Path.Combine(site, "assets", PlotlyScript.Name), PlotlyScript.Read());
         PageWriter.WriteFile(Path.Combine(site, "assets", PlotlyScript.LicensesName), PlotlyScript.ReadLicenses());
@@ -30,7 +30,7 @@ internal static partial class AssetFiles
             var key = TextHash.Of($"{ProgramVersion.Id} {address}");
             if (cache?.Read(Minified, key) is not { } text)
             {
-                text = SiteAssets.Text(address);
+                text = SiteAssets.GetMinifiedText(address);
                 cache?.Write(Minified, key, text);
             }
 
@@ -56,7 +56,7 @@ internal static partial class AssetFiles
     /// </summary>
     public static void WriteTasks(string site, IEnumerable<LaidOutPage> lectures)
     {
-        var all = lectures.Select(page => LectureTasks.JsonIn(page.Html)).Where(json => json.Length > 0);
+        var all = lectures.Select(page => LectureTasks.ExtractJson(page.Html)).Where(json => json.Length > 0);
         PageWriter.WriteFile(
             Path.Combine(site, "assets", "tasks.js"),
             $"document.currentScript.lectures = [{string.Join(',', all)}];\n");
@@ -67,7 +67,8 @@ internal static partial class AssetFiles
     {
         foreach (var address in Address().Matches(html).Select(match => match.Value).Distinct())
         {
-            var (old, copy) = (Path.Combine(folder.Path, address), Path.Combine(folder.Staging, address));
+            var old = Path.Combine(folder.Path, address);
+            var copy = Path.Combine(folder.Staging, address);
             if (!File.Exists(old) || File.Exists(copy)) continue;
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
             File.Copy(old, copy);

@@ -42,11 +42,11 @@ internal sealed record CourseTexts(
         var threads = Read(course.Home, "data/course/threads.md");
         var cards = course.Pages.Where(page => File.Exists(Path.Combine(course.Lectures, $"{page.Name}.ipynb")))
             .Where(page => course.IsFromWorkbook(page.File))
-            .Select(page => LectureReader.CardOfBroken(page.Name)).ToList();
+            .Select(page => LectureReader.CreateErrorCard(page.Name)).ToList();
         var returning = from thread in threads.Parts
-                        let stops = thread.Items.Where(item => CourseMap.Named(item.Name, cards).Any()).ToList()
+                        let stops = thread.Items.Where(item => CourseMap.FindByPrefix(item.Name, cards).Any()).ToList()
                         where stops.Count > 1
-                        let words = thread.Items.Where(item => item.Name == ThreadsPage.Words)
+                        let words = thread.Items.Where(item => item.Name == ThreadsPage.TermsItemName)
                         select thread with { Items = [.. words, .. stops.Select(Spelled)] };
         return new(
             course,
@@ -58,7 +58,8 @@ internal sealed record CourseTexts(
                 : null);
 
         // The text says "05", and an instructor's own notebook may begin with that, too.
-        CourseItem Spelled(CourseItem stop) => stop with { Name = CourseMap.Named(stop.Name, cards).First().Name };
+        CourseItem Spelled(CourseItem stop) =>
+            stop with { Name = CourseMap.FindByPrefix(stop.Name, cards).First().Name };
     }
 
     private static bool IsInstructorsPage(Course course, string name) =>
@@ -91,7 +92,8 @@ internal sealed record CourseTexts(
         if (!Directory.Exists(Path.Combine(root, folder))) return pictures;
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, folder), "*.svg"))
         {
-            var (name, path) = (Path.GetFileNameWithoutExtension(file), $"{folder}/{Path.GetFileName(file)}");
+            var name = Path.GetFileNameWithoutExtension(file);
+            var path = $"{folder}/{Path.GetFileName(file)}";
             try
             {
                 if (SiteLinks.Refusal(root, path) is null) pictures[name] = Thumbnail.Of(File.ReadAllText(file));

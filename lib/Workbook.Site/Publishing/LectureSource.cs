@@ -58,7 +58,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     /// <summary>A notebook that has not run yet: it has only its card.</summary>
     public static RenderedLecture Waiting(NotebookText text)
     {
-        var card = LectureReader.CardOfBroken(text.Name);
+        var card = LectureReader.CreateErrorCard(text.Name);
         try
         {
             card = CardOf(text);
@@ -116,7 +116,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             or IOException
             or UnauthorizedAccessException)
         {
-            var card = LectureReader.CardOfBroken(text.Name);
+            var card = LectureReader.CreateErrorCard(text.Name);
             return new RenderedLecture(file, card, null, null, [paths.Hide(error.Message)], false, TimeSpan.Zero)
             {
                 IsUnreadable = error is NotebookException,
@@ -174,11 +174,11 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         try
         {
             var notebook = text.Read();
-            return LectureReader.Card(notebook, new NotebookRun([], TimeSpan.Zero)) with
+            return LectureReader.CreateCard(notebook, new NotebookRun([], TimeSpan.Zero)) with
             {
                 Name = text.Name,
                 IsMarkdown = text.IsMarkdown,
-                Warning = ForeignMarkup.Warning(notebook, text.Label),
+                Warning = ForeignMarkup.DescribeProblems(notebook, text.Label),
             };
         }
         catch (ArgumentException error)

@@ -26,9 +26,9 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
             site = site with { Cover = site.Cover with { Language = "en" } };
         // In a guide, words such as "term" and "commit" have their everyday meanings.
         var words = Course.IsFromWorkbook(notebook.Path) && !Course.IsGuide(notebook.Path) ? _words.Value : null;
-        var page = LectureReader.Page(card, notebook, run, Names(site), _links, words, Course);
+        var page = LectureReader.CreatePage(card, notebook, run, Names(site), _links, words, Course);
         var parts = new SharedParts();
-        var pack = page.Practice.Count > 0 ? parts.KeepHtml(await PageRenderer.RenderQuestionsAsync(page)) : null;
+        var pack = page.Practice.Count > 0 ? parts.AddHtmlScript(await PageRenderer.RenderQuestionsAsync(page)) : null;
         page = page with { Tasks = page.Tasks! with { Pack = pack } };
         return new LaidOutPage(await PageRenderer.RenderAsync(site, page), page.Search, page.Mentions)
         {
@@ -49,7 +49,7 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
         var page = SourcePlace.IsGuide(path) ? GuideReader.Read(path, code, Names(site), Course, linked)
             : Path.GetExtension(path) == ".cs" && Course.Locate(path).Folder == Course.Home
                 ? _sources.Read(path, code)
-            : SourcePage.Plain(path, code);
+            : SourcePage.FromPlainText(path, code);
         return new LaidOutPage(await PageRenderer.RenderSourceAsync(site, page, users), page.Search, []);
     }
 

@@ -69,7 +69,8 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
             lecture = lecture.And([new PrivatePaths(Layout.Course.Root).Hide(error.Message)]);
         }
 
-        var broken = await PageRenderer.RenderAsync(site, LectureReader.BrokenPage(lecture.Card, lecture.Failures[^1]));
+        var broken =
+            await PageRenderer.RenderAsync(site, LectureReader.CreateErrorPage(lecture.Card, lecture.Failures[^1]));
         return (lecture, Write(name, new LaidOutPage(broken, [], [])));
 
         Task<LaidOutPage> LayOut((Notebook Notebook, NotebookRun Run) ran) =>

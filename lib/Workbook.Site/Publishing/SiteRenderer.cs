@@ -26,7 +26,8 @@ public sealed class SiteRenderer
         _course = CourseFolder.Read(options);
         var address = options.Address.Url is null && _course.Address is { } own ? SiteAddress.Parse(own) : null;
         _options = options with { Root = _course.Root, Home = _course.Home, Address = address ?? options.Address };
-        var (kept, shared) = (Path.Combine(_course.Root, ".workbook"), Path.Combine(_course.Home, ".workbook"));
+        var kept = Path.Combine(_course.Root, ".workbook");
+        var shared = Path.Combine(_course.Home, ".workbook");
         _cache = new ContentCache(Path.Combine(kept, "cache"), options.IgnoresCache);
         _source = new LectureSource(_options, _course, _cache, run ?? NotebookRunner.RunAsync);
         _times = new RememberedTimes(new ContentCache(Path.Combine(kept, "cache"), ignoresOldEntries: false));

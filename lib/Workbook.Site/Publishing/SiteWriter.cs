@@ -70,7 +70,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
             site.Examples,
             writer.Texts.Glossary?.Terms ?? [],
             scripts.MiniSearch is null ? null : PinnedScript.MiniSearch);
-        HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal));
+        HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.MetaTag, StringComparison.Ordinal));
         written =
             [.. written.Zip(pages, (lecture, page) => lecture with { DeadLinks = Links.Follow(lecture.File, page) })];
         SitePictures.Write(folder.Staging);

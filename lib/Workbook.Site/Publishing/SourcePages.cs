@@ -99,7 +99,7 @@ internal sealed partial class SourcePages(PageLayout layout)
     }
 
     private IEnumerable<string> LinkedFiles(string path) => SourcePlace.IsGuide(path)
-        ? GuideReader.LinkedFiles(path, Text(path)).Where(file => SiteLinks.Refusal(layout.Course, file) is null)
+        ? GuideReader.FindLinkedFiles(path, Text(path)).Where(file => SiteLinks.Refusal(layout.Course, file) is null)
             .Except(layout.Course.Pages.Select(page => layout.Course.PublicPath(page.File)))
         : [];
 

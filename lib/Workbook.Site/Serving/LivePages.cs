@@ -50,7 +50,8 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
         }
 
         page ??= WaitingPage.First;
-        if (WaitingPage.IsOne(page) && path != "/index.html") news.Wanted = Path.GetFileNameWithoutExtension(path);
+        if (WaitingPage.IsWaitingPage(page) && path != "/index.html")
+            news.Wanted = Path.GetFileNameWithoutExtension(path);
         var script =
             $"<script defer src=\"{ScriptPath}\" data-page=\"{WebUtility.HtmlEncode(path)}\" "
                 + $"data-version=\"{VersionOf(page)}\"></script>\n";
@@ -114,7 +115,8 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
     /// note differs, so that its reader is not interrupted.
     /// </summary>
     private static string VersionOf(string page) =>
-        WaitingPage.IsOne(page) ? "" : TextHash.Of(page.Replace(WaitingPage.Note, "", StringComparison.Ordinal))[..16];
+        WaitingPage.IsWaitingPage(
+            page) ? "" : TextHash.Of(page.Replace(WaitingPage.Note, "", StringComparison.Ordinal))[..16];
 
     private static async Task WriteAsync(HttpContext context, string type, string text)
     {

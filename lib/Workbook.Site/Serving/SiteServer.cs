@@ -26,7 +26,9 @@ public sealed class SiteServer : IAsyncDisposable
     /// <param name="told">Receives the result of each render, on any thread.</param>
     public SiteServer(ServeOptions options, RunNotebook? run = null, Action<ServeNews>? told = null)
     {
-        (_options, _run, _told) = (options, run, told);
+        _options = options;
+        _run = run;
+        _told = told;
         _files = new WatchedFiles(options.Render.EmptyCourse, options.Quiet);
         _folder = Path.GetFullPath(options.Render.Output ?? Path.Combine(options.Render.Root, "site"));
         _site = new LiveSite(_folder, _news);

@@ -12,7 +12,7 @@ internal static partial class LectureRules
     /// <summary>One sentence for each rule that a lecture breaks.</summary>
     public static IEnumerable<string> Broken(Notebook lecture)
     {
-        var rest = lecture.Cells.SkipWhile(cell => !MainPath.IsLast(cell)).ToList();
+        var rest = lecture.Cells.SkipWhile(cell => !MainPath.HasLastHeading(cell)).ToList();
         if (rest.Count == 0) return [$"{lecture.Name} has no section “{MainPath.LastHeading}” to end its main path."];
         var unmarked =
             from cell in rest.Skip(1)

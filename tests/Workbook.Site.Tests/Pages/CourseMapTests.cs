@@ -28,13 +28,13 @@ public sealed class CourseMapTests
         Assert.Equal(["0", "1", "5", "lab 2"], Map.Stops.Select(stop => stop.Card.Short));
         Assert.Equal(
             ["01-mapreduce 05-raft", "05-raft lab-2-raft", "01-mapreduce lab-2-raft"],
-            Map.Lines().Select(line => $"{line.From.Card.Name} {line.To.Card.Name}"));
-        Assert.Equal("M92 150C100 150 100 50 108 50", Map.Lines().First().Path);
+            Map.ListEdges().Select(line => $"{line.From.Card.Name} {line.To.Card.Name}"));
+        Assert.Equal("M92 150C100 150 100 50 108 50", Map.ListEdges().First().Path);
     }
 
     [Fact]
     public void A_lab_without_a_number_is_called_by_its_subject() =>
-        Assert.Equal("lock lab", LectureReader.CardOfBroken("lab-lock").Short);
+        Assert.Equal("lock lab", LectureReader.CreateErrorCard("lab-lock").Short);
 
     [Fact]
     public async Task The_first_page_explains_each_part_and_adds_up_the_hours_without_the_labs()
@@ -53,7 +53,7 @@ public sealed class CourseMapTests
     {
         var root = RepositoryRoot.Find(AppContext.BaseDirectory);
         var cards = Directory.EnumerateFiles(Path.Combine(root, "notebooks"), "*.ipynb").Order(StringComparer.Ordinal)
-            .Select(file => LectureReader.Card(NotebookFile.Read(file), new NotebookRun([], TimeSpan.Zero)));
+            .Select(file => LectureReader.CreateCard(NotebookFile.Read(file), new NotebookRun([], TimeSpan.Zero)));
         var parts = CourseFolder.Read(new() { Root = root }).Parts;
         var drawn = CourseMap.Of([.. cards.Where(card => !card.IsLab)], parts).ToSvg();
 

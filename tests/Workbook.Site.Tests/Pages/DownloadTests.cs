@@ -84,7 +84,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
     public async Task A_page_whose_own_style_or_script_is_gone_offers_to_reload(string ending)
     {
         await using var host = await StaticHost.StartAsync(small.Folder);
-        _ = host.Spoil(SiteAssets.Address("workbook" + ending), StaticHost.Status(404));
+        _ = host.Spoil(SiteAssets.AddressOf("workbook" + ending), StaticHost.Status(404));
         await using var open = await chromium.OpenServedAsync(host.Address("01-text.html"));
         await open.Page.WaitForSelectorAsync("text=The site may have changed.");
 

@@ -132,7 +132,7 @@ public sealed class FirstPageTests : IDisposable
         Assert.Empty(files.Select(Path.GetFileNameWithoutExtension).Except(wanted));
         Assert.All(
             files.SelectMany(file => Regex.Matches(File.ReadAllText(file), "(?<=href=\"#)[^\"]*")),
-            symbol => Assert.Contains($"id=\"{symbol.Value}\"", SiteAssets.Cast));
+            symbol => Assert.Contains($"id=\"{symbol.Value}\"", SiteAssets.SvgSymbols));
     }
 
     private static IReadOnlyList<CoursePart> Parts(string file) =>

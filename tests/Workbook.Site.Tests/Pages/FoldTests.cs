@@ -20,7 +20,7 @@ public sealed class FoldTests
         Assert.True(blocks is
         [
             TextBlock { Level: 2 },
-            FoldBlock { Summary: "Is 1.5 close?", Blocks: [_, CodeCellBlock { Hidden: false }, _] },
+            FoldBlock { Summary: "Is 1.5 close?", Blocks: [_, CodeCellBlock { IsInputFolded: false }, _] },
             TextBlock { Level: 2 },
             FoldBlock { Summary: "More" },
             TextBlock,
@@ -57,6 +57,6 @@ public sealed class FoldTests
         var notebook = new Notebook("01-n.ipynb", cells);
         var table = Ran("table", Shown(("text/html", "<p class=\"wb-table\">"), ("text/plain", "Election times\n1 2")));
         var run = new NotebookRun([table, Ran("fails") with { Outcome = CellOutcome.Failed }], TimeSpan.Zero);
-        return LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []);
+        return LectureReader.CreatePage(LectureReader.CreateCard(notebook, run), notebook, run, []);
     }
 }

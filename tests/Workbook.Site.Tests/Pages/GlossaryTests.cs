@@ -172,7 +172,8 @@ public sealed class GlossaryTests
 
     private static LecturePage Page((Notebook Notebook, NotebookRun Run) lecture, Glossary glossary)
     {
-        var card = LectureReader.Card(lecture.Notebook, lecture.Run);
-        return LectureReader.Page(card, lecture.Notebook, lecture.Run, [card.Name], null, new GlossaryWords(glossary));
+        var card = LectureReader.CreateCard(lecture.Notebook, lecture.Run);
+        return LectureReader.CreatePage(
+            card, lecture.Notebook, lecture.Run, [card.Name], null, new GlossaryWords(glossary));
     }
 }

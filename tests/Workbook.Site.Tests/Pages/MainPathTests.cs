@@ -26,7 +26,11 @@ public sealed class MainPathTests(SiteInBrowser browser, MainPathTests.FoldedLec
         Assert.True(page.Blocks is
         [
             TextBlock, TextBlock, TextBlock { Level: 3 },
-            DeeperBlock { Holds: "1 exercise", Blocks: [TextBlock { Html: "<p>Count.</p>\n" }, CodeCellBlock] },
+            DeeperBlock
+            {
+                ContentSummary: "1 exercise",
+                Blocks: [TextBlock { Html: "<p>Count.</p>\n" }, CodeCellBlock],
+            },
             DeeperBlock { Heading: "<h2 id=\"more\">More</h2>\n", Blocks: [TextBlock { Level: 3 }] },
         ]);
         Assert.Equal(6, page.Contents.Count);
@@ -132,7 +136,7 @@ public sealed class MainPathTests(SiteInBrowser browser, MainPathTests.FoldedLec
     {
         var notebook = new Notebook("01-n.ipynb", cells);
         var run = new NotebookRun([Ran("works"), Ran("fails") with { Outcome = CellOutcome.Failed }], TimeSpan.Zero);
-        return LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []);
+        return LectureReader.CreatePage(LectureReader.CreateCard(notebook, run), notebook, run, []);
     }
 
     private Task<OpenPage> OpenAsync(string place = "", bool scripts = true) =>

@@ -42,7 +42,8 @@ public sealed class MarkdownTests
         Assert.Equal(2, _text.ToSections("<div align=center>\n\n# A\n\n</div>\n\n## B").Count);
 
     [Fact]
-    public void A_title_can_be_HTML() => Assert.Equal("A", MarkdownText.Opening(["<h1 align=center>A</h1>"]).Title);
+    public void A_title_can_be_HTML() =>
+        Assert.Equal("A", MarkdownText.FindTitleAndSummary(["<h1 align=center>A</h1>"]).Title);
 
     [Theory]
     [InlineData("A\nB\nList<T>")]
@@ -52,7 +53,8 @@ public sealed class MarkdownTests
     [InlineData("| a |\n| - |\n| `b | c` |")]
     public void A_warning_names_its_line(string text)
     {
-        Assert.Contains("(line 3)", ForeignMarkup.Warning(new("a.md", [Text(text)]), "a"));
-        Assert.Contains("(text cell 2, line 3)", ForeignMarkup.Warning(new("a.ipynb", [Text("A"), Text(text)]), "a"));
+        Assert.Contains("(line 3)", ForeignMarkup.DescribeProblems(new("a.md", [Text(text)]), "a"));
+        Assert.Contains(
+            "(text cell 2, line 3)", ForeignMarkup.DescribeProblems(new("a.ipynb", [Text("A"), Text(text)]), "a"));
     }
 }

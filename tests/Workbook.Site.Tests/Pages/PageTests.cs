@@ -24,9 +24,9 @@ public sealed partial class PageTests
     {
         var shared = new SharedParts();
 
-        shared.Take($"<svg><style>g &gt; text {{ fill: red; }}{new string(' ', padding)}</style></svg>");
+        shared.ExtractFrom($"<svg><style>g &gt; text {{ fill: red; }}{new string(' ', padding)}</style></svg>");
 
-        Assert.Contains("g > text", string.Concat(shared.All.Concat(shared.Scripts.Values)));
+        Assert.Contains("g > text", string.Concat(shared.HeadElements.Concat(shared.Scripts.Values)));
     }
 
     [Fact]
@@ -287,12 +287,12 @@ public sealed partial class PageTests
     [Fact]
     public async Task The_page_of_a_broken_notebook_says_why_and_keeps_its_neighbors()
     {
-        var card = LectureReader.CardOfBroken("01-broken");
+        var card = LectureReader.CreateErrorCard("01-broken");
         var site = new SiteMap(
             [new("00-start", "Start", "", 0, 0, false), card, new("02-next", "Next", "", 0, 0, false)], "v");
 
         var html = await PageRenderer.RenderAsync(
-            site, LectureReader.BrokenPage(card, "01-broken.ipynb is not JSON: <line 3>."));
+            site, LectureReader.CreateErrorPage(card, "01-broken.ipynb is not JSON: <line 3>."));
 
         Assert.Contains("01-broken.ipynb is not JSON: &lt;line 3&gt;.", html);
         Assert.Contains("rel=\"prev\" href=\"00-start.html\"", html);
@@ -307,7 +307,7 @@ public sealed partial class PageTests
             (Text("![](x.png)\n\n# The *first* `heading` & <more>"), null),
             (Text("A **first** paragraph\nover two lines.\n\nA second."), null));
 
-        var card = LectureReader.Card(notebook, run);
+        var card = LectureReader.CreateCard(notebook, run);
 
         Assert.Equal("The first heading & <more>", card.Title);
         Assert.Equal("A first paragraph over two lines.", card.Summary);

@@ -23,7 +23,7 @@ public sealed class PracticeTests(SiteInBrowser site)
         ];
         var (notebook, run) = Notebook("01-a", [.. cells.Select(cell => (cell, (CellRun?)null))]);
 
-        Assert.True(LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []).Practice is
+        Assert.True(LectureReader.CreatePage(LectureReader.CreateCard(notebook, run), notebook, run, []).Practice is
         [
             PracticeCell { Context: [TextBlock { Html: "<p>Near.</p>\n" }], Run: [TextBlock, CodeCellBlock] },
             PracticeCell { Context: [TextBlock { Html: "<p>Tagged.</p>\n" }], Run: [] },
@@ -44,8 +44,8 @@ public sealed class PracticeTests(SiteInBrowser site)
         static string ReadVersion(string source)
         {
             var (notebook, run) = Notebook("01-a", [(StudySample.Prediction("guess", source), null)]);
-            var page = LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []);
-            return Assert.IsType<PredictionBlock>(page.Practice[0].Asked).Version;
+            var page = LectureReader.CreatePage(LectureReader.CreateCard(notebook, run), notebook, run, []);
+            return Assert.IsType<PredictionBlock>(page.Practice[0].Question).Version;
         }
     }
 

@@ -25,7 +25,7 @@ public sealed class PredictionTests
     public void The_fold_of_a_choice_gives_its_reason_and_is_not_searched()
     {
         var (notebook, run) = Notebook("05-studying", StudySample.Page());
-        var page = LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []);
+        var page = LectureReader.CreatePage(LectureReader.CreateCard(notebook, run), notebook, run, []);
         var prediction = page.Blocks.OfType<PredictionBlock>().First();
 
         Assert.Equal(3, prediction.Choices.Count);
@@ -89,7 +89,7 @@ public sealed class PredictionTests
     {
         var blocks = Blocks((Prediction("p"), null), (Text("## Next"), null));
 
-        Assert.False(Assert.IsType<PredictionBlock>(blocks[0]).Covers);
+        Assert.False(Assert.IsType<PredictionBlock>(blocks[0]).HasCover);
         Assert.Equal(2, blocks.Count);
     }
 
@@ -97,7 +97,7 @@ public sealed class PredictionTests
     public void Text_that_is_covered_is_found_where_it_is_covered()
     {
         var (notebook, run) = Notebook("05-studying", StudySample.Page());
-        var found = LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []).Search
+        var found = LectureReader.CreatePage(LectureReader.CreateCard(notebook, run), notebook, run, []).Search
             .Single(record => record.Text.StartsWith("Twice, because", StringComparison.Ordinal));
 
         Assert.Equal(("Choices", "after-guess"), (found.Section, found.Id));
@@ -191,7 +191,7 @@ public sealed class PredictionTests
 
     private static string Outline(PageBlock block) => block switch
     {
-        CoverBlock cover => $"covered by {cover.Of}: {string.Join(", ", cover.Blocks.Select(Outline))}",
+        CoverBlock cover => $"covered by {cover.PredictionCellId}: {string.Join(", ", cover.Blocks.Select(Outline))}",
         PredictionBlock prediction => $"prediction {prediction.Cell}",
         TextBlock text =>
             $"{new string('#', text.Level ?? 0)} {Regex.Replace(text.Html, "<a .*</a>|<[^>]+>", "").Trim()}".Trim(),
@@ -203,6 +203,6 @@ public sealed class PredictionTests
     private static IReadOnlyList<PageBlock> Blocks(params (Cell, CellRun?)[] cells)
     {
         var (notebook, run) = Notebook("01-sample", cells);
-        return LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []).Blocks;
+        return LectureReader.CreatePage(LectureReader.CreateCard(notebook, run), notebook, run, []).Blocks;
     }
 }

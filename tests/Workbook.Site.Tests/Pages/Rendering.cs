@@ -8,9 +8,9 @@ internal static class Rendering
 {
     public static async Task<string> HtmlAsync((Notebook Notebook, NotebookRun Run) lecture)
     {
-        var card = LectureReader.Card(lecture.Notebook, lecture.Run);
+        var card = LectureReader.CreateCard(lecture.Notebook, lecture.Run);
         var site = new SiteMap([card], SiteAssets.Version);
         return await PageRenderer.RenderAsync(
-            site, LectureReader.Page(card, lecture.Notebook, lecture.Run, [card.Name]));
+            site, LectureReader.CreatePage(card, lecture.Notebook, lecture.Run, [card.Name]));
     }
 }

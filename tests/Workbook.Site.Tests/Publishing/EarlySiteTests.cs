@@ -158,7 +158,7 @@ public sealed class EarlySiteTests : IDisposable
         var writer = new PageWriter(folder.Path, cache, new PageLayout(_repository.Course, null), texts);
         var lectures = Array.ConvertAll(Names, name => new RenderedLecture(
             Path.Combine(_repository.Course.Lectures, name),
-            LectureReader.CardOfBroken(name), null, () => Notebook(name), [], false, TimeSpan.Zero));
+            LectureReader.CreateErrorCard(name), null, () => Notebook(name), [], false, TimeSpan.Zero));
         var site = new EarlySite(writer, new ScriptStore(_repository.Root), lectures, runsCells: true);
         var program = Path.GetDirectoryName(_repository.Write("program/program-1.js", "the program"));
 
@@ -210,7 +210,7 @@ public sealed class EarlySiteTests : IDisposable
 
     /// <summary>For the first page and each lecture: true when it no longer waits.</summary>
     private bool[] Ready() =>
-        [.. Names.Prepend("index").Select(name => !WaitingPage.IsOne(_repository.ReadSite(name + ".html")))];
+        [.. Names.Prepend("index").Select(name => !WaitingPage.IsWaitingPage(_repository.ReadSite(name + ".html")))];
 
     private string[] Files() =>
     [

@@ -256,7 +256,7 @@ public sealed class OwnCourseTests : IDisposable
     [InlineData("<iframe src=\"x\"></iframe>", null)]
     [InlineData("`{{a}}`, ${{a}}$, {s1, s2}, a@sec-x.org, <kbd>C</kbd>\n\n```\n::: x\n```\n<!-- <div> -->", null)]
     public void Only_foreign_markup_gets_a_warning(string markdown, string? quoted) => Assert.Equal(
-        quoted, ForeignMarkup.Warning(new("a.ipynb", [Text(markdown)]), "a")?.Split('“', '”')[1]);
+        quoted, ForeignMarkup.DescribeProblems(new("a.ipynb", [Text(markdown)]), "a")?.Split('“', '”')[1]);
 
     [Fact, Slow]
     public void Our_own_course_has_no_warning_and_no_cell_that_needs_a_solution()
@@ -266,7 +266,7 @@ public sealed class OwnCourseTests : IDisposable
         Assert.Empty(course.Warnings);
         Assert.All(course.Pages.Select(page => new NotebookText(page.File, course).Read()), notebook =>
         {
-            Assert.Null(ForeignMarkup.Warning(notebook, notebook.Name));
+            Assert.Null(ForeignMarkup.DescribeProblems(notebook, notebook.Name));
             var cells = notebook.CellsToRun();
             var whole = new CellPlan(cells.Select(cell => cell.Source));
             var rest = new CellPlan(cells.Select(cell => cell.Has(CellTag.Solution) ? "" : cell.Source), whole);

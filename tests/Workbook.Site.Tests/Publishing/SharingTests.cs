@@ -138,13 +138,13 @@ public sealed class SharingTests : IDisposable
     [InlineData("*Raft* elects a leader.", "Raft elects a leader.")]
     [InlineData("**A bold start.**", "A bold start.")]
     public void A_summary_skips_bylines_and_pictures(string text, string summary) =>
-        Assert.Equal(summary, MarkdownText.Opening([text]).Summary);
+        Assert.Equal(summary, MarkdownText.FindTitleAndSummary([text]).Summary);
 
     [Fact, Slow]
     public void Each_notebook_of_the_course_has_a_description_of_its_own_that_is_no_citation()
     {
         var summaries = Directory.GetFiles(Path.Combine(Clone.Root, "notebooks"), "*.ipynb")
-            .Select(file => LectureReader.Card(NotebookFile.Read(file), new NotebookRun([], default)).Summary)
+            .Select(file => LectureReader.CreateCard(NotebookFile.Read(file), new NotebookRun([], default)).Summary)
             .ToList();
 
         Assert.Distinct(summaries);

@@ -50,7 +50,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         Assert.Contains("/_live/live.js", await GetAsync("01-one.html"));
         Assert.Contains("/_live/live.js", await GetAsync(""));
         Assert.Contains("EventSource", await GetAsync("_live/live.js"));
-        var style = SiteAssets.Address("workbook.css");
+        var style = SiteAssets.AddressOf("workbook.css");
         Assert.Equal(_repository.ReadSite(style), await GetAsync(style));
         Assert.DoesNotContain("_live", _repository.ReadSite("01-one.html"));
         Assert.False(File.Exists(Path.Combine(_repository.Site, "assets", "live.js")));
@@ -244,7 +244,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         [
             "/../Workbook.sln", "/assets/../../notebooks/01-one.ipynb", "/%2e%2e/Workbook.sln", "/..%2fWorkbook.sln",
             "/..%5cWorkbook.sln", "/%2fetc/passwd", "/.workbook-site", "/nowhere.html", "/index.html/",
-            $"/{SiteAssets.Address("workbook.css")}/", "/.git/config", "/%2egit/a.html", "/out/key", "/out.html",
+            $"/{SiteAssets.AddressOf("workbook.css")}/", "/.git/config", "/%2egit/a.html", "/out/key", "/out.html",
         ];
         await StartAsync();
         _repository.Write("site/.git/config", "secret");

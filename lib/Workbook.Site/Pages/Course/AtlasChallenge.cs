@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Workbook.Site.Pages;
 
 /// <summary>A challenge that a reader wins by switching off a rule of the atlas.</summary>
@@ -10,18 +12,26 @@ public sealed record AtlasChallenge(string Rule, string Goal, PlaceInLecture Pla
     internal static (IReadOnlyList<AtlasChallenge> All, IReadOnlyList<string> Complaints) Of(
         IEnumerable<(LectureCard Lecture, CourseFact Fact)> facts)
     {
-        var stages = facts.Where(each => each.Fact.Kind == CourseFact.Challenges)
-            .Select(each => FactReader.Read([each], "challenges", stage => stage.Objects("challenges")
-                .Select(challenge => new AtlasChallenge(
-                    challenge.Text("rule"), challenge.Text("goal"), new(each.Lecture, each.Fact.Cell)))
-                .ToList()))
-            .ToList();
-        var all = stages.SelectMany(stage => stage.Read).SelectMany(challenges => challenges);
-        return (
-            [.. all.DistinctBy(challenge => (challenge.Rule, challenge.Goal))],
-            [.. stages.SelectMany(stage => stage.Complaints)]);
+        List<AtlasChallenge> challenges = [];
+        List<string> complaints = [];
+        foreach (var (lecture, fact) in facts)
+        {
+            if (fact.Kind != CourseFact.Challenges) continue;
+
+            var place = new PlaceInLecture(lecture, fact.Cell);
+            var stageChallenges = FactReader.Read(fact, stage => ReadChallenges(stage, place));
+            if (stageChallenges is null) complaints.Add(FactReader.DescribeUnreadable(lecture, "challenges"));
+            else challenges.AddRange(stageChallenges);
+        }
+
+        return ([.. challenges.DistinctBy(challenge => (challenge.Rule, challenge.Goal))], complaints);
     }
 
     /// <summary>Whether a reader wins it by switching off this rule.</summary>
-    internal bool Needs(RuleEntry rule) => Rule == $"{rule.System}: {rule.Name}";
+    internal bool NeedsRuleOff(RuleEntry rule) => Rule == $"{rule.System}: {rule.Name}";
+
+    private static List<AtlasChallenge> ReadChallenges(JsonElement stage, PlaceInLecture place) =>
+        stage.GetObjects("challenges")
+            .Select(challenge => new AtlasChallenge(challenge.GetText("rule"), challenge.GetText("goal"), place))
+            .ToList();
 }

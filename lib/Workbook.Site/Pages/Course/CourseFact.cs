@@ -43,61 +43,87 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
     /// <summary>A protocol with that tag. The first page shows it with its switch.</summary>
     public const string Protocol = "protocol";
 
-    private static readonly string[] Kinds = [Rules, Comparison];
+    private static readonly string[] MimeKinds = [Rules, Comparison];
 
     /// <summary>All such values of a notebook's run, each kind in the order of the cells.</summary>
     public static IReadOnlyList<CourseFact> Of(Notebook notebook, NotebookRun run)
     {
-        var runs = run.Cells.DistinctBy(cell => cell.CellId).ToDictionary(cell => cell.CellId, StringComparer.Ordinal);
+        var runsById = run.Cells.DistinctBy(cell => cell.CellId)
+            .ToDictionary(cell => cell.CellId, StringComparer.Ordinal);
         var cells = notebook.Cells.Where(cell => cell.Kind == CellKind.Code)
-            .Select(cell => (cell.Id, Shown: Shown(runs.GetValueOrDefault(cell.Id)),
-                IsOpening: cell.Tags.Contains(CellTag.FirstPage)))
+            .Select(cell => new CellDisplays(cell, ListDisplays(runsById.GetValueOrDefault(cell.Id))))
             .ToList();
+
         return
         [
-            .. from at in Enumerable.Range(0, cells.Count)
-               from shown in cells[at].Shown
-               from kind in cells[at].IsOpening ? [.. Kinds, Opening] : Kinds
-               where shown.ContainsKey(kind)
-               let plot = kind == Comparison ? Plot(at, shown[kind]) : -1
-               let drawn = plot < 0 ? null : cells[plot].Shown.First(LectureReader.HasFigure)
-               select new CourseFact(
-                   kind, PageIds.OfCell(cells[at].Id), plot < 0 ? null : PageIds.OfCell(cells[plot].Id), shown[kind])
-               {
-                   Drawing = drawn?.GetValueOrDefault("application/vnd.plotly.v1+json"),
-                   DrawingInWords = drawn?.GetValueOrDefault("text/plain") ?? "",
-               },
-            .. from cell in cells
-               from shown in cell.Shown
-               from stage in ForAtlas().Matches(shown.GetValueOrDefault("text/html", ""))
-               select new CourseFact(
-                   Challenges, PageIds.OfCell(cell.Id), null, WebUtility.HtmlDecode(stage.Groups["json"].Value)),
-            .. from section in ProtocolSection.In(notebook)
-               where section.Protocol.Has(CellTag.FirstPage)
-               let recording = ProtocolRecording.Of(section, notebook, run)
-               where recording is not null
-               select new CourseFact(Protocol, PageIds.OfCell(section.Protocol.Id), null, "") { Recording = recording },
+            .. cells.SelectMany(cell => FindDisplayedFacts(cell, cells)),
+            .. cells.SelectMany(FindChallenges),
+            .. FindProtocols(notebook, run),
         ];
-
-        // The cell itself, or the one whose figure has the title that the facts name.
-        int Plot(int at, string json)
-        {
-            var title = FactReader.Member(json, "drawn");
-            return cells[at].Shown.Any(LectureReader.HasFigure) ? at
-                : title.Length == 0 ? -1 : cells.FindIndex(
-                    cell => cell.Shown.Any(shown => LectureReader.HasFigure(shown) && IsCalled(shown, title)));
-        }
-
-        // A figure in words begins with its title.
-        static bool IsCalled(IReadOnlyDictionary<string, string> shown, string title) =>
-            shown.GetValueOrDefault("text/plain", "").StartsWith(title, StringComparison.Ordinal);
     }
 
-    private static IReadOnlyList<IReadOnlyDictionary<string, string>> Shown(CellRun? run) =>
+    private static IEnumerable<CourseFact> FindDisplayedFacts(CellDisplays cell, List<CellDisplays> allCells)
+    {
+        string[] kinds = cell.Cell.Tags.Contains(CellTag.FirstPage) ? [.. MimeKinds, Opening] : MimeKinds;
+        foreach (var display in cell.Displays)
+        {
+            foreach (var kind in kinds.Where(display.ContainsKey))
+            {
+                var plotCell = kind == Comparison ? FindPlotCell(cell, display[kind], allCells) : null;
+                var figure = plotCell?.Figures.First();
+                yield return new CourseFact(kind, cell.ElementId, plotCell?.ElementId, display[kind])
+                {
+                    Drawing = figure?.GetValueOrDefault("application/vnd.plotly.v1+json"),
+                    DrawingInWords = figure?.GetValueOrDefault("text/plain") ?? "",
+                };
+            }
+        }
+    }
+
+    /// <summary>The cell itself, or the one whose figure has the title in the JSON.</summary>
+    private static CellDisplays? FindPlotCell(CellDisplays cell, string json, List<CellDisplays> allCells)
+    {
+        if (cell.Figures.Any()) return cell;
+
+        var title = FactReader.ReadMemberText(json, "drawn");
+        return title.Length == 0 ? null : allCells.Find(other => other.Figures.Any(HasTitle));
+
+        // A figure's plain text begins with its title.
+        bool HasTitle(IReadOnlyDictionary<string, string> figure) =>
+            figure.GetValueOrDefault("text/plain", "").StartsWith(title, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<CourseFact> FindChallenges(CellDisplays cell) =>
+        from display in cell.Displays
+        from stage in AtlasAttributeRegex().Matches(display.GetValueOrDefault("text/html", ""))
+        let json = WebUtility.HtmlDecode(stage.Groups["json"].Value)
+        select new CourseFact(Challenges, cell.ElementId, Plot: null, json);
+
+    private static IEnumerable<CourseFact> FindProtocols(Notebook notebook, NotebookRun run)
+    {
+        foreach (var section in ProtocolSection.In(notebook))
+        {
+            if (!section.Protocol.Has(CellTag.FirstPage)) continue;
+            if (ProtocolRecording.Of(section, notebook, run) is not { } recording) continue;
+
+            var elementId = PageIds.OfCell(section.Protocol.Id);
+            yield return new CourseFact(Protocol, elementId, Plot: null, Json: "") { Recording = recording };
+        }
+    }
+
+    private static IReadOnlyList<IReadOnlyDictionary<string, string>> ListDisplays(CellRun? run) =>
         [.. (run?.Outputs ?? []).OfType<DisplayOutput>().Select(output => output.Data)];
 
     [GeneratedRegex("<div class=\"wb-stage\"[^>]* data-atlas=\"(?<json>[^\"]*)\"")]
-    private static partial Regex ForAtlas();
+    private static partial Regex AtlasAttributeRegex();
+
+    /// <summary>A code cell and the values that it displayed, each by MIME type.</summary>
+    private sealed record CellDisplays(Cell Cell, IReadOnlyList<IReadOnlyDictionary<string, string>> Displays)
+    {
+        public string ElementId => PageIds.OfCell(Cell.Id);
+
+        public IEnumerable<IReadOnlyDictionary<string, string>> Figures => Displays.Where(LectureReader.HasFigure);
+    }
 }
 
 /// <summary>A place of a lecture's page.</summary>
@@ -164,5 +190,6 @@ public sealed record CoursePage(string Name, string Title, string Summary)
     public string Href => Name + ".html";
 
     /// <summary>A search record for one place in the page.</summary>
-    internal SearchRecord Record(string section, string id, string text) => new(Href, Title, section, id, text, "");
+    internal SearchRecord CreateSearchRecord(string section, string id, string text) =>
+        new(Href, Title, section, id, text, Code: "");
 }

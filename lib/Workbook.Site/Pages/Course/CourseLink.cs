@@ -9,38 +9,47 @@ namespace Workbook.Site.Pages;
 /// <param name="Href">Its address, relative to the site's folder.</param>
 public sealed record CourseLink(string Name, string Text, string Href)
 {
-    /// <summary>The headings of the lists in the first page's text.</summary>
-    internal const string Examples = "Examples", ExampleCode = "Their code", Readers = "Readers";
+    // The headings of the lists in the first page's text.
+    internal const string Examples = "Examples";
+    internal const string ExampleCode = "Their code";
+    internal const string Readers = "Readers";
 
     /// <summary>The id of the section that it leads to; empty for a whole page.</summary>
     internal string Section => Href.Split('#') is [_, var section] ? Uri.UnescapeDataString(section) : "";
 
     /// <summary>The links of one list, without those whose target the site lacks.</summary>
     /// <param name="text">The first page's text.</param>
-    /// <param name="list">The list's heading.</param>
+    /// <param name="heading">The list's heading.</param>
     /// <param name="lectures">The lectures of the site.</param>
     /// <param name="course">The course.</param>
     /// <param name="canPublish">Whether a file of the repository can get a page.</param>
     internal static IReadOnlyList<CourseLink> Of(
-        CourseText text, string list, IEnumerable<LectureCard> lectures, Course course, Func<string, bool> canPublish)
+        CourseText text,
+        string heading,
+        IEnumerable<LectureCard> lectures,
+        Course course,
+        Func<string, bool> canPublish)
     {
-        var names = lectures.Select(lecture => lecture.Name).ToHashSet(StringComparer.Ordinal);
+        var lectureNames = lectures.Select(lecture => lecture.Name).ToHashSet(StringComparer.Ordinal);
         return
         [
             .. from part in text.Parts
-               where part.Name == list
+               where part.Name == heading
                from item in part.Items
-               let href = Resolve(item.Address)
+               let href = ResolveAddress(item.Address)
                where href.Length > 0
                select new CourseLink(item.Name, item.Text, href),
         ];
 
-        string Resolve(string address)
+        string ResolveAddress(string address)
         {
-            var links = new PageLinks(names, course.IsWorkbook ? course : null) { Folder = "data/course" };
+            var links = new PageLinks(lectureNames, course.IsWorkbook ? course : null) { Folder = "data/course" };
             var href = links.Rewrite(address);
-            if (href == PageLinks.LeftOut) return "";
-            return links.All is [{ File: { } file }] && !(SourcePlace.IsGuide(file) && canPublish(file)) ? "" : href;
+            if (href == PageLinks.LeftOutHref) return "";
+            if (links.All is not [{ File: { } file }]) return href;
+
+            var hasPage = SourcePlace.IsGuide(file) && canPublish(file);
+            return hasPage ? href : "";
         }
     }
 }

@@ -27,19 +27,25 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
     public IReadOnlyList<MapStop> Stops => [.. Parts.SelectMany(part => part.Stops)];
 
     /// <summary>The number of lectures in the longest part.</summary>
-    public int Rows => Parts.Count == 0 ? 0 : Parts.Max(part => part.Stops.Count);
+    public int RowCount => Parts.Count == 0 ? 0 : Parts.Max(part => part.Stops.Count);
 
     /// <summary>Puts the lectures into their parts. A page without a card is left out.</summary>
     internal static CourseMap Of(IReadOnlyList<LectureCard> lectures, IEnumerable<ListedPart> parts)
     {
         var cards = lectures.ToLookup(card => card.Name);
-        return new([.. parts.Where(part => part.Pages.Any(IsThere)).Select((part, column) =>
-            new MapPart(part.Title, part.Description, [.. part.Pages.Where(IsThere).Select((page, row) =>
-                new MapStop(cards[page.Name].First(), column, row, Needs(page)))]))]);
+        var mapParts = new List<MapPart>();
+        foreach (var part in parts)
+        {
+            var column = mapParts.Count;
+            var stops = part.Pages.Where(page => cards.Contains(page.Name))
+                .Select((page, row) => new MapStop(cards[page.Name].First(), column, row, FindPrerequisites(page)))
+                .ToList();
+            if (stops.Count > 0) mapParts.Add(new MapPart(part.Title, part.Description, stops));
+        }
 
-        bool IsThere(ListedPage page) => cards.Contains(page.Name);
+        return new CourseMap(mapParts);
 
-        LectureCard[] Needs(ListedPage page) => [.. page.Needs.SelectMany(need => cards[need])];
+        LectureCard[] FindPrerequisites(ListedPage page) => [.. page.Needs.SelectMany(name => cards[name])];
     }
 
     /// <summary>
@@ -47,29 +53,37 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
     /// side of a lecture to the left side of one that builds on it, and within a part along the
     /// left side.
     /// </summary>
-    public IEnumerable<(MapStop From, MapStop To, string Path)> Lines()
+    public IEnumerable<(MapStop From, MapStop To, string Path)> ListEdges()
     {
         var stops = Stops.DistinctBy(stop => stop.Card).ToDictionary(stop => stop.Card);
         return from to in Stops
                from need in to.Needs
                where stops.ContainsKey(need)
-               select (stops[need], to, Path(stops[need], to));
+               select (stops[need], to, FormatCurve(stops[need], to));
     }
 
-    private static string Path(MapStop from, MapStop to)
+    private static string FormatCurve(MapStop from, MapStop to)
     {
-        const int side = 8;
-        var (y1, y2) = (from.Row * 100 + 50, to.Row * 100 + 50);
-        var (x1, x2) = (from.Column * 100 + (from.Column == to.Column ? side : 100 - side), to.Column * 100 + side);
-        var (bend1, bend2) = from.Column == to.Column ? (x1 - side, x2 - side) : (x1 + side, x2 - side);
-        return string.Create(CultureInfo.InvariantCulture, $"M{x1} {y1}C{bend1} {y1} {bend2} {y2} {x2} {y2}");
+        const int cellSize = 100;
+        const int margin = 8;
+        var isSamePart = from.Column == to.Column;
+        var x1 = from.Column * cellSize + (isSamePart ? margin : cellSize - margin);
+        var y1 = from.Row * cellSize + cellSize / 2;
+        var x2 = to.Column * cellSize + margin;
+        var y2 = to.Row * cellSize + cellSize / 2;
+
+        var controlX1 = isSamePart ? x1 - margin : x1 + margin;
+        var controlX2 = x2 - margin;
+        return string.Create(CultureInfo.InvariantCulture, $"M{x1} {y1}C{controlX1} {y1} {controlX2} {y2} {x2} {y2}");
     }
 
     /// <summary>
     /// The lectures whose names start with a prefix: <c>05</c> finds <c>05-raft</c>.
     /// </summary>
-    internal static IEnumerable<LectureCard> Named(string beginning, IEnumerable<LectureCard> lectures) =>
-        beginning.Length == 0 ? [] :
-            lectures.Where(lecture => lecture.Name == beginning
-                || lecture.Name.StartsWith(beginning + "-", StringComparison.Ordinal));
+    internal static IEnumerable<LectureCard> FindByPrefix(string prefix, IEnumerable<LectureCard> lectures)
+    {
+        if (prefix.Length == 0) return [];
+        return lectures.Where(lecture =>
+            lecture.Name == prefix || lecture.Name.StartsWith(prefix + "-", StringComparison.Ordinal));
+    }
 }

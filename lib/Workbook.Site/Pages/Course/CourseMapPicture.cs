@@ -7,17 +7,23 @@ namespace Workbook.Site.Pages;
 /// <summary>The map as a standalone picture, for the README of the notebooks.</summary>
 public static class CourseMapPicture
 {
-    private const int Part = 190, Row = 38, Head = 34, LongestTitle = 20;
+    private const int PartWidth = 190;
+    private const int RowHeight = 38;
+    private const int HeaderHeight = 34;
+    private const int MaxTitleLength = 20;
+    private const double BoxMargin = PartWidth * 0.08;
+    private const double BoxWidth = PartWidth * 0.84;
 
     /// <summary>The map as SVG, light or dark as its reader's system is.</summary>
     public static string ToSvg(this CourseMap map)
     {
         ArgumentNullException.ThrowIfNull(map);
         var svg = new StringBuilder();
-        var (width, height) = (Part * map.Parts.Count, Head + Row * map.Rows + 6);
-        Add(
+        var width = PartWidth * map.Parts.Count;
+        var height = HeaderHeight + RowHeight * map.RowCount + 6;
+        AddLine(
             $"""<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" role="img" aria-label="The lectures, and which builds on which">""");
-        Add($$"""
+        AddLine($$"""
             <style>
             text { font: 12px system-ui, "Segoe UI", "Noto Sans", sans-serif; fill: #1d232b; }
             .part { font-weight: 600; fill: #586270; }
@@ -26,32 +32,39 @@ public static class CourseMapPicture
             @media (prefers-color-scheme: dark) { text { fill: #dde2e9; } .part { fill: #9ba6b4; } rect { fill: #1a1e25; stroke: #475160; } }
             </style>
             """);
-        Add($"""<g transform="translate(0 {Head}) scale({Part / 100.0} {Row / 100.0})">""");
-        foreach (var (_, _, path) in map.Lines()) Add($"""<path d="{path}"/>""");
-        Add($"</g>");
+
+        // The paths assume that each lecture's cell is 100 by 100.
+        AddLine($"""<g transform="translate(0 {HeaderHeight}) scale({PartWidth / 100.0} {RowHeight / 100.0})">""");
+        foreach (var (_, _, path) in map.ListEdges()) AddLine($"""<path d="{path}"/>""");
+        AddLine($"</g>");
+
         foreach (var (column, part) in map.Parts.Index())
-            Add(
-                $"""<text class="part" x="{column * Part + Part * 0.08}" y="22">{WebUtility.HtmlEncode(part.Name)}</text>""");
-        foreach (var stop in map.Stops)
         {
-            var (x, y) = (stop.Column * Part + Part * 0.08, Head + stop.Row * Row + 4);
-            Add($"""<rect x="{x}" y="{y}" width="{Part * 0.84}" height="{Row - 8}" rx="6"/>""");
-            Add($"""<text x="{x + 8}" y="{y + 19}">{WebUtility.HtmlEncode(Label(stop.Card))}</text>""");
+            var x = column * PartWidth + BoxMargin;
+            AddLine($"""<text class="part" x="{x}" y="22">{WebUtility.HtmlEncode(part.Name)}</text>""");
         }
 
-        Add($"</svg>");
+        foreach (var stop in map.Stops)
+        {
+            var x = stop.Column * PartWidth + BoxMargin;
+            var y = HeaderHeight + stop.Row * RowHeight + 4;
+            AddLine($"""<rect x="{x}" y="{y}" width="{BoxWidth}" height="{RowHeight - 8}" rx="6"/>""");
+            AddLine($"""<text x="{x + 8}" y="{y + 19}">{WebUtility.HtmlEncode(FormatLabel(stop.Card))}</text>""");
+        }
+
+        AddLine($"</svg>");
         return svg.ToString();
 
-        void Add(FormattableString line) => svg.Append(line.ToString(CultureInfo.InvariantCulture)).Append('\n');
+        void AddLine(FormattableString line) => svg.Append(line.ToString(CultureInfo.InvariantCulture)).Append('\n');
     }
 
     /// <summary>
     /// <c>5 Raft</c>: a lecture's name is the part of its title before the colon.
     /// </summary>
-    private static string Label(LectureCard card)
+    private static string FormatLabel(LectureCard card)
     {
         var title = card.Title.Split(card.IsLab ? '\n' : ':')[0];
         var text = card.Number is null ? title : $"{card.Short} {title}";
-        return text.Length <= LongestTitle + 1 ? text : text[..LongestTitle].TrimEnd() + "…";
+        return text.Length <= MaxTitleLength + 1 ? text : text[..MaxTitleLength].TrimEnd() + "…";
     }
 }

@@ -47,26 +47,33 @@ public sealed record CourseText(IReadOnlyList<CoursePart> Parts, string Version)
     public static CourseText Parse(string text)
     {
         var blocks = Markdown.Parse(text, Pipeline).ToList();
-        var parts = from at in Enumerable.Range(0, blocks.Count)
-                    where blocks[at] is HeadingBlock { Level: 2 }
-                    let below = blocks.Skip(at + 1).TakeWhile(block => block is not HeadingBlock).ToList()
-                    let paragraphs = below.OfType<ParagraphBlock>().ToList()
-                    select new CoursePart(
-                        MarkdownText.HeadingText((HeadingBlock)blocks[at]),
-                        Html(paragraphs),
-                        string.Join(' ', paragraphs.Select(MarkdownText.PlainText)),
-                        [.. below.OfType<ListBlock>()
-                            .SelectMany(list => list.Descendants<ParagraphBlock>())
-                            .Select(Item)])
-                    {
-                        Line = blocks[at].Line + 1,
-                    };
-        return new CourseText([.. parts], TextHash.Of(text));
+        var parts = new List<CoursePart>();
+        for (var index = 0; index < blocks.Count; index++)
+        {
+            if (blocks[index] is not HeadingBlock { Level: 2 } heading) continue;
+
+            var body = blocks.Skip(index + 1).TakeWhile(block => block is not HeadingBlock).ToList();
+            parts.Add(ReadPart(heading, body));
+        }
+
+        return new CourseText(parts, TextHash.Of(text));
     }
 
-    private static CourseItem Item(ParagraphBlock item)
+    private static CoursePart ReadPart(HeadingBlock heading, List<Block> body)
     {
-        var parts = MarkdownText.PlainText(item).Split(':', 2, StringSplitOptions.TrimEntries);
+        var paragraphs = body.OfType<ParagraphBlock>().ToList();
+        var html = RenderParagraphs(paragraphs);
+        var plainText = string.Join(' ', paragraphs.Select(MarkdownText.ToPlainText));
+        var items = body.OfType<ListBlock>().SelectMany(list => list.Descendants<ParagraphBlock>()).Select(ReadItem);
+        return new CoursePart(MarkdownText.GetHeadingText(heading), html, plainText, [.. items])
+        {
+            Line = heading.Line + 1,
+        };
+    }
+
+    private static CourseItem ReadItem(ParagraphBlock item)
+    {
+        var parts = MarkdownText.ToPlainText(item).Split(':', 2, StringSplitOptions.TrimEntries);
         var link = item.Inline?.Descendants<LinkInline>().FirstOrDefault();
         return new CourseItem(parts[0], parts.Length > 1 ? parts[1] : "")
         {
@@ -74,7 +81,7 @@ public sealed record CourseText(IReadOnlyList<CoursePart> Parts, string Version)
         };
     }
 
-    private static string Html(IEnumerable<ParagraphBlock> paragraphs)
+    private static string RenderParagraphs(IEnumerable<ParagraphBlock> paragraphs)
     {
         using var writer = new StringWriter();
         var renderer = new HtmlRenderer(writer);

@@ -10,46 +10,32 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal static class FactReader
 {
-    /// <summary>
-    /// The facts of one kind that can be read, each with its place; and a sentence for each that
-    /// cannot.
-    /// </summary>
-    public static (IReadOnlyList<T> Read, IReadOnlyList<string> Complaints) Read<T>(
-        IEnumerable<(LectureCard Lecture, CourseFact Fact)> facts, string what, Func<JsonElement, T?> read)
+    /// <summary>Converts a fact's JSON object; null when the fact can't be read.</summary>
+    public static T? Read<T>(CourseFact fact, Func<JsonElement, T?> convert)
         where T : class
     {
-        List<T> found = [];
-        List<string> complaints = [];
-        foreach (var (lecture, fact) in facts)
+        try
         {
-            T? value = null;
-            try
-            {
-                using var document = JsonDocument.Parse(fact.Json);
-                value = document.RootElement.ValueKind == JsonValueKind.Object ? read(document.RootElement) : null;
-            }
-            catch (Exception error) when (error is JsonException or InvalidOperationException)
-            {
-                // This is reported below, like facts that are well formed but empty.
-            }
-
-            if (value is not null)
-                found.Add(value);
-            else
-                complaints.Add(
-                    $"A cell of “{lecture.Title}” showed {what} that cannot be read; they are left out here.");
+            using var document = JsonDocument.Parse(fact.Json);
+            return document.RootElement.ValueKind == JsonValueKind.Object ? convert(document.RootElement) : null;
         }
-
-        return (found, [.. complaints.Distinct()]);
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
     }
 
+    /// <summary>The sentence that a page shows in place of an unreadable fact.</summary>
+    public static string DescribeUnreadable(LectureCard lecture, string subject) =>
+        $"A cell of “{lecture.Title}” showed {subject} that cannot be read; they are left out here.";
+
     /// <summary>One member's text; empty when it has none, or nothing can be read.</summary>
-    public static string Member(string json, string name)
+    public static string ReadMemberText(string json, string name)
     {
         try
         {
             using var document = JsonDocument.Parse(json);
-            return document.RootElement.ValueKind == JsonValueKind.Object ? document.RootElement.Text(name) : "";
+            return document.RootElement.ValueKind == JsonValueKind.Object ? document.RootElement.GetText(name) : "";
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -58,29 +44,31 @@ internal static class FactReader
     }
 
     /// <summary>A member's text, or that of its number; empty when it has neither.</summary>
-    public static string Text(this JsonElement facts, string name) =>
-        !facts.TryGetProperty(name, out var member) ? "" : member.ValueKind switch
-        {
-            JsonValueKind.String => member.GetString()!,
-            JsonValueKind.Number => member.TryGetInt64(out var whole)
-                ? whole.ToString("N0", CultureInfo.InvariantCulture)
-                : member.GetRawText(),
-            _ => "",
-        };
+    public static string GetText(this JsonElement facts, string name)
+    {
+        if (!facts.TryGetProperty(name, out var member)) return "";
+        if (member.ValueKind == JsonValueKind.String) return member.GetString()!;
+        if (member.ValueKind != JsonValueKind.Number) return "";
+
+        return member.TryGetInt64(out var integer)
+            ? integer.ToString("N0", CultureInfo.InvariantCulture)
+            : member.GetRawText();
+    }
 
     /// <summary>A member's number; null when it has none.</summary>
-    public static long? Number(this JsonElement facts, string name) =>
-        facts.TryGetProperty(name, out var member)
-        && member.ValueKind == JsonValueKind.Number
-        && member.TryGetInt64(out var number) ? number : null;
+    public static long? GetNumber(this JsonElement facts, string name)
+    {
+        if (!facts.TryGetProperty(name, out var member) || member.ValueKind != JsonValueKind.Number) return null;
+        return member.TryGetInt64(out var number) ? number : null;
+    }
 
     /// <summary>Whether a member is true.</summary>
-    public static bool Is(this JsonElement facts, string name) =>
+    public static bool IsTrue(this JsonElement facts, string name) =>
         facts.TryGetProperty(name, out var member) && member.ValueKind == JsonValueKind.True;
 
     /// <summary>The objects of a member that is a list; none when it is not.</summary>
-    public static IEnumerable<JsonElement> Objects(this JsonElement facts, string name) =>
+    public static IEnumerable<JsonElement> GetObjects(this JsonElement facts, string name) =>
         facts.TryGetProperty(name, out var member) && member.ValueKind == JsonValueKind.Array
-            ? member.EnumerateArray().Where(each => each.ValueKind == JsonValueKind.Object)
+            ? member.EnumerateArray().Where(item => item.ValueKind == JsonValueKind.Object)
             : [];
 }

@@ -15,12 +15,13 @@ public sealed record FigureRow(string Quantity, string Published, string Ours, s
     public string Id { get; init; } = "";
 
     /// <summary>Ours divided by the published number; null unless both are positive.</summary>
-    public double? Ratio => Positive(Ours) / Positive(Published);
+    public double? Ratio => ParsePositive(Ours) / ParsePositive(Published);
 
-    private static double? Positive(string withUnit) =>
-        double.TryParse(withUnit.Split(' ')[0], CultureInfo.InvariantCulture, out var number) && number > 0
-            ? number
-            : null;
+    private static double? ParsePositive(string numberWithUnit)
+    {
+        var isNumber = double.TryParse(numberWithUnit.Split(' ')[0], CultureInfo.InvariantCulture, out var number);
+        return isNumber && number > 0 ? number : null;
+    }
 }
 
 /// <summary>A published figure or table beside ours.</summary>
@@ -66,17 +67,18 @@ public sealed record FiguresPage(IReadOnlyList<PaperFigures> Papers, IReadOnlyLi
     public int Count => Papers.Sum(paper => paper.Figures.Count);
 
     /// <summary>The count of reproduced numbers.</summary>
-    public int Numbers => Papers.SelectMany(paper => paper.Figures).Sum(figure => figure.Rows.Count);
+    public int NumberCount => Papers.SelectMany(paper => paper.Figures).Sum(figure => figure.Rows.Count);
 
     /// <summary>Its search records.</summary>
     public IReadOnlyList<SearchRecord> Search =>
     [
         .. from paper in Papers
            from figure in paper.Figures
-           select CoursePage.Figures.Record(
+           let quantities = string.Join(", ", figure.Rows.Select(row => row.Quantity))
+           select CoursePage.Figures.CreateSearchRecord(
                $"{paper.Name}, {figure.Figure}",
                figure.Id,
-               $"{figure.About} {string.Join(", ", figure.Rows.Select(row => row.Quantity))} {figure.Reason}"),
+               $"{figure.About} {quantities} {figure.Reason}"),
     ];
 
     /// <summary>Puts together what cells showed.</summary>
@@ -84,45 +86,68 @@ public sealed record FiguresPage(IReadOnlyList<PaperFigures> Papers, IReadOnlyLi
     {
         List<FigureEntry> figures = [];
         List<string> complaints = [];
-        foreach (var each in facts.Where(each => each.Fact.Kind == CourseFact.Comparison))
+        foreach (var (lecture, fact) in facts)
         {
-            var (read, complained) =
-                FactReader.Read([each], "published numbers", document => Figure(document, each.Lecture, each.Fact));
-            figures.AddRange(read);
-            complaints.AddRange(complained);
+            if (fact.Kind != CourseFact.Comparison) continue;
+
+            var figure = FactReader.Read(fact, json => ReadFigure(json, lecture, fact));
+            if (figure is null) complaints.Add(FactReader.DescribeUnreadable(lecture, "published numbers"));
+            else figures.Add(figure);
         }
 
         var ids = new PageIds();
-        var drawn = new HashSet<string>(StringComparer.Ordinal);
-        var papers = figures.DistinctBy(figure => (figure.Source, figure.Figure))
-            .GroupBy(figure => figure.Source)
-            .Select(paper =>
-                new PaperFigures(ids.Take(paper.Key), paper.Key,
-                [
-                    .. paper.Select(figure => figure with
-                    {
-                        Id = ids.Take($"{paper.Key} {figure.Figure}"),
-                        Rows = [.. figure.Rows.Select(row => row with { Id = ids.Take(row.Quantity) })],
-                        Drawing = figure.Drawing is { } drawing
-                            && drawn.Add(drawing.Json) ? drawing with { Id = ids.Take("figure") } : null,
-                    }),
-                ]));
-        return new FiguresPage([.. papers], [.. complaints.Distinct()]);
+        var seenDrawings = new HashSet<string>(StringComparer.Ordinal);
+        var papers = new List<PaperFigures>();
+        var distinctFigures = figures.DistinctBy(figure => (figure.Source, figure.Figure));
+        foreach (var paper in distinctFigures.GroupBy(figure => figure.Source))
+        {
+            var id = ids.Take(paper.Key);
+            var entries = paper.Select(figure => AssignIds(figure, ids, seenDrawings)).ToList();
+            papers.Add(new PaperFigures(id, paper.Key, entries));
+        }
+
+        return new FiguresPage(papers, [.. complaints.Distinct()]);
     }
 
-    private static FigureEntry? Figure(JsonElement facts, LectureCard lecture, CourseFact fact)
+    /// <summary>Gives a figure and its parts their ids. A repeated drawing is dropped.</summary>
+    private static FigureEntry AssignIds(FigureEntry figure, PageIds ids, HashSet<string> seenDrawings)
     {
-        var (source, figure) = (facts.Text("source"), facts.Text("figure"));
-        List<FigureRow> rows = [.. facts.Objects("rows").Where(row => row.Text("quantity").Length > 0).Select(row =>
-            new FigureRow(row.Text("quantity"), row.Text("published"), row.Text("ours"), row.Text("gap")))];
-        return source.Length == 0 || figure.Length == 0 || rows.Count == 0 ? null : new FigureEntry(
-            "", source, figure, facts.Text("about"), facts.Text("reason"), rows, new(lecture, fact.Cell),
-            fact.Plot is { } plot ? new(lecture, plot) : null)
+        var id = ids.Take($"{figure.Source} {figure.Figure}");
+        var rows = figure.Rows.Select(row => row with { Id = ids.Take(row.Quantity) }).ToList();
+        var drawing = figure.Drawing;
+        if (drawing is not null)
         {
-            Fitted = facts.Text("fitted"),
-            Drawing = fact.Drawing is { } json && PlotlyJson.Read(json) is { } drawing
-                ? new FigureOutput("", drawing.Json, drawing.Height, drawing.Moves, fact.DrawingInWords)
-                : null,
+            var isNew = seenDrawings.Add(drawing.Json);
+            drawing = isNew ? drawing with { Id = ids.Take("figure") } : null;
+        }
+
+        return figure with { Id = id, Rows = rows, Drawing = drawing };
+    }
+
+    private static FigureEntry? ReadFigure(JsonElement facts, LectureCard lecture, CourseFact fact)
+    {
+        var source = facts.GetText("source");
+        var figure = facts.GetText("figure");
+        var rows = facts.GetObjects("rows").Where(row => row.GetText("quantity").Length > 0).Select(ReadRow).ToList();
+        if (source.Length == 0 || figure.Length == 0 || rows.Count == 0) return null;
+
+        var about = facts.GetText("about");
+        var reason = facts.GetText("reason");
+        var place = new PlaceInLecture(lecture, fact.Cell);
+        var plot = fact.Plot is null ? null : new PlaceInLecture(lecture, fact.Plot);
+        return new FigureEntry(Id: "", source, figure, about, reason, rows, place, plot)
+        {
+            Fitted = facts.GetText("fitted"),
+            Drawing = ReadDrawing(fact),
         };
+    }
+
+    private static FigureRow ReadRow(JsonElement row) =>
+        new(row.GetText("quantity"), row.GetText("published"), row.GetText("ours"), row.GetText("gap"));
+
+    private static FigureOutput? ReadDrawing(CourseFact fact)
+    {
+        if (fact.Drawing is null || PlotlyJson.Read(fact.Drawing) is not { } drawing) return null;
+        return new FigureOutput(Id: "", drawing.Json, drawing.Height, drawing.Moves, fact.DrawingInWords);
     }
 }

@@ -46,43 +46,47 @@ public sealed record FirstPage(CourseMap Map)
     internal static FirstPage Of(
         CourseMap map, CourseText text, IReadOnlyList<(LectureCard Lecture, CourseFact Fact)> facts, string notebooks)
     {
-        var shared = new SharedParts();
-        var openings = facts.Where(each => each.Fact.Kind == CourseFact.Opening).ToList();
-        var story = openings.Select(each => shared.Take(each.Fact.Json)).FirstOrDefault();
-        var protocol = facts.Where(each => each.Fact.Kind == CourseFact.Protocol)
-            .Select(each => ReadProtocol(each.Lecture, each.Fact, shared, notebooks))
+        var sharedParts = new SharedParts();
+        var opening = facts.FirstOrDefault(entry => entry.Fact.Kind == CourseFact.Opening);
+        var story = opening.Fact is null ? null : sharedParts.ExtractFrom(opening.Fact.Json);
+        var protocol = facts.Where(entry => entry.Fact.Kind == CourseFact.Protocol)
+            .Select(entry => ReadProtocol(entry.Lecture, entry.Fact, sharedParts, notebooks))
             .FirstOrDefault();
+
         return new FirstPage(map)
         {
             Story = story,
-            AfterStory = openings is [var first, ..] ? new PlaceInLecture(first.Lecture, LecturePage.ReadOnId) : null,
+            AfterStory = story is null ? null : new PlaceInLecture(opening.Lecture, LecturePage.ReadOnId),
             Protocol = protocol,
             Notes = [.. text.Parts.Where(part =>
                 part.Name is not (CourseLink.Examples or CourseLink.ExampleCode or CourseLink.Readers))],
             Complaints = text.Failure is { } failure ? [failure] : [],
-            Shared = shared.All,
-            Scripts = shared.Scripts,
+            Shared = sharedParts.HeadElements,
+            Scripts = sharedParts.Scripts,
         };
     }
 
     /// <summary>A lecture's name and the line below it.</summary>
     /// <remarks>Two lectures with the same topic keep their whole titles.</remarks>
-    internal (string Name, string Line) WordsOf(LectureCard card)
+    internal (string Name, string Line) GetTileText(LectureCard card)
     {
         var caption = Pictures.GetValueOrDefault(card.Name)?.Caption;
         var isAmbiguous = Map.Stops.Any(stop => stop.Card != card && stop.Card.Topic == card.Topic);
-        return isAmbiguous ? (card.Title, caption ?? "") : (card.Topic, caption ?? Capitalized(card.About ?? ""));
+        if (isAmbiguous) return (card.Title, caption ?? "");
+        return (card.Topic, caption ?? Capitalize(card.About ?? ""));
 
-        static string Capitalized(string line) => line.Length == 0 ? "" : char.ToUpperInvariant(line[0]) + line[1..];
+        static string Capitalize(string line) => line.Length == 0 ? "" : char.ToUpperInvariant(line[0]) + line[1..];
     }
 
     private static FeaturedProtocol ReadProtocol(
-        LectureCard lecture, CourseFact fact, SharedParts shared, string notebooks)
+        LectureCard lecture, CourseFact fact, SharedParts sharedParts, string notebooks)
     {
         var recording = fact.Recording!;
-        var painted = new CodeHighlighter(notebooks).ToHtml(recording.Sources)[^2];
-        var outputs = new OutputReader(new PageIds("protocol"), WebUtility.HtmlEncode, shared.Take);
-        return new FeaturedProtocol(
-            new(lecture, fact.Cell), recording.MarkKeyLine(painted), recording, recording.KeepFile(shared, outputs));
+        var cellHtml = new CodeHighlighter(notebooks).ToHtml(recording.Sources);
+        var code = recording.MarkKeyLine(cellHtml[ProtocolRecording.ProtocolIndex]);
+
+        var outputs = new OutputReader(new PageIds("protocol"), WebUtility.HtmlEncode, sharedParts.ExtractFrom);
+        var file = recording.AddScript(sharedParts, outputs);
+        return new FeaturedProtocol(new PlaceInLecture(lecture, fact.Cell), code, recording, file);
     }
 }

@@ -51,18 +51,23 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
         var ids = new PageIds();
         foreach (var part in text.Parts)
         {
-            var (term, wrong) = Term(part, ids);
-            if (term is null) return Broken($"{File}, line {part.Line}: {wrong}");
+            var (term, error) = ReadTerm(part, ids);
+            if (term is null) return ReportFailure($"{File}, line {part.Line}: {error}");
             if (!names.Add(part.Name))
-                return Broken($"{File}, line {part.Line}: “{part.Name}” is defined twice; keep one of them.");
+                return ReportFailure($"{File}, line {part.Line}: “{part.Name}” is defined twice; keep one of them.");
             terms.Add(term);
         }
 
-        return terms.Count == 0
-            ? Broken(text.Failure ?? $"{File} has no terms; give each a heading of level 2, with its definition below.")
-            : new Glossary([.. terms.OrderBy(term => term.Name, StringComparer.OrdinalIgnoreCase)], null, text.Version);
+        if (terms.Count == 0)
+        {
+            return ReportFailure(
+                text.Failure ?? $"{File} has no terms; give each a heading of level 2, with its definition below.");
+        }
 
-        Glossary Broken(string why) => new([], why, text.Version);
+        var sortedTerms = terms.OrderBy(term => term.Name, StringComparer.OrdinalIgnoreCase);
+        return new Glossary([.. sortedTerms], Failure: null, text.Version);
+
+        Glossary ReportFailure(string reason) => new([], reason, text.Version);
     }
 
     /// <summary>Keeps only sources such as papers: another course has its own lecture 3.</summary>
@@ -71,38 +76,42 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
         Terms =
         [
             .. from term in Terms
-               let papers = term.From.Split("; ").Where(source => !LectureSource().IsMatch(source))
+               let papers = term.From.Split("; ").Where(source => !LectureSourceRegex().IsMatch(source))
                select term with { From = string.Join("; ", papers) },
         ],
     };
 
     [GeneratedRegex(@"\b(lectures?|labs?|workbook)\b")]
-    private static partial Regex LectureSource();
+    private static partial Regex LectureSourceRegex();
 
-    private static (GlossaryTerm? Term, string Wrong) Term(CoursePart part, PageIds ids)
+    private static (GlossaryTerm? Term, string Error) ReadTerm(CoursePart part, PageIds ids)
     {
         if (part.Name.Length == 0) return (null, "a term has no name; write it after the ##.");
         if (part.Html.Length == 0) return (null, $"“{part.Name}” has no definition; write a sentence or two below it.");
-        var from = "";
-        List<string> also = [], see = [], chinese = [];
-        var (isQuiet, isLocal) = (false, false);
+
+        var origin = "";
+        List<string> otherForms = [];
+        List<string> notebooks = [];
+        List<string> chinese = [];
+        var isQuiet = false;
+        var isLocal = false;
         foreach (var item in part.Items)
         {
-            var list = item.Text.Split(
+            var values = item.Text.Split(
                 [',', ';', '，', '、'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
             switch (item.Name)
             {
-                case "from" when list.Length > 0:
-                    from = item.Text;
+                case "from" when values.Length > 0:
+                    origin = item.Text;
                     break;
-                case "also" when list.Length > 0:
-                    also.AddRange(list);
+                case "also" when values.Length > 0:
+                    otherForms.AddRange(values);
                     break;
-                case "see" when list.Length > 0:
-                    see.AddRange(list);
+                case "see" when values.Length > 0:
+                    notebooks.AddRange(values);
                     break;
-                case "zh" when list.Length > 0:
-                    chinese.AddRange(list);
+                case "zh" when values.Length > 0:
+                    chinese.AddRange(values);
                     break;
                 case "quiet" when item.Text.Length == 0:
                     isQuiet = true;
@@ -117,12 +126,13 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
             }
         }
 
-        var (id, html) = (ids.Take(part.Name), NoLinks().Replace(part.Html, ""));
-        var term = new GlossaryTerm(id, part.Name, part.Plain, html, from, also, see, isQuiet);
+        var id = ids.Take(part.Name);
+        var html = LinkOrImageTagRegex().Replace(part.Html, "");
+        var term = new GlossaryTerm(id, part.Name, part.Plain, html, origin, otherForms, notebooks, isQuiet);
         return (term with { IsLocal = isLocal, Chinese = chinese }, "");
     }
 
     /// <summary>Definitions have no links of their own: where a term is used is computed.</summary>
     [GeneratedRegex("</?(?:a|img)\\b[^>]*>")]
-    private static partial Regex NoLinks();
+    private static partial Regex LinkOrImageTagRegex();
 }

@@ -13,64 +13,70 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal sealed class GlossaryLinks(GlossaryWords? words)
 {
-    private readonly HashSet<string> _linked = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _linkedTermIds = new(StringComparer.Ordinal);
     private readonly List<Mention> _mentions = [];
-    private (string Id, string Text) _heading = ("", "");
+    private (string Id, string Text) _currentHeading = ("", "");
 
     /// <summary>The places where terms are used, at most once per term and heading.</summary>
     public IReadOnlyList<Mention> Mentions => [.. _mentions.Distinct()];
 
     /// <summary>Goes through a cell's text, whose headings have their ids already.</summary>
     /// <param name="document">The text.</param>
-    /// <param name="links">Whether terms become links; in a prediction they must not help the
-    /// reader.</param>
-    public void Go(MarkdownDocument document, bool links)
+    /// <param name="createsLinks">Whether terms become links; in a prediction they must not help
+    /// the reader.</param>
+    public void ScanDocument(MarkdownDocument document, bool createsLinks)
     {
         if (words is null) return;
         foreach (var block in document.Descendants().OfType<LeafBlock>().ToList())
         {
             if (block is HeadingBlock heading && heading.GetAttributes().Id is { } id)
-                _heading = (id, MarkdownText.HeadingText(heading));
+                _currentHeading = (id, MarkdownText.GetHeadingText(heading));
             else if (block is ParagraphBlock { Inline: not null } paragraph)
-                GoThrough(paragraph, links && !IsInTable(paragraph) && !IsCitation(paragraph));
+                ScanParagraph(paragraph, createsLinks && !IsInTable(paragraph) && !IsCitation(paragraph));
         }
     }
 
-    private void GoThrough(ParagraphBlock paragraph, bool links)
+    private void ScanParagraph(ParagraphBlock paragraph, bool createsLinks)
     {
-        foreach (var literal in paragraph.Inline!.Descendants()
-            .OfType<LiteralInline>()
+        var literals = paragraph.Inline!.Descendants().OfType<LiteralInline>()
             .Where(literal => !IsInLink(literal))
-            .ToList())
-        {
-            var (text, done) = (literal.Content.ToString(), 0);
-            Inline last = literal;
-            foreach (var (term, start, length) in words!.In(text))
-            {
-                _mentions.Add(new Mention(term.Id, _heading.Id, _heading.Text));
-                if (!links || term.IsQuiet || !_linked.Add(term.Id)) continue;
-                last = After(last, new LiteralInline(text[done..start]));
-                last = After(last, new TermInline(term, text.Substring(start, length)));
-                done = start + length;
-            }
-
-            if (done == 0) continue;
-            After(last, new LiteralInline(text[done..]));
-            literal.Remove();
-        }
+            .ToList();
+        foreach (var literal in literals) ScanLiteral(literal, createsLinks);
     }
 
-    private static Inline After(Inline before, Inline inline)
+    /// <summary>Notes a literal's terms, and splits it around those that become links.</summary>
+    private void ScanLiteral(LiteralInline literal, bool createsLinks)
     {
-        before.InsertAfter(inline);
-        return inline;
+        var text = literal.Content.ToString();
+        var copiedLength = 0;
+        Inline lastInline = literal;
+        foreach (var (term, start, length) in words!.FindTerms(text))
+        {
+            _mentions.Add(new Mention(term.Id, _currentHeading.Id, _currentHeading.Text));
+            if (!createsLinks || term.IsQuiet || _linkedTermIds.Contains(term.Id)) continue;
+
+            _linkedTermIds.Add(term.Id);
+            AppendInline(new LiteralInline(text[copiedLength..start]));
+            AppendInline(new TermInline(term, text.Substring(start, length)));
+            copiedLength = start + length;
+        }
+
+        if (copiedLength == 0) return;
+        AppendInline(new LiteralInline(text[copiedLength..]));
+        literal.Remove();
+
+        void AppendInline(Inline inline)
+        {
+            lastInline.InsertAfter(inline);
+            lastInline = inline;
+        }
     }
 
     private static bool IsInLink(Inline inline)
     {
-        for (var around = inline.Parent; around is not null; around = around.Parent)
+        for (var ancestor = inline.Parent; ancestor is not null; ancestor = ancestor.Parent)
         {
-            if (around is LinkInline) return true;
+            if (ancestor is LinkInline) return true;
         }
 
         return false;
@@ -78,13 +84,14 @@ internal sealed class GlossaryLinks(GlossaryWords? words)
 
     /// <summary>A paragraph all in italics names a paper: its title is not prose.</summary>
     private static bool IsCitation(ParagraphBlock paragraph) =>
-        paragraph.Inline!.FirstChild is EmphasisInline { DelimiterCount: 1 } only && only == paragraph.Inline.LastChild;
+        paragraph.Inline!.FirstChild is EmphasisInline { DelimiterCount: 1 } italics
+        && italics == paragraph.Inline.LastChild;
 
     private static bool IsInTable(Block block)
     {
-        for (var around = block.Parent; around is not null; around = around.Parent)
+        for (var ancestor = block.Parent; ancestor is not null; ancestor = ancestor.Parent)
         {
-            if (around is TableCell) return true;
+            if (ancestor is TableCell) return true;
         }
 
         return false;
@@ -98,14 +105,14 @@ internal sealed class GlossaryLinks(GlossaryWords? words)
         public string Text => text;
     }
 
-    /// <summary>A quiet link that explains itself where it stands (<c>symbols.js</c>).</summary>
+    /// <summary>Writes a link whose definition <c>symbols.js</c> shows in place.</summary>
     internal sealed class Renderer : HtmlObjectRenderer<TermInline>
     {
         protected override void Write(HtmlRenderer renderer, TermInline inline)
         {
             var definition = WebUtility.HtmlEncode(inline.Term.Definition);
-            renderer.Write(
-                $"<a class=\"term\" href=\"{CoursePage.Glossary.Href}#{inline.Term.Id}\" data-definition=\"{definition}\">");
+            var href = $"{CoursePage.Glossary.Href}#{inline.Term.Id}";
+            renderer.Write($"<a class=\"term\" href=\"{href}\" data-definition=\"{definition}\">");
             renderer.Write(WebUtility.HtmlEncode(inline.Text)).Write("</a>");
         }
     }

@@ -34,34 +34,43 @@ public sealed record GlossaryPage(IReadOnlyList<GlossaryLetter> Letters, string?
         .. from letter in Letters
            from entry in letter.Entries
            let text = string.Join(" · ", entry.Term.Chinese.Append(entry.Term.Definition))
-           select CoursePage.Glossary.Record(entry.Term.Name, entry.Term.Id, text),
+           select CoursePage.Glossary.CreateSearchRecord(entry.Term.Name, entry.Term.Id, text),
     ];
 
     /// <summary>Puts terms and their mentions together.</summary>
     /// <param name="glossary">The terms.</param>
     /// <param name="lectures">The lectures in reading order, each with its mentions.</param>
     public static GlossaryPage Of(
-        Glossary glossary, IReadOnlyList<(LectureCard Lecture, IReadOnlyList<Mention> Mentions)> lectures) => new(
-            [.. glossary.Terms.GroupBy(Letter).Select(letter => new GlossaryLetter(
-                $"letter-{PageIds.Slug(letter.Key) switch { "" => "other", var slug => slug }}", letter.Key,
-                [.. letter.Select(term => new GlossaryEntry(term, [.. Uses(term, lectures)]))]))],
-            glossary.Failure);
+        Glossary glossary, IReadOnlyList<(LectureCard Lecture, IReadOnlyList<Mention> Mentions)> lectures)
+    {
+        var letters = new List<GlossaryLetter>();
+        foreach (var terms in glossary.Terms.GroupBy(FirstLetterOf))
+        {
+            var slug = PageIds.Slug(terms.Key);
+            var id = slug.Length == 0 ? "letter-other" : $"letter-{slug}";
+            var entries = terms.Select(term => new GlossaryEntry(term, [.. FindUses(term, lectures)]));
+            letters.Add(new GlossaryLetter(id, terms.Key, [.. entries]));
+        }
 
-    private static IEnumerable<TermUse> Uses(
+        return new GlossaryPage(letters, glossary.Failure);
+    }
+
+    private static IEnumerable<TermUse> FindUses(
         GlossaryTerm term, IReadOnlyList<(LectureCard Lecture, IReadOnlyList<Mention> Mentions)> lectures)
     {
         foreach (var (lecture, mentions) in lectures)
         {
             var places = mentions.Where(mention => mention.Term == term.Id).ToList();
-            var isAbout = term.See.Count == 0 || term.See.Contains(lecture.Name);
-            if (places.Count == 0 || (term.IsQuiet && !isAbout)) continue;
+            var isAboutTerm = term.See.Count == 0 || term.See.Contains(lecture.Name);
+            if (places.Count == 0 || (term.IsQuiet && !isAboutTerm)) continue;
+
             var headings = places.Where(mention => mention.Id.Length > 0 && mention.Heading != lecture.Title)
-                .Take(isAbout ? MaxPlaces : 0);
-            yield return new TermUse(
-                lecture, [.. headings.Select(mention => (new PlaceInLecture(lecture, mention.Id), mention.Heading))]);
+                .Take(isAboutTerm ? MaxPlaces : 0)
+                .Select(mention => (new PlaceInLecture(lecture, mention.Id), mention.Heading));
+            yield return new TermUse(lecture, [.. headings]);
         }
     }
 
-    private static string Letter(GlossaryTerm term) =>
+    private static string FirstLetterOf(GlossaryTerm term) =>
         char.IsLetter(term.Name[0]) ? term.Name[..1].ToUpperInvariant() : "#";
 }

@@ -13,8 +13,8 @@ public sealed record Mention(string Term, string Id, string Heading);
 /// </summary>
 public sealed class GlossaryWords
 {
-    private readonly Dictionary<string, GlossaryTerm> _terms = new(StringComparer.Ordinal);
-    private readonly Regex? _words;
+    private readonly Dictionary<string, GlossaryTerm> _termsByForm = new(StringComparer.Ordinal);
+    private readonly Regex? _termRegex;
 
     /// <param name="glossary">The terms.</param>
     public GlossaryWords(Glossary glossary)
@@ -23,18 +23,18 @@ public sealed class GlossaryWords
         Glossary = glossary;
         foreach (var term in glossary.Terms)
         {
-            foreach (var form in Forms(term)) _terms.TryAdd(form, term);
+            foreach (var form in ListForms(term)) _termsByForm.TryAdd(form, term);
         }
 
-        if (_terms.Count == 0) return;
+        if (_termsByForm.Count == 0) return;
 
         // The longest first: a "fork" must not take the place of a "fork consistency".
-        var all = _terms.Keys.OrderByDescending(form => form.Length)
+        var escapedForms = _termsByForm.Keys.OrderByDescending(form => form.Length)
             .ThenBy(form => form, StringComparer.Ordinal)
             .Select(Regex.Escape);
-        _words = new Regex(
-            $@"(?<![\p{{L}}\p{{N}}_\-/])(?:{string.Join('|', all)})(?![\p{{L}}\p{{N}}_\-/])",
-            RegexOptions.CultureInvariant);
+        const string wordCharacter = @"[\p{L}\p{N}_\-/]";
+        var anyForm = string.Join('|', escapedForms);
+        _termRegex = new Regex($"(?<!{wordCharacter})(?:{anyForm})(?!{wordCharacter})", RegexOptions.CultureInvariant);
     }
 
     /// <summary>The glossary.</summary>
@@ -45,25 +45,38 @@ public sealed class GlossaryWords
         new(Glossary with { Terms = [.. Glossary.Terms.Where(term => !term.IsLocal || term.See.Contains(notebook))] });
 
     /// <summary>The terms in a text, in their order, each with its place.</summary>
-    internal IEnumerable<(GlossaryTerm Term, int Start, int Length)> In(string text) =>
-        _words is null ? [] : _words.Matches(text).Select(match => (_terms[match.Value], match.Index, match.Length));
+    internal IEnumerable<(GlossaryTerm Term, int Start, int Length)> FindTerms(string text)
+    {
+        if (_termRegex is null) return [];
+        return _termRegex.Matches(text).Select(match => (_termsByForm[match.Value], match.Index, match.Length));
+    }
 
     /// <summary>
     /// The term and its other forms, their plurals, and all of these at the beginning of a
     /// sentence.
     /// </summary>
-    private static IEnumerable<string> Forms(GlossaryTerm term) =>
-        from form in (string[])[term.Name, .. term.Also]
-        from word in (string[])[form, Plural(form)]
-        from each in (string[])[word, char.ToUpperInvariant(word[0]) + word[1..]]
-        select each;
-
-    private static string Plural(string word) => word switch
+    private static IEnumerable<string> ListForms(GlossaryTerm term)
     {
-        _ when word.EndsWith('y') && word.Length > 1 && !"aeiou".Contains(word[^2], StringComparison.Ordinal) =>
-            word[..^1] + "ies",
-        _ when ((string[])["s", "sh", "ch", "x"]).Any(end => word.EndsWith(end, StringComparison.Ordinal)) =>
-            word + "es",
-        _ => word + "s",
-    };
+        foreach (var singular in term.Also.Prepend(term.Name))
+        {
+            var plural = Pluralize(singular);
+            yield return singular;
+            yield return Capitalize(singular);
+            yield return plural;
+            yield return Capitalize(plural);
+        }
+    }
+
+    private static string Capitalize(string word) => char.ToUpperInvariant(word[0]) + word[1..];
+
+    private static string Pluralize(string word)
+    {
+        var endsInConsonantAndY =
+            word.EndsWith('y') && word.Length > 1 && !"aeiou".Contains(word[^2], StringComparison.Ordinal);
+        if (endsInConsonantAndY) return word[..^1] + "ies";
+
+        string[] endingsThatTakeEs = ["s", "sh", "ch", "x"];
+        if (endingsThatTakeEs.Any(ending => word.EndsWith(ending, StringComparison.Ordinal))) return word + "es";
+        return word + "s";
+    }
 }

@@ -10,15 +10,15 @@ namespace Workbook.Site.Pages;
 /// <param name="Name">The rule.</param>
 /// <param name="Source">Its place in the paper; may be empty.</param>
 /// <param name="Prevents">The harm that it prevents, in general; may be empty.</param>
-/// <param name="Seen">The anomaly that was seen without it; null when there was none.</param>
-/// <param name="Found">
+/// <param name="Anomaly">The anomaly that was seen without it; null when there was none.</param>
+/// <param name="FailureRate">
 /// The share of runs that go wrong; empty when the rule only saves a cost, or a seed was replayed.
 /// </param>
 /// <param name="Seeds">
 /// The number of seeds that the search needed; empty when no search found anything.
 /// </param>
 /// <param name="Counterexample">The counterexample's size; empty when there is none.</param>
-/// <param name="Repeat">The line that repeats it; empty when there is none.</param>
+/// <param name="ReplayCode">The line that repeats it; empty when there is none.</param>
 /// <param name="Picture">The story of the run, as HTML; may be empty.</param>
 /// <param name="Place">The cell that found it.</param>
 public sealed record RuleEntry(
@@ -26,11 +26,11 @@ public sealed record RuleEntry(
     string Name,
     string Source,
     string Prevents,
-    string? Seen,
-    string Found,
+    string? Anomaly,
+    string FailureRate,
     string Seeds,
     string Counterexample,
-    string Repeat,
+    string ReplayCode,
     string Picture,
     PlaceInLecture Place)
 {
@@ -64,8 +64,9 @@ public sealed record MistakeEntry(
     public IReadOnlyList<AtlasChallenge> Challenges { get; init; } = [];
 
     /// <summary>Its extent in words: <c>5 rules in 3 systems</c>.</summary>
-    public string Counted => $"{Plural.Of(Rules.Count, "rule")} in "
-        + Plural.Of(Rules.DistinctBy(rule => rule.System).Count(), "system");
+    public string CountsInWords => $"{Plural.Of(Rules.Count, "rule")} in {Plural.Of(SystemCount, "system")}";
+
+    private int SystemCount => Rules.DistinctBy(rule => rule.System).Count();
 }
 
 /// <summary>The rules of one system.</summary>
@@ -90,7 +91,7 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
     public IReadOnlyList<MistakeEntry> Mistakes { get; init; } = [];
 
     /// <summary>The rules that are not listed under any mistake.</summary>
-    public IEnumerable<RuleEntry> Unsorted =>
+    public IEnumerable<RuleEntry> UnlistedRules =>
         Systems.SelectMany(system => system.Rules).Except(Mistakes.SelectMany(mistake => mistake.Rules));
 
     /// <summary>The number of rules.</summary>
@@ -105,9 +106,10 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
     [
         .. from system in Systems
            from rule in system.Rules
-           select CoursePage.Rules.Record(
-               $"{system.Name}: {rule.Name}", rule.Id, $"{rule.Words}: {rule.Prevents}. {rule.Seen}"),
-        .. Mistakes.Select(mistake => CoursePage.Rules.Record(mistake.About.Name, mistake.Id, mistake.About.Plain)),
+           select CoursePage.Rules.CreateSearchRecord(
+               $"{system.Name}: {rule.Name}", rule.Id, $"{rule.Words}: {rule.Prevents}. {rule.Anomaly}"),
+        .. Mistakes.Select(
+            mistake => CoursePage.Rules.CreateSearchRecord(mistake.About.Name, mistake.Id, mistake.About.Plain)),
     ];
 
     /// <summary>The styles of all drawings, each once.</summary>
@@ -125,95 +127,118 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
     /// null for none.</param>
     public static RulesPage Of(IEnumerable<(LectureCard Lecture, CourseFact Fact)> facts, CourseText? mistakes = null)
     {
-        var shown = facts.ToList();
-        var (challenges, unreadable) = AtlasChallenge.Of(shown);
+        var allFacts = facts.ToList();
+        var (challenges, challengeComplaints) = AtlasChallenge.Of(allFacts);
         List<Row> rows = [];
-        List<string> complaints = [.. unreadable];
-        foreach (var each in shown.Where(each => each.Fact.Kind == CourseFact.Rules))
+        List<string> complaints = [.. challengeComplaints];
+        foreach (var (lecture, fact) in allFacts)
         {
-            var (read, complained) = FactReader.Read(
-                [each], "rules", document => Rows(document, new PlaceInLecture(each.Lecture, each.Fact.Cell)));
-            rows.AddRange(read.SelectMany(all => all));
-            complaints.AddRange(complained);
+            if (fact.Kind != CourseFact.Rules) continue;
+
+            var cellRows = FactReader.Read(fact, json => ReadRows(json, new PlaceInLecture(lecture, fact.Cell)));
+            if (cellRows is null) complaints.Add(FactReader.DescribeUnreadable(lecture, "rules"));
+            else rows.AddRange(cellRows);
         }
 
-        var ids = new PageIds();
-        var shared = new SharedParts();
-        var drawn = rows.ConvertAll(
-            row => row with { Entry = row.Entry with { Picture = Later(row.Entry.Picture, shared) } });
-        List<SystemRules> systems = [.. drawn.GroupBy(row => row.Entry.System)
-            .Select(system => System(system.Key, [.. system], ids))];
         if (mistakes?.Failure is { } failure) complaints.Add(failure);
+
+        var ids = new PageIds();
+        var sharedParts = new SharedParts();
+        rows = rows.ConvertAll(row => row with { Entry = DeferPicture(row.Entry, sharedParts) });
+        var systems = rows.GroupBy(row => row.Entry.System)
+            .Select(system => CreateSystemRules(system.Key, [.. system], ids))
+            .ToList();
+        var mistakeEntries = (mistakes?.Parts ?? [])
+            .Select(part => CreateMistakeEntry(part, systems, challenges, ids, sharedParts))
+            .Where(mistake => mistake.Rules.Count > 0)
+            .ToList();
+
         return new RulesPage(systems, [.. complaints.Distinct()])
         {
-            Shared = shared.All,
-            Scripts = shared.Scripts,
-            Mistakes = [.. (mistakes?.Parts ?? [])
-                .Select(part => Mistake(part, systems, challenges, ids, shared))
-                .Where(mistake => mistake.Rules.Count > 0)],
+            Shared = sharedParts.HeadElements,
+            Scripts = sharedParts.Scripts,
+            Mistakes = mistakeEntries,
         };
     }
 
-    private sealed record Row(bool AllOn, string Control, RuleEntry Entry);
+    /// <summary>A row of a cell's table. In the control row, all rules are on.</summary>
+    private sealed record Row(bool IsControl, string ControlSentence, RuleEntry Entry);
 
-    private static List<Row>? Rows(JsonElement document, PlaceInLecture place)
+    private static List<Row>? ReadRows(JsonElement document, PlaceInLecture place)
     {
-        var system = document.Text("system");
-        List<Row> rows = [.. document.Objects("rules")
-            .Where(rule => rule.Text("rule").Length > 0)
+        var system = document.GetText("system");
+        List<Row> rows = [.. document.GetObjects("rules")
+            .Where(rule => rule.GetText("rule").Length > 0)
             .Select(rule => ToRow(system, rule, place))];
         return system.Length > 0 && rows.Count > 0 ? rows : null;
     }
 
     private static Row ToRow(string system, JsonElement rule, PlaceInLecture place)
     {
-        var (cost, seeds, events) = (rule.Text("cost"), rule.Number("seeds"), rule.Number("events"));
-        var replayed = rule.Number("replayed");
-        var isFound = (seeds ?? replayed) is not null;
-        var runs = $"{rule.Text("wrong")} of {rule.Text("runs")}";
-        var found = cost.Length > 0 || replayed is not null ? "" : !isFound ? $"none of {rule.Text("runs")}" : runs;
-        return new Row(
-            rule.Is("allOn"),
-            isFound ? $"With all rules on, {runs} runs went wrong."
-                : $"With all rules on, nothing went wrong in {rule.Text("runs")} runs.",
-            new RuleEntry(
-                "", rule.Text("rule"), rule.Text("source"), rule.Text("prevents"),
-                cost.Length > 0 ? cost : isFound ? rule.Text("seen") : null, found, Number(seeds),
-                events is { } size && isFound ? Size(size, rule) : "", isFound ? rule.Text("repeat") : "",
-                rule.Text("picture"), place)
-            {
-                System = system,
-                ReplayedSeed = Number(replayed),
-                Words = rule.Text("words") is { Length: > 0 } words ? words : rule.Text("rule"),
-                Headline = rule.Text("headline"),
-                Overview = rule.Text("overview"),
-            });
+        var cost = rule.GetText("cost");
+        var seeds = rule.GetNumber("seeds");
+        var events = rule.GetNumber("events");
+        var replayedSeed = rule.GetNumber("replayed");
+        var isFound = (seeds ?? replayedSeed) is not null;
+        var runs = rule.GetText("runs");
+        var failedShare = isFound ? $"{rule.GetText("wrong")} of {runs}" : $"none of {runs}";
+        var anomaly = isFound ? rule.GetText("seen") : null;
+        var name = rule.GetText("rule");
+        var words = rule.GetText("words");
+
+        var entry = new RuleEntry(
+            Id: "",
+            name,
+            rule.GetText("source"),
+            rule.GetText("prevents"),
+            Anomaly: cost.Length > 0 ? cost : anomaly,
+            FailureRate: cost.Length > 0 || replayedSeed is not null ? "" : failedShare,
+            Seeds: FormatNumber(seeds),
+            Counterexample: isFound && events is not null ? DescribeSize(events.Value, rule) : "",
+            ReplayCode: isFound ? rule.GetText("repeat") : "",
+            rule.GetText("picture"),
+            place)
+        {
+            System = system,
+            ReplayedSeed = FormatNumber(replayedSeed),
+            Words = words.Length > 0 ? words : name,
+            Headline = rule.GetText("headline"),
+            Overview = rule.GetText("overview"),
+        };
+
+        var controlSentence = isFound
+            ? $"With all rules on, {failedShare} runs went wrong."
+            : $"With all rules on, nothing went wrong in {runs} runs.";
+        return new Row(rule.IsTrue("allOn"), controlSentence, entry);
     }
 
-    private static string Size(long events, JsonElement rule) => string.Join(", ", new[]
+    private static string DescribeSize(long events, JsonElement rule)
     {
-        Plural.Of(events, "event"),
-        rule.Number("faults") switch { null or 0 => "", { } faults => Plural.Of(faults, "fault") },
-        rule.Is("shrunk") ? "" : "not shrunk",
-    }.Where(part => part.Length > 0));
+        List<string> parts = [Plural.Of(events, "event")];
+        var faults = rule.GetNumber("faults") ?? 0;
+        if (faults != 0) parts.Add(Plural.Of(faults, "fault"));
+        if (!rule.IsTrue("shrunk")) parts.Add("not shrunk");
+        return string.Join(", ", parts);
+    }
 
-    private static SystemRules System(string name, IReadOnlyList<Row> rows, PageIds ids)
+    private static SystemRules CreateSystemRules(string name, IReadOnlyList<Row> rows, PageIds ids)
     {
         var id = ids.Take(name);
-        return new SystemRules(
-            id, name,
-            [.. rows.Where(row => !row.AllOn)
-                .DistinctBy(row => row.Entry.Name)
-                .Select(row => row.Entry with { Id = ids.Take($"{name} {row.Entry.Name}") })],
-            rows.FirstOrDefault(row => row.AllOn)?.Control, [.. rows.Select(row => row.Entry.Place).Distinct()]);
+        var rules = rows.Where(row => !row.IsControl)
+            .DistinctBy(row => row.Entry.Name)
+            .Select(row => row.Entry with { Id = ids.Take($"{name} {row.Entry.Name}") })
+            .ToList();
+        var controlSentence = rows.FirstOrDefault(row => row.IsControl)?.ControlSentence;
+        var places = rows.Select(row => row.Entry.Place).Distinct();
+        return new SystemRules(id, name, rules, controlSentence, [.. places]);
     }
 
-    private static MistakeEntry Mistake(
+    private static MistakeEntry CreateMistakeEntry(
         CoursePart part,
         List<SystemRules> systems,
         IReadOnlyList<AtlasChallenge> challenges,
         PageIds ids,
-        SharedParts shared)
+        SharedParts sharedParts)
     {
         var rules = (from item in part.Items
                      join system in systems on item.Name equals system.Name
@@ -221,17 +246,18 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
                      from rule in system.Rules
                      where rule.Name == name
                      select rule).ToList();
-        var examples = rules.Where(rule => rule.Seen is not null)
+        var examples = rules.Where(rule => rule.Anomaly is not null)
             .DistinctBy(rule => rule.System)
             .Take(ExamplesInARow)
-            .Select(rule => rule with { Overview = shared.Take(rule.Overview) });
+            .Select(rule => rule with { Overview = sharedParts.ExtractFrom(rule.Overview) });
         return new MistakeEntry(ids.Take(part.Name), part, rules, [.. examples])
         {
-            Challenges = [.. challenges.Where(challenge => rules.Exists(challenge.Needs))],
+            Challenges = [.. challenges.Where(challenge => rules.Exists(challenge.NeedsRuleOff))],
         };
     }
 
-    private static string Later(string html, SharedParts shared) => html.Length == 0 ? "" : shared.Later(html);
+    private static RuleEntry DeferPicture(RuleEntry rule, SharedParts sharedParts) =>
+        rule.Picture.Length == 0 ? rule : rule with { Picture = sharedParts.DeferHtml(rule.Picture) };
 
-    private static string Number(long? number) => number?.ToString("N0", CultureInfo.InvariantCulture) ?? "";
+    private static string FormatNumber(long? number) => number?.ToString("N0", CultureInfo.InvariantCulture) ?? "";
 }

@@ -21,19 +21,19 @@ public sealed record CourseThread(string Id, string Name, IReadOnlyList<string> 
         [
             .. from part in text.Parts
                let name = part.Name.Split(':')[0]
-               let named = part.Items.SelectMany(item => CourseMap.Named(item.Name, lectures))
+               let lectureNames = part.Items.SelectMany(item => CourseMap.FindByPrefix(item.Name, lectures))
                    .Select(lecture => lecture.Name)
-               select new CourseThread(PageIds.Slug(name), name, [.. named.Distinct()]),
+               select new CourseThread(PageIds.Slug(name), name, [.. lectureNames.Distinct()]),
         ];
     }
 }
 
 /// <summary>A thread's idea in one lecture.</summary>
 /// <param name="Lecture">The lecture.</param>
-/// <param name="What">One sentence.</param>
+/// <param name="Sentence">One sentence.</param>
 /// <param name="Places">The headings under which the lecture mentions it, with their texts.</param>
 public sealed record ThreadStop(
-    LectureCard Lecture, string What, IReadOnlyList<(PlaceInLecture Place, string Text)> Places);
+    LectureCard Lecture, string Sentence, IReadOnlyList<(PlaceInLecture Place, string Text)> Places);
 
 /// <summary>A thread, ready to be laid out.</summary>
 /// <param name="Id">The id of its heading.</param>
@@ -46,18 +46,16 @@ public sealed record ThreadEntry(string Id, CoursePart About, IReadOnlyList<Thre
 /// out.</param>
 public sealed record ThreadsPage(IReadOnlyList<ThreadEntry> Threads)
 {
-    internal const string Words = "words";
+    /// <summary>The name of the list item that holds a thread's glossary terms.</summary>
+    internal const string TermsItemName = "words";
+
+    private const int MaxPlaces = 3;
 
     /// <summary>One sentence when the text about them can't be read; otherwise null.</summary>
     public string? Failure { get; init; }
-    private const int MaxPlaces = 3;
 
     /// <summary>Its search records.</summary>
-    public IReadOnlyList<SearchRecord> Search =>
-    [
-        .. Threads.Select(thread => CoursePage.Threads.Record(thread.About.Name, thread.Id,
-            $"{thread.About.Plain} {string.Join(' ', thread.Stops.Select(stop => $"{stop.Lecture.Title}: {stop.What}"))}")),
-    ];
+    public IReadOnlyList<SearchRecord> Search => [.. Threads.Select(ToSearchRecord)];
 
     /// <summary>Puts the text together with the places where the lectures use its words.</summary>
     /// <param name="text">A part for each thread; its item <c>words</c> names terms of the
@@ -71,33 +69,44 @@ public sealed record ThreadsPage(IReadOnlyList<ThreadEntry> Threads)
         IReadOnlyList<(LectureCard Lecture, IReadOnlyList<Mention> Mentions)> lectures)
     {
         ArgumentNullException.ThrowIfNull(text);
-        List<LectureCard> cards = [.. lectures.Select(each => each.Lecture)];
-        return new ThreadsPage([.. text.Parts.Zip(
-            CourseThread.Of(text, cards), (part, thread) => new ThreadEntry(thread.Id, part, [.. Stops(part)]))])
+        List<LectureCard> cards = [.. lectures.Select(entry => entry.Lecture)];
+        var threads = new List<ThreadEntry>();
+        foreach (var (part, thread) in text.Parts.Zip(CourseThread.Of(text, cards)))
         {
-            Failure = text.Failure,
-        };
-
-        IEnumerable<ThreadStop> Stops(CoursePart part)
-        {
-            var words = part.Items.Where(item => item.Name == Words)
-                .SelectMany(item => item.Text.Split(',', StringSplitOptions.TrimEntries))
-                .ToHashSet();
-            var terms = (glossary?.Terms ?? [])
-                .Where(term => words.Contains(term.Name))
-                .Select(term => term.Id)
-                .ToHashSet();
-            return from item in part.Items
-                   from lecture in CourseMap.Named(item.Name, cards)
-                   let mentions = lectures.First(each => each.Lecture == lecture).Mentions
-                   let places = mentions.Where(mention => terms.Contains(mention.Term)
-                       && mention.Id.Length > 0
-                       && mention.Heading != lecture.Title)
-                       .DistinctBy(mention => mention.Id).Take(MaxPlaces)
-                   select new ThreadStop(
-                       lecture,
-                       item.Text,
-                       [.. places.Select(mention => (new PlaceInLecture(lecture, mention.Id), mention.Heading))]);
+            var termIds = FindTermIds(part, glossary);
+            var stops = from item in part.Items
+                        from lecture in CourseMap.FindByPrefix(item.Name, cards)
+                        select CreateStop(lecture, item.Text, termIds);
+            threads.Add(new ThreadEntry(thread.Id, part, [.. stops]));
         }
+
+        return new ThreadsPage(threads) { Failure = text.Failure };
+
+        ThreadStop CreateStop(LectureCard lecture, string sentence, HashSet<string> termIds)
+        {
+            var mentions = lectures.First(entry => entry.Lecture == lecture).Mentions;
+            var places = mentions.Where(mention => termIds.Contains(mention.Term))
+                .Where(mention => mention.Id.Length > 0 && mention.Heading != lecture.Title)
+                .DistinctBy(mention => mention.Id)
+                .Take(MaxPlaces)
+                .Select(mention => (new PlaceInLecture(lecture, mention.Id), mention.Heading));
+            return new ThreadStop(lecture, sentence, [.. places]);
+        }
+    }
+
+    private static HashSet<string> FindTermIds(CoursePart thread, Glossary? glossary)
+    {
+        if (glossary is null) return [];
+
+        var names = thread.Items.Where(item => item.Name == TermsItemName)
+            .SelectMany(item => item.Text.Split(',', StringSplitOptions.TrimEntries))
+            .ToHashSet();
+        return [.. glossary.Terms.Where(term => names.Contains(term.Name)).Select(term => term.Id)];
+    }
+
+    private static SearchRecord ToSearchRecord(ThreadEntry thread)
+    {
+        var stops = string.Join(' ', thread.Stops.Select(stop => $"{stop.Lecture.Title}: {stop.Sentence}"));
+        return CoursePage.Threads.CreateSearchRecord(thread.About.Name, thread.Id, $"{thread.About.Plain} {stops}");
     }
 }

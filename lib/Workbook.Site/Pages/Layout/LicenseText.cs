@@ -5,7 +5,7 @@ namespace Workbook.Site.Pages;
 /// <summary>The words that a site says about its license, and about its relation to MIT.</summary>
 internal static class LicenseText
 {
-    private const string FootNotice =
+    private const string FooterNotice =
         "<p>This site is not MIT's own. If you are enrolled in a course, you must follow that course's rules.</p>";
 
     private const string WorkbookNotice = """
@@ -19,13 +19,13 @@ internal static class LicenseText
         """;
 
     /// <summary>The foot of every page, as HTML.</summary>
-    /// <param name="site">The way to the site's folder, ready for an attribute.</param>
+    /// <param name="sitePath">The way to the site's folder, ready for an attribute.</param>
     /// <param name="cover">The course's cover.</param>
-    public static string Foot(string site, CourseCover cover) => $"""
+    public static string RenderFooter(string sitePath, CourseCover cover) => $"""
         <footer class="site-foot">
-        {(cover.IsWorkbook ? FootNotice : "")}
-        <p><a href="{site}{CoursePage.License.Href}">License</a>
-        <a href="{site}{CoursePage.License.Href}#third-party-notices">Third-party notices</a></p>
+        {(cover.IsWorkbook ? FooterNotice : "")}
+        <p><a href="{sitePath}{CoursePage.License.Href}">License</a>
+        <a href="{sitePath}{CoursePage.License.Href}#third-party-notices">Third-party notices</a></p>
         </footer>
         """;
 
@@ -36,12 +36,12 @@ internal static class LicenseText
         ## The workbook's license
 
         ```text
-        {Read("LICENSE")}```
+        {ReadResource("LICENSE")}```
 
-        #{Read("NOTICES.md")}
+        #{ReadResource("NOTICES.md")}
         """;
 
-    private static string Read(string name)
+    private static string ReadResource(string name)
     {
         using var reader = new StreamReader(typeof(LicenseText).Assembly.GetManifestResourceStream(name)!);
         return reader.ReadToEnd();

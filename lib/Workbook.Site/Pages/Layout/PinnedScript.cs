@@ -31,7 +31,7 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         2_275_113);
 
     /// <summary>The element with which a page asks for the script.</summary>
-    public string Meta =>
+    public string MetaTag =>
         $"<meta name=\"workbook-{Package}\" content=\"assets/{Name}#{Bytes}\" data-remote=\"{Remote}#{Bytes}\" "
         + $"data-integrity=\"sha384-{Sha384}\">";
 }

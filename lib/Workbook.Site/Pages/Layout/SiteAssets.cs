@@ -14,8 +14,9 @@ namespace Workbook.Site.Pages;
 /// </summary>
 public static class SiteAssets
 {
-    /// <summary>The two files that lie beside the pages, and not in <c>assets</c>.</summary>
-    internal const string ServiceWorker = "service-worker.js", ManifestFile = "manifest.webmanifest";
+    // These two files are beside the pages, and not in the folder "assets".
+    internal const string ServiceWorker = "service-worker.js";
+    internal const string ManifestFile = "manifest.webmanifest";
 
     /// <summary>The parts that name colors and fonts. The first two are the engine's.</summary>
     private static readonly string[] ColorStyles = ["theme", "kit", "colors"];
@@ -54,23 +55,22 @@ public static class SiteAssets
     /// <summary>
     /// The scripts of a page share its global scope. The later ones use the parts of the first.
     /// </summary>
-    private static readonly Draw.ScriptJoiner PageScripts = new(Read);
+    private static readonly Draw.ScriptJoiner PageScripts = new(ReadAsset);
 
     /// <summary>The source of each file, by its name without the hash.</summary>
     private static readonly Dictionary<string, string> Bundles = new()
     {
-        ["workbook.css"] = Style(Styles),
-        ["course.css"] = Style(CourseStyles),
+        ["workbook.css"] = JoinStyles(Styles),
+        ["course.css"] = JoinStyles(CourseStyles),
         ["workbook.js"] = PageScripts.Join("script/workbook.js"),
         ["editor.js"] = PageScripts.Join("script/editor.js"),
         ["practice.js"] = PageScripts.Join("script/practice.js"),
         // This script brings its style along, so a stage at its own address waits for one file.
-        ["present.js"] = PageScripts.Join("script/present.js")
-            + $"document.head.append(element('style', {{}}, \"{JsonEncodedText.Encode(Style(["present"]))}\"));\n",
+        ["present.js"] = PageScripts.Join("script/present.js") + WrapStyleInScript("present"),
         ["run-worker.js"] = PageScripts.Join("script/run-worker.js"),
     };
 
-    private static readonly ConcurrentDictionary<string, string> Minified = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, string> MinifiedByAddress = new(StringComparer.Ordinal);
 
     /// <summary>Changes whenever one of the files does, and is part of their names.</summary>
     public static string Version { get; } =
@@ -81,14 +81,14 @@ public static class SiteAssets
     /// folder, and their sources.
     /// </summary>
     public static IReadOnlyDictionary<string, string> Sources { get; } = Bundles
-        .Select(bundle => KeyValuePair.Create(Address(bundle.Key), bundle.Value))
+        .Select(bundle => KeyValuePair.Create(AddressOf(bundle.Key), bundle.Value))
         // A browser looks for a new service worker under the old name, and lets it see only the
         // pages in its own folder and below.
-        .Append(new(ServiceWorker, new Draw.ScriptJoiner(Read).Join("script/service-worker.js")))
+        .Append(new(ServiceWorker, new Draw.ScriptJoiner(ReadAsset).Join("script/service-worker.js")))
         .ToDictionary();
 
     /// <summary>The web manifest, with which a reader can put the site on a home screen.</summary>
-    public static string Manifest(string title) => $$"""
+    public static string CreateManifest(string title) => $$"""
         {
           "name": "{{System.Text.Json.JsonEncodedText.Encode(title)}}",
           "start_url": "./",
@@ -99,51 +99,57 @@ public static class SiteAssets
         """;
 
     /// <summary>The engine's symbols, with which the first page's pictures are drawn.</summary>
-    internal static string Cast { get; } = Read("cast.svg");
+    internal static string SvgSymbols { get; } = ReadAsset("cast.svg");
 
     /// <summary>The site's colors alone, for a page that can load no style.</summary>
-    internal static string Colors => Style(ColorStyles);
+    internal static string Colors => JoinStyles(ColorStyles);
 
     /// <summary>The script that says when a page's style or script is missing.</summary>
-    public static string MissingScript { get; } = Read("missing.js");
+    public static string MissingScript { get; } = ReadAsset("missing.js");
 
     /// <summary>
     /// The script that sets the colors before the first paint. Each page contains it.
     /// </summary>
-    public static string ThemeScript { get; } = Read("theme.js");
+    public static string ThemeScript { get; } = ReadAsset("theme.js");
 
     /// <summary>The script that loads plotly.js as soon as something waits for it.</summary>
     public static string PlotlyPromiseScript { get; } =
-        $"{Read("plotly-promise.js")};window.workbookCheckChart = {Draw.FigureHtml.Check};";
+        $"{ReadAsset("plotly-promise.js")};window.workbookCheckChart = {Draw.FigureHtml.Check};";
 
     /// <summary>The script that says when a browser is too old. Each page contains it.</summary>
-    public static string SupportScript { get; } = Read("support.js");
+    public static string SupportScript { get; } = ReadAsset("support.js");
 
     /// <summary>
     /// The page that keeps the reader's progress where each file has its own storage. That storage
     /// belongs to the file's path, so the name must never change.
     /// </summary>
     public static (string Name, string Text) StoragePage { get; } = ("storage.html",
-        $"<!DOCTYPE html>\n<meta charset=\"utf-8\">\n<title>Storage</title>\n<script>{Read("storage.js")}</script>\n");
+        $"<!DOCTYPE html>\n<meta charset=\"utf-8\">\n<title>Storage</title>\n"
+        + $"<script>{ReadAsset("storage.js")}</script>\n");
 
     /// <summary>
     /// The script that reloads a page after a new render. Only the server adds it to pages.
     /// </summary>
-    public static string LiveScript { get; } = Read("live.js");
+    public static string LiveScript { get; } = ReadAsset("live.js");
 
     /// <summary>The script that pages contain until the site's first render has ended.</summary>
-    internal static string UnfinishedScript { get; } = Read("unfinished.js");
+    internal static string UnfinishedScript { get; } = ReadAsset("unfinished.js");
 
     /// <summary>
     /// The script that covers the answers to open predictions. Each page contains it, too.
     /// </summary>
-    public static string CoverScript { get; } = Read("covers.js");
+    public static string CoverScript { get; } = ReadAsset("covers.js");
 
     /// <summary>The address of a file such as <c>workbook.css</c>, with the hash in it.</summary>
-    public static string Address(string name) => $"assets/{name.Insert(name.LastIndexOf('.'), "." + Version)}";
+    public static string AddressOf(string name)
+    {
+        var extensionStart = name.LastIndexOf('.');
+        return "assets/" + name.Insert(extensionStart, "." + Version);
+    }
 
     /// <summary>The minified text of one of the <see cref="Sources"/>.</summary>
-    public static string Text(string address) => Minified.GetOrAdd(address, _ => Minify(address, Sources[address]));
+    public static string GetMinifiedText(string address) =>
+        MinifiedByAddress.GetOrAdd(address, _ => Minify(address, Sources[address]));
 
     /// <summary>
     /// Removes comments and spaces, and rewrites nothing. NUglify's rewriting of scripts would save
@@ -170,11 +176,17 @@ public static class SiteAssets
         }
     }
 
-    /// <summary>Joins the parts. The whole page gets the colors of a picture.</summary>
-    private static string Style(string[] parts) =>
-        string.Join('\n', parts.Select(name => Read($"style/{name}.css").Replace(".PICTURE", ":root")));
+    private static string WrapStyleInScript(string part)
+    {
+        var css = JsonEncodedText.Encode(JoinStyles([part]));
+        return $"document.head.append(element('style', {{}}, \"{css}\"));\n";
+    }
 
-    private static string Read(string name)
+    /// <summary>Joins the parts. The whole page gets the colors of a picture.</summary>
+    private static string JoinStyles(string[] parts) =>
+        string.Join('\n', parts.Select(name => ReadAsset($"style/{name}.css").Replace(".PICTURE", ":root")));
+
+    private static string ReadAsset(string name)
     {
         using var stream = typeof(SiteAssets).Assembly.GetManifestResourceStream("Assets/" + name)
             ?? throw new ArgumentException($"There is no asset {name}.");

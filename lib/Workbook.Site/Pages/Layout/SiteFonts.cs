@@ -7,7 +7,7 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal static class SiteFonts
 {
-    private static readonly Face[] Faces =
+    private static readonly FontFace[] Faces =
     [
         new("Inter", "100 900", "normal", "inter-latin-wght-normal"),
         new("Noto Serif", "400", "normal", "noto-serif-latin-400-normal"),
@@ -17,7 +17,7 @@ internal static class SiteFonts
 
     /// <summary>The style that names the fonts. Each page has it in its head.</summary>
     /// <param name="site">The way from the page to the site's folder.</param>
-    public static string Style(string site) => string.Concat(Faces.Select(face =>
+    public static string CreateStyle(string site) => string.Concat(Faces.Select(face =>
         $"@font-face{{font-family:'{face.Family}';font-weight:{face.Weight};font-style:{face.Slant};"
         + $"font-display:swap;src:url({site}{face.Address})}}"));
 
@@ -27,14 +27,15 @@ internal static class SiteFonts
         foreach (var face in Faces) File.WriteAllBytes(Path.Combine(site, face.Address), face.Bytes);
     }
 
-    private sealed record Face(string Family, string Weight, string Slant, string Name)
+    private sealed record FontFace(string Family, string Weight, string Slant, string Name)
     {
-        public byte[] Bytes { get; } = Read(Name);
+        public byte[] Bytes { get; } = ReadFont(Name);
 
-        public string Address =>
-            field ??= $"assets/{Name}.{Convert.ToHexStringLower(SHA256.HashData(Bytes))[..10]}.woff2";
+        public string Address => field ??= $"assets/{Name}.{ShortHash}.woff2";
 
-        private static byte[] Read(string name)
+        private string ShortHash => Convert.ToHexStringLower(SHA256.HashData(Bytes))[..10];
+
+        private static byte[] ReadFont(string name)
         {
             using var source = typeof(SiteFonts).Assembly.GetManifestResourceStream($"{name}.woff2")!;
             var bytes = new byte[source.Length];

@@ -11,73 +11,88 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal static partial class Folds
 {
-    private const int LongestSummary = 140;
+    private const int MaxSummaryLength = 140;
 
     /// <summary>The blocks that replace one block of a hidden cell.</summary>
     public static IEnumerable<PageBlock> Hide(PageBlock block, Cell cell, CellRun? run)
     {
-        if (block is TextBlock section && Heading().Match(section.Html) is { Success: true } heading)
+        if (block is TextBlock section && HeadingRegex().Match(section.Html) is { Success: true } heading)
         {
-            yield return new TextBlock(heading.Value, null) { Level = section.Level };
+            yield return new TextBlock(heading.Value, Kind: null) { Level = section.Level };
             if (heading.Length == section.Html.Length) yield break;
             block = section with { Html = section.Html[heading.Length..], Level = null };
         }
 
         yield return block switch
         {
-            TextBlock text when Details().Match(text.Html) is { Success: true, Groups: var parts } =>
-                new FoldBlock(Plain(parts["summary"].Value), [text with { Html = parts["body"].Value }]),
-            TextBlock text => new FoldBlock(FirstSentence(Plain(text.Html)), [block]),
+            TextBlock text => FoldText(text),
             PredictionBlock => new FoldBlock("One more prediction", [block]),
-            _ => new FoldBlock(FirstSentence(TitleOf(cell, run)), [block]),
+            _ => new FoldBlock(GetFirstSentence(TitleOf(cell, run)), [block]),
         };
     }
 
     /// <summary>The part of a text that is outside its <c>details</c> elements.</summary>
-    public static string Outside(string markdown) => AnyDetails().Replace(markdown, "");
+    public static string RemoveDetails(string markdown) => AnyDetailsRegex().Replace(markdown, "");
 
     /// <summary>
     /// A text without the <c>details</c> element around all of it. A solution has one for editors,
     /// and the page has a fold of its own.
     /// </summary>
-    public static string Opened(string markdown) =>
-        Details().Match(markdown) is { Success: true } fold ? fold.Groups["body"].Value.Trim() : markdown;
+    public static string UnwrapDetails(string markdown) =>
+        DetailsRegex().Match(markdown) is { Success: true } fold ? fold.Groups["body"].Value.Trim() : markdown;
+
+    private static FoldBlock FoldText(TextBlock text)
+    {
+        var details = DetailsRegex().Match(text.Html);
+        if (!details.Success) return new FoldBlock(GetFirstSentence(ToPlainText(text.Html)), [text]);
+
+        var body = text with { Html = details.Groups["body"].Value };
+        return new FoldBlock(ToPlainText(details.Groups["summary"].Value), [body]);
+    }
 
     private static string TitleOf(Cell code, CellRun? run)
     {
         if (code.Source.StartsWith("// ", StringComparison.Ordinal)) return code.Source[3..].Split('\n')[0];
-        if (Package().Match(code.Source) is { Success: true } package) return $"An example with {package.Value}";
+
+        var package = PackageRegex().Match(code.Source);
+        if (package.Success) return $"An example with {package.Value}";
+
         // The library's pictures and tables begin their plain text with a title.
-        var picture = run?.Outputs.OfType<DisplayOutput>().FirstOrDefault(
-            shown => shown.Data.GetValueOrDefault("text/html", "").Contains("class=\"wb-", StringComparison.Ordinal));
-        return picture?.Data.GetValueOrDefault("text/plain")?.Split('\n')[0] ?? "The code and its result";
+        var picture = run?.Outputs.OfType<DisplayOutput>().FirstOrDefault(IsFromLibrary);
+        var plainText = picture?.Data.GetValueOrDefault("text/plain");
+        return plainText?.Split('\n')[0] ?? "The code and its result";
+
+        static bool IsFromLibrary(DisplayOutput output) =>
+            output.Data.GetValueOrDefault("text/html", "").Contains("class=\"wb-", StringComparison.Ordinal);
     }
 
-    private static string Plain(string html) => WebUtility.HtmlDecode(Tag().Replace(html, "")).Trim();
+    private static string ToPlainText(string html) => WebUtility.HtmlDecode(TagRegex().Replace(html, "")).Trim();
 
-    private static string FirstSentence(string text)
+    private static string GetFirstSentence(string text)
     {
-        var sentence = SentenceEnd().Split(text.ReplaceLineEndings(" "), 2)[0].TrimEnd(':', '.');
-        if (sentence.Length <= LongestSummary) return sentence;
-        var space = sentence.LastIndexOf(' ', LongestSummary);
-        return sentence[..(space > 0 ? space : LongestSummary)] + "…";
+        var sentence = SentenceEndRegex().Split(text.ReplaceLineEndings(" "), 2)[0].TrimEnd(':', '.');
+        if (sentence.Length <= MaxSummaryLength) return sentence;
+
+        var lastSpace = sentence.LastIndexOf(' ', MaxSummaryLength);
+        var end = lastSpace > 0 ? lastSpace : MaxSummaryLength;
+        return sentence[..end] + "…";
     }
 
     [GeneratedRegex(@"(?s)\A<h\d.*?</h\d>\s*")]
-    private static partial Regex Heading();
+    private static partial Regex HeadingRegex();
 
     [GeneratedRegex(@"(?s)\A<details>\s*<summary>(?>(?<summary>.*?)</summary>(?<body>.*?)</details>)\s*\z")]
-    private static partial Regex Details();
+    private static partial Regex DetailsRegex();
 
     [GeneratedRegex("(?s)<details>.*?</details>")]
-    private static partial Regex AnyDetails();
+    private static partial Regex AnyDetailsRegex();
 
     [GeneratedRegex("(?<=#r \"nuget: )[^,\"]+")]
-    private static partial Regex Package();
+    private static partial Regex PackageRegex();
 
     [GeneratedRegex("<[^>]*>")]
-    private static partial Regex Tag();
+    private static partial Regex TagRegex();
 
     [GeneratedRegex("(?<=[.?!]) ")]
-    private static partial Regex SentenceEnd();
+    private static partial Regex SentenceEndRegex();
 }

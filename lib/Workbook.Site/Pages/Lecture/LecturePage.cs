@@ -54,7 +54,7 @@ public sealed partial record LecturePage(
     internal LectureTasks? Tasks { get; init; }
 
     /// <summary>All code cells, also those that are covered or in solutions.</summary>
-    public IEnumerable<CodeCellBlock> Cells => All(Blocks).OfType<CodeCellBlock>();
+    public IEnumerable<CodeCellBlock> Cells => Flatten(Blocks).OfType<CodeCellBlock>();
 
     /// <summary>
     /// Whether the notebook itself opens with a heading of level 1, so that the page must not add
@@ -66,34 +66,36 @@ public sealed partial record LecturePage(
     /// The number of blocks above the stage that opens the page; 0 if no stage opens it. They hold
     /// the title, the paper, perhaps the stage's heading, and nothing else that a reader sees.
     /// </summary>
-    internal int TitleBlocks
+    internal int TitleBlockCount
     {
         get
         {
-            var above = Blocks
+            var leadingBlocks = Blocks
                 .TakeWhile(block =>
                     block is TextBlock { Kind: null } or CodeCellBlock { IsInputRemoved: true, Outputs.Count: 0 })
                 .ToList();
-            var html = string.Concat(above.OfType<TextBlock>().Select(text => text.Html));
-            var isStageNext = Blocks.ElementAtOrDefault(above.Count) is CodeCellBlock { HasStage: true };
-            return HasHeading && isStageNext && TitleAndByline().IsMatch(html) ? above.Count : 0;
+            var html = string.Concat(leadingBlocks.OfType<TextBlock>().Select(text => text.Html));
+            var isStageNext = Blocks.ElementAtOrDefault(leadingBlocks.Count) is CodeCellBlock { HasStage: true };
+            return HasHeading && isStageNext && TitleAndBylineRegex().IsMatch(html) ? leadingBlocks.Count : 0;
         }
     }
 
     /// <summary>The blocks of single cells, out of all covers and folds.</summary>
-    internal static IEnumerable<PageBlock> All(IEnumerable<PageBlock> blocks) => blocks.SelectMany(block => block switch
+    internal static IEnumerable<PageBlock> Flatten(IEnumerable<PageBlock> blocks) => blocks.SelectMany(FlattenBlock);
+
+    private static IEnumerable<PageBlock> FlattenBlock(PageBlock block) => block switch
     {
-        CoverBlock cover => All(cover.Blocks),
-        SolutionBlock solution => All(solution.Blocks),
-        FoldBlock fold => All(fold.Blocks),
-        DeeperBlock section => All(section.Blocks),
+        CoverBlock cover => Flatten(cover.Blocks),
+        SolutionBlock solution => Flatten(solution.Blocks),
+        FoldBlock fold => Flatten(fold.Blocks),
+        DeeperBlock section => Flatten(section.Blocks),
         ProtocolBlock pair => [pair.Protocol, pair.Check],
         _ => [block],
-    });
+    };
 
     /// <summary>Headings, and perhaps a paragraph in italics. Other text needs room.</summary>
     [GeneratedRegex(@"\A(<h\d.*\n)+(<p><em>(?s:(?!</p>).)*</em></p>\n)?(<h\d.*\n)*\z")]
-    private static partial Regex TitleAndByline();
+    private static partial Regex TitleAndBylineRegex();
 }
 
 /// <summary>One block of a page: a cell, or several cells folded together.</summary>
@@ -140,7 +142,7 @@ public sealed record PredictionBlock(string Id, string Cell, string Html, IReadO
     public IReadOnlyList<int> Order { get; init; } = [];
 
     /// <summary>Whether something below is covered until it has been answered.</summary>
-    public bool Covers { get; init; }
+    public bool HasCover { get; init; }
 
     /// <summary>Depends only on the right answer and the number of choices.</summary>
     public string Version => $"{Answer} of {Choices.Count}";
@@ -151,22 +153,29 @@ public sealed record PredictionBlock(string Id, string Cell, string Html, IReadO
 
 /// <summary>The blocks that stay covered until the reader has made a prediction.</summary>
 /// <param name="Id">The id of its element.</param>
-/// <param name="Of">The cell id of the prediction.</param>
+/// <param name="PredictionCellId">The cell id of the prediction.</param>
 /// <param name="Blocks">The cells.</param>
-public sealed record CoverBlock(string Id, string Of, IReadOnlyList<PageBlock> Blocks) : PageBlock;
+public sealed record CoverBlock(string Id, string PredictionCellId, IReadOnlyList<PageBlock> Blocks) : PageBlock;
 
 /// <summary>A code cell with all it showed.</summary>
 /// <param name="Id">The id of its element.</param>
 /// <param name="Html">Its code in colors.</param>
 /// <param name="Lines">The number of lines of code.</param>
-/// <param name="Hidden">Whether the author asked for the code to be folded.</param>
+/// <param name="IsInputFolded">Whether the author asked for the code to be folded.</param>
 /// <param name="Kind">As for text.</param>
 /// <param name="Outcome">The way it ended.</param>
 /// <param name="Reason">One sentence when it did not succeed.</param>
 /// <param name="Elapsed">Its running time as text; null when that is too short to mention.</param>
 /// <param name="Outputs">Its outputs.</param>
 public sealed record CodeCellBlock(
-    string Id, string Html, int Lines, bool Hidden, string? Kind, CellOutcome Outcome, string? Reason, string? Elapsed,
+    string Id,
+    string Html,
+    int Lines,
+    bool IsInputFolded,
+    string? Kind,
+    CellOutcome Outcome,
+    string? Reason,
+    string? Elapsed,
     IReadOnlyList<OutputBlock> Outputs) : PageBlock
 {
     /// <summary>Whether it shows a stage, which needs the width of the window.</summary>
@@ -187,7 +196,7 @@ public sealed record CodeCellBlock(
     public bool IsProtocol { get; init; }
 
     /// <summary>For a check beside its protocol, the id of the protocol's element.</summary>
-    public string? Judges { get; init; }
+    public string? CheckedProtocolId { get; init; }
 
     /// <summary>Whether the reader can run it on a file of their own.</summary>
     public bool OpensFile { get; init; }
@@ -203,7 +212,7 @@ public sealed record CodeCellBlock(
     /// <summary>
     /// The number of lines at its top that only load libraries and import namespaces.
     /// </summary>
-    public int Setup { get; init; }
+    public int SetupLineCount { get; init; }
 
     /// <summary>The day its outputs were recorded; null when they are fresh.</summary>
     public DateOnly? RecordedOn { get; init; }
@@ -246,23 +255,23 @@ public sealed record FoldBlock(string Summary, IReadOnlyList<PageBlock> Blocks) 
 public sealed record DeeperBlock(string Heading, IReadOnlyList<PageBlock> Blocks, string? Mark) : PageBlock
 {
     /// <summary>Whether one of its cells failed. Such a fold is open from the start.</summary>
-    internal bool HasFailure => Count(block => block is CodeCellBlock { Outcome: CellOutcome.Failed }) > 0;
+    internal bool HasFailure => CountBlocks(block => block is CodeCellBlock { Outcome: CellOutcome.Failed }) > 0;
 
     /// <summary>The things to do and to see in it: <c>1 prediction · 2 pictures</c>.</summary>
-    internal string Holds
+    internal string ContentSummary
     {
         get
         {
-            (int Count, string Noun)[] things =
+            (int Count, string Noun)[] tallies =
             [
-                (Count(block => block is TextBlock { Kind: CellTag.Exercise }), "exercise"),
-                (Count(block => block is PredictionBlock), "prediction"),
-                (Count(block => block is CodeCellBlock { IsPictureFirst: true }), "picture"),
+                (CountBlocks(block => block is TextBlock { Kind: CellTag.Exercise }), "exercise"),
+                (CountBlocks(block => block is PredictionBlock), "prediction"),
+                (CountBlocks(block => block is CodeCellBlock { IsPictureFirst: true }), "picture"),
             ];
-            return string.Join(
-                " · ", things.Where(thing => thing.Count > 0).Select(thing => Plural.Of(thing.Count, thing.Noun)));
+            var phrases = tallies.Where(tally => tally.Count > 0).Select(tally => Plural.Of(tally.Count, tally.Noun));
+            return string.Join(" · ", phrases);
         }
     }
 
-    private int Count(Func<PageBlock, bool> isWanted) => LecturePage.All(Blocks).Count(isWanted);
+    private int CountBlocks(Func<PageBlock, bool> isWanted) => LecturePage.Flatten(Blocks).Count(isWanted);
 }

@@ -10,71 +10,91 @@ namespace Workbook.Site.Pages;
 /// <summary>Makes a <see cref="LecturePage"/> of a notebook and its run.</summary>
 public static partial class LectureReader
 {
-    private static readonly string[] Kinds = [CellTag.Exercise, CellTag.Ecosystem, CellTag.OwnMachine];
+    private const int WordsPerSecond = 3;
+    private const int SecondsPerPrediction = 30;
+    private const int SecondsPerCodeCell = 40;
+    private const int SecondsPerExercise = 360;
+    private const int MinutesPerStep = 5;
+
+    private static readonly string[] StyleTags = [CellTag.Exercise, CellTag.Ecosystem, CellTag.OwnMachine];
 
     /// <summary>Makes a notebook's card.</summary>
     /// <param name="notebook">The notebook.</param>
     /// <param name="run">The result of its run.</param>
-    public static LectureCard Card(Notebook notebook, NotebookRun run)
+    public static LectureCard CreateCard(Notebook notebook, NotebookRun run)
     {
-        var (title, summary) = MarkdownText.Opening(Visible(notebook).Where(cell => cell.Kind == CellKind.Markdown)
-            .Select(cell => cell.Source));
+        var texts = ListVisibleCells(notebook)
+            .Where(cell => cell.Kind == CellKind.Markdown).Select(cell => cell.Source);
+        var (title, summary) = MarkdownText.FindTitleAndSummary(texts);
+        var codeCells = notebook.Cells.Count(cell => cell.Kind == CellKind.Code);
+        var predictions = ListVisibleCells(notebook).Where(Prediction.IsOne);
+
         var card = new LectureCard(
-            notebook.Name, title ?? ChooseTitle(notebook), summary ?? "",
-            notebook.Cells.Count(cell => cell.Kind == CellKind.Code), 0, false);
-        var asks = Visible(notebook).Any(cell => Prediction.IsOne(cell) && Prediction.Of(cell).Answer is not null);
-        return WithRun(card with { HasQuestion = asks, Minutes = Minutes(notebook) }, run);
+            notebook.Name, title ?? ChooseTitle(notebook), summary ?? "", codeCells, Failures: 0, HasFigure: false)
+        {
+            HasQuestion = predictions.Any(cell => Prediction.Of(cell).Answer is not null),
+            Minutes = EstimateMinutes(notebook),
+        };
+        return WithRun(card, run);
     }
 
     private static string ChooseTitle(Notebook notebook) =>
         Course.IsReadme(notebook.Path) ? Path.GetFileName(Path.GetDirectoryName(notebook.Path))! : notebook.Name;
 
     /// <summary>Adds the results of a run to a card that was made before it.</summary>
-    internal static LectureCard WithRun(LectureCard card, NotebookRun run) => card with
+    internal static LectureCard WithRun(LectureCard card, NotebookRun run)
     {
-        Failures = run.Failed,
-        HasFigure = run.Cells.SelectMany(cell => cell.Outputs)
-            .OfType<DisplayOutput>()
-            .Any(output => HasFigure(output.Data)),
-        HasQuestion = card.HasQuestion || run.Cells.SelectMany(cell => cell.Outputs)
-            .OfType<DisplayOutput>()
-            .Any(output => LectureTasks.HasQuestion(output.Data.GetValueOrDefault("text/html", ""))),
-    };
+        var displays = run.Cells.SelectMany(cell => cell.Outputs).OfType<DisplayOutput>().ToList();
+        var htmlOutputs = displays.Select(output => output.Data.GetValueOrDefault("text/html", ""));
+        return card with
+        {
+            Failures = run.Failed,
+            HasFigure = displays.Any(output => HasFigure(output.Data)),
+            HasQuestion = card.HasQuestion || htmlOutputs.Any(LectureTasks.HasQuestion),
+        };
+    }
 
-    private static IEnumerable<Cell> Visible(Notebook notebook) =>
+    private static IEnumerable<Cell> ListVisibleCells(Notebook notebook) =>
         notebook.Cells.Where(cell => !cell.Has(CellTag.RemoveCell));
 
     /// <summary>
-    /// An estimate, rounded to five minutes: 180 words per minute, 30 seconds per prediction, 40
-    /// per code cell, and six minutes per exercise. Folded parts and "Test yourself" don't count.
+    /// The reading time, in steps of five minutes. Folded parts and "Test yourself" don't count.
     /// </summary>
-    private static int Minutes(Notebook notebook)
+    private static int EstimateMinutes(Notebook notebook)
     {
-        var read = MainPath.Of([.. Visible(notebook)]).TakeWhile(cell => !MainPath.BeginsTest(cell))
-            .Where(cell => !cell.Has(CellTag.Solution, CellTag.HideCell)).ToList();
-        var text = read.Where(cell => cell.Kind == CellKind.Markdown)
-            .Select(cell => Prediction.IsOne(cell) ? cell.Source : Folds.Outside(cell.Source));
-        var words = text.Sum(source => source.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
-        var seconds = words / 3
-            + 40 * read.Count(cell => cell.Kind == CellKind.Code && !SetupLines.AreAll(cell.Source))
-            + 30 * read.Count(Prediction.IsOne)
-            + 360 * read.Count(cell => cell.Kind == CellKind.Markdown && KindOf(cell) == CellTag.Exercise);
-        return Math.Max(5, (int)Math.Round(seconds / 300.0) * 5);
+        var cells = MainPath.Of([.. ListVisibleCells(notebook)])
+            .TakeWhile(cell => !MainPath.BeginsTest(cell))
+            .Where(cell => !cell.Has(CellTag.Solution, CellTag.HideCell))
+            .ToList();
+        var texts = cells.Where(cell => cell.Kind == CellKind.Markdown)
+            .Select(cell => Prediction.IsOne(cell) ? cell.Source : Folds.RemoveDetails(cell.Source));
+        var words = texts.Sum(text => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
+        var codeCells = cells.Count(cell => cell.Kind == CellKind.Code && !SetupLines.AreAll(cell.Source));
+        var exercises = cells.Count(cell => cell.Kind == CellKind.Markdown && KindOf(cell) == CellTag.Exercise);
+
+        var seconds = words / WordsPerSecond
+            + SecondsPerCodeCell * codeCells
+            + SecondsPerPrediction * cells.Count(Prediction.IsOne)
+            + SecondsPerExercise * exercises;
+        var steps = (int)Math.Round(seconds / (60.0 * MinutesPerStep));
+        return Math.Max(1, steps) * MinutesPerStep;
     }
 
     /// <summary>Whether a value that was shown is drawn with plotly.js.</summary>
-    internal static bool HasFigure(IReadOnlyDictionary<string, string> shown) =>
-        shown.ContainsKey("application/vnd.plotly.v1+json")
-            || shown.GetValueOrDefault("text/html", "").Contains("Plotly", StringComparison.Ordinal);
+    internal static bool HasFigure(IReadOnlyDictionary<string, string> display) =>
+        display.ContainsKey("application/vnd.plotly.v1+json")
+            || display.GetValueOrDefault("text/html", "").Contains("Plotly", StringComparison.Ordinal);
 
     /// <summary>The card of a notebook that could not be read or run at all.</summary>
     /// <param name="name">Its file name without extension.</param>
-    public static LectureCard CardOfBroken(string name) => new(name, name, "", 0, 1, false);
+    public static LectureCard CreateErrorCard(string name) =>
+        new(name, Title: name, Summary: "", CodeCells: 0, Failures: 1, HasFigure: false);
 
     /// <summary>The page of a notebook that could not be read or run at all.</summary>
     /// <param name="card">Its card.</param>
     /// <param name="failure">One sentence that says why.</param>
-    public static LecturePage BrokenPage(LectureCard card, string failure) => new(card, [], [], null, failure);
+    public static LecturePage CreateErrorPage(LectureCard card, string failure) =>
+        new(card, Blocks: [], Contents: [], Elapsed: null, failure);
 
     /// <summary>The page of a notebook.</summary>
     /// <param name="card">Its card.</param>
@@ -82,15 +102,15 @@ public static partial class LectureReader
     /// <param name="run">The result of its run.</param>
     /// <param name="lectures">The names of all notebooks of the site, so that links between them
     /// lead to pages.</param>
-    public static LecturePage Page(
+    public static LecturePage CreatePage(
         LectureCard card, Notebook notebook, NotebookRun run, IEnumerable<string> lectures) =>
-        Page(card, notebook, run, lectures, null, null);
+        CreatePage(card, notebook, run, lectures, sources: null, words: null);
 
     /// <summary>
     /// The page of a notebook, with links to the sources of the library that it uses and to the
     /// glossary.
     /// </summary>
-    internal static LecturePage Page(
+    internal static LecturePage CreatePage(
         LectureCard card,
         Notebook notebook,
         NotebookRun run,
@@ -109,71 +129,87 @@ public static partial class LectureReader
         var file = course?.PublicPath(notebook.Path) ?? "notebooks/";
         var links = new PageLinks(lectures.ToHashSet(), course) { Folder = file[..file.LastIndexOf('/')] };
         var markdown = new MarkdownText(ids, highlighter, links, search, words?.For(card.Name));
-        var shared = new SharedParts();
-        var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), shared.Take);
-        var toRun = notebook.CellsToRun();
-        var runnable = CellPlan.WithoutPackage(toRun.Select(cell => (cell.Id, cell.Source)));
-        runnable.ExceptWith(OutsideCell.In(notebook).Select(outside => outside.Cell.Id));
-        var runs = run.Cells.GroupBy(cell => cell.CellId, StringComparer.Ordinal)
-            .ToDictionary(group => group.Key, group => group.First(), StringComparer.Ordinal);
-        var painted = new Queue<string>(highlighter.ToHtml([.. toRun.Select(cell => cell.Source)]));
+        var sharedParts = new SharedParts();
+        var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), sharedParts.ExtractFrom);
+
+        var cellsToRun = notebook.CellsToRun();
+        var runnableIds = CellPlan.WithoutPackage(cellsToRun.Select(cell => (cell.Id, cell.Source)));
+        runnableIds.ExceptWith(OutsideCell.In(notebook).Select(outside => outside.Cell.Id));
+        var runsById = run.Cells.DistinctBy(cell => cell.CellId)
+            .ToDictionary(cell => cell.CellId, StringComparer.Ordinal);
+        var highlightedCells = new Queue<string>(highlighter.ToHtml([.. cellsToRun.Select(cell => cell.Source)]));
 
         var predictions = new Predictions(ids, markdown);
         var exercises = new Exercises(notebook);
         var blocks = new List<PageBlock>();
-        var shown = new List<ShownCell>();
-        var main = MainPath.Of(notebook.Cells).Where(cell => !cell.Has(CellTag.HideCell)).ToHashSet();
+        var shownCells = new List<ShownCell>();
+        var mainPathCells = MainPath.Of(notebook.Cells).Where(cell => !cell.Has(CellTag.HideCell)).ToHashSet();
         foreach (var cell in notebook.Cells)
         {
-            var html = cell.Kind == CellKind.Code ? painted.Dequeue() : null;
+            var html = cell.Kind == CellKind.Code ? highlightedCells.Dequeue() : null;
             if (string.IsNullOrWhiteSpace(cell.Source)) continue;
             if (cell.Language is not null) html = WebUtility.HtmlEncode(cell.Source);
             else if (cell.WhyNotRun is not null) html = highlighter.ToHtml(cell.Source);
+
             links.Attachments = cell.Attachments;
-            var canRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null;
-            PageBlock[] read = cell.Kind switch
+            var cellRun = runsById.GetValueOrDefault(cell.Id);
+            var cellBlocks = ReadCell(cell, html, cellRun);
+            if (cellBlocks is [.., var lastBlock] && IsVisible(lastBlock) && !cell.Has(CellTag.Solution))
             {
-                CellKind.Code =>
-                    [exercises.Prepare(cell, Code(cell, html!, runs.GetValueOrDefault(cell.Id), canRun, ids, outputs))],
-                _ when cell.Has(CellTag.RemoveCell) => [],
-                CellKind.Markdown when Prediction.IsOne(cell) => [predictions.Read(cell)],
-                CellKind.Markdown => [.. Text(cell, markdown, exercises.HasCheck(cell))],
-                _ => [new TextBlock($"<pre class=\"code\">{WebUtility.HtmlEncode(cell.Source)}</pre>", KindOf(cell))],
-            };
-            if (read is [.., not CodeCellBlock { IsInputRemoved: true, Outputs: [] }] && !cell.Has(CellTag.Solution))
-                shown.Add(new(cell, read[^1], markdown.Headings is [.., var last] ? last : null, main.Contains(cell)));
-            foreach (var block in read)
+                var heading = markdown.Headings.Count > 0 ? markdown.Headings[^1] : null;
+                shownCells.Add(new ShownCell(cell, lastBlock, heading, mainPathCells.Contains(cell)));
+            }
+
+            foreach (var block in cellBlocks)
             {
                 if (block is CodeCellBlock { IsInputRemoved: false } code) search.AddCode(cell.Source, code.Id);
-                if (block is PredictionBlock prediction) search.Continue(prediction.CoverId);
-                blocks = Folded(block, cell, runs.GetValueOrDefault(cell.Id)).Aggregate(blocks, Append);
+                if (block is PredictionBlock prediction) search.ContinueSection(prediction.CoverId);
+                foreach (var foldedBlock in FoldByTags(block, cell, cellRun)) AppendBlock(blocks, foldedBlock);
             }
         }
 
         foreach (var section in ProtocolSection.In(notebook))
         {
             if (ProtocolRecording.Of(section, notebook, run) is not { } recording) continue;
-            var address = recording.KeepFile(shared, outputs, section.MakeSkeleton());
+            var address = recording.AddScript(sharedParts, outputs, section.MakeSkeleton());
             ProtocolBlock.JoinCells(blocks, section, recording, address);
         }
 
-        var laidOut = Predictions.Cover(MainPath.FoldTheRest(blocks));
-        return new LecturePage(card, laidOut, markdown.Headings, run.Elapsed, null)
+        var pageBlocks = Predictions.CoverAnswers(MainPath.FoldTheRest(blocks));
+        return new LecturePage(card, pageBlocks, markdown.Headings, run.Elapsed, Failure: null)
         {
-            Shared = shared.All,
-            Scripts = shared.Scripts,
+            Shared = sharedParts.HeadElements,
+            Scripts = sharedParts.Scripts,
             Symbols = symbols.Json,
             Search = search.ToArray(),
             Mentions = markdown.Mentions,
             Links = [.. links.All.Select(link => link with { Place = TextPlace.FindLink(notebook, link.Written) })],
             HasFormula = markdown.HasFormula,
-            Practice = PracticeCell.In(shown),
-            Tasks = LectureTasks.Of(card.Name, shown),
+            Practice = PracticeCell.FindAll(shownCells),
+            Tasks = LectureTasks.Of(card.Name, shownCells),
         };
+
+        PageBlock[] ReadCell(Cell cell, string? codeHtml, CellRun? cellRun)
+        {
+            if (cell.Kind == CellKind.Code)
+            {
+                var canRun = runnableIds.Contains(cell.Id) && cell.WhyNotRun is null;
+                var code = ReadCodeCell(cell, codeHtml!, cellRun, canRun, ids, outputs);
+                return [exercises.PrepareCode(cell, code)];
+            }
+
+            if (cell.Has(CellTag.RemoveCell)) return [];
+            if (cell.Kind != CellKind.Markdown)
+                return [new TextBlock($"<pre class=\"code\">{WebUtility.HtmlEncode(cell.Source)}</pre>", KindOf(cell))];
+            if (Prediction.IsOne(cell)) return [predictions.Read(cell)];
+            return [.. ReadTextCell(cell, markdown, exercises.HasCheck(cell))];
+        }
     }
 
+    private static bool IsVisible(PageBlock block) => block is not CodeCellBlock { IsInputRemoved: true, Outputs: [] };
+
     /// <summary>A cell's block, folded as its tags ask. A failure is never optional.</summary>
-    private static IEnumerable<PageBlock> Folded(PageBlock block, Cell cell, CellRun? run)
+    private static IEnumerable<PageBlock> FoldByTags(PageBlock block, Cell cell, CellRun? run)
     {
         if (cell.Has(CellTag.Solution)) return [new SolutionBlock([block])];
         var isOptional = cell.Has(CellTag.HideCell) && !cell.Has(CellTag.RemoveCell);
@@ -181,58 +217,71 @@ public static partial class LectureReader
     }
 
     /// <summary>Neighboring folds open as one, and a solution stays with its exercise.</summary>
-    private static List<PageBlock> Append(IReadOnlyList<PageBlock> blocks, PageBlock block) => (blocks, block) switch
+    private static void AppendBlock(List<PageBlock> blocks, PageBlock block)
     {
-        ([.., SolutionBlock last], SolutionBlock next) =>
-            [.. blocks.SkipLast(1), last with { Blocks = [.. last.Blocks, .. next.Blocks] }],
-        ([.., CodeCellBlock { Checks: not null }], SolutionBlock next) =>
-            [.. blocks, next with { FollowsCheck = true }],
-        ([.., FoldBlock last], FoldBlock next) =>
-            [.. blocks.SkipLast(1), last with { Blocks = [.. last.Blocks, .. next.Blocks] }],
-        ([.., FoldBlock last], SolutionBlock) =>
-            [.. blocks.SkipLast(1), last with { Blocks = Append(last.Blocks, block) }],
-        _ => [.. blocks, block],
-    };
+        switch (blocks.LastOrDefault(), block)
+        {
+            case (SolutionBlock last, SolutionBlock next):
+                blocks[^1] = last with { Blocks = [.. last.Blocks, .. next.Blocks] };
+                break;
+            case (CodeCellBlock { Checks: not null }, SolutionBlock solution):
+                blocks.Add(solution with { FollowsCheck = true });
+                break;
+            case (FoldBlock last, FoldBlock next):
+                blocks[^1] = last with { Blocks = [.. last.Blocks, .. next.Blocks] };
+                break;
+            case (FoldBlock fold, SolutionBlock solution):
+                var innerBlocks = fold.Blocks.ToList();
+                AppendBlock(innerBlocks, solution);
+                blocks[^1] = fold with { Blocks = innerBlocks };
+                break;
+            default:
+                blocks.Add(block);
+                break;
+        }
+    }
 
     /// <summary>
     /// Plain text gets one block per heading, so that a prediction can cover one section and not
     /// the next. An exercise or another styled cell is one block.
     /// </summary>
-    private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown, bool hasCheck)
+    private static IEnumerable<PageBlock> ReadTextCell(Cell cell, MarkdownText markdown, bool hasCheck)
     {
-        var sections = markdown.ToSections(cell.Has(CellTag.Solution) ? Folds.Opened(cell.Source) : cell.Source);
+        var source = cell.Has(CellTag.Solution) ? Folds.UnwrapDetails(cell.Source) : cell.Source;
+        var sections = markdown.ToSections(source);
         if (KindOf(cell) is not { } kind)
         {
+            var isReference = cell.Has(CellTag.Workbench);
             return sections.Select(section =>
-                new TextBlock(section.Html, null) { Level = section.Level, IsReference = cell.Has(CellTag.Workbench) });
+                new TextBlock(section.Html, Kind: null) { Level = section.Level, IsReference = isReference });
         }
 
-        return [new TextBlock(string.Concat(sections.Select(section => section.Html)), kind)
-        {
-            Exercise = hasCheck ? cell.Id : null,
-            Level = sections.Select(section => section.Level).FirstOrDefault(level => level is not null),
-        }];
+        var html = string.Concat(sections.Select(section => section.Html));
+        var firstLevel = sections.Select(section => section.Level).FirstOrDefault(level => level is not null);
+        return [new TextBlock(html, kind) { Exercise = hasCheck ? cell.Id : null, Level = firstLevel }];
     }
 
-    private static CodeCellBlock Code(
+    private static CodeCellBlock ReadCodeCell(
         Cell cell, string html, CellRun? run, bool canRun, PageIds ids, OutputReader outputs)
     {
         var lines = cell.Source.TrimEnd().Count(character => character == '\n') + 1;
         // No tag hides a failure.
         var hasFailed = run?.Outcome == CellOutcome.Failed;
-        var shown = !hasFailed && cell.Has(CellTag.RemoveOutput, CellTag.RemoveCell) ? null : run?.Outputs;
+        var isOutputRemoved = !hasFailed && cell.Has(CellTag.RemoveOutput, CellTag.RemoveCell);
         var isOnlySetup = canRun && SetupLines.AreAll(cell.Source);
         var isFolded = cell.IsSourceHidden || cell.Has(CellTag.HideInput);
-        var blocks = shown?.Select(outputs.Read).ToArray() ?? [];
+        var blocks = isOutputRemoved || run is null ? [] : run.Outputs.Select(outputs.Read).ToArray();
         // In an exercise and in its solution, the reader comes for the code.
         var isAboutCode = hasFailed || cell.Has(CellTag.Exercise, CellTag.Solution);
+
+        var id = ids.Take(PageIds.OfCell(cell.Id));
+        var outcome = run?.Outcome ?? CellOutcome.NotRun;
+        var duration = FormatDuration(run?.Elapsed ?? TimeSpan.Zero);
         return new CodeCellBlock(
-            ids.Take(PageIds.OfCell(cell.Id)), html.TrimEnd(), lines, isFolded,
-            KindOf(cell), run?.Outcome ?? CellOutcome.NotRun, run?.Reason, Duration(run?.Elapsed ?? TimeSpan.Zero),
-            blocks)
+            id, html.TrimEnd(), lines, isFolded, KindOf(cell), outcome, run?.Reason, duration, blocks)
         {
             CanRun = canRun,
-            Setup = SetupLines.Count(cell.Source),
+            SetupLineCount = SetupLines.Count(cell.Source),
             RecordedOn = run?.RecordedOn,
             IsProtocol = cell.Has(CellTag.Protocol),
             OpensFile = cell.Has(CellTag.OwnFile),
@@ -246,14 +295,14 @@ public static partial class LectureReader
     /// <summary>A table is no picture, even if its rows hold some.</summary>
     private static bool IsPicture(OutputBlock output) =>
         output is FigureOutput or ImageOutput
-        || (output is MarkupOutput { Rows: 0 } markup && Drawing().IsMatch(markup.Html));
+        || (output is MarkupOutput { Rows: 0 } markup && DrawingRegex().IsMatch(markup.Html));
 
     [GeneratedRegex("<svg|class=\"wb-(figure|outcomes|replay|stage|story)[\" ]")]
-    private static partial Regex Drawing();
+    private static partial Regex DrawingRegex();
 
-    private static string? KindOf(Cell cell) => Kinds.FirstOrDefault(cell.Tags.Contains);
+    private static string? KindOf(Cell cell) => StyleTags.FirstOrDefault(cell.Tags.Contains);
 
-    internal static string? Duration(TimeSpan elapsed) => elapsed.TotalSeconds switch
+    internal static string? FormatDuration(TimeSpan elapsed) => elapsed.TotalSeconds switch
     {
         < 0.1 => null,
         < 100 => elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture) + " s",

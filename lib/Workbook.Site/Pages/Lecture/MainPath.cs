@@ -20,7 +20,7 @@ internal static partial class MainPath
     public static readonly string[] Marks = ["In MIT's lecture", "Extra"];
 
     /// <summary>Whether a cell has the <see cref="LastHeading"/>.</summary>
-    public static bool IsLast(Cell cell) =>
+    public static bool HasLastHeading(Cell cell) =>
         cell.Kind == CellKind.Markdown && cell.Source.Split('\n').Any(line => line.TrimEnd() == LastHeading);
 
     /// <summary>Whether a cell begins with the <see cref="TestHeading"/>.</summary>
@@ -29,55 +29,59 @@ internal static partial class MainPath
     /// <summary>The cells of the main path.</summary>
     public static IEnumerable<Cell> Of(IReadOnlyList<Cell> cells)
     {
-        var last = cells.TakeWhile(cell => !IsLast(cell)).Count();
-        return cells.TakeWhile((cell, place) => place <= last || !BeginsFold(cell));
+        var lastSectionStart = cells.TakeWhile(cell => !HasLastHeading(cell)).Count();
+        return cells.TakeWhile((cell, index) => index <= lastSectionStart || !BeginsFold(cell));
     }
 
     /// <summary>Puts each section after the main path into a fold of its own.</summary>
     public static IReadOnlyList<PageBlock> FoldTheRest(IReadOnlyList<PageBlock> blocks)
     {
         var page = new List<PageBlock>();
-        var hasLastBegun = false;
+        var isPastLastHeading = false;
         foreach (var block in blocks)
         {
-            var heading = block is TextBlock text ? SectionHeading().Match(text.Html) : Match.Empty;
+            var heading = block is TextBlock text ? SectionHeadingRegex().Match(text.Html) : Match.Empty;
             var line = $"## {heading.Groups["words"].Value}";
-            if (heading.Success && hasLastBegun && (line != TestHeading || page[^1] is DeeperBlock))
-                page.Add(Fold((TextBlock)block, heading.Value));
+            var isTestOfMainPath = line == TestHeading && page.LastOrDefault() is not DeeperBlock;
+            if (heading.Success && isPastLastHeading && !isTestOfMainPath)
+                page.Add(CreateFold((TextBlock)block, heading.Value));
             else if (page is [.., DeeperBlock section])
                 page[^1] = section with { Blocks = [.. section.Blocks, block] };
             else
                 page.Add(block);
-            hasLastBegun |= line == LastHeading;
+            if (line == LastHeading) isPastLastHeading = true;
         }
 
         return page;
     }
 
     /// <summary>A text's HTML for a place outside its fold.</summary>
-    public static string WithoutMark(string html) =>
-        Marks.Aggregate(html, (rest, mark) => rest.Replace(Paragraph(mark), "", StringComparison.Ordinal));
+    public static string WithoutMark(string html)
+    {
+        foreach (var mark in Marks) html = html.Replace(ToParagraph(mark), "", StringComparison.Ordinal);
+        return html;
+    }
 
     private static bool BeginsFold(Cell cell) =>
         cell.Kind == CellKind.Markdown && cell.Source.StartsWith("## ", StringComparison.Ordinal) && !BeginsTest(cell);
 
     /// <summary>The heading becomes the fold's button, and a button must hold no link.</summary>
-    private static DeeperBlock Fold(TextBlock first, string heading)
+    private static DeeperBlock CreateFold(TextBlock firstBlock, string heading)
     {
-        var rest = first.Html[heading.Length..];
-        var mark = Marks.FirstOrDefault(mark => rest.StartsWith(Paragraph(mark), StringComparison.Ordinal));
-        if (mark is not null) rest = rest[Paragraph(mark).Length..];
-        return new(
-            Link().Replace(heading, ""),
-            rest.Length == 0 && first.Exercise is null ? [] : [first with { Html = rest, Level = null }],
-            mark);
+        var rest = firstBlock.Html[heading.Length..];
+        var mark = Marks.FirstOrDefault(mark => rest.StartsWith(ToParagraph(mark), StringComparison.Ordinal));
+        if (mark is not null) rest = rest[ToParagraph(mark).Length..];
+
+        var isEmpty = rest.Length == 0 && firstBlock.Exercise is null;
+        PageBlock[] blocks = isEmpty ? [] : [firstBlock with { Html = rest, Level = null }];
+        return new DeeperBlock(LinkRegex().Replace(heading, ""), blocks, mark);
     }
 
-    private static string Paragraph(string mark) => $"<p><em>{mark}.</em></p>\n";
+    private static string ToParagraph(string mark) => $"<p><em>{mark}.</em></p>\n";
 
     [GeneratedRegex(@"(?s)\A<h2[^>]*>(?<words>.*?) <a class=""permalink"".*?</h2>\s*")]
-    private static partial Regex SectionHeading();
+    private static partial Regex SectionHeadingRegex();
 
     [GeneratedRegex(@" <a class=""permalink"".*?</a>|</?a\b[^>]*>")]
-    private static partial Regex Link();
+    private static partial Regex LinkRegex();
 }

@@ -8,6 +8,9 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal sealed class Predictions(PageIds ids, MarkdownText markdown)
 {
+    /// <summary>The heading level of a lecture's sections.</summary>
+    private const int SectionLevel = 2;
+
     private readonly ChoiceOrder _order = new();
 
     /// <summary>The block of a prediction.</summary>
@@ -15,10 +18,11 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
     {
         var prediction = Prediction.Of(_order.Shuffled(cell));
         var choices = prediction.Choices.OrderBy(choice => choice.Number).ToList();
-        return new PredictionBlock(
-            ids.Take("cell-" + cell.Id), cell.Id, markdown.ToHtml(prediction.Question, linksTerms: false),
-            [.. choices.Select(choice => markdown.ToPhrase(choice.Markdown, isSearched: true))],
-            prediction.Answer?.Number)
+        var id = ids.Take("cell-" + cell.Id);
+        var questionHtml = markdown.ToHtml(prediction.Question, linksTerms: false);
+        var choicesHtml = choices.ConvertAll(choice => markdown.ToPhrase(choice.Markdown, isSearched: true));
+
+        return new PredictionBlock(id, cell.Id, questionHtml, choicesHtml, prediction.Answer?.Number)
         {
             Reasons = choices.Any(choice => choice.Reason.Length > 0)
                 ? [.. choices.Select(choice => markdown.ToPhrase(choice.Reason, isSearched: false))]
@@ -33,42 +37,46 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
     /// heading of the same or a higher level, or at the next prediction. If that prediction has its
     /// own heading, the heading and the introduction stay visible.
     /// </summary>
-    public static IReadOnlyList<PageBlock> Cover(IReadOnlyList<PageBlock> blocks)
+    public static IReadOnlyList<PageBlock> CoverAnswers(IReadOnlyList<PageBlock> blocks)
     {
-        blocks = [.. blocks.Select(block => block switch
+        blocks = [.. blocks.Select(CoverInsideFold)];
+        var result = new List<PageBlock>();
+        var level = SectionLevel;
+        var next = 0;
+        while (next < blocks.Count)
         {
-            FoldBlock fold => fold with { Blocks = Cover(fold.Blocks) },
-            DeeperBlock section => section with { Blocks = Cover(section.Blocks) },
-            _ => block,
-        })];
-        var all = new List<PageBlock>();
-        int? level = null;
-        for (var at = 0; at < blocks.Count; at++)
-        {
-            level = LevelOf(blocks[at]) ?? level;
-            all.Add(blocks[at]);
-            if (blocks[at] is not PredictionBlock prediction
-                || End(blocks, at + 1, level ?? 2) is var end && end == at + 1)
-            {
-                continue;
-            }
+            var block = blocks[next];
+            next++;
+            level = LevelOf(block) ?? level;
+            result.Add(block);
+            if (block is not PredictionBlock prediction) continue;
 
-            all[^1] = prediction with { Covers = true };
-            all.Add(new CoverBlock(prediction.CoverId, prediction.Cell, [.. blocks.Take(end).Skip(at + 1)]));
-            at = end - 1;
+            var end = FindCoverEnd(blocks, next, level);
+            if (end == next) continue;
+
+            result[^1] = prediction with { HasCover = true };
+            result.Add(new CoverBlock(prediction.CoverId, prediction.Cell, [.. blocks.Take(next..end)]));
+            next = end;
         }
 
-        return all;
+        return result;
     }
 
-    private static int End(IReadOnlyList<PageBlock> blocks, int from, int level)
+    private static PageBlock CoverInsideFold(PageBlock block) => block switch
     {
-        int? heading = null;
-        for (var at = from; at < blocks.Count; at++)
+        FoldBlock fold => fold with { Blocks = CoverAnswers(fold.Blocks) },
+        DeeperBlock section => section with { Blocks = CoverAnswers(section.Blocks) },
+        _ => block,
+    };
+
+    private static int FindCoverEnd(IReadOnlyList<PageBlock> blocks, int start, int level)
+    {
+        int? lastHeadingIndex = null;
+        for (var index = start; index < blocks.Count; index++)
         {
-            if (LevelOf(blocks[at]) <= level) return at;
-            if (LevelOf(blocks[at]) is not null) heading = at;
-            if (blocks[at] is PredictionBlock) return heading ?? at;
+            if (LevelOf(blocks[index]) <= level) return index;
+            if (LevelOf(blocks[index]) is not null) lastHeadingIndex = index;
+            if (blocks[index] is PredictionBlock) return lastHeadingIndex ?? index;
         }
 
         return blocks.Count;
@@ -80,8 +88,8 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
     /// </summary>
     private static int? LevelOf(PageBlock block) => block switch
     {
-        TextBlock { Level: { } level } => Math.Max(2, level),
-        DeeperBlock => 2,
+        TextBlock { Level: { } level } => Math.Max(SectionLevel, level),
+        DeeperBlock => SectionLevel,
         _ => null,
     };
 }

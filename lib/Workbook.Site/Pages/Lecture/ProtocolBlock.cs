@@ -16,24 +16,27 @@ public sealed record ProtocolBlock(CodeCellBlock Protocol, CodeCellBlock Check, 
     internal static void JoinCells(
         List<PageBlock> blocks, ProtocolSection section, ProtocolRecording recording, string file)
     {
-        var first = FindBlock(section.Protocol);
-        var last = FindBlock(section.Check);
-        if (first < 0 || last < 0) return;
-        if (blocks[(first + 1)..last].Any(block => block is not TextBlock { Level: null })) return;
+        var protocolIndex = FindBlock(section.Protocol);
+        var checkIndex = FindBlock(section.Check);
+        if (protocolIndex < 0 || checkIndex < 0) return;
 
-        var protocol = (CodeCellBlock)blocks[first];
+        var blocksBetween = blocks[(protocolIndex + 1)..checkIndex];
+        var isOnlyProseBetween = blocksBetween.All(block => block is TextBlock { Level: null });
+        if (!isOnlyProseBetween) return;
+
+        var protocol = (CodeCellBlock)blocks[protocolIndex];
         protocol = protocol with { Html = recording.MarkKeyLine(protocol.Html), Workbench = ("code", "") };
-        var check = (CodeCellBlock)blocks[last] with
+        var check = (CodeCellBlock)blocks[checkIndex] with
         {
             Checks = section.Exercise is { } exercise ? (exercise.Id, "protocol") : null,
-            Hidden = true,
+            IsInputFolded = true,
             IsOutputFolded = false,
-            Judges = protocol.Id,
+            CheckedProtocolId = protocol.Id,
             Outputs = [recording.DescribeVerdicts()],
             Workbench = ("tests", "the check"),
         };
-        blocks[first] = new ProtocolBlock(protocol, check, file);
-        blocks.RemoveAt(last);
+        blocks[protocolIndex] = new ProtocolBlock(protocol, check, file);
+        blocks.RemoveAt(checkIndex);
 
         int FindBlock(Cell cell) => blocks.FindIndex(block =>
             block is CodeCellBlock { CanRun: true, IsInputRemoved: false } code && code.Id == PageIds.OfCell(cell.Id));

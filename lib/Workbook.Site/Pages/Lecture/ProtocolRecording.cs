@@ -10,25 +10,36 @@ namespace Workbook.Site.Pages;
 /// <param name="Check">The check's run.</param>
 public sealed record ProtocolRecording(IReadOnlyList<string> Sources, CellRun Check)
 {
+    /// <summary>The protocol's position in <see cref="Sources"/>.</summary>
+    internal static readonly Index ProtocolIndex = ^2;
+
     /// <summary>A section's recording; null unless both of its cells have run.</summary>
     internal static ProtocolRecording? Of(ProtocolSection section, Notebook notebook, NotebookRun run)
     {
         var results = run.Cells.Where(cell => cell.CellId == section.Protocol.Id || cell.CellId == section.Check.Id);
-        if (results.Where(cell => cell.Outcome == CellOutcome.Succeeded).ToList() is not [_, var check]) return null;
-        var sources = notebook.Cells.Take(notebook.Cells.ToList().IndexOf(section.Check) + 1)
+        var successes = results.Where(cell => cell.Outcome == CellOutcome.Succeeded).ToList();
+        if (successes is not [_, var check]) return null;
+
+        var cellCount = notebook.Cells.ToList().IndexOf(section.Check) + 1;
+        var sources = notebook.Cells.Take(cellCount)
             .Where(cell => cell.Kind == CellKind.Code && !string.IsNullOrWhiteSpace(cell.Source))
             .Select(cell => cell.WhyNotRun is null ? cell.Submission.TrimEnd() : "")
             .ToList();
-        var last = sources.Count - 1;
-        var needed = new CellPlan(sources).For(last).Before.Concat([last - 1, last]).ToHashSet();
-        return new([.. sources.Select((source, number) => needed.Contains(number) ? source : "")], check);
+
+        var checkIndex = sources.Count - 1;
+        var protocolIndex = checkIndex - 1;
+        var dependencies = new CellPlan(sources).For(checkIndex).Before;
+        HashSet<int> neededIndexes = [.. dependencies, protocolIndex, checkIndex];
+        var neededSources = sources.Select((source, index) => neededIndexes.Contains(index) ? source : "");
+        return new ProtocolRecording([.. neededSources], check);
     }
 
     /// <summary>Marks the key line in the protocol's colored code.</summary>
     internal string MarkKeyLine(string html)
     {
         var lines = html.Split('\n');
-        if (ProtocolSection.FindKeyLine(Sources[^2]) is >= 0 and var key) lines[key] = $"<mark>{lines[key]}</mark>";
+        var keyLine = ProtocolSection.FindKeyLine(Sources[ProtocolIndex]);
+        if (keyLine >= 0) lines[keyLine] = $"<mark>{lines[keyLine]}</mark>";
         return string.Join('\n', lines);
     }
 
@@ -36,23 +47,25 @@ public sealed record ProtocolRecording(IReadOnlyList<string> Sources, CellRun Ch
     internal MarkupOutput DescribeVerdicts()
     {
         var html = DescribeVerdict("As written", Check.Outputs);
-        if (Check.WithoutKeyLine is { } broken) html += DescribeVerdict("Without the key line", broken);
+        if (Check.WithoutKeyLine is { } outputs) html += DescribeVerdict("Without the key line", outputs);
         return new("verdicts", html);
     }
 
     /// <summary>Makes the file for <c>protocol-band.js</c>, and returns its address.</summary>
-    internal string KeepFile(SharedParts shared, OutputReader reader, string? skeleton = null)
+    internal string AddScript(SharedParts sharedParts, OutputReader reader, string? skeleton = null)
     {
-        var parts = new { Sources, Skeleton = skeleton, On = Show(Check.Outputs), Off = Show(Check.WithoutKeyLine) };
-        return shared.KeepJson(parts);
+        var withKeyLine = RenderOutputs(Check.Outputs);
+        var withoutKeyLine = RenderOutputs(Check.WithoutKeyLine);
+        return sharedParts.AddJsonScript(new { Sources, Skeleton = skeleton, On = withKeyLine, Off = withoutKeyLine });
 
-        string Show(IReadOnlyList<CellOutput>? outputs) =>
+        string RenderOutputs(IReadOnlyList<CellOutput>? outputs) =>
             string.Concat((outputs ?? []).Select(reader.Read).Select(OutputHtml.Of));
     }
 
     private static string DescribeVerdict(string label, IReadOnlyList<CellOutput> outputs)
     {
         var text = outputs.OfType<DisplayOutput>().LastOrDefault()?.Data.GetValueOrDefault("text/plain") ?? "";
-        return $"<p><b>{label}:</b> {WebUtility.HtmlEncode(string.Join(' ', text.Split('\n').Take(2)))}</p>";
+        var firstLines = string.Join(' ', text.Split('\n').Take(2));
+        return $"<p><b>{label}:</b> {WebUtility.HtmlEncode(firstLines)}</p>";
     }
 }

@@ -15,79 +15,91 @@ internal sealed partial class SharedParts
     private const string Folder = "assets/shared";
 
     /// <summary>A shorter style stays in the page, because a file costs a round trip.</summary>
-    private const int LongStyle = 5_000;
+    private const int MaxInlineStyleLength = 5_000;
 
-    private static readonly JsonSerializerOptions Json =
+    private static readonly JsonSerializerOptions JsonOptions =
         new(JsonSerializerDefaults.Web) { Encoder = PlainJsonEncoder.Instance };
 
-    private readonly List<string> _all = [];
-    private readonly Dictionary<string, string> _scripts = new(StringComparer.Ordinal);
+    private readonly List<string> _headElements = [];
+    private readonly Dictionary<string, string> _textsByFile = new(StringComparer.Ordinal);
 
     /// <summary>
     /// The parts as the page's head has them, in the order in which they were met.
     /// </summary>
-    public IReadOnlyList<string> All => _all;
+    public IReadOnlyList<string> HeadElements => _headElements;
 
     /// <summary>
     /// The texts of scripts and styles, by their files relative to the site's folder.
     /// </summary>
-    public IReadOnlyDictionary<string, string> Scripts => _scripts;
+    public IReadOnlyDictionary<string, string> Scripts => _textsByFile;
 
     /// <summary>Keeps the parts of an output.</summary>
     /// <returns>The output without them.</returns>
-    public string Take(string html) =>
-        LaterRegion().Replace(WithoutParts(html), region => Later(region.Groups["html"].Value));
+    public string ExtractFrom(string html) =>
+        LaterRegionRegex().Replace(MovePartsToHead(html), region => DeferHtml(region.Groups["html"].Value));
 
     /// <summary>
     /// Moves HTML into a script, because a page opened from a file can load nothing else.
     /// </summary>
     /// <returns>A placeholder for <c>later.js</c>. A drawing leaves an empty one of the same size,
     /// so that nothing moves when it arrives.</returns>
-    public string Later(string html)
+    public string DeferHtml(string html)
     {
-        var file = KeepHtml(WithoutParts(html));
-        var room = DrawingSize().Match(html) is { Success: true } size
+        var file = AddHtmlScript(MovePartsToHead(html));
+        var spacer = DrawingSizeRegex().Match(html) is { Success: true } size
             ? size.Result("""<svg ${box} ${style} aria-hidden="true"></svg>""")
             : "";
-        return $"""<div data-later="{file}">{room}</div>""";
+        return $"""<div data-later="{file}">{spacer}</div>""";
     }
 
     /// <summary>Makes a script that hands over some HTML, and returns its file.</summary>
-    public string KeepHtml(string html) =>
-        Keep($"document.currentScript.html = \"{JsonEncodedText.Encode(html, PlainJsonEncoder.Instance)}\";\n");
+    public string AddHtmlScript(string html) =>
+        AddFile($"document.currentScript.html = \"{JsonEncodedText.Encode(html, PlainJsonEncoder.Instance)}\";\n");
 
     /// <summary>Makes a script that hands over an object, and returns its file.</summary>
-    public string KeepJson(object value) =>
-        Keep($"document.currentScript.json = {JsonSerializer.Serialize(value, Json)};\n");
+    public string AddJsonScript(object value) =>
+        AddFile($"document.currentScript.json = {JsonSerializer.Serialize(value, JsonOptions)};\n");
 
-    private string WithoutParts(string html) => Part().Replace(html, part =>
+    private string MovePartsToHead(string html) => PartRegex().Replace(html, part =>
     {
-        var shared = part.Groups["script"] is { Success: true, Value: var script }
-            ? $"""<script src="{Keep(script)}"></script>"""
-            : part.Groups["style"] is { Length: > LongStyle, Value: var style }
-                ? $"""<link rel="stylesheet" href="{Keep(Unescaped(style), "css")}">"""
-                : Unescaped(part.Value);
-        if (!_all.Contains(shared)) _all.Add(shared);
+        var element = CreateHeadElement(part);
+        if (!_headElements.Contains(element)) _headElements.Add(element);
         return "";
     });
 
-    /// <summary>A style inside an SVG is XML. Elsewhere, its escapes would break rules.</summary>
-    private static string Unescaped(string style) => style.Replace("&gt;", ">").Replace("&amp;", "&");
+    private string CreateHeadElement(Match part)
+    {
+        var script = part.Groups["script"];
+        if (script.Success)
+        {
+            var scriptFile = AddFile(script.Value);
+            return $"""<script src="{scriptFile}"></script>""";
+        }
 
-    private string Keep(string text, string extension = "js")
+        var style = part.Groups["style"];
+        if (style.Length <= MaxInlineStyleLength) return UnescapeXml(part.Value);
+
+        var styleFile = AddFile(UnescapeXml(style.Value), "css");
+        return $"""<link rel="stylesheet" href="{styleFile}">""";
+    }
+
+    /// <summary>A style inside an SVG is XML. Elsewhere, its escapes would break rules.</summary>
+    private static string UnescapeXml(string style) => style.Replace("&gt;", ">").Replace("&amp;", "&");
+
+    private string AddFile(string text, string extension = "js")
     {
         var file = $"{Folder}/{TextHash.Of(text)[..12]}.{extension}";
-        _scripts[file] = text;
+        _textsByFile[file] = text;
         return file;
     }
 
     [GeneratedRegex("<!--later-->(?<html>.*?)<!--/later-->", RegexOptions.Singleline)]
-    private static partial Regex LaterRegion();
+    private static partial Regex LaterRegionRegex();
 
     [GeneratedRegex("""^<svg [^>]*(?<box>viewBox="[^"]*")[^>]*(?<style>style="[^"]*")""")]
-    private static partial Regex DrawingSize();
+    private static partial Regex DrawingSizeRegex();
 
     [GeneratedRegex(
         "<style>(?<style>.*?)</style>|<script data-shared=\"\">(?<script>.*?)</script>", RegexOptions.Singleline)]
-    private static partial Regex Part();
+    private static partial Regex PartRegex();
 }

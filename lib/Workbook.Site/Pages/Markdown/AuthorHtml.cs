@@ -15,21 +15,28 @@ namespace Workbook.Site.Pages;
 /// <param name="links">Rewrites the addresses.</param>
 internal sealed partial class AuthorHtml(string markdown, PageLinks links)
 {
-    private readonly List<string> _open = [];
+    private readonly List<string> _openElements = [];
 
     /// <summary>The end tags of the elements that are still open.</summary>
-    public string MissingEnds => string.Concat(Enumerable.Reverse(_open).Select(name => $"</{name}>"));
+    public string MissingEndTags =>
+        string.Concat(Enumerable.Reverse(_openElements).Select(name => $"</{name}>"));
 
     /// <summary>Finds words that only look like tags, as in <c>List&lt;T&gt;</c>.</summary>
     public static IEnumerable<Match> FindFalseTags(string html, string markdown) =>
-        Tag().Matches(html).Where(tag => IsFalseTag(tag, markdown));
+        TagRegex().Matches(html).Where(tag => IsFalseTag(tag, markdown));
 
     /// <summary>The words that a reader sees.</summary>
-    public static string StripTags(string html) => WebUtility.HtmlDecode(Tag().Replace(html, " ")).Trim();
+    public static string StripTags(string html) => WebUtility.HtmlDecode(TagRegex().Replace(html, " ")).Trim();
 
     /// <summary>The words of a block's <c>h1</c>; null when it has none.</summary>
-    public static string? FindTitle(HtmlBlock block) => block.Type != HtmlBlockType.Comment
-        && StripTags(Title().Match(block.Lines.ToString()).Value) is { Length: > 0 } title ? title : null;
+    public static string? FindTitle(HtmlBlock block)
+    {
+        if (block.Type == HtmlBlockType.Comment) return null;
+
+        var element = TitleRegex().Match(block.Lines.ToString());
+        var title = StripTags(element.Value);
+        return title.Length > 0 ? title : null;
+    }
 
     private static bool IsFalseTag(Match tag, string markdown)
     {
@@ -38,32 +45,35 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
         // These elements do nothing without attributes, so they are placeholders.
         if (name is "base" or "input" or "link" or "source") return true;
         // Authors often leave these open, and they do mean them as HTML.
-        if (NeedsNoEnd().IsMatch(name) || name is "div" or "center" or "details") return false;
+        if (OptionalEndTagRegex().IsMatch(name) || name is "div" or "center" or "details") return false;
         return !Regex.IsMatch(markdown, $@"</(?:{name}|{name.ToUpperInvariant()})\s*>");
     }
 
-    private string Rewrite(string html) => Tag().Replace(html, RewriteTag);
+    private string Rewrite(string html) => TagRegex().Replace(html, RewriteTag);
 
     private string RewriteTag(Match tag)
     {
         var name = tag.Groups["name"].Value.ToLowerInvariant();
         if (name.Length == 0) return "";
         if (IsFalseTag(tag, markdown)) return WebUtility.HtmlEncode(tag.Value);
-        var written = Attribute().Replace(tag.Groups["tag"].Value, attribute => RewriteAttribute(name, attribute));
-        if (NeedsNoEnd().IsMatch(name) || tag.Groups["code"].Success) return written + tag.Groups["code"].Value;
-        if (written.EndsWith("/>", StringComparison.Ordinal)) return $"{written[..^2]}></{name}>";
-        if (written[1] == '/') return CloseElement(name);
-        _open.Add(name);
-        return written;
+
+        var html = AttributeRegex().Replace(tag.Groups["tag"].Value, attribute => RewriteAttribute(name, attribute));
+        var codeAndEndTag = tag.Groups["code"];
+        if (OptionalEndTagRegex().IsMatch(name) || codeAndEndTag.Success) return html + codeAndEndTag.Value;
+        if (html.EndsWith("/>", StringComparison.Ordinal)) return $"{html[..^2]}></{name}>";
+        if (html.StartsWith("</", StringComparison.Ordinal)) return CloseElement(name);
+
+        _openElements.Add(name);
+        return html;
     }
 
     private string CloseElement(string name)
     {
-        var depth = _open.LastIndexOf(name);
+        var depth = _openElements.LastIndexOf(name);
         if (depth < 0) return "";
-        var ends = string.Concat(_open.Skip(depth).Reverse().Select(inner => $"</{inner}>"));
-        _open.RemoveRange(depth, _open.Count - depth);
-        return ends;
+        var endTags = string.Concat(_openElements.Skip(depth).Reverse().Select(inner => $"</{inner}>"));
+        _openElements.RemoveRange(depth, _openElements.Count - depth);
+        return endTags;
     }
 
     private string RewriteAttribute(string element, Match attribute)
@@ -72,14 +82,18 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
         var value = WebUtility.HtmlDecode(attribute.Groups["value"].Value);
         return (element, name) switch
         {
-            (_, "src" or "href" or "poster") or ("object", "data") => Format(name, links.Rewrite(value.Trim())),
-            (_, "srcset") => Format(name, AddressInSet().Replace(value, address => links.Rewrite(address.Value))),
-            (_, "id") or ("a", "name") => Format("id", value),
+            (_, "src" or "href" or "poster") or ("object", "data") =>
+                FormatAttribute(name, links.Rewrite(value.Trim())),
+            (_, "srcset") => FormatAttribute(name, RewriteSourceSet(value)),
+            (_, "id") or ("a", "name") => FormatAttribute("id", value),
             _ => attribute.Value,
         };
 
-        static string Format(string name, string value) => $"{name}=\"{WebUtility.HtmlEncode(value)}\"";
+        static string FormatAttribute(string name, string value) => $"{name}=\"{WebUtility.HtmlEncode(value)}\"";
     }
+
+    private string RewriteSourceSet(string sourceSet) =>
+        AddressInSetRegex().Replace(sourceSet, address => links.Rewrite(address.Value));
 
     /// <summary>A comment, a whole element whose content is no HTML, or one tag.</summary>
     [GeneratedRegex(
@@ -89,29 +103,29 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
         | (?<tag> </?(?<name>[a-z][a-z0-9-]*) (?=[\s/>,]) (?>=\s*"[^"]*"|=\s*'[^']*'|[^<>])* > )
         """,
         RegexOptions.Singleline | RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Tag();
+    private static partial Regex TagRegex();
 
     [GeneratedRegex("""(?<name>[\w:-]+)\s*=\s*(?:"(?<value>[^"]*)"|'(?<value>[^']*)'|(?<value>[^\s>]+))""")]
-    private static partial Regex Attribute();
+    private static partial Regex AttributeRegex();
 
     [GeneratedRegex(@"(?<=^\s*|,\s*)[^\s,]\S*(?<!,)")]
-    private static partial Regex AddressInSet();
+    private static partial Regex AddressInSetRegex();
 
     /// <summary>HTML's void elements, and those whose end tag is optional.</summary>
     [GeneratedRegex(
         "^(?:area|base|(?i:br|hr)|col|embed|img|input|link|meta|source|track|wbr|p|li|d[dt]|t[dhr]|t(?:head|body))$")]
-    private static partial Regex NeedsNoEnd();
+    private static partial Regex OptionalEndTagRegex();
 
     [GeneratedRegex(@"<h1\b.*?</h1>", RegexOptions.Singleline | RegexOptions.IgnoreCase)]
-    private static partial Regex Title();
+    private static partial Regex TitleRegex();
 
-    internal sealed class Block(AuthorHtml html) : HtmlObjectRenderer<HtmlBlock>
+    internal sealed class BlockRenderer(AuthorHtml html) : HtmlObjectRenderer<HtmlBlock>
     {
         protected override void Write(HtmlRenderer renderer, HtmlBlock block) =>
             renderer.WriteLine(html.Rewrite(block.Lines.ToString()));
     }
 
-    internal sealed class Inline(AuthorHtml html) : HtmlObjectRenderer<HtmlInline>
+    internal sealed class InlineRenderer(AuthorHtml html) : HtmlObjectRenderer<HtmlInline>
     {
         protected override void Write(HtmlRenderer renderer, HtmlInline inline)
         {

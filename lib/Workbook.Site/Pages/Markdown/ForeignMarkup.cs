@@ -12,62 +12,93 @@ namespace Workbook.Site.Pages;
 internal static partial class ForeignMarkup
 {
     private const int MaxExamples = 5;
-    private const int MaxLength = 40;
-    private const string Unsupported = "markup that is not supported, so its page shows it as text";
-    private const string LikeTag = "text that GitHub and Jupyter would hide as a tag; put it in backticks";
+    private const int MaxQuoteLength = 40;
+    private const string UnsupportedMarkup = "markup that is not supported, so its page shows it as text";
+    private const string TagLikeText = "text that GitHub and Jupyter would hide as a tag; put it in backticks";
     private const string OpenComment = "a comment without an end, which hides the text after it";
     private const string LongRow = @"a table's row that loses the cells beyond its header; write a bar as \|";
 
     /// <summary>One sentence per problem, with the first few cases; null without any.</summary>
-    public static string? Warning(Notebook notebook, string label)
+    public static string? DescribeProblems(Notebook notebook, string label)
     {
-        var sentences = from cell in notebook.Cells
-                        where !cell.Has(CellTag.RemoveCell)
-                        from found in FindIn(cell)
-                        let quote = string.Concat(found.Text.Trim().Split('\n')[0].Take(MaxLength))
-                        group $"“{quote}” ({TextPlace.Describe(notebook, cell, found.Line)})" by found.Problem
-                        into cases
-                        let more = cases.Count() > MaxExamples ? $" and {cases.Count() - MaxExamples} more" : ""
-                        select $"{label} has {cases.Key}: {string.Join(", ", cases.Take(MaxExamples))}{more}.";
-        return string.Join(' ', sentences) is { Length: > 0 } warning ? warning : null;
+        var examplesByProblem =
+            from cell in notebook.Cells
+            where !cell.Has(CellTag.RemoveCell)
+            from finding in FindProblems(cell)
+            group QuoteFinding(finding, notebook, cell) by finding.Problem;
+
+        var sentences = new List<string>();
+        foreach (var examples in examplesByProblem)
+        {
+            var firstExamples = string.Join(", ", examples.Take(MaxExamples));
+            var omittedCount = examples.Count() - MaxExamples;
+            var suffix = omittedCount > 0 ? $" and {omittedCount} more" : "";
+            sentences.Add($"{label} has {examples.Key}: {firstExamples}{suffix}.");
+        }
+
+        return sentences.Count > 0 ? string.Join(' ', sentences) : null;
     }
 
-    private static IEnumerable<Finding> FindIn(Cell cell) => cell.Kind switch
+    private static string QuoteFinding(Finding finding, Notebook notebook, Cell cell)
     {
-        CellKind.Markdown => GitHubMarkdown.Parse(cell.Source).Descendants().SelectMany(part => FindIn(part, cell)),
-        CellKind.Code => FindMatches(Unsupported, cell.Source, 0, CellOption().Matches),
+        var firstLine = finding.Text.Trim().Split('\n')[0];
+        var quote = string.Concat(firstLine.Take(MaxQuoteLength));
+        return $"“{quote}” ({TextPlace.Describe(notebook, cell, finding.Line)})";
+    }
+
+    private static IEnumerable<Finding> FindProblems(Cell cell) => cell.Kind switch
+    {
+        CellKind.Markdown =>
+            GitHubMarkdown.Parse(cell.Source).Descendants().SelectMany(part => FindProblems(part, cell)),
+        CellKind.Code => FindMatches(UnsupportedMarkup, cell.Source, firstLine: 0, CellOptionRegex().Matches),
         _ => [],
     };
 
-    private static IEnumerable<Finding> FindIn(MarkdownObject part, Cell cell) => part switch
+    private static IEnumerable<Finding> FindProblems(MarkdownObject part, Cell cell) => part switch
     {
-        FencedCodeBlock { Info: ['{', ..] or "mermaid" } fence => [new(Unsupported, $"```{fence.Info}", part.Line)],
-        FalseTag tag => [new(LikeTag, tag.Content.ToString(), part.Line)],
-        HtmlBlock html =>
-        [
-            .. FindMatches(LikeTag, $"{html.Lines}", part.Line, text => AuthorHtml.FindFalseTags(text, cell.Source)),
-            .. FindMatches(OpenComment, $"{html.Lines}", part.Line, EndlessComment().Matches),
-        ],
+        FencedCodeBlock { Info: ['{', ..] or "mermaid" } fence =>
+            [new(UnsupportedMarkup, $"```{fence.Info}", part.Line)],
+        FalseTag tag => [new(TagLikeText, tag.Content.ToString(), part.Line)],
+        HtmlBlock html => FindHtmlProblems(html, cell.Source),
         Table table => FindLongRows(table, cell.Source.Split('\n')),
-        LeafBlock { Inline: { } text } =>
-            FindMatches(Unsupported, string.Concat(text.Descendants().Select(Prose)), part.Line, Directive().Matches),
+        LeafBlock { Inline: { } text } => FindDirectives(text, part.Line),
         _ => [],
     };
+
+    private static IEnumerable<Finding> FindHtmlProblems(HtmlBlock block, string markdown)
+    {
+        var html = block.Lines.ToString();
+        var falseTags = FindMatches(TagLikeText, html, block.Line, text => AuthorHtml.FindFalseTags(text, markdown));
+        var openComments = FindMatches(OpenComment, html, block.Line, EndlessCommentRegex().Matches);
+        return falseTags.Concat(openComments);
+    }
+
+    private static IEnumerable<Finding> FindDirectives(ContainerInline text, int firstLine)
+    {
+        var prose = string.Concat(text.Descendants().Select(ToProse));
+        return FindMatches(UnsupportedMarkup, prose, firstLine, DirectiveRegex().Matches);
+    }
 
     private static IEnumerable<Finding> FindMatches(
         string problem, string text, int firstLine, Func<string, IEnumerable<Match>> find) =>
         from match in find(text)
         select new Finding(problem, match.Value, firstLine + TextPlace.CountLines(text, match.Index));
 
-    private static IEnumerable<Finding> FindLongRows(Table table, string[] lines) =>
-        from row in table.OfType<TableRow>()
-        where !row.Descendants<Formula>().Any()
-        let line = lines.ElementAtOrDefault(row.Line) ?? ""
-        where !row.IsHeader && CellBorder().Count(line.Trim(' ', '\t', '\r', '>', '|')) >= row.Count
-        select new Finding(LongRow, line, row.Line);
+    private static IEnumerable<Finding> FindLongRows(Table table, string[] lines)
+    {
+        foreach (var row in table.OfType<TableRow>())
+        {
+            if (row.IsHeader || row.Descendants<Formula>().Any()) continue;
+
+            var line = lines.ElementAtOrDefault(row.Line) ?? "";
+            var lineWithoutOuterBars = line.Trim(' ', '\t', '\r', '>', '|');
+            var writtenCells = CellBorderRegex().Count(lineWithoutOuterBars) + 1;
+            if (writtenCells > row.Count) yield return new Finding(LongRow, line, row.Line);
+        }
+    }
 
     /// <summary>Code and formulas may hold anything, so only a mark stands for code.</summary>
-    private static string Prose(MarkdownObject inline) => inline switch
+    private static string ToProse(MarkdownObject inline) => inline switch
     {
         LiteralInline literal => literal.Content.ToString(),
         LineBreakInline => "\n",
@@ -83,16 +114,16 @@ internal static partial class ForeignMarkup
         | \[@[^\]]+\] | (?<!\w)@(?:fig|tbl|sec|eq)-[\w-]+  # a citation; a reference
         """,
         RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Directive();
+    private static partial Regex DirectiveRegex();
 
     [GeneratedRegex(@"^(?:(?://|#)\| .*|\s*(?://|#)[# ]*BEGIN (?:SOLUTION|HIDDEN TESTS))", RegexOptions.Multiline)]
-    private static partial Regex CellOption();
+    private static partial Regex CellOptionRegex();
 
     [GeneratedRegex("<!--(?!.*-->)", RegexOptions.Singleline)]
-    private static partial Regex EndlessComment();
+    private static partial Regex EndlessCommentRegex();
 
     [GeneratedRegex(@"(?<!\\)\|")]
-    private static partial Regex CellBorder();
+    private static partial Regex CellBorderRegex();
 
     private sealed record Finding(string Problem, string Text, int Line);
 }

@@ -42,7 +42,7 @@ internal sealed partial class Formulas : IMarkdownExtension
             | (?<tex> \\begin\{(?<name>[A-Za-z]+\*?)\} .*? \\end\{\k<name>\} ))
         """,
         RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Displayed();
+    private static partial Regex DisplayedFormulaRegex();
 
     /// <summary>
     /// Pandoc's rule keeps prices as text: no space just inside the dollars, and no digit after
@@ -56,37 +56,42 @@ internal sealed partial class Formulas : IMarkdownExtension
             | \\\\\( (?<tex>.+?) \\\\\) )
         """,
         RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex InText();
+    private static partial Regex InlineFormulaRegex();
 
     [GeneratedRegex(@"\A(?:\$\$|\\begin(?<name>\{[A-Za-z]+\*?\}))")]
-    private static partial Regex Opening();
+    private static partial Regex OpeningRegex();
 
     private sealed class FormulaParser : InlineParser
     {
         public override bool Match(InlineProcessor processor, ref StringSlice slice)
         {
-            var found = Displayed().Match(slice.Text, slice.Start, slice.Length);
-            var isDisplayed = found.Success;
-            if (!isDisplayed) found = InText().Match(slice.Text, slice.Start, slice.Length);
-            var tex = found.Groups["tex"].Value;
-            var endsPrice = !isDisplayed && char.IsDigit(slice.PeekCharExtra(-1)) && tex is not ['\\' or '^', ..];
-            if (!found.Success || endsPrice) return false;
+            var match = DisplayedFormulaRegex().Match(slice.Text, slice.Start, slice.Length);
+            var isDisplayed = match.Success;
+            if (!isDisplayed) match = InlineFormulaRegex().Match(slice.Text, slice.Start, slice.Length);
+            var tex = match.Groups["tex"].Value;
+            if (!match.Success) return false;
+
+            // A dollar after a digit ends a price, as in "5$", unless obvious TeX follows.
+            var followsDigit = char.IsDigit(slice.PeekCharExtra(-1));
+            var isObviousTex = tex.StartsWith('\\') || tex.StartsWith('^');
+            if (!isDisplayed && followsDigit && !isObviousTex) return false;
+
             var start = processor.GetSourcePosition(slice.Start, out var line, out var column);
             processor.Inline = new Formula(tex, isDisplayed)
             {
-                Span = new SourceSpan(start, start + found.Length - 1),
+                Span = new SourceSpan(start, start + match.Length - 1),
                 Line = line,
                 Column = column,
             };
-            slice.Start += found.Length;
+            slice.Start += match.Length;
             return true;
         }
     }
 
     /// <summary>The lines of a long formula. A leading + or - does not start a list here.</summary>
-    private sealed class FormulaLines(BlockParser parser, string end) : LeafBlock(parser)
+    private sealed class FormulaLines(BlockParser parser, string endDelimiter) : LeafBlock(parser)
     {
-        public string End => end;
+        public string EndDelimiter => endDelimiter;
     }
 
     private sealed class LinesParser : BlockParser
@@ -94,22 +99,25 @@ internal sealed partial class Formulas : IMarkdownExtension
         public override BlockState TryOpen(BlockProcessor processor)
         {
             var line = processor.Line.ToString();
-            if (processor.IsCodeIndent || Opening().Match(line) is not { Success: true } opening)
-                return BlockState.None;
-            var end = opening.Groups["name"].Success ? $"\\end{opening.Groups["name"]}" : "$$";
-            var isWithinFormula = processor.CurrentBlock is ParagraphBlock above
-                && above.Lines.ToString().AsSpan().Count("$$") % 2 == 1;
-            if (isWithinFormula || line[opening.Length..].Contains(end, StringComparison.Ordinal))
-                return BlockState.None;
-            processor.NewBlocks.Push(new FormulaLines(this, end) { ProcessInlines = true });
+            var opening = OpeningRegex().Match(line);
+            if (processor.IsCodeIndent || !opening.Success) return BlockState.None;
+
+            var environment = opening.Groups["name"];
+            var endDelimiter = environment.Success ? $"\\end{environment.Value}" : "$$";
+            var isWithinFormula = processor.CurrentBlock is ParagraphBlock paragraph
+                && int.IsOddInteger(paragraph.Lines.ToString().AsSpan().Count("$$"));
+            var endsOnThisLine = line[opening.Length..].Contains(endDelimiter, StringComparison.Ordinal);
+            if (isWithinFormula || endsOnThisLine) return BlockState.None;
+
+            processor.NewBlocks.Push(new FormulaLines(this, endDelimiter) { ProcessInlines = true });
             return BlockState.Continue;
         }
 
         public override BlockState TryContinue(BlockProcessor processor, Block block)
         {
             var formula = (FormulaLines)block;
-            var hasEnded = formula.Lines.Count > 1
-                && formula.Lines.Lines[formula.Lines.Count - 1].Slice.IndexOf(formula.End) >= 0;
+            var lastIndex = formula.Lines.Count - 1;
+            var hasEnded = lastIndex > 0 && formula.Lines.Lines[lastIndex].Slice.IndexOf(formula.EndDelimiter) >= 0;
             return hasEnded || processor.IsBlankLine ? BlockState.None : BlockState.Continue;
         }
     }

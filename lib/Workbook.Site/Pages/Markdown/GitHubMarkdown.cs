@@ -13,12 +13,12 @@ internal static class GitHubMarkdown
     public static readonly MarkdownPipeline Pipeline = BuildPipeline(new() { UseGfmRules = true });
 
     /// <summary>In Jupyter, the bars of <c>$|x|$</c> don't end a table's cell.</summary>
-    private static readonly MarkdownPipeline FormulasFirst = BuildPipeline(new());
+    private static readonly MarkdownPipeline FormulasFirstPipeline = BuildPipeline(new());
 
     /// <exception cref="ArgumentException">The text is nested too deeply.</exception>
     public static MarkdownDocument Parse(string markdown)
     {
-        var document = Markdown.Parse(markdown, HasBarInTableFormula(markdown) ? FormulasFirst : Pipeline);
+        var document = Markdown.Parse(markdown, HasBarInTableFormula(markdown) ? FormulasFirstPipeline : Pipeline);
         foreach (var html in document.Descendants<HtmlInline>().ToList())
         {
             if (AuthorHtml.FindFalseTags(html.Tag, markdown).Any())
@@ -28,10 +28,13 @@ internal static class GitHubMarkdown
         return document;
     }
 
-    private static bool HasBarInTableFormula(string markdown) => markdown.Contains('$') && markdown.Contains('|')
-        && Markdown.Parse(markdown, FormulasFirst).Descendants<Table>()
-            .SelectMany(table => table.Descendants<Formula>())
-            .Any(formula => formula.Tex.Contains('|'));
+    private static bool HasBarInTableFormula(string markdown)
+    {
+        if (!markdown.Contains('$') || !markdown.Contains('|')) return false;
+
+        var tables = Markdown.Parse(markdown, FormulasFirstPipeline).Descendants<Table>();
+        return tables.SelectMany(table => table.Descendants<Formula>()).Any(formula => formula.Tex.Contains('|'));
+    }
 
     private static MarkdownPipeline BuildPipeline(PipeTableOptions tables) => new MarkdownPipelineBuilder()
         .UsePipeTables(tables)

@@ -50,11 +50,19 @@ internal sealed class LinkedCode(CodeHighlighter highlighter) : HtmlObjectRender
     protected override void Write(HtmlRenderer renderer, CodeInline code)
     {
         var html = WebUtility.HtmlEncode(code.Content);
-        var isInLink = false;
-        for (var around = code.Parent; around is not null; around = around.Parent) isInLink |= around is LinkInline;
-        if (!isInLink && highlighter.Find(code.Content) is { Href: { } href } mark)
+        if (!IsInLink(code) && highlighter.FindSymbol(code.Content) is { Href: { } href } mark)
             html = $"<a href=\"{WebUtility.HtmlEncode(href)}\" data-s=\"{mark.Index}\">{html}</a>";
         renderer.Write(renderer.EnableHtmlForInline ? $"<code>{html}</code>" : WebUtility.HtmlEncode(code.Content));
+    }
+
+    private static bool IsInLink(CodeInline code)
+    {
+        for (var ancestor = code.Parent; ancestor is not null; ancestor = ancestor.Parent)
+        {
+            if (ancestor is LinkInline) return true;
+        }
+
+        return false;
     }
 }
 
@@ -66,17 +74,16 @@ internal sealed class ScrollingTable : HtmlTableRenderer
     protected override void Write(HtmlRenderer renderer, Table table)
     {
         // Markdown requires a header row, so a row of empty cells means "no header".
-        if (table.FirstOrDefault() is TableRow { IsHeader: true } head
-            && !head.Descendants<LeafBlock>().Any(cell => cell.Inline?.FirstChild is not null))
-        {
-            table.Remove(head);
-        }
+        if (table.FirstOrDefault() is TableRow { IsHeader: true } header && IsEmpty(header)) table.Remove(header);
 
         renderer.EnsureLine();
         renderer.WriteLine("<div class=\"table-scroll\">");
         base.Write(renderer, table);
         renderer.WriteLine("</div>");
     }
+
+    private static bool IsEmpty(TableRow row) =>
+        row.Descendants<LeafBlock>().All(cell => cell.Inline?.FirstChild is null);
 }
 
 /// <summary>A task's checkbox, with a label for screen readers.</summary>
@@ -96,12 +103,10 @@ internal sealed class FootnoteMark(string prefix) : HtmlObjectRenderer<FootnoteL
     protected override void Write(HtmlRenderer renderer, FootnoteLink link)
     {
         var order = link.Footnote.Order;
-        if (link.IsBackLink)
-            renderer.Write(
-                $"<a href=\"#{prefix}-from-{link.Index}\" class=\"footnote-back\" aria-label=\"Back to the text\">↩</a>");
-        else
-            renderer.Write(
-                $"<sup><a id=\"{prefix}-from-{link.Index}\" href=\"#{prefix}-{order}\" class=\"footnote-mark\">{order}</a></sup>");
+        var markId = $"{prefix}-from-{link.Index}";
+        renderer.Write(link.IsBackLink
+            ? $"<a href=\"#{markId}\" class=\"footnote-back\" aria-label=\"Back to the text\">↩</a>"
+            : $"<sup><a id=\"{markId}\" href=\"#{prefix}-{order}\" class=\"footnote-mark\">{order}</a></sup>");
     }
 }
 

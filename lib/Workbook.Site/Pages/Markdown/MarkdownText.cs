@@ -18,8 +18,9 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal sealed partial class MarkdownText
 {
-    /// <summary>Characters of a heading and a first paragraph that other pages repeat.</summary>
-    private const int LongestHeading = 120, LongestSummary = 500;
+    // Other pages repeat at most so many characters of a heading and of a first paragraph.
+    private const int MaxHeadingLength = 120;
+    private const int MaxSummaryLength = 500;
 
     private readonly PageIds _ids;
     private readonly CodeHighlighter _highlighter;
@@ -38,9 +39,14 @@ internal sealed partial class MarkdownText
         CodeHighlighter highlighter,
         PageLinks links,
         SearchRecords? search = null,
-        GlossaryWords? words = null) =>
-        (_ids, _highlighter, _links, _search, _glossary) =
-            (ids, highlighter, links, search, new GlossaryLinks(words));
+        GlossaryWords? words = null)
+    {
+        _ids = ids;
+        _highlighter = highlighter;
+        _links = links;
+        _search = search;
+        _glossary = new GlossaryLinks(words);
+    }
 
     /// <summary>The headings of all text turned to HTML so far, in order.</summary>
     public IReadOnlyList<Heading> Headings => _headings;
@@ -61,8 +67,8 @@ internal sealed partial class MarkdownText
     {
         using var writer = new StringWriter();
         var html = new AuthorHtml(markdown, _links);
-        Renderer(writer, html).Render(Parse(markdown, isOutput, linksTerms));
-        return PageLinks.Unlink(writer + html.MissingEnds);
+        CreateRenderer(writer, html).Render(Parse(markdown, isOutput, linksTerms));
+        return PageLinks.Unlink(writer + html.MissingEndTags);
     }
 
     /// <summary>
@@ -74,25 +80,25 @@ internal sealed partial class MarkdownText
         var sections = new List<(int?, string)>();
         using var writer = new StringWriter();
         var html = new AuthorHtml(markdown, _links);
-        var renderer = Renderer(writer, html);
+        var renderer = CreateRenderer(writer, html);
         int? level = null;
         foreach (var block in Parse(markdown, isOutput: false))
         {
             // A cut inside an element, such as a fold, would end it.
-            if (block is HeadingBlock heading && html.MissingEnds.Length == 0)
+            if (block is HeadingBlock heading && html.MissingEndTags.Length == 0)
             {
-                End();
+                EndSection();
                 level = heading.Level;
             }
 
             renderer.Render(block);
         }
 
-        writer.Write(html.MissingEnds);
-        End();
+        writer.Write(html.MissingEndTags);
+        EndSection();
         return sections;
 
-        void End()
+        void EndSection()
         {
             if (writer.GetStringBuilder().Length > 0) sections.Add((level, PageLinks.Unlink(writer.ToString())));
             writer.GetStringBuilder().Clear();
@@ -104,15 +110,18 @@ internal sealed partial class MarkdownText
     {
         using var writer = new StringWriter();
         var html = new AuthorHtml(markdown, _links);
-        var renderer = Renderer(writer, html);
+        var renderer = CreateRenderer(writer, html);
         renderer.ImplicitParagraph = true;
-        renderer.Render(Parse(ListNumber().Replace(markdown, @"$0\"), isOutput: !isSearched, linksTerms: false));
-        return PageLinks.Unlink(writer + html.MissingEnds).Trim();
+
+        // A backslash before the dot keeps a leading number from starting a list.
+        var escapedMarkdown = ListNumberRegex().Replace(markdown, @"$0\");
+        renderer.Render(Parse(escapedMarkdown, isOutput: !isSearched, linksTerms: false));
+        return PageLinks.Unlink(writer + html.MissingEndTags).Trim();
     }
 
     /// <summary>The number of a choice like "10.", which would begin a list.</summary>
     [GeneratedRegex(@"\A\d+(?=\.(\s|\z))")]
-    private static partial Regex ListNumber();
+    private static partial Regex ListNumberRegex();
 
     private MarkdownDocument Parse(string markdown, bool isOutput, bool linksTerms = true)
     {
@@ -120,16 +129,16 @@ internal sealed partial class MarkdownText
         HasFormula |= document.Descendants().Any(part => part is Formula or FencedCodeBlock { Info: "math" });
         foreach (var block in document.Descendants<LeafBlock>())
         {
-            if (block is HeadingBlock heading) Register(heading, isOutput);
+            if (block is HeadingBlock heading) RegisterHeading(heading, isOutput);
             else if (!isOutput && FindTitle(block) is { } title) _headings.Add(new Heading(1, "top", title));
         }
 
-        if (!isOutput && _search is not null) Gather(document, _search);
-        if (!isOutput) _glossary.Go(document, linksTerms);
+        if (!isOutput && _search is not null) AddSearchText(document, _search);
+        if (!isOutput) _glossary.ScanDocument(document, linksTerms);
         return document;
     }
 
-    private HtmlRenderer Renderer(StringWriter writer, AuthorHtml html)
+    private HtmlRenderer CreateRenderer(StringWriter writer, AuthorHtml html)
     {
         // Markdig asks for every address that it writes, whatever kind of link or picture that is.
         var renderer = new HtmlRenderer(writer) { LinkRewriter = _links.Rewrite };
@@ -137,8 +146,8 @@ internal sealed partial class MarkdownText
         renderer.ObjectRenderers.ReplaceOrAdd<HeadingRenderer>(new LinkedHeading());
         renderer.ObjectRenderers.ReplaceOrAdd<CodeBlockRenderer>(new HighlightedCode(_highlighter));
         renderer.ObjectRenderers.ReplaceOrAdd<CodeInlineRenderer>(new LinkedCode(_highlighter));
-        renderer.ObjectRenderers.ReplaceOrAdd<HtmlBlockRenderer>(new AuthorHtml.Block(html));
-        renderer.ObjectRenderers.ReplaceOrAdd<HtmlInlineRenderer>(new AuthorHtml.Inline(html));
+        renderer.ObjectRenderers.ReplaceOrAdd<HtmlBlockRenderer>(new AuthorHtml.BlockRenderer(html));
+        renderer.ObjectRenderers.ReplaceOrAdd<HtmlInlineRenderer>(new AuthorHtml.InlineRenderer(html));
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTableRenderer>(new ScrollingTable());
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTaskListRenderer>(new NamedTask());
         renderer.ObjectRenderers.Add(new GlossaryLinks.Renderer());
@@ -153,62 +162,76 @@ internal sealed partial class MarkdownText
     /// begin; null where there is none. A paragraph that is all in italics is a byline, such as a
     /// paper's citation, and does not count.
     /// </summary>
-    public static (string? Title, string? Summary) Opening(IEnumerable<string> cells)
+    public static (string? Title, string? Summary) FindTitleAndSummary(IEnumerable<string> cells)
     {
-        string? title = null, summary = null;
+        string? title = null;
+        string? summary = null;
         foreach (var cell in cells)
         {
             var document = GitHubMarkdown.Parse(cell);
             title ??= document.Descendants<LeafBlock>().Select(FindTitle).FirstOrDefault(text => text?.Length > 0);
-            summary ??= document.OfType<ParagraphBlock>().Where(IsProse).Select(PlainText).FirstOrDefault();
+            summary ??= document.OfType<ParagraphBlock>().Where(IsProse).Select(ToPlainText).FirstOrDefault();
             if (title is not null && summary is not null) break;
         }
 
-        return (title, summary is null ? null : Beginning(summary, LongestSummary));
+        return (title, summary is null ? null : Truncate(summary, MaxSummaryLength));
     }
 
     private static string? FindTitle(LeafBlock block) => block switch
     {
-        HeadingBlock { Level: 1 } heading => HeadingText(heading),
-        HtmlBlock html when AuthorHtml.FindTitle(html) is { } title => Beginning(title, LongestHeading),
+        HeadingBlock { Level: 1 } heading => GetHeadingText(heading),
+        HtmlBlock html when AuthorHtml.FindTitle(html) is { } title => Truncate(title, MaxHeadingLength),
         _ => null,
     };
 
-    private static bool IsProse(ParagraphBlock paragraph) => paragraph.Inline!.Any(inline =>
-        inline is not (EmphasisInline { DelimiterCount: 1 } or LinkInline { IsImage: true })
-        && inline.Descendants().Prepend(inline).Any(part => TextOf(part).Any(char.IsLetterOrDigit)));
+    private static bool IsProse(ParagraphBlock paragraph) =>
+        paragraph.Inline!.Any(inline => !IsItalicOrImage(inline) && HasWords(inline));
+
+    private static bool IsItalicOrImage(Inline inline) =>
+        inline is EmphasisInline { DelimiterCount: 1 } or LinkInline { IsImage: true };
+
+    private static bool HasWords(Inline inline) =>
+        inline.Descendants().Prepend(inline).SelectMany(TextOf).Any(char.IsLetterOrDigit);
 
     /// <summary>The plain text of a heading, or how it begins.</summary>
-    internal static string HeadingText(HeadingBlock heading) => Beginning(PlainText(heading), LongestHeading);
+    internal static string GetHeadingText(HeadingBlock heading) => Truncate(ToPlainText(heading), MaxHeadingLength);
 
-    private static string Beginning(string text, int longest) =>
-        text.Length <= longest ? text : text[..longest].TrimEnd() + "…";
+    private static string Truncate(string text, int maxLength) =>
+        text.Length <= maxLength ? text : text[..maxLength].TrimEnd() + "…";
 
-    private void Register(HeadingBlock heading, bool isOutput)
+    private void RegisterHeading(HeadingBlock heading, bool isOutput)
     {
-        var text = HeadingText(heading);
+        var text = GetHeadingText(heading);
         var id = _ids.Take(text);
         heading.GetAttributes().Id = id;
-        var html = Inlines(heading).OfType<Formula>().Any()
-            ? string.Concat(Inlines(heading)
-                .Select(inline => inline is Formula formula ? formula.Html : WebUtility.HtmlEncode(TextOf(inline))))
-            : null;
-        if (!isOutput) _headings.Add(new Heading(heading.Level, id, text, html));
+        if (isOutput) return;
+
+        var hasFormula = ListInlines(heading).OfType<Formula>().Any();
+        var html = hasFormula ? string.Concat(ListInlines(heading).Select(RenderInline)) : null;
+        _headings.Add(new Heading(heading.Level, id, text, html));
+
+        static string RenderInline(MarkdownObject inline) =>
+            inline is Formula formula ? formula.Html : WebUtility.HtmlEncode(TextOf(inline));
     }
 
-    private static void Gather(MarkdownDocument document, SearchRecords search)
+    private static void AddSearchText(MarkdownDocument document, SearchRecords search)
     {
         foreach (var block in document.Descendants<LeafBlock>())
         {
-            if (block is HeadingBlock heading) search.Begin(HeadingText(heading), heading.GetAttributes().Id ?? "");
-            else if (block is HtmlBlock html) search.Add(AuthorHtml.StripTags(html.Lines.ToString()));
-            else search.Add(block is CodeBlock code ? code.Lines.ToString() : PlainText(block));
+            if (block is HeadingBlock heading)
+                search.BeginSection(GetHeadingText(heading), heading.GetAttributes().Id ?? "");
+            else if (block is HtmlBlock html)
+                search.AddText(AuthorHtml.StripTags(html.Lines.ToString()));
+            else if (block is CodeBlock code)
+                search.AddText(code.Lines.ToString());
+            else
+                search.AddText(ToPlainText(block));
         }
     }
 
-    internal static string PlainText(LeafBlock block) => string.Concat(Inlines(block).Select(TextOf)).Trim();
+    internal static string ToPlainText(LeafBlock block) => string.Concat(ListInlines(block).Select(TextOf)).Trim();
 
-    private static IEnumerable<MarkdownObject> Inlines(LeafBlock block) => block.Inline?.Descendants() ?? [];
+    private static IEnumerable<MarkdownObject> ListInlines(LeafBlock block) => block.Inline?.Descendants() ?? [];
 
     private static string TextOf(MarkdownObject inline) => inline switch
     {

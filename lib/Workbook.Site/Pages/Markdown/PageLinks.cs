@@ -24,12 +24,12 @@ public sealed record PageLink(string Written, string Href, string? File = null, 
 internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? course = null)
 {
     /// <summary>The site's folder for copies of linked files.</summary>
-    public const string Files = "files/";
+    public const string FilesFolder = "files/";
 
     /// <summary>Stands for the address of a notebook that the course leaves out.</summary>
-    public const string LeftOut = "about:left-out";
+    public const string LeftOutHref = "about:left-out";
 
-    private const string Outside = "leaves the repository; copy the file into it and use a relative path";
+    private const string LeavesRepository = "leaves the repository; copy the file into it and use a relative path";
 
     private readonly List<PageLink> _links = [];
 
@@ -46,102 +46,134 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     public string Rewrite(string url)
     {
         // Browsers ignore spaces and control characters in a scheme.
-        var scheme = Scheme().Match(string.Concat(url.Where(character => character > ' '))).Value.ToLowerInvariant();
+        var compactUrl = string.Concat(url.Where(character => character > ' '));
+        var scheme = SchemeRegex().Match(compactUrl).Value.ToLowerInvariant();
+        var isDriveLetter = scheme is [_, ':'];
+        if (scheme == "file:" || isDriveLetter) return RegisterLink(RefuseUrl(url));
+
         return scheme switch
         {
-            "attachment:" => Attachments?.GetValueOrDefault(Uri.UnescapeDataString(url.Split(':', 2)[1]))
-                ?? Keep(new(url, "", Problem: "names no picture in its cell; paste the picture again")),
-            "file:" or [_, ':'] => Keep(Refused(url)),
-            "" => Keep(Local(url)),
+            "attachment:" => ResolveAttachment(url),
+            "" => RegisterLink(ResolveLocalUrl(url)),
             "javascript:" or "vbscript:" or "data:" =>
-                Keep(new(scheme, "", Problem: "could run a script; link to a file instead")),
+                RegisterLink(new(scheme, Href: "", Problem: "could run a script; link to a file instead")),
             _ => url,
         };
     }
 
     /// <summary>Turns the links to notebooks that were left out into plain text.</summary>
-    public static string Unlink(string html) => Unlink(html, LeftOut);
+    public static string Unlink(string html) => Unlink(html, LeftOutHref);
 
     /// <summary>Turns the links to one address into plain text.</summary>
     public static string Unlink(string html, string href) =>
-        Link().Replace(html, link => link.Groups["href"].Value == href ? link.Groups["words"].Value : link.Value);
+        LinkRegex().Replace(
+            html, link => link.Groups["href"].Value == href ? link.Groups["words"].Value : link.Value);
 
-    private string Keep(PageLink link)
+    private string RegisterLink(PageLink link)
     {
         _links.Add(link);
         return link.Href;
     }
 
-    private PageLink Local(string url)
+    private string ResolveAttachment(string url)
+    {
+        var name = Uri.UnescapeDataString(url.Split(':', 2)[1]);
+        if (Attachments?.GetValueOrDefault(name) is { } picture) return picture;
+        return RegisterLink(new(url, Href: "", Problem: "names no picture in its cell; paste the picture again"));
+    }
+
+    private PageLink ResolveLocalUrl(string url)
     {
         var parts = url.Split('#', 2);
-        var place = parts is [_, var fragment] ? "#" + fragment : "";
-        var section = place.Length == 0 ? "" : "#" + Uri.EscapeDataString(Uri.UnescapeDataString(parts[1]));
-        var path = Uri.UnescapeDataString(parts[0].Split('?')[0]);
-        if (path.Length == 0) return new(url, section);
-        if (Steps(path) is not { } steps) return Refused(url);
-        var file = string.Join('/', steps);
+        var hasFragment = parts.Length == 2;
+        var fragment = hasFragment ? "#" + parts[1] : "";
+        var escapedFragment = hasFragment ? "#" + Uri.EscapeDataString(Uri.UnescapeDataString(parts[1])) : "";
+        var pathAndQuery = parts[0].Split('?', 2);
+        var path = Uri.UnescapeDataString(pathAndQuery[0]);
+        var query = pathAndQuery.Length == 2 ? "?" + pathAndQuery[1] : "";
+        if (path.Length == 0) return new(url, escapedFragment);
+        if (ResolveSegments(path) is not { } segments) return RefuseUrl(url);
+
+        var file = string.Join('/', segments);
         file = course?.FolderPages.GetValueOrDefault(file) ?? file;
-        var query = parts[0].Split('?', 2) is [_, var parameters] ? "?" + parameters : "";
-        if (PageOf(file, path) is { } name)
-            return new(url, name == LeftOut ? name : $"{Uri.EscapeDataString(name)}.html{query}{section}");
+        var pageName = FindPageName(file, path);
+        if (pageName == LeftOutHref) return new(url, LeftOutHref);
+        if (pageName is not null) return new(url, $"{Uri.EscapeDataString(pageName)}.html{query}{escapedFragment}");
         if (SourcePlace.IsGuide(file))
-            return new(url, SourcePlace.PageOf(file) + (place.Length == 0 ? "#top" : section), file);
-        return (steps, Path.GetExtension(file)) is (["lib", ..], ".cs" or ".js" or ".razor") or (_, ".sol")
-            ? new(url, SourcePlace.PageOf(file) + (place.Length == 0 ? "#L1" : place), file)
-            : new(url, Files + string.Join('/', steps.Select(Uri.EscapeDataString)) + place, file);
+            return new(url, SourcePlace.PageOf(file) + (hasFragment ? escapedFragment : "#top"), file);
+
+        var extension = Path.GetExtension(file);
+        var isLibrarySource = segments is ["lib", ..] && extension is ".cs" or ".js" or ".razor";
+        if (isLibrarySource || extension == ".sol")
+            return new(url, SourcePlace.PageOf(file) + (hasFragment ? fragment : "#L1"), file);
+
+        var escapedPath = string.Join('/', segments.Select(Uri.EscapeDataString));
+        return new(url, FilesFolder + escapedPath + fragment, file);
     }
 
     /// <summary>The name of the page that a link means; null if it means another file.</summary>
     /// <param name="file">The public path that the link leads to.</param>
-    /// <param name="written">Its path as written. A bare name finds a lecture anywhere.</param>
-    private string? PageOf(string file, string written)
+    /// <param name="linkPath">Its path as written. A bare name finds a lecture anywhere.</param>
+    private string? FindPageName(string file, string linkPath)
     {
         if (file == Course.Own) return CoursePage.First.Name;
-        var (name, extension) = (Path.GetFileNameWithoutExtension(file), Path.GetExtension(file));
-        if (course?.Pages.FirstOrDefault(page => IsMeant(page.File)) is { } listed)
-            return lectures.Contains(listed.Name) ? listed.Name : LeftOut;
-        var isByName = extension is ".ipynb" or ".dib" or ".html" or ""
-            && (!written.Contains('/') || file.Split('/') is ["notebooks" or Course.Own, _]);
+        var name = Path.GetFileNameWithoutExtension(file);
+        var extension = Path.GetExtension(file);
+        if (course?.Pages.FirstOrDefault(page => IsTarget(page.File)) is { } listedPage)
+            return lectures.Contains(listedPage.Name) ? listedPage.Name : LeftOutHref;
+
         // An instructor's copy of a lecture takes the place of ours.
-        if (course?.LeftOut.Any(other => IsMeant(other) && !lectures.Contains(course.NameOf(other))) == true)
-            return LeftOut;
-        if (!isByName) return null;
+        var leftOutFiles = course?.LeftOut ?? [];
+        if (leftOutFiles.Any(other => IsTarget(other) && !lectures.Contains(course!.NameOf(other)))) return LeftOutHref;
+
+        if (extension is not (".ipynb" or ".dib" or ".html" or "")) return null;
+        var isBareName = !linkPath.Contains('/');
+        var isInLectureFolder = file.Split('/') is ["notebooks" or Course.Own, _];
+        if (!isBareName && !isInLectureFolder) return null;
+
         if (lectures.Contains(name) || (extension == ".html" && CoursePage.Reserved.ContainsKey(name))) return name;
-        return course?.LeftOut.Any(other => course.NameOf(other) == name) == true ? LeftOut : null;
+        return leftOutFiles.Any(other => course!.NameOf(other) == name) ? LeftOutHref : null;
 
         // A link may name the file, its page, or the file without extension.
-        bool IsMeant(string page)
+        bool IsTarget(string page)
         {
-            var bare = Path.ChangeExtension(course!.PublicPath(page), null);
-            return ((string[])[Path.GetExtension(page), ".html", ""])
-                .Any(ending => file.Equals(bare + ending, StringComparison.OrdinalIgnoreCase));
+            var stem = Path.ChangeExtension(course!.PublicPath(page), null);
+            string[] endings = [Path.GetExtension(page), ".html", ""];
+            return endings.Any(ending => file.Equals(stem + ending, StringComparison.OrdinalIgnoreCase));
         }
     }
 
-    private static PageLink Refused(string url) => new($"…/{url.Split('/', '\\')[^1]}", "", Problem: Outside);
+    /// <summary>Keeps only the file's name, because the rest of the path may be private.</summary>
+    private static PageLink RefuseUrl(string url)
+    {
+        var fileName = url.Split('/', '\\')[^1];
+        return new($"…/{fileName}", Href: "", Problem: LeavesRepository);
+    }
 
-    /// <summary>The steps from the repository's folder; null when the path leaves it.</summary>
-    private List<string>? Steps(string path)
+    /// <summary>A path's segments from the repository's folder; null when it leaves that.</summary>
+    private List<string>? ResolveSegments(string path)
     {
         // As in Quarto, a slash stands for an instructor's folder.
-        var (isOwn, isRooted) = (Folder.Split('/')[0] == Course.Own, path[0] is '/' or '\\');
-        if (isRooted && !isOwn) return null;
-        List<string> steps = isRooted ? [Course.Own] : [.. Folder.Split('/', StringSplitOptions.RemoveEmptyEntries)];
-        foreach (var step in path.Split('/', '\\').Where(step => step is not ("" or ".")))
+        var isInstructorPage = Folder.Split('/')[0] == Course.Own;
+        var isRooted = path[0] is '/' or '\\';
+        if (isRooted && !isInstructorPage) return null;
+
+        List<string> segments = isRooted ? [Course.Own] : [.. Folder.Split('/', StringSplitOptions.RemoveEmptyEntries)];
+        foreach (var segment in path.Split('/', '\\').Where(segment => segment is not ("" or ".")))
         {
-            if (step != "..") steps.Add(step);
-            else if (steps.Count == 0) return null;
-            else steps.RemoveAt(steps.Count - 1);
+            if (segment != "..") segments.Add(segment);
+            else if (segments.Count == 0) return null;
+            else segments.RemoveAt(segments.Count - 1);
         }
 
         // An instructor's copy of a lecture may still link to the library and its data.
-        return isOwn && steps is not [Course.Own or "lib" or "data", ..] ? null : steps;
+        var isAllowed = !isInstructorPage || segments.FirstOrDefault() is Course.Own or "lib" or "data";
+        return isAllowed ? segments : null;
     }
 
     [GeneratedRegex("""<a [^>]*?href="(?<href>[^"]*)"[^>]*>(?<words>.*?)</a>""", RegexOptions.Singleline)]
-    private static partial Regex Link();
+    private static partial Regex LinkRegex();
 
     [GeneratedRegex("^(?://|data:(?:image|audio|video)/|[a-z][a-z0-9+.-]*:)", RegexOptions.IgnoreCase)]
-    private static partial Regex Scheme();
+    private static partial Regex SchemeRegex();
 }

@@ -11,22 +11,29 @@ internal static class TextPlace
     public static string Describe(Notebook notebook, Cell cell, int line)
     {
         if (SourcePlace.IsGuide(notebook.Path)) return $"line {line + 1}";
-        var above = notebook.Cells.TakeWhile(other => other != cell).Count(other => other.Kind == cell.Kind);
-        return $"{(cell.Kind == CellKind.Code ? "cell" : "text cell")} {above + 1}, line {line + 1}";
+
+        var cellsAbove = notebook.Cells.TakeWhile(other => other != cell);
+        var number = cellsAbove.Count(other => other.Kind == cell.Kind) + 1;
+        var noun = cell.Kind == CellKind.Code ? "cell" : "text cell";
+        return $"{noun} {number}, line {line + 1}";
     }
 
     /// <summary>The first place that links to an address; null if no text spells it so.</summary>
     public static string? FindLink(Notebook notebook, string address)
     {
+        const string afterLinkOpening = """(?<=[(<"'=]|\]: *)""";
+        const string beforeLinkClosing = """(?![^\s)>"'])""";
+
         // The start of a private path has been cut off.
-        var start = address.StartsWith('…') ? "" : """(?<=[(<"'=]|\]: *)""";
-        var link = new Regex(start + Regex.Escape(address.TrimStart('…')) + """(?![^\s)>"'])""");
-        var places = from cell in notebook.Cells
-                     where cell.Kind == CellKind.Markdown
-                     let found = link.Match(cell.Source)
-                     where found.Success
-                     select Describe(notebook, cell, CountLines(cell.Source, found.Index));
-        return places.FirstOrDefault();
+        var start = address.StartsWith('…') ? "" : afterLinkOpening;
+        var linkPattern = new Regex(start + Regex.Escape(address.TrimStart('…')) + beforeLinkClosing);
+        foreach (var cell in notebook.Cells.Where(cell => cell.Kind == CellKind.Markdown))
+        {
+            var match = linkPattern.Match(cell.Source);
+            if (match.Success) return Describe(notebook, cell, CountLines(cell.Source, match.Index));
+        }
+
+        return null;
     }
 
     /// <summary>The number of lines that end before a position.</summary>

@@ -18,41 +18,52 @@ internal sealed partial record LectureTasks(
     /// <summary>The script with the questions' HTML; null when there is no question.</summary>
     public string? Pack { get; init; }
 
-    public static LectureTasks Of(string name, IReadOnlyList<ShownCell> cells) => new(
-        name,
-        [.. cells.SelectMany(QuestionsIn).DistinctBy(question => question.Id)],
-        [.. cells.Where(cell => cell.Block is TextBlock { Exercise: not null })
-            .Select(cell => new StudyTask(cell.Cell.Id, cell.IsMain))],
-        [.. cells.SelectMany(cell => Marks(cell, StageChallenges()))
-            .SelectMany(stage => stage[0].Split('\n')).Distinct()]);
+    public static LectureTasks Of(string name, IReadOnlyList<ShownCell> cells)
+    {
+        var questions = cells.SelectMany(FindQuestions).DistinctBy(question => question.Id);
+        var exercises = cells.Where(cell => cell.Block is TextBlock { Exercise: not null })
+            .Select(cell => new StudyTask(cell.Cell.Id, cell.IsMain));
+        var challenges = cells.SelectMany(cell => MatchOutputs(cell, StageChallengesRegex()))
+            .SelectMany(stage => DecodeGroup(stage, "names").Split('\n'))
+            .Distinct();
+        return new LectureTasks(name, [.. questions], [.. exercises], [.. challenges]);
+    }
 
     /// <summary>A prediction without a single right choice is no question.</summary>
-    public static IEnumerable<StudyTask> QuestionsIn(ShownCell cell) => cell.Cell.Has(CellTag.OpenEnded) ? []
-        : cell.Block is PredictionBlock { Answer: { } answer } prediction
-            ? [new(prediction.Cell, cell.IsMain, prediction.Version, answer)]
-            : Marks(cell, OutputQuestion()).Select(mark => new StudyTask(mark[0], cell.IsMain, mark[1]));
+    public static IEnumerable<StudyTask> FindQuestions(ShownCell cell)
+    {
+        if (cell.Cell.Has(CellTag.OpenEnded)) return [];
+        if (cell.Block is PredictionBlock { Answer: { } answer } prediction)
+            return [new StudyTask(prediction.Cell, cell.IsMain, prediction.Version, answer)];
 
-    public static bool HasQuestion(string html) => OutputQuestion().IsMatch(html);
+        return MatchOutputs(cell, OutputQuestionRegex())
+            .Select(match => new StudyTask(DecodeGroup(match, "id"), cell.IsMain, DecodeGroup(match, "version")));
+    }
+
+    public static bool HasQuestion(string html) => OutputQuestionRegex().IsMatch(html);
 
     /// <summary>The JSON in a lecture's page; empty if the lecture could not be shown.</summary>
-    public static string JsonIn(string page) => Element().Match(page).Groups[1].Value;
+    public static string ExtractJson(string page) => TasksElementRegex().Match(page).Groups[1].Value;
 
     public string ToHtml() => "<script type=\"application/json\" data-tasks>"
         + $"{JsonSerializer.Serialize(this, JsonSerializerOptions.Web)}</script>";
 
-    private static IEnumerable<string[]> Marks(ShownCell cell, Regex mark) =>
-        from output in ((cell.Block as CodeCellBlock)?.Outputs ?? []).OfType<MarkupOutput>()
-        from match in mark.Matches(output.Html)
-        select match.Groups.Values.Skip(1).Select(value => WebUtility.HtmlDecode(value.Value)).ToArray();
+    private static IEnumerable<Match> MatchOutputs(ShownCell cell, Regex pattern)
+    {
+        if (cell.Block is not CodeCellBlock code) return [];
+        return code.Outputs.OfType<MarkupOutput>().SelectMany(output => pattern.Matches(output.Html));
+    }
 
-    [GeneratedRegex(" data-question=\"([^\"]+)\" data-version=\"([^\"]+)\"")]
-    private static partial Regex OutputQuestion();
+    private static string DecodeGroup(Match match, string group) => WebUtility.HtmlDecode(match.Groups[group].Value);
 
-    [GeneratedRegex(" data-challenges=\"([^\"]+)\"")]
-    private static partial Regex StageChallenges();
+    [GeneratedRegex(" data-question=\"(?<id>[^\"]+)\" data-version=\"(?<version>[^\"]+)\"")]
+    private static partial Regex OutputQuestionRegex();
+
+    [GeneratedRegex(" data-challenges=\"(?<names>[^\"]+)\"")]
+    private static partial Regex StageChallengesRegex();
 
     [GeneratedRegex(" data-tasks>([^<]*)</script>")]
-    private static partial Regex Element();
+    private static partial Regex TasksElementRegex();
 }
 
 /// <summary>A question or an exercise.</summary>

@@ -5,43 +5,53 @@ namespace Workbook.Site.Pages;
 /// <summary>A cell that asks questions, with all that it needs outside its lecture.</summary>
 /// <param name="Section">The heading above it; null when there is none.</param>
 /// <param name="Context">The blocks that a reader needs before the question.</param>
-/// <param name="Asked">A prediction, or a code cell whose output holds questions.</param>
+/// <param name="Question">A prediction, or a code cell whose output holds questions.</param>
 /// <param name="Run">The blocks that show a prediction's answer.</param>
 public sealed record PracticeCell(
-    Heading? Section, IReadOnlyList<PageBlock> Context, PageBlock Asked, IReadOnlyList<PageBlock> Run)
+    Heading? Section, IReadOnlyList<PageBlock> Context, PageBlock Question, IReadOnlyList<PageBlock> Run)
 {
     /// <summary>Picks the cells with questions from a lecture's visible cells.</summary>
-    internal static IReadOnlyList<PracticeCell> In(List<ShownCell> cells) =>
-    [
-        .. from at in Enumerable.Range(0, cells.Count)
-           let asked = cells[at]
-           where LectureTasks.QuestionsIn(asked).Any()
-           let run = asked.Block is PredictionBlock ? RunIn(cells[(at + 1)..]) : []
-           select new PracticeCell(
-               asked.Section, ForReading(ContextOf(asked, cells[..at])), asked.Block, ForReading(run)),
-    ];
+    internal static IReadOnlyList<PracticeCell> FindAll(List<ShownCell> cells)
+    {
+        var practiceCells = new List<PracticeCell>();
+        foreach (var (index, cell) in cells.Index())
+        {
+            if (!LectureTasks.FindQuestions(cell).Any()) continue;
+
+            var context = FindContext(cell, cells[..index]);
+            var run = cell.Block is PredictionBlock ? FindAnswerCells(cells[(index + 1)..]) : [];
+            practiceCells.Add(
+                new PracticeCell(cell.Section, ToReadOnlyBlocks(context), cell.Block, ToReadOnlyBlocks(run)));
+        }
+
+        return practiceCells;
+    }
 
     /// <summary>The tagged cells since the previous prediction, or else the cell above.</summary>
-    private static IEnumerable<ShownCell> ContextOf(ShownCell asked, List<ShownCell> above)
+    private static IEnumerable<ShownCell> FindContext(ShownCell question, List<ShownCell> cellsAbove)
     {
-        var since = above[(above.FindLastIndex(cell => cell.Block is PredictionBlock) + 1)..];
-        var tagged = since.FindAll(cell => cell.Cell.Has(CellTag.Context));
-        return tagged.Count > 0 || asked.Cell.Has(CellTag.Context) ? tagged : since.TakeLast(1);
+        var previousPrediction = cellsAbove.FindLastIndex(cell => cell.Block is PredictionBlock);
+        var candidates = cellsAbove[(previousPrediction + 1)..];
+        var taggedCells = candidates.FindAll(cell => cell.Cell.Has(CellTag.Context));
+        var hasExplicitContext = taggedCells.Count > 0 || question.Cell.Has(CellTag.Context);
+        return hasExplicitContext ? taggedCells : candidates.TakeLast(1);
     }
 
     /// <summary>The next code cells, perhaps after one text that introduces them.</summary>
-    private static IEnumerable<ShownCell> RunIn(List<ShownCell> below)
+    private static IEnumerable<ShownCell> FindAnswerCells(List<ShownCell> cellsBelow)
     {
-        var texts = below is [{ Block: TextBlock { Level: null, Kind: null } }, ..] ? 1 : 0;
-        var code = below.Skip(texts).TakeWhile(cell => cell.Block is CodeCellBlock { IsUntried: false });
-        return code.Any() ? below.Take(texts).Concat(code) : [];
+        var hasIntroduction = cellsBelow.FirstOrDefault()?.Block is TextBlock { Level: null, Kind: null };
+        var textCount = hasIntroduction ? 1 : 0;
+        var code = cellsBelow.Skip(textCount).TakeWhile(cell => cell.Block is CodeCellBlock { IsUntried: false });
+        return code.Any() ? cellsBelow.Take(textCount).Concat(code) : [];
     }
 
-    private static PageBlock[] ForReading(IEnumerable<ShownCell> cells) =>
+    private static PageBlock[] ToReadOnlyBlocks(IEnumerable<ShownCell> cells) =>
     [
         .. cells.Select(cell => cell.Block switch
         {
-            CodeCellBlock code => code with { CanRun = false, Hidden = code.Hidden || code.IsPictureFirst },
+            CodeCellBlock code =>
+                code with { CanRun = false, IsInputFolded = code.IsInputFolded || code.IsPictureFirst },
             TextBlock text => text with { Html = MainPath.WithoutMark(text.Html) },
             var other => other,
         }),

@@ -15,16 +15,17 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal sealed class CodeHighlighter
 {
-    private static readonly CSharpParseOptions Script = new(LanguageVersion.Preview, kind: SourceCodeKind.Script);
+    private static readonly CSharpParseOptions ScriptOptions =
+        new(LanguageVersion.Preview, kind: SourceCodeKind.Script);
 
-    private readonly CSharpCompilation _empty;
+    private readonly CSharpCompilation _emptyCompilation;
     private readonly SymbolTable? _symbols;
 
     /// <summary>
     /// The libraries and namespaces of all cells. They are repeated at the top of each script,
     /// because the compiler ignores them after the first statement.
     /// </summary>
-    private string _opening = "";
+    private string _preamble = "";
 
     private SymbolNames? _names;
 
@@ -38,7 +39,7 @@ internal sealed class CodeHighlighter
             OutputKind.DynamicallyLinkedLibrary,
             usings: CellLanguage.Imports,
             metadataReferenceResolver: AssemblyFiles.ResolverIn(folder));
-        _empty = CSharpCompilation.Create("Cells", [], AssemblyFiles.Runtime, options);
+        _emptyCompilation = CSharpCompilation.Create("Cells", [], AssemblyFiles.Runtime, options);
         _symbols = symbols;
     }
 
@@ -55,14 +56,15 @@ internal sealed class CodeHighlighter
     public IReadOnlyList<string> ToHtml(IReadOnlyList<string> cells)
     {
         if (cells.Count == 0) return [];
-        var roots = cells.Select(cell => CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot()).ToList();
-        var openings = roots.SelectMany(root => root.GetReferenceDirectives())
+        var roots = cells.Select(cell => CSharpSyntaxTree.ParseText(cell, ScriptOptions).GetCompilationUnitRoot())
+            .ToList();
+        var references = roots.SelectMany(root => root.GetReferenceDirectives())
             .Where(reference => !reference.File.ValueText.StartsWith("nuget:", StringComparison.Ordinal))
-            .Select(reference => LibraryFiles.IsWorkbook(reference.File.ValueText) && File.Exists(Library)
-                ? $"#r \"{Library}\""
-                : $"{reference}")
-            .Concat<object>(roots.SelectMany(root => root.Usings));
-        _opening = string.Concat(openings.Select(line => $"{line}\n").Distinct(StringComparer.Ordinal));
+            .Select(FormatReference);
+        var usings = roots.SelectMany(root => root.Usings).Select(directive => directive.ToString());
+        var lines = references.Concat(usings).Distinct(StringComparer.Ordinal);
+        _preamble = string.Concat(lines.Select(line => $"{line}\n"));
+
         var (html, compilation) = Paint(cells);
         _names = new SymbolNames(compilation);
         return html;
@@ -72,34 +74,43 @@ internal sealed class CodeHighlighter
     /// Looks up a name from a text (<c>RaftRules</c>, <c>Explore.Seeds</c>) in the cells'
     /// libraries; null when it is unknown or ambiguous.
     /// </summary>
-    public SymbolMark? Find(string name) =>
-        _names?.Find(name) is { } found ? _symbols?.Mark(found.Symbol, found.Library) : null;
+    public SymbolMark? FindSymbol(string name) =>
+        _names?.Find(name) is { } match ? _symbols?.MarkSymbol(match.Symbol, match.Library) : null;
+
+    private string FormatReference(ReferenceDirectiveTriviaSyntax reference) =>
+        LibraryFiles.IsWorkbook(reference.File.ValueText) && File.Exists(Library)
+            ? $"#r \"{Library}\""
+            : reference.ToString();
 
     private (IReadOnlyList<string> Html, Compilation Compilation) Paint(IReadOnlyList<string> cells)
     {
-        var script = new StringBuilder(_opening);
-        var parts = new List<TextSpan>();
+        var script = new StringBuilder(_preamble);
+        var cellSpans = new List<TextSpan>();
         foreach (var cell in cells)
         {
-            parts.Add(new TextSpan(script.Length, cell.Length));
+            cellSpans.Add(new TextSpan(script.Length, cell.Length));
             script.Append(cell).Append(EndsInExpression(cell) ? "\n;\n" : "\n");
         }
 
         var text = script.ToString();
-        var tree = CSharpSyntaxTree.ParseText(text, Script);
-        var model = _empty.AddSyntaxTrees(tree).GetSemanticModel(tree);
-        var spans = CodeColors.Of(tree.GetRoot(), name => CodeColors.Of(CodeColors.SymbolOf(name, model)) ?? "")
-            .ToArray();
-        var marks = _symbols?.Marks(model);
-        var html = parts.Select(part => CodePainter.Paint(text, part, spans, marks));
+        var tree = CSharpSyntaxTree.ParseText(text, ScriptOptions);
+        var model = _emptyCompilation.AddSyntaxTrees(tree).GetSemanticModel(tree);
+        var spans = CodeColors.Of(tree.GetRoot(), ColorOf).ToArray();
+        var marks = _symbols?.MarkNames(model);
+        var html = cellSpans.Select(part => CodePainter.Paint(text, part, spans, marks));
         return (html.ToArray(), model.Compilation);
+
+        string ColorOf(SyntaxToken name) => CodeColors.Of(CodeColors.SymbolOf(name, model)) ?? "";
     }
 
     /// <summary>
     /// Without a semicolon the parser would read a cell's last expression and the next cell's first
     /// word as one declaration.
     /// </summary>
-    private static bool EndsInExpression(string cell) =>
-        CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot().Members.LastOrDefault() is
-            GlobalStatementSyntax { Statement: ExpressionStatementSyntax { SemicolonToken.IsMissing: true } };
+    private static bool EndsInExpression(string cell)
+    {
+        var root = CSharpSyntaxTree.ParseText(cell, ScriptOptions).GetCompilationUnitRoot();
+        return root.Members.LastOrDefault() is GlobalStatementSyntax { Statement: ExpressionStatementSyntax statement }
+            && statement.SemicolonToken.IsMissing;
+    }
 }

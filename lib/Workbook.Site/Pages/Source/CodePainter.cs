@@ -28,19 +28,22 @@ internal static class CodePainter
     {
         var html = new StringBuilder();
         var position = part.Start;
-        var met = new HashSet<int>();
+        var seenSymbols = new HashSet<int>();
 
-        foreach (var (span, name) in spans.Where(colored => part.Contains(colored.Span)))
+        foreach (var (span, color) in spans.Where(token => part.Contains(token.Span)))
         {
             var mark = marks?.GetValueOrDefault(span.Start);
-            if (name is "" && mark is null) continue;
+            if (color is "" && mark is null) continue;
+
             html.Append(WebUtility.HtmlEncode(text[position..span.Start]));
             position = span.End;
-            var (open, close) = Tags(name, mark, mark is not null && !met.Add(mark.Index));
-            var inner = WebUtility.HtmlEncode(text[span.Start..position]);
-            html.Append(open)
-                .Append(isByLine ? inner.Replace("\n", close + "\n" + open, StringComparison.Ordinal) : inner)
-                .Append(close);
+
+            var isRepeated = mark is not null && seenSymbols.Contains(mark.Index);
+            if (mark is not null) seenSymbols.Add(mark.Index);
+            var (startTag, endTag) = CreateTags(color, mark, isRepeated);
+            var content = WebUtility.HtmlEncode(text[span.Start..span.End]);
+            if (isByLine) content = content.Replace("\n", endTag + "\n" + startTag, StringComparison.Ordinal);
+            html.Append(startTag).Append(content).Append(endTag);
         }
 
         return html.Append(WebUtility.HtmlEncode(text[position..part.End])).ToString();
@@ -50,14 +53,14 @@ internal static class CodePainter
     /// In one piece of code the tab key stops at a name's first link only; all of them can be
     /// clicked.
     /// </summary>
-    private static (string Open, string Close) Tags(string name, SymbolMark? mark, bool isRepeated)
+    private static (string Open, string Close) CreateTags(string color, SymbolMark? mark, bool isRepeated)
     {
-        var style = name is "" ? "" : $" class=\"{name}\"";
-        if (mark is null) return ($"<span{style}>", "</span>");
-        return mark.Href is null
-            ? ($"<span{style} data-s=\"{mark.Index}\">", "</span>")
-            : (
-                $"<a{style} href=\"{WebUtility.HtmlEncode(mark.Href)}\" data-s=\"{mark.Index}\"{(isRepeated ? " tabindex=\"-1\"" : "")}>",
-                "</a>");
+        var classAttribute = color is "" ? "" : $" class=\"{color}\"";
+        if (mark is null) return ($"<span{classAttribute}>", "</span>");
+        if (mark.Href is null) return ($"<span{classAttribute} data-s=\"{mark.Index}\">", "</span>");
+
+        var href = WebUtility.HtmlEncode(mark.Href);
+        var tabIndex = isRepeated ? " tabindex=\"-1\"" : "";
+        return ($"<a{classAttribute} href=\"{href}\" data-s=\"{mark.Index}\"{tabIndex}>", "</a>");
     }
 }

@@ -11,29 +11,36 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal sealed class SourceColors(SemanticModel model)
 {
-    private readonly Dictionary<(int Scope, string Name), string?> _lookedUp = [];
+    // The CSS classes of the colors.
+    private const string TypeColor = "t";
+    private const string MethodColor = "m";
+    private const string PropertyColor = "p";
+
+    private readonly Dictionary<(int Scope, string Name), string?> _colorCache = [];
 
     /// <summary>The color of a name, as in <see cref="CodeColors"/>; null for none.</summary>
-    public string? Of(SyntaxToken name) => name.Parent switch
+    public string? ColorOf(SyntaxToken name) => name.Parent switch
     {
         BaseTypeDeclarationSyntax or DelegateDeclarationSyntax or ConstructorDeclarationSyntax or TypeParameterSyntax =>
-            "t",
-        MethodDeclarationSyntax or LocalFunctionStatementSyntax => "m",
-        PropertyDeclarationSyntax or EnumMemberDeclarationSyntax or EventDeclarationSyntax => "p",
-        SimpleNameSyntax use => Of(use),
+            TypeColor,
+        MethodDeclarationSyntax or LocalFunctionStatementSyntax => MethodColor,
+        PropertyDeclarationSyntax or EnumMemberDeclarationSyntax or EventDeclarationSyntax => PropertyColor,
+        SimpleNameSyntax use => ColorOf(use),
         _ => null,
     };
 
-    private string? Of(SimpleNameSyntax name)
+    private string? ColorOf(SimpleNameSyntax name)
     {
         var text = name.Identifier.ValueText;
         var isMember = name.Parent is MemberBindingExpressionSyntax
             || (name.Parent is MemberAccessExpressionSyntax access && access.Name == name);
-        var whole = isMember ? name.Parent! : name;
-        if (text is not [>= 'A' and <= 'Z', ..] || IsNamespace(name)) return null;
-        if (SyntaxFacts.IsInTypeOnlyContext(name) || name.Parent is QualifiedNameSyntax) return "t";
-        if (whole.Parent is InvocationExpressionSyntax) return "m";
-        return isMember ? "p" : LookUp(name);
+        var expression = isMember ? name.Parent! : name;
+        var isCapitalized = text.Length > 0 && char.IsAsciiLetterUpper(text[0]);
+
+        if (!isCapitalized || IsNamespace(name)) return null;
+        if (SyntaxFacts.IsInTypeOnlyContext(name) || name.Parent is QualifiedNameSyntax) return TypeColor;
+        if (expression.Parent is InvocationExpressionSyntax) return MethodColor;
+        return isMember ? PropertyColor : LookUpColor(name);
     }
 
     private static bool IsNamespace(SyntaxNode name) =>
@@ -41,13 +48,16 @@ internal sealed class SourceColors(SemanticModel model)
             is UsingDirectiveSyntax or BaseNamespaceDeclarationSyntax;
 
     /// <summary>Looks a name up among the members of its type, and the types around it.</summary>
-    private string? LookUp(SimpleNameSyntax name)
+    private string? LookUpColor(SimpleNameSyntax name)
     {
         var type = name.FirstAncestorOrSelf<TypeDeclarationSyntax>(type => type.Members.Count > 0);
-        var (scope, text) = (type?.OpenBraceToken.SpanStart ?? name.SpanStart, name.Identifier.ValueText);
-        if (_lookedUp.TryGetValue((scope, text), out var kind)) return kind;
+        var scope = type?.OpenBraceToken.SpanStart ?? name.SpanStart;
+        var text = name.Identifier.ValueText;
+        if (_colorCache.TryGetValue((scope, text), out var color)) return color;
         var symbol = model.LookupSymbols(scope, name: text).FirstOrDefault();
         // An unknown name is a member of another type, as in an initializer or a pattern.
-        return _lookedUp[(scope, text)] = symbol is null ? "p" : CodeColors.Of(symbol);
+        color = symbol is null ? PropertyColor : CodeColors.Of(symbol);
+        _colorCache[(scope, text)] = color;
+        return color;
     }
 }

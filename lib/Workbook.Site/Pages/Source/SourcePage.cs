@@ -13,14 +13,24 @@ public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadO
     public GuideText? Guide { get; init; }
 
     /// <summary>The file's name, and a guide's title or the summary of the first type.</summary>
-    public string Description => string.Join(' ', Search
-        .Select(type => string.Join(' ', type.Text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)))
-        .Where(summary => summary.Length > 0).Take(1)
-        .Prepend($"The {(Guide?.Title is { } title ? $"guide “{title}” in" : "file")} {Path} of the workbook."));
+    public string Description
+    {
+        get
+        {
+            var introduction = Guide?.Title is { } title
+                ? $"The guide “{title}” in {Path} of the workbook."
+                : $"The file {Path} of the workbook.";
+            var summary = Search.Select(type => CollapseSpaces(type.Text)).FirstOrDefault(text => text.Length > 0);
+            return summary is null ? introduction : $"{introduction} {summary}";
+        }
+    }
 
     /// <summary>The page of a file that is only text.</summary>
-    internal static SourcePage Plain(string path, string code) =>
-        new(path, WebUtility.HtmlEncode(code.ReplaceLineEndings("\n").TrimEnd('\n')).Split('\n'), []);
+    internal static SourcePage FromPlainText(string path, string code)
+    {
+        var html = WebUtility.HtmlEncode(code.ReplaceLineEndings("\n").TrimEnd('\n'));
+        return new SourcePage(path, html.Split('\n'), Search: []);
+    }
 
     /// <summary>The language of a file, or of its page.</summary>
     internal static string LanguageOf(string path) =>
@@ -36,8 +46,12 @@ public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadO
     public string Folder => Path[..^Name.Length];
 
     /// <summary>The path from the page's folder up to the site's.</summary>
-    internal string Base =>
-        string.Concat(Enumerable.Repeat("../", SourcePlace.PageOf(Path).Count(character => character == '/')));
+    internal string Base => string.Concat(Enumerable.Repeat("../", FolderDepth));
+
+    private int FolderDepth => SourcePlace.PageOf(Path).Count(character => character == '/');
+
+    private static string CollapseSpaces(string text) =>
+        string.Join(' ', text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
 }
 
 /// <summary>A Markdown file, ready to be laid out.</summary>

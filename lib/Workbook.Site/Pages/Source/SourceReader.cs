@@ -23,39 +23,39 @@ internal sealed partial class SourceReader
         """;
 
     private readonly string _root;
-    private readonly ConcurrentDictionary<string, Lazy<Compilation>> _projects = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Lazy<Compilation>> _projectsByFolder = new(StringComparer.Ordinal);
 
     /// <param name="root">The repository's folder.</param>
     public SourceReader(string root) => _root = root;
 
     /// <summary>The markup in a documentation comment. A reference keeps its name.</summary>
     [GeneratedRegex(@"\s*///\s?|<[^>]*?(?:cref|name)=""(?:\w:)?([^""]*)""\s*/>|</?\w+[^>]*>")]
-    private static partial Regex DocumentationMarks();
+    private static partial Regex DocumentationMarkupRegex();
 
     /// <summary>The page of a file.</summary>
     /// <param name="path">The file, from the repository's folder on.</param>
     /// <param name="code">Its text.</param>
     public SourcePage Read(string path, string code)
     {
-        var text = Text(code);
+        var text = NormalizeLines(code);
         var model = ModelOf(path, text);
-        var spans = CodeColors.Of(model.SyntaxTree.GetRoot(), new SourceColors(model).Of);
+        var spans = CodeColors.Of(model.SyntaxTree.GetRoot(), new SourceColors(model).ColorOf);
         var lines = CodePainter.Paint(text, new TextSpan(0, text.Length), spans, isByLine: true);
-        return new SourcePage(path, lines.Split('\n'), [.. Types(path, model.SyntaxTree.GetRoot())]);
+        return new SourcePage(path, lines.Split('\n'), [.. IndexTypes(path, model.SyntaxTree.GetRoot())]);
     }
 
-    private static IEnumerable<SearchRecord> Types(string path, SyntaxNode root)
+    private static IEnumerable<SearchRecord> IndexTypes(string path, SyntaxNode root)
     {
         foreach (var type in root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>())
         {
             var line = type.SyntaxTree.GetLineSpan(type.Identifier.Span).StartLinePosition.Line + 1;
-            var name = $"{Kind(type)} {type.Identifier.ValueText}";
+            var name = $"{KeywordOf(type)} {type.Identifier.ValueText}";
             yield return new SearchRecord(
-                SourcePlace.PageOf(path), Path.GetFileName(path), name, $"L{line}", Summary(type), "");
+                SourcePlace.PageOf(path), Path.GetFileName(path), name, $"L{line}", ReadSummary(type), Code: "");
         }
     }
 
-    private static string Kind(BaseTypeDeclarationSyntax type) => type switch
+    private static string KeywordOf(BaseTypeDeclarationSyntax type) => type switch
     {
         EnumDeclarationSyntax => "enum",
         RecordDeclarationSyntax => "record",
@@ -64,69 +64,81 @@ internal sealed partial class SourceReader
         _ => "class",
     };
 
-    private static string Summary(BaseTypeDeclarationSyntax type)
+    private static string ReadSummary(BaseTypeDeclarationSyntax type)
     {
-        const string open = "<summary>", close = "</summary>";
+        const string startTag = "<summary>";
+        const string endTag = "</summary>";
         var comment = type.GetLeadingTrivia().ToFullString();
-        var (from, to) =
-            (comment.IndexOf(open, StringComparison.Ordinal), comment.IndexOf(close, StringComparison.Ordinal));
-        if (from < 0 || to < from) return "";
-        return DocumentationMarks().Replace(
-            comment[(from + open.Length)..to], match => match.Groups[1].Success ? match.Groups[1].Value : " ").Trim();
+        var start = comment.IndexOf(startTag, StringComparison.Ordinal);
+        var end = comment.IndexOf(endTag, StringComparison.Ordinal);
+        if (start < 0 || end < start) return "";
+
+        var summary = comment[(start + startTag.Length)..end];
+        return DocumentationMarkupRegex().Replace(summary, GetNameOrSpace).Trim();
+
+        static string GetNameOrSpace(Match markup) => markup.Groups[1].Success ? markup.Groups[1].Value : " ";
     }
 
-    private static string Text(string code) => code.ReplaceLineEndings("\n").TrimEnd('\n');
+    private static string NormalizeLines(string code) => code.ReplaceLineEndings("\n").TrimEnd('\n');
 
     private static SyntaxTree Parse(string path, string code) =>
-        CSharpSyntaxTree.ParseText(Text(code), new(LanguageVersion.Preview, DocumentationMode.None), path);
+        CSharpSyntaxTree.ParseText(NormalizeLines(code), new(LanguageVersion.Preview, DocumentationMode.None), path);
 
     private SemanticModel ModelOf(string path, string text)
     {
         var project = ProjectOf(Path.GetDirectoryName(path) ?? "");
-        var full = Path.Combine(_root, path);
-        var known = project.SyntaxTrees.FirstOrDefault(tree => tree.FilePath == full);
-        if (known?.ToString() == text) return project.GetSemanticModel(known);
+        var fullPath = Path.Combine(_root, path);
+        var oldTree = project.SyntaxTrees.FirstOrDefault(tree => tree.FilePath == fullPath);
+        if (oldTree?.ToString() == text) return project.GetSemanticModel(oldTree);
 
         // The file has changed since the project was read, or belongs to none.
-        var tree = Parse(full, text);
-        return (known is null ? project.AddSyntaxTrees(tree) : project.ReplaceSyntaxTree(known, tree))
-            .GetSemanticModel(tree);
+        var tree = Parse(fullPath, text);
+        project = oldTree is null ? project.AddSyntaxTrees(tree) : project.ReplaceSyntaxTree(oldTree, tree);
+        return project.GetSemanticModel(tree);
     }
 
     /// <summary>The nearest project upwards; where there is none, one without files.</summary>
     private Compilation ProjectOf(string folder)
     {
-        var full = Path.Combine(_root, folder);
-        var file = Directory.EnumerateFiles(full, "*.csproj").FirstOrDefault();
+        var fullPath = Path.Combine(_root, folder);
+        var file = Directory.EnumerateFiles(fullPath, "*.csproj").FirstOrDefault();
         if (file is null && folder.Length > 0) return ProjectOf(Path.GetDirectoryName(folder) ?? "");
-        return _projects.GetOrAdd(full, _ => new Lazy<Compilation>(() => Open(full, file))).Value;
+
+        var project = new Lazy<Compilation>(() => LoadProject(fullPath, file));
+        return _projectsByFolder.GetOrAdd(fullPath, project).Value;
     }
 
-    private static CSharpCompilation Open(string folder, string? file)
+    private static CSharpCompilation LoadProject(string folder, string? file)
     {
         // Under its own name, the library sees the engine's internal members.
         var name = Path.GetFileNameWithoutExtension(file) ?? "Source";
         var project = CSharpCompilation.Create(name, [Parse("", Imports)], AssemblyFiles.Runtime);
-        return file is null ? project : project
-            .AddSyntaxTrees(Sources(folder).Select(source => Parse(source, File.ReadAllText(source))))
-            .AddReferences(OthersBeside(folder, $"{name}.dll")
-                .Select(library => MetadataReference.CreateFromFile(library)));
+        if (file is null) return project;
+
+        var trees = ListSourceFiles(folder).Select(source => Parse(source, File.ReadAllText(source)));
+        var references = FindDependencies(folder, $"{name}.dll").Select(path => MetadataReference.CreateFromFile(path));
+        return project.AddSyntaxTrees(trees).AddReferences(references);
     }
 
     /// <summary>The C# files of a project's folder, without those that builds write.</summary>
-    internal static IEnumerable<string> Sources(string folder) =>
+    internal static IEnumerable<string> ListSourceFiles(string folder) =>
         Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)
-            .Where(source => !Path.GetRelativePath(folder, source)
-                .Split(Path.DirectorySeparatorChar)
-                .Any(part => part is "bin" or "obj"));
+            .Where(source => !IsBuildOutput(Path.GetRelativePath(folder, source)));
+
+    private static bool IsBuildOutput(string path) =>
+        path.Split(Path.DirectorySeparatorChar).Any(segment => segment is "bin" or "obj");
 
     /// <summary>The libraries that a project was built with.</summary>
-    private static IEnumerable<string> OthersBeside(string folder, string name)
+    private static IEnumerable<string> FindDependencies(string folder, string name)
     {
         var output = Path.Combine(folder, "bin");
-        var built = Directory.Exists(output) ? Directory.EnumerateFiles(output, name, SearchOption.AllDirectories)
-            .MaxBy(File.GetLastWriteTimeUtc) : null;
-        return built is null ? [] : Directory.EnumerateFiles(Path.GetDirectoryName(built)!, "*.dll")
+        if (!Directory.Exists(output)) return [];
+
+        var builds = Directory.EnumerateFiles(output, name, SearchOption.AllDirectories);
+        var newestBuild = builds.MaxBy(File.GetLastWriteTimeUtc);
+        if (newestBuild is null) return [];
+
+        return Directory.EnumerateFiles(Path.GetDirectoryName(newestBuild)!, "*.dll")
             .Where(library => Path.GetFileName(library) != name);
     }
 }

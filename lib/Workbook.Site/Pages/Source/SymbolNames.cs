@@ -11,48 +11,57 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal sealed partial class SymbolNames
 {
-    private readonly ILookup<string, (INamedTypeSymbol Symbol, string Library)> _types;
-    private readonly HashSet<string> _imported;
+    private readonly ILookup<string, (INamedTypeSymbol Symbol, string Library)> _typesByName;
+    private readonly HashSet<string> _importedNamespaces;
 
     /// <param name="compilation">The cells.</param>
     public SymbolNames(Compilation compilation)
     {
-        var platform = AssemblyFiles.Runtime.Select(reference => reference.FilePath).ToHashSet();
-        var named = compilation.DirectiveReferences.OfType<PortableExecutableReference>()
+        var runtimeLibraries = AssemblyFiles.Runtime.Select(reference => reference.FilePath).ToHashSet();
+        var referencedLibraries = compilation.DirectiveReferences.OfType<PortableExecutableReference>()
             .Select(reference => reference.FilePath).ToHashSet();
-        _types = compilation.SourceModule.ReferencedAssemblySymbols
-            .Select(
-                assembly => (Assembly: assembly, Library: SymbolTable.LibraryOf(assembly.GlobalNamespace, compilation)))
-            .Where(loaded => loaded.Library is not null && !platform.Contains(loaded.Library))
+
+        var types = new List<(INamedTypeSymbol Symbol, string Library)>();
+        foreach (var assembly in compilation.SourceModule.ReferencedAssemblySymbols)
+        {
+            var library = SymbolTable.LibraryOf(assembly.GlobalNamespace, compilation);
+            if (library is null || runtimeLibraries.Contains(library)) continue;
+
             // A package beside the library has no documentation, and no text means its names.
-            .Where(loaded => named.Contains(loaded.Library) || File.Exists(Path.ChangeExtension(loaded.Library, "xml")))
-            .SelectMany(loaded => TypesIn(loaded.Assembly.GlobalNamespace).Select(type => (type, loaded.Library!)))
-            .ToLookup(entry => entry.type.Name, StringComparer.Ordinal);
-        _imported = compilation.SyntaxTrees.SelectMany(
-            tree => tree.GetRoot().DescendantNodes().OfType<UsingDirectiveSyntax>())
-            .Select(directive => directive.Name?.ToString() ?? "").ToHashSet(StringComparer.Ordinal);
+            if (referencedLibraries.Contains(library) || File.Exists(Path.ChangeExtension(library, "xml")))
+                types.AddRange(ListPublicTypes(assembly.GlobalNamespace).Select(type => (type, library)));
+        }
+
+        _typesByName = types.ToLookup(type => type.Symbol.Name, StringComparer.Ordinal);
+        _importedNamespaces = compilation.SyntaxTrees
+            .SelectMany(tree => tree.GetRoot().DescendantNodes().OfType<UsingDirectiveSyntax>())
+            .Select(directive => directive.Name?.ToString() ?? "")
+            .ToHashSet(StringComparer.Ordinal);
     }
 
     [GeneratedRegex(@"^(?<type>[A-Z]\w*)(?:<[\w, ]+>)?(?:\.(?<member>[A-Z]\w*)(?:\(\))?)?$")]
-    private static partial Regex Names();
+    private static partial Regex TypeOrMemberRegex();
 
     /// <summary>
     /// The type or member; null when there is none of that name or more than one.
     /// </summary>
     public (ISymbol Symbol, string Library)? Find(string name)
     {
-        if (Names().Match(name) is not { Success: true } match) return null;
-        var types = _types[match.Groups["type"].Value].ToArray();
-        if (types.Length > 1)
-            types = [.. types.Where(type => _imported.Contains(type.Symbol.ContainingNamespace.ToDisplayString()))];
+        if (TypeOrMemberRegex().Match(name) is not { Success: true } match) return null;
+        var types = _typesByName[match.Groups["type"].Value].ToArray();
+        if (types.Length > 1) types = [.. types.Where(type => IsImported(type.Symbol))];
         if (types.Length != 1) return null;
         if (!match.Groups["member"].Success) return types[0];
+
         var member = types[0].Symbol.GetMembers(match.Groups["member"].Value)
             .FirstOrDefault(member => member.DeclaredAccessibility == Accessibility.Public);
         return member is null ? null : (member, types[0].Library);
     }
 
-    private static IEnumerable<INamedTypeSymbol> TypesIn(INamespaceSymbol space) =>
-        space.GetTypeMembers().Where(type => type.DeclaredAccessibility == Accessibility.Public)
-            .Concat(space.GetNamespaceMembers().SelectMany(TypesIn));
+    private bool IsImported(INamedTypeSymbol type) =>
+        _importedNamespaces.Contains(type.ContainingNamespace.ToDisplayString());
+
+    private static IEnumerable<INamedTypeSymbol> ListPublicTypes(INamespaceSymbol container) =>
+        container.GetTypeMembers().Where(type => type.DeclaredAccessibility == Accessibility.Public)
+            .Concat(container.GetNamespaceMembers().SelectMany(ListPublicTypes));
 }

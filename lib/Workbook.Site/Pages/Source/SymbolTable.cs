@@ -16,7 +16,7 @@ namespace Workbook.Site.Pages;
 /// <param name="sources">Finds the line that declares a name; null when nothing is linked.</param>
 internal sealed class SymbolTable(SourceLinks? sources)
 {
-    private readonly Dictionary<(string Declaration, string? Summary, string? Href), int> _numbers = [];
+    private readonly Dictionary<SymbolEntry, int> _indexBySymbol = [];
 
     /// <summary>
     /// The table as JSON, escaped for a script element: an array of declaration, summary and
@@ -26,25 +26,24 @@ internal sealed class SymbolTable(SourceLinks? sources)
     {
         get
         {
-            if (_numbers.Count == 0) return null;
-            var symbols = _numbers.OrderBy(entry => entry.Value).Select(entry => entry.Key);
-            var rows =
-                new JsonArray([.. symbols.Select(symbol => Row(symbol.Declaration, symbol.Summary, symbol.Href))]);
-            var plain = new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-            return rows.ToJsonString(plain).Replace("<", "\\u003c", StringComparison.Ordinal);
+            if (_indexBySymbol.Count == 0) return null;
+            var symbols = _indexBySymbol.OrderBy(entry => entry.Value).Select(entry => entry.Key);
+            var rows = new JsonArray([.. symbols.Select(ToJsonRow)]);
+            var options = new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+            return rows.ToJsonString(options).Replace("<", "\\u003c", StringComparison.Ordinal);
         }
     }
 
     /// <summary>The marks for a script's names, by start position.</summary>
-    public IReadOnlyDictionary<int, SymbolMark> Marks(SemanticModel model)
+    public IReadOnlyDictionary<int, SymbolMark> MarkNames(SemanticModel model)
     {
         var marks = new Dictionary<int, SymbolMark>();
-        foreach (var token in model.SyntaxTree.GetRoot()
-            .DescendantTokens()
-            .Where(token => token.IsKind(SyntaxKind.IdentifierToken)))
+        foreach (var token in model.SyntaxTree.GetRoot().DescendantTokens())
         {
-            if (SymbolOf(token, model) is { } symbol && Mark(symbol, LibraryOf(symbol, model.Compilation)) is { } mark)
-                marks[token.SpanStart] = mark;
+            if (!token.IsKind(SyntaxKind.IdentifierToken) || SymbolOf(token, model) is not { } symbol) continue;
+
+            var mark = MarkSymbol(symbol, LibraryOf(symbol, model.Compilation));
+            if (mark is not null) marks[token.SpanStart] = mark;
         }
 
         return marks;
@@ -55,14 +54,15 @@ internal sealed class SymbolTable(SourceLinks? sources)
     /// </summary>
     /// <param name="symbol">The symbol.</param>
     /// <param name="library">The file of its library; null when a cell declares it.</param>
-    public SymbolMark? Mark(ISymbol symbol, string? library)
+    public SymbolMark? MarkSymbol(ISymbol symbol, string? library)
     {
         if (SymbolText.Of(symbol) is not { } declaration) return null;
         var summary = library is null ? null : Summaries.Beside(library).Of(symbol);
         var href = library is null ? null : sources?.Find(symbol, library)?.Href;
-        if (!_numbers.TryGetValue((declaration, summary, href), out var number))
-            _numbers[(declaration, summary, href)] = number = _numbers.Count;
-        return new SymbolMark(number, href);
+
+        var entry = new SymbolEntry(declaration, summary, href);
+        _indexBySymbol.TryAdd(entry, _indexBySymbol.Count);
+        return new SymbolMark(_indexBySymbol[entry], href);
     }
 
     /// <summary>
@@ -86,10 +86,16 @@ internal sealed class SymbolTable(SourceLinks? sources)
             return constructor;
         }
 
-        var found = model.GetSymbolInfo(name);
-        return found.Symbol ?? (found.CandidateSymbols.Length == 1 ? found.CandidateSymbols[0] : null);
+        var symbolInfo = model.GetSymbolInfo(name);
+        return symbolInfo.Symbol ?? (symbolInfo.CandidateSymbols.Length == 1 ? symbolInfo.CandidateSymbols[0] : null);
     }
 
-    private static JsonArray Row(string declaration, string? summary, string? href) =>
-        href is not null ? [declaration, summary, href] : summary is not null ? [declaration, summary] : [declaration];
+    private static JsonArray ToJsonRow(SymbolEntry symbol)
+    {
+        if (symbol.Href is not null) return [symbol.Declaration, symbol.Summary, symbol.Href];
+        if (symbol.Summary is not null) return [symbol.Declaration, symbol.Summary];
+        return [symbol.Declaration];
+    }
+
+    private readonly record struct SymbolEntry(string Declaration, string? Summary, string? Href);
 }
