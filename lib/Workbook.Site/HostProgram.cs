@@ -12,7 +12,9 @@ namespace Workbook.Site;
 /// </summary>
 internal static class HostProgram
 {
-    private static readonly TimeSpan LongestConnect = TimeSpan.FromSeconds(20);
+    private const int FailureExitCode = 2;
+
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(0.2);
 
     private static int Main(string[] args)
@@ -20,14 +22,14 @@ internal static class HostProgram
         if (args is not [HostStart.RunCells, var pipeName, var runner] || !int.TryParse(runner, out var runnerId))
         {
             Console.Error.WriteLine("This program is an internal part of `workbook`; use `workbook run FILE`.");
-            return 2;
+            return FailureExitCode;
         }
 
         OwnProcessGroup.Found();
         foreach (var name in HostStart.PrivateEnvironment) Environment.SetEnvironmentVariable(name, null);
 
         using var stream = new NamedPipeClientStream(".", pipeName, PipeDirection.InOut, PipeOptions.Asynchronous);
-        if (!IsConnected(stream, runnerId)) return 2;
+        if (!TryConnect(stream, runnerId)) return FailureExitCode;
         RunCells(new(stream, ProtocolJson.Default.HostReport, ProtocolJson.Default.HostRequest), pipeName);
 
         // The runner is gone or done. Programs that cells started must not outlive this process.
@@ -37,10 +39,10 @@ internal static class HostProgram
     }
 
     /// <summary>Connects to the runner, unless the runner dies first.</summary>
-    private static bool IsConnected(NamedPipeClientStream stream, int runner)
+    private static bool TryConnect(NamedPipeClientStream stream, int runnerId)
     {
-        for (var timeout = Stopwatch.StartNew();
-            timeout.Elapsed < LongestConnect && OwnProcessGroup.IsChildOf(runner);)
+        var stopwatch = Stopwatch.StartNew();
+        while (stopwatch.Elapsed < ConnectTimeout && OwnProcessGroup.IsChildOf(runnerId))
         {
             try
             {
@@ -60,14 +62,17 @@ internal static class HostProgram
     /// Reads requests on this thread, which no cell can block. So the end of the pipe is noticed
     /// whatever a cell does.
     /// </summary>
-    private static void RunCells(MessagePipe<HostReport, HostRequest> pipe, string mark)
+    private static void RunCells(MessagePipe<HostReport, HostRequest> pipe, string processMark)
     {
         if (pipe.Receive() is not StartNotebook start) return;
-        var session = new HostSession(pipe, start, mark);
+        var session = new HostSession(pipe, start, processMark);
         AppDomain.CurrentDomain.ProcessExit += (_, _) => session.Leave(new ProcessExits(Environment.ExitCode));
-        AppDomain.CurrentDomain.UnhandledException += (_, thrown) =>
-            session.Leave(new ProcessFails(CellErrors.From(
-                thrown.ExceptionObject as Exception ?? new InvalidOperationException("not an exception"))));
+        AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
+        {
+            var error = crash.ExceptionObject as Exception ?? new InvalidOperationException("not an exception");
+            session.Leave(new ProcessFails(CellErrors.From(error)));
+        };
+
         while (pipe.Receive() is { } request) session.Take(request);
     }
 }

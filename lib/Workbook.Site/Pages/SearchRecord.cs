@@ -47,7 +47,7 @@ internal sealed class SearchRecords(string page, string title)
 
     /// <summary>A piece of code in the section.</summary>
     public void AddCode(string code, string id) =>
-        _records.Add(new SearchRecord(page, title, _section, id, "", code.Trim()));
+        _records.Add(new SearchRecord(page, title, _section, id, Text: "", code.Trim()));
 
     /// <summary>All records so far.</summary>
     public IReadOnlyList<SearchRecord> ToArray()
@@ -59,7 +59,7 @@ internal sealed class SearchRecords(string page, string title)
     private void EndSection()
     {
         if (_paragraphs.Count > 0 || (_section.Length > 0 && !_isContinued))
-            _records.Add(new SearchRecord(page, title, _section, _id, string.Join('\n', _paragraphs), ""));
+            _records.Add(new SearchRecord(page, title, _section, _id, string.Join('\n', _paragraphs), Code: ""));
         _paragraphs.Clear();
         _section = "";
         _id = "";

@@ -12,13 +12,13 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 internal static partial class AssetFiles
 {
-    private const string Minified = "minified";
+    private const string MinifiedCacheKind = "minified";
 
     /// <summary>Writes styles, scripts, fonts, the storage page and the web manifest.</summary>
     /// <param name="site">The site's folder.</param>
     /// <param name="cover">The course's own words.</param>
     /// <param name="cache">Keeps the minified texts, which take most of a second to make.</param>
-    public static void WriteOwn(string site, CourseCover cover, ContentCache? cache)
+    public static void WriteSiteAssets(string site, CourseCover cover, ContentCache? cache)
     {
         PageWriter.WriteFile(Path.Combine(site, SiteAssets.ManifestFile), SiteAssets.CreateManifest(cover.Title));
         PageWriter.WriteFile(Path.Combine(site, "assets", SiteAssets.StoragePage.Name), SiteAssets.StoragePage.Text);
@@ -28,10 +28,10 @@ internal static partial class AssetFiles
         foreach (var address in SiteAssets.Sources.Keys)
         {
             var key = TextHash.Of($"{ProgramVersion.Id} {address}");
-            if (cache?.Read(Minified, key) is not { } text)
+            if (cache?.Read(MinifiedCacheKind, key) is not { } text)
             {
                 text = SiteAssets.GetMinifiedText(address);
-                cache?.Write(Minified, key, text);
+                cache?.Write(MinifiedCacheKind, key, text);
             }
 
             PageWriter.WriteFile(Path.Combine(site, address), text);
@@ -56,25 +56,25 @@ internal static partial class AssetFiles
     /// </summary>
     public static void WriteTasks(string site, IEnumerable<LaidOutPage> lectures)
     {
-        var all = lectures.Select(page => LectureTasks.ExtractJson(page.Html)).Where(json => json.Length > 0);
+        var taskLists = lectures.Select(page => LectureTasks.ExtractJson(page.Html)).Where(json => json.Length > 0);
         PageWriter.WriteFile(
             Path.Combine(site, "assets", "tasks.js"),
-            $"document.currentScript.lectures = [{string.Join(',', all)}];\n");
+            $"document.currentScript.lectures = [{string.Join(',', taskLists)}];\n");
     }
 
     /// <summary>Copies the files that a page of the old site names into the new one.</summary>
-    public static void CopyFor(string html, SiteFolder folder)
+    public static void CopyAssetsOfPage(string html, SiteFolder folder)
     {
-        foreach (var address in Address().Matches(html).Select(match => match.Value).Distinct())
+        foreach (var address in AddressRegex().Matches(html).Select(match => match.Value).Distinct())
         {
-            var old = Path.Combine(folder.Path, address);
+            var original = Path.Combine(folder.Path, address);
             var copy = Path.Combine(folder.Staging, address);
-            if (!File.Exists(old) || File.Exists(copy)) continue;
+            if (!File.Exists(original) || File.Exists(copy)) continue;
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(old, copy);
+            File.Copy(original, copy);
         }
     }
 
     [GeneratedRegex(@"assets/(?:\w+/)?\w[\w.-]*\.(?:js|css|woff2)\b")]
-    private static partial Regex Address();
+    private static partial Regex AddressRegex();
 }

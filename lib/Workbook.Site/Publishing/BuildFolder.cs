@@ -13,23 +13,30 @@ namespace Workbook.Site.Publishing;
 /// </remarks>
 internal static partial class BuildFolder
 {
+    /// <summary>Looks ahead for a slash, up to 260 characters and ".cs", all in UTF-16.</summary>
+    private const string BeforeSourcePath = @"(?=[/\\]\x00(..){1,260}?\.\x00c\x00s\x00)";
+
     /// <summary>The library with underscores in place of that folder. No byte moves.</summary>
     /// <param name="library">A <c>.dll</c>, or a <c>.wasm</c> file that wraps one.</param>
     public static byte[] Hide(byte[] library)
     {
         // Latin-1 has one character per byte, so a pattern can search the bytes.
-        var bytes = Encoding.Latin1.GetString(library);
-        if (SymbolFile().Match(bytes).Groups["folder"] is not { Success: true } folder) return library;
-        var hidden = library.ToArray();
-        hidden.AsSpan(folder.Index, folder.Length).Fill((byte)'_');
+        var bytesAsText = Encoding.Latin1.GetString(library);
+        var folder = SymbolFileRegex().Match(bytesAsText).Groups["folder"];
+        if (!folder.Success) return library;
+
+        var result = library.ToArray();
+        result.AsSpan(folder.Index, folder.Length).Fill((byte)'_');
 
         // The texts of a program are UTF-16. Only paths of sources change.
         var name = Encoding.UTF8.GetString(library, folder.Index, folder.Length);
-        var wide = Regex.Escape(Encoding.Latin1.GetString(Encoding.Unicode.GetBytes(name)));
-        var blank = Encoding.Unicode.GetBytes(new string('_', name.Length));
-        foreach (var path in Regex.EnumerateMatches(bytes, $@"(?s){wide}(?=[/\\]\x00(..){{1,260}}?\.\x00c\x00s\x00)"))
-            blank.CopyTo(hidden, path.Index);
-        return hidden;
+        var utf16Name = Encoding.Unicode.GetBytes(name);
+        var folderPattern = Regex.Escape(Encoding.Latin1.GetString(utf16Name));
+        var underscores = Encoding.Unicode.GetBytes(new string('_', name.Length));
+        var sourcePathRegex = new Regex(folderPattern + BeforeSourcePath, RegexOptions.Singleline);
+        foreach (var path in sourcePathRegex.EnumerateMatches(bytesAsText))
+            underscores.CopyTo(result, path.Index);
+        return result;
     }
 
     /// <summary>
@@ -38,5 +45,5 @@ internal static partial class BuildFolder
     /// </summary>
     [GeneratedRegex(
         @"(?s)RSDS.{20}(?:(?<folder>[^\x00]+)[/\\]obj[/\\]|(?<folder>[^\x00]+)[/\\])[^\x00]+\.pdb\x00")]
-    private static partial Regex SymbolFile();
+    private static partial Regex SymbolFileRegex();
 }

@@ -11,35 +11,35 @@ internal static class CodeMirrorScript
     /// <summary>The packages that the editor uses, and all that they need.</summary>
     public static IReadOnlyList<PinnedScript> Packages { get; } =
     [
-        Pin("@codemirror/autocomplete", "6.20.4", "dist/index.cjs", 90_697,
+        PinPackage("@codemirror/autocomplete", "6.20.4", "dist/index.cjs", 90_697,
             "+D5wN5boMj5+sSP/K2BfjHtj9u1+F0FG4LH8C3BJxv24+GEZWH7/pggwvlQNi7CE"),
-        Pin("@codemirror/commands", "6.11.2", "dist/index.cjs", 88_126,
+        PinPackage("@codemirror/commands", "6.11.2", "dist/index.cjs", 88_126,
             "33t7RK9x2auO82yQ2fSFXcv6RqAXo5LBRsFFcN4aR4NAaArYlzy6XQPoMivGaeL0"),
-        Pin("@codemirror/language", "6.13.1", "dist/index.cjs", 98_684,
+        PinPackage("@codemirror/language", "6.13.1", "dist/index.cjs", 98_684,
             "MWOrUZH5oa2KkLVP0SR5jhDLmIgLSYIVv7rca/tuZb90po89ulS3ZTJegWjzsw86"),
-        Pin("@codemirror/legacy-modes", "6.5.5", "mode/clike.cjs", 39_281,
+        PinPackage("@codemirror/legacy-modes", "6.5.5", "mode/clike.cjs", 39_281,
             "qXK4PGOARo5lCP1IafWCt8ktZwHfABLesNxMwvoMEGrpfqi1RChHSpRhaE/h19ut"),
-        Pin("@codemirror/lint", "6.9.8", "dist/index.cjs", 36_640,
+        PinPackage("@codemirror/lint", "6.9.8", "dist/index.cjs", 36_640,
             "TTu+IF9iA+MS9t1Ihv1aUA1BiTqksthKxdHa7v6x07YPdYpPz4T00SpZwH3v7gS4"),
-        Pin("@codemirror/search", "6.7.3", "dist/index.cjs", 49_528,
+        PinPackage("@codemirror/search", "6.7.3", "dist/index.cjs", 49_528,
             "89FJKI3WPn5eA58Pd7Lk5SxRX561ZHKuzrgK7SysGrx4Cf3rDLNt4/rqsUnhYDfL"),
-        Pin("@codemirror/state", "6.7.6", "dist/index.cjs", 147_725,
+        PinPackage("@codemirror/state", "6.7.6", "dist/index.cjs", 147_725,
             "wZLAe0VyuHzJTwmh2hokscG82SBzVs69zsue+DkUiMQxA3s7fMBARjan33eZE7z0"),
-        Pin("@codemirror/streamparser", "6.0.0", "dist/index.cjs", 5_147,
+        PinPackage("@codemirror/streamparser", "6.0.0", "dist/index.cjs", 5_147,
             "/4gOzXXBpHnCDoWly88rrBfa3Qr/LZyTKiMbptcbfIqrBytmuNU8WlE5viaSyRBn"),
-        Pin("@codemirror/view", "6.44.5", "dist/index.cjs", 507_032,
+        PinPackage("@codemirror/view", "6.44.5", "dist/index.cjs", 507_032,
             "saLgDpW6+NdR6p259AwhQJWn3zoXl9wRxfF6bD4T+unC7UTjFsdID9NQpsZ6GKVy"),
-        Pin("@lezer/common", "1.5.7", "dist/index.cjs", 86_640,
+        PinPackage("@lezer/common", "1.5.7", "dist/index.cjs", 86_640,
             "e0f2lsRfnC39le7nYmpGWVKgfFnFFCc84vcAGgspqsLM2PiEOZ0xWtfPrx06kaUs"),
-        Pin("@lezer/highlight", "1.2.5", "dist/index.cjs", 30_108,
+        PinPackage("@lezer/highlight", "1.2.5", "dist/index.cjs", 30_108,
             "vSbUyEnWYIG56q+BXnvmLdP8ylSex2bbK3tnz1tcFRCWAnFEm2rgsBb+JUDixFsf"),
-        Pin("@marijn/find-cluster-break", "1.0.4", "dist/index.cjs", 4_233,
+        PinPackage("@marijn/find-cluster-break", "1.0.4", "dist/index.cjs", 4_233,
             "iArXVO3aulfEKyJFAa8+sUKu2J3ZW62WvaAFekHPDnnwcZXuEc6RqAmwK/bO6zn1"),
-        Pin("crelt", "1.0.7", "dist/index.cjs", 983,
+        PinPackage("crelt", "1.0.7", "dist/index.cjs", 983,
             "GMjftOuOtDoS2uNveSCLfpjUL5clVeJsYCI3sAU12UjaEz9gD12uVRjZG5KdK+sT"),
-        Pin("style-mod", "4.1.5", "dist/style-mod.cjs", 7_747,
+        PinPackage("style-mod", "4.1.5", "dist/style-mod.cjs", 7_747,
             "qJM7xC5L5J5FnoZ/vA63doB9fgNTJ8iDnSoFGEFMOpuI7fMT9KvGtC5kE/Q49OHw"),
-        Pin("w3c-keyname", "2.2.8", "index.cjs", 2_777,
+        PinPackage("w3c-keyname", "2.2.8", "index.cjs", 2_777,
             "pMr8u31gAdB7s4JiRJ50V8AezKdvLSxVFDzUs+8R6gL5WY8oUkKs3DvFzks4RksY"),
     ];
 
@@ -66,6 +66,9 @@ internal static class CodeMirrorScript
             """;
     }
 
-    private static PinnedScript Pin(string package, string version, string path, int bytes, string sha384) =>
-        new(package, version, path, sha384, $"{package.TrimStart('@').Replace('/', '-')}-{version}.cjs", bytes);
+    private static PinnedScript PinPackage(string package, string version, string path, int bytes, string sha384)
+    {
+        var name = package.TrimStart('@').Replace('/', '-');
+        return new(package, version, path, sha384, $"{name}-{version}.cjs", bytes);
+    }
 }

@@ -14,7 +14,7 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 internal sealed class ContentCache(string folder, bool ignoresOldEntries)
 {
-    private static readonly TimeSpan KeptUnused = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MaxUnusedAge = TimeSpan.FromDays(30);
 
     /// <summary>The text kept under a key, or null.</summary>
     public string? Read(string kind, string key) => Find(kind, key)?.Invoke();
@@ -28,10 +28,14 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
         try
         {
             var entry = File.ReadAllBytes(FileOf(kind, key));
-            var end = Array.IndexOf(entry, (byte)'\n');
-            if (end < 0 || Encoding.UTF8.GetString(entry, 0, end) != Hash(entry.AsSpan(end + 1))) return null;
+            var hashEnd = Array.IndexOf(entry, (byte)'\n');
+            if (hashEnd < 0) return null;
+
+            var storedHash = Encoding.UTF8.GetString(entry, 0, hashEnd);
+            if (storedHash != Hash(entry.AsSpan(hashEnd + 1))) return null;
+
             File.SetLastWriteTimeUtc(FileOf(kind, key), DateTime.UtcNow);
-            return () => Encoding.UTF8.GetString(entry.AsSpan(end + 1));
+            return () => Encoding.UTF8.GetString(entry.AsSpan(hashEnd + 1));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -43,16 +47,16 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
     public void Write(string kind, string key, string text)
     {
         var file = FileOf(kind, key);
-        var unfinished = $"{file}.{Guid.NewGuid():n}.new";
+        var temporaryFile = $"{file}.{Guid.NewGuid():n}.new";
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-            File.WriteAllText(unfinished, Hash(Encoding.UTF8.GetBytes(text)) + "\n" + text);
-            BusyFiles.MoveFile(unfinished, file);
+            File.WriteAllText(temporaryFile, Hash(Encoding.UTF8.GetBytes(text)) + "\n" + text);
+            BusyFiles.MoveFile(temporaryFile, file);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            TryDelete(unfinished);
+            TryDelete(temporaryFile);
         }
     }
 
@@ -60,11 +64,11 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
     public void DeleteUnused()
     {
         if (!Directory.Exists(folder)) return;
-        var oldest = DateTime.UtcNow - KeptUnused;
-        var readable = new EnumerationOptions { RecurseSubdirectories = true };
-        foreach (var file in new DirectoryInfo(folder).EnumerateFiles("*", readable))
+        var cutoff = DateTime.UtcNow - MaxUnusedAge;
+        var options = new EnumerationOptions { RecurseSubdirectories = true };
+        foreach (var file in new DirectoryInfo(folder).EnumerateFiles("*", options))
         {
-            if (file.LastWriteTimeUtc < oldest) TryDelete(file.FullName);
+            if (file.LastWriteTimeUtc < cutoff) TryDelete(file.FullName);
         }
     }
 

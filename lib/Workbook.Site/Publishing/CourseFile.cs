@@ -14,7 +14,8 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
 {
     public const string Name = "course.yml";
 
-    private const int MaxBytes = 1 << 20, MaxDepth = 20;
+    private const int MaxBytes = 1 << 20;
+    private const int MaxDepth = 20;
 
     private readonly List<ListedPage> _pages = [];
 
@@ -22,54 +23,62 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
     /// <exception cref="SiteException">The file has a mistake.</exception>
     public Course Read()
     {
-        if (Load() is not { } root) return course;
-        var settings = Settings(
+        if (LoadYaml() is not { } root) return course;
+        var getSetting = ReadSettings(
             root, "title", "description", "language", "address", "solutions", "pages", "parts", "tagline", "headline");
-        List<ListedPart> parts = settings("pages") is { } pages ? [new("", "", [.. List(pages).Select(Page)])] : [];
-        return course with
+        List<ListedPart> parts = [];
+        if (getSetting("pages") is { } pages) parts.Add(new(Title: "", Description: "", ReadPages(pages)));
+
+        var title = ReadText(getSetting("title"));
+        var cover = course.Cover with
         {
-            Cover = course.Cover with
-            {
-                Title = Text(settings("title")) is { Length: > 0 } title ? title : course.Cover.Title,
-                Description = Text(settings("description")),
-                Tagline = Text(settings("tagline")),
-                Headline = Text(settings("headline")),
-                Language = settings("language") is { } language ? ReadLanguage(language) : course.Cover.Language,
-            },
-            Address = settings("address") is { } address ? Address(address) : null,
-            HasSolutions = settings("solutions") is not { } solutions || Truth(solutions),
-            Parts = [.. parts, .. List(settings("parts")).Select(Part)],
+            Title = title.Length > 0 ? title : course.Cover.Title,
+            Description = ReadText(getSetting("description")),
+            Tagline = ReadText(getSetting("tagline")),
+            Headline = ReadText(getSetting("headline")),
+            Language = getSetting("language") is { } language ? ReadLanguage(language) : course.Cover.Language,
         };
+        var url = getSetting("address") is { } address ? ReadAddress(address) : null;
+        var hasSolutions = true;
+        if (getSetting("solutions") is { } solutions) hasSolutions = ReadBoolean(solutions);
+        parts.AddRange(ReadList(getSetting("parts")).Select(ReadPart));
+
+        return course with { Cover = cover, Address = url, HasSolutions = hasSolutions, Parts = parts };
     }
 
-    private YamlNode? Load()
+    private YamlNode? LoadYaml()
     {
         var file = new FileInfo(Path.Combine(course.Folder, Name));
         if (file is not { Exists: true, Length: > 0 }) return null;
         if (file.Length > MaxBytes) throw new SiteException($"{Name} has more than 1 MiB; list only the pages there.");
+
         var line = 1L;
         try
         {
             var text = NotebookFile.Decode(Name, NotebookFile.ReadBytes(file.FullName));
-            foreach (var (at, _) in text.Split('\n').Index().Where(row => row.Item.TrimStart(' ').StartsWith('\t')))
-                throw Mistake(at + 1, "YAML allows no tab here; indent with spaces.");
+            var tabLine = Array.FindIndex(text.Split('\n'), row => row.TrimStart(' ').StartsWith('\t'));
+            if (tabLine >= 0) throw CreateError(tabLine + 1, "YAML allows no tab here; indent with spaces.");
+
             // This pass guards the recursive loader, and finds the line of errors that have none.
             var parser = new Parser(new StringReader(text));
-            for (var depth = 0; parser.MoveNext(); depth += parser.Current.NestingIncrease)
+            var depth = 0;
+            while (parser.MoveNext())
             {
                 line = parser.Current!.End.Line;
-                if (depth > MaxDepth) throw Mistake(line, "the lists are nested too deeply; a part holds only pages.");
+                if (depth > MaxDepth)
+                    throw CreateError(line, "the lists are nested too deeply; a part holds only pages.");
                 // Aliases can form a circle, or grow beyond any memory.
-                if (parser.Current is AnchorAlias) throw Mistake(line, "a text that begins with * needs quotes.");
+                if (parser.Current is AnchorAlias) throw CreateError(line, "a text that begins with * needs quotes.");
+                depth += parser.Current.NestingIncrease;
             }
 
             var yaml = new YamlStream();
             yaml.Load(new StringReader(text));
             var roots = yaml.Select(document => document.RootNode)
-                .Where(node => node is not YamlScalarNode { Value: "" });
-            return roots.ToList() is [_, var second, ..]
-                ? throw Mistake(second, "a second document begins here; delete the --- above it.")
-                : roots.FirstOrDefault();
+                .Where(node => node is not YamlScalarNode { Value: "" })
+                .ToList();
+            if (roots.Count > 1) throw CreateError(roots[1], "a second document begins here; delete the --- above it.");
+            return roots.FirstOrDefault();
         }
         catch (NotebookException error)
         {
@@ -77,135 +86,175 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
         }
         catch (Exception error) when (error is YamlException or InvalidOperationException or ArgumentException)
         {
-            var reason = error is YamlException ? $" ({SiteFolder.Reason(error)})" : "";
-            throw Mistake(
+            var reason = error is YamlException ? $" ({SiteFolder.ReasonOf(error)})" : "";
+            throw CreateError(
                 (error as YamlException)?.End.Line ?? line,
                 $"this is not valid YAML{reason}; check the indentation, repeated names, and quotes around colons.");
         }
     }
 
-    private ListedPart Part(YamlNode node)
+    private ListedPart ReadPart(YamlNode node)
     {
-        var settings = Settings(node, "title", "description", "pages");
-        var pages = settings("pages") ?? throw Mistake(node, "this part has no pages; list them under “pages:”.");
-        return new(Text(settings("title")), Text(settings("description")), [.. List(pages).Select(Page)]);
+        var getSetting = ReadSettings(node, "title", "description", "pages");
+        var pages = getSetting("pages")
+            ?? throw CreateError(node, "this part has no pages; list them under “pages:”.");
+        return new(ReadText(getSetting("title")), ReadText(getSetting("description")), ReadPages(pages));
     }
 
-    private ListedPage Page(YamlNode node)
+    private List<ListedPage> ReadPages(YamlNode node) => [.. ReadList(node).Select(ReadPage)];
+
+    private ListedPage ReadPage(YamlNode node)
     {
-        var settings = node is YamlMappingNode ? Settings(node, "page", "needs") : key => key == "page" ? node : null;
-        var file = FileOf(settings("page") ?? throw Mistake(node, "the page has no name; add “page:” and its file."));
+        // A page is either a bare name, or a mapping with its name and its prerequisites.
+        var nameNode = node;
+        YamlNode? needsNode = null;
+        if (node is YamlMappingNode)
+        {
+            var getSetting = ReadSettings(node, "page", "needs");
+            nameNode = getSetting("page") ?? throw CreateError(node, "the page has no name; add “page:” and its file.");
+            needsNode = getSetting("needs");
+        }
+
+        var file = ResolveFile(nameNode);
         if (CourseFolder.IsPrivate(course, file))
-            throw Mistake(node, $"{course.Label(file)} is hidden or a symbolic link, so it is never published.");
-        if (CourseFolder.Clash(course, _pages, file) is { } clash) throw Mistake(node, clash);
-        if (CoursePage.Reserved.TryGetValue(course.NameOf(file), out var place))
-            throw Mistake(node, $"{course.Label(file)} would take the place of {place}; rename the file.");
-        _pages.Add(new(course.NameOf(file), file, [.. List(settings("needs")).Select(FileOf).Select(course.NameOf)]));
-        var page = _pages[^1];
-        if (page.Needs.FirstOrDefault(other => LeadsTo(other, page.Name, [])) is { } need)
-            throw Mistake(node, $"“{page.Name}” would build on itself; remove “{need}” from its needs.");
+            throw CreateError(node, $"{course.Label(file)} is hidden or a symbolic link, so it is never published.");
+        if (CourseFolder.DescribeNameClash(course, _pages, file) is { } clash) throw CreateError(node, clash);
+        if (CoursePage.Reserved.TryGetValue(course.NameOf(file), out var reservedPage))
+            throw CreateError(node, $"{course.Label(file)} would take the place of {reservedPage}; rename the file.");
+
+        var needs = ReadList(needsNode).Select(ResolveFile).Select(course.NameOf);
+        var page = new ListedPage(course.NameOf(file), file, [.. needs]);
+        _pages.Add(page);
+        if (page.Needs.FirstOrDefault(other => BuildsOn(other, page.Name, visited: [])) is { } need)
+            throw CreateError(node, $"“{page.Name}” would build on itself; remove “{need}” from its needs.");
         return page;
     }
 
     /// <summary>Whether a page is the goal, or builds on it through the pages so far.</summary>
-    private bool LeadsTo(string name, string goal, HashSet<string> seen) => name == goal || (seen.Add(name)
-        && _pages.Exists(page => page.Name == name && page.Needs.Any(need => LeadsTo(need, goal, seen))));
+    private bool BuildsOn(string name, string goal, HashSet<string> visited)
+    {
+        if (name == goal) return true;
+        if (!visited.Add(name)) return false;
+
+        var needs = _pages.Where(page => page.Name == name).SelectMany(page => page.Needs);
+        return needs.Any(need => BuildsOn(need, goal, visited));
+    }
 
     /// <summary>A name may lack its extension. The author's file wins over our lecture.</summary>
-    private string FileOf(YamlNode node)
+    private string ResolveFile(YamlNode node)
     {
-        var name = Text(node).Replace('\\', '/');
+        var name = ReadText(node).Replace('\\', '/');
         if (name.StartsWith("./", StringComparison.Ordinal)) name = name[2..];
         if (Path.IsPathRooted(name) || name.Split('/').Contains(".."))
-            throw Mistake(node, $"“{name}” is not a path inside the course's folder; copy the file there.");
-        return files.FirstOrDefault(file => course.Label(file) == name)
-            ?? files.FirstOrDefault(file => Bare(course.Label(file)) == name)
-            ?? files.Where(CourseFolder.IsFolderPage)
-                .FirstOrDefault(file => course.Label(file) == $"{name.TrimEnd('/')}/{Path.GetFileName(file)}")
-            ?? throw Mistake(node, $"there is no lecture, notebook or Markdown file “{name}”; the nearest name is "
-                + $"“{Nearest(Bare(name), files.Select(course.Label).Select(Bare))}”.");
+            throw CreateError(node, $"“{name}” is not a path inside the course's folder; copy the file there.");
 
-        static string Bare(string file) => CourseFolder.IsPage(file) ? Path.ChangeExtension(file, null) : file;
+        var match = files.FirstOrDefault(file => course.Label(file) == name)
+            ?? files.FirstOrDefault(file => StripExtension(course.Label(file)) == name)
+            ?? files.FirstOrDefault(IsPageOfNamedFolder);
+        if (match is not null) return match;
+
+        var nearest = FindNearestName(StripExtension(name), files.Select(course.Label).Select(StripExtension));
+        throw CreateError(
+            node, $"there is no lecture, notebook or Markdown file “{name}”; the nearest name is “{nearest}”.");
+
+        bool IsPageOfNamedFolder(string file) =>
+            CourseFolder.IsFolderPage(file) && course.Label(file) == $"{name.TrimEnd('/')}/{Path.GetFileName(file)}";
+
+        static string StripExtension(string file) =>
+            CourseFolder.IsPage(file) ? Path.ChangeExtension(file, null) : file;
     }
 
     /// <summary>Checks a mapping's keys, and returns a function that looks one up.</summary>
-    private static Func<string, YamlNode?> Settings(YamlNode node, params string[] keys)
+    private static Func<string, YamlNode?> ReadSettings(YamlNode node, params string[] keys)
     {
-        var all = string.Join(", ", keys);
+        var keyList = string.Join(", ", keys);
         if (node is not YamlMappingNode { Children: var settings })
-            throw Mistake(node, $"settings belong here; write a name ({all}), a colon, a space and the value.");
-        foreach (var key in settings.Keys.Where(key => !keys.Contains(Text(key))))
+            throw CreateError(node, $"settings belong here; write a name ({keyList}), a colon, a space and the value.");
+
+        foreach (var key in settings.Keys)
         {
+            var name = ReadText(key);
+            if (keys.Contains(name)) continue;
+
             // Quarto and Jupyter Book have other names for the same things.
-            var meant = Text(key) switch
+            var intendedKey = name switch
             {
                 "chapters" or "sections" or "contents" => "pages",
                 "url" or "site-url" or "baseurl" => "address",
                 "caption" or "name" => "title",
                 "part" when !keys.Contains("parts") => "title",
                 "file" => "page",
-                var written => written,
+                _ => name,
             };
-            throw Mistake(
-                key, $"there is no setting “{Text(key)}” here; the nearest of {all} is “{Nearest(meant, keys)}”.");
+            var nearest = FindNearestName(intendedKey, keys);
+            throw CreateError(key, $"there is no setting “{name}” here; the nearest of {keyList} is “{nearest}”.");
         }
 
-        return key => settings.FirstOrDefault(setting => Text(setting.Key) == key).Value;
+        return key => settings.FirstOrDefault(setting => ReadText(setting.Key) == key).Value;
     }
 
-    private static IEnumerable<YamlNode> List(YamlNode? node) => node switch
+    private static IEnumerable<YamlNode> ReadList(YamlNode? node) => node switch
     {
         null => [],
         YamlSequenceNode { Children.Count: > 0 } list => list,
-        _ => throw Mistake(node, "a list belongs here; give each entry a line that begins with “- ”."),
+        _ => throw CreateError(node, "a list belongs here; give each entry a line that begins with “- ”."),
     };
 
-    private static string Text(YamlNode? node) => node switch
+    private static string ReadText(YamlNode? node) => node switch
     {
         null => "",
         YamlScalarNode text => text.Value?.Trim() ?? "",
-        _ => throw Mistake(node, "a single text belongs here; put it in quotes."),
+        _ => throw CreateError(node, "a single text belongs here; put it in quotes."),
     };
 
-    private static bool Truth(YamlNode node) => Text(node).ToLowerInvariant() switch
+    private static bool ReadBoolean(YamlNode node) => ReadText(node).ToLowerInvariant() switch
     {
         "true" or "yes" => true,
         "false" or "no" => false,
-        _ => throw Mistake(node, "write true or false here."),
+        _ => throw CreateError(node, "write true or false here."),
     };
 
-    private static string ReadLanguage(YamlNode node) => LanguageTag().IsMatch(Text(node))
-        ? Text(node)
-        : throw Mistake(node, "write a language's code here, such as en, ru or zh-CN.");
+    private static string ReadLanguage(YamlNode node) => LanguageTagRegex().IsMatch(ReadText(node))
+        ? ReadText(node)
+        : throw CreateError(node, "write a language's code here, such as en, ru or zh-CN.");
 
     [GeneratedRegex("^[A-Za-z]{2,3}(-[A-Za-z0-9]{1,8})*$")]
-    private static partial Regex LanguageTag();
+    private static partial Regex LanguageTagRegex();
 
-    private static string? Address(YamlNode node) =>
-        SiteAddress.Parse(Text(node), $"{Name}, line {node.Start.Line}: “address”").Url;
+    private static string? ReadAddress(YamlNode node) =>
+        SiteAddress.Parse(ReadText(node), $"{Name}, line {node.Start.Line}: “address”").Url;
 
     /// <summary>A name that contains the written one wins, and then the fewest edits.</summary>
-    private static string? Nearest(string written, IEnumerable<string> names) => names.MinBy(name =>
-        (!name.Contains(written, StringComparison.OrdinalIgnoreCase),
-            EditDistance(written.ToUpperInvariant(), name.ToUpperInvariant())));
+    private static string? FindNearestName(string input, IEnumerable<string> names) => names
+        .OrderByDescending(name => name.Contains(input, StringComparison.OrdinalIgnoreCase))
+        .ThenBy(name => ComputeEditDistance(input.ToUpperInvariant(), name.ToUpperInvariant()))
+        .FirstOrDefault();
 
-    private static int EditDistance(string first, string second)
+    /// <summary>
+    /// The Levenshtein distance, by the Wagner–Fischer algorithm. Each row of its table holds the
+    /// distances from one prefix of the first text to all prefixes of the second. Only the current
+    /// row is kept.
+    /// </summary>
+    private static int ComputeEditDistance(string first, string second)
     {
         var row = Enumerable.Range(0, second.Length + 1).ToArray();
         foreach (var letter in first)
         {
-            var diagonal = row[0]++;
-            for (var at = 1; at < row.Length; at++)
+            var diagonal = row[0];
+            row[0]++;
+            for (var column = 1; column < row.Length; column++)
             {
-                var change = diagonal + (letter == second[at - 1] ? 0 : 1);
-                (diagonal, row[at]) = (row[at], Math.Min(change, Math.Min(row[at], row[at - 1]) + 1));
+                var substitution = diagonal + (letter == second[column - 1] ? 0 : 1);
+                var insertionOrDeletion = Math.Min(row[column], row[column - 1]) + 1;
+                diagonal = row[column];
+                row[column] = Math.Min(substitution, insertionOrDeletion);
             }
         }
 
         return row[^1];
     }
 
-    private static SiteException Mistake(YamlNode node, string sentence) => Mistake(node.Start.Line, sentence);
+    private static SiteException CreateError(YamlNode node, string sentence) => CreateError(node.Start.Line, sentence);
 
-    private static SiteException Mistake(long line, string sentence) => new($"{Name}, line {line}: {sentence}");
+    private static SiteException CreateError(long line, string sentence) => new($"{Name}, line {line}: {sentence}");
 }

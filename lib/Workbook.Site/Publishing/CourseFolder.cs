@@ -8,15 +8,18 @@ namespace Workbook.Site.Publishing;
 /// <summary>Finds a course and its pages on the disk.</summary>
 internal static partial class CourseFolder
 {
-    private static readonly string[] NoPages = ["LICENSE", "CHANGELOG", "CONTRIBUTING", "CODE_OF_CONDUCT"];
+    private static readonly string[] BoilerplateNames = ["LICENSE", "CHANGELOG", "CONTRIBUTING", "CODE_OF_CONDUCT"];
 
     /// <summary>The nearest course or clone around a folder; otherwise that folder.</summary>
     public static string Around(string folder)
     {
         var clone = RepositoryRoot.Around(folder);
-        for (var here = folder; here is not null && here != clone; here = Path.GetDirectoryName(here))
+        var ancestor = folder;
+        while (ancestor is not null && ancestor != clone)
         {
-            if (File.Exists(Path.Combine(here, CourseFile.Name)) && here != Path.Join(clone, "notebooks")) return here;
+            var hasCourseFile = File.Exists(Path.Combine(ancestor, CourseFile.Name));
+            if (hasCourseFile && ancestor != Path.Join(clone, "notebooks")) return ancestor;
+            ancestor = Path.GetDirectoryName(ancestor);
         }
 
         return clone ?? folder;
@@ -27,48 +30,60 @@ internal static partial class CourseFolder
     public static Course Read(RenderOptions options)
     {
         var course = options.EmptyCourse with { TakenNames = [.. CoursePage.Reserved.Keys] };
-        var files = Files(course.Folder).Select(file => file.FullName)
-            .OrderBy(file => SortKey(course.Label(file)), StringComparer.OrdinalIgnoreCase).ToList();
-        var own = files.FindAll(IsPage);
-        List<string> known = [.. own.Union(Files(course.Lectures).Select(file => file.FullName).Where(IsNotebook))];
-        if (course.IsWorkbook) known.AddRange(Files(course.Guides).Select(file => file.FullName).Where(IsPage));
+        var files = ListPaths(course.Folder)
+            .OrderBy(file => SortKeyOf(course.Label(file)), StringComparer.OrdinalIgnoreCase)
+            .ToList();
+        var ownPages = files.FindAll(IsPage);
+        var lectures = ListPaths(course.Lectures).Where(IsNotebook);
+        var candidateFiles = ownPages.Union(lectures).ToList();
+        if (course.IsWorkbook) candidateFiles.AddRange(ListPaths(course.Guides).Where(IsPage));
         if (files.Select(course.Label).FirstOrDefault(IsMisnamed) is { } misnamed)
             throw new SiteException($"The settings in {misnamed} would be ignored; rename it to {CourseFile.Name}.");
-        course = new CourseFile(course, known).Read();
+
+        course = new CourseFile(course, candidateFiles).Read();
         var hasList = course.Parts.Count > 0;
         if (!hasList)
         {
-            List<ListedPage> all = [];
-            foreach (var file in own.Where(file => !IsBoilerplate(course, file, hasList)))
+            List<ListedPage> pages = [];
+            foreach (var file in ownPages.Where(file => !IsBoilerplate(course, file, hasList)))
             {
-                if (WhyNoPage(course, all, file) is null) all.Add(new(course.NameOf(file), file, []));
+                if (ExplainUnusablePage(course, pages, file) is null)
+                    pages.Add(new(course.NameOf(file), file, Needs: []));
             }
 
-            course = course with { Parts = [new("", "", all)] };
+            course = course with { Parts = [new(Title: "", Description: "", pages)] };
         }
 
-        var listed = course.Pages.Select(page => page.File).ToList();
-        var skipped = (from file in files.Except(listed)
-                       let reason = WhySkipped(course, file, hasList)
-                       where reason is not null
-                       select (File: file, Sentence: $"{course.Label(file)} is skipped, because {reason}."))
-            .ToLookup(skip => IsBoilerplate(course, skip.File, hasList), skip => skip.Sentence);
-        if (listed.Count == 0)
-            throw new SiteException(string.Join('\n', skipped.SelectMany(sentences => sentences).Prepend(
-                $"There are no notebooks in {course.Folder}; put .ipynb or .md files there, or try `workbook new`.")));
+        var listedFiles = course.Pages.Select(page => page.File).ToList();
+        var skippedFiles =
+            from file in files.Except(listedFiles)
+            let reason = ExplainSkip(course, file, hasList)
+            where reason is not null
+            select (File: file, Sentence: $"{course.Label(file)} is skipped, because {reason}.");
+        var sentencesByIsBoilerplate =
+            skippedFiles.ToLookup(skip => IsBoilerplate(course, skip.File, hasList), skip => skip.Sentence);
+        if (listedFiles.Count == 0)
+        {
+            var headline =
+                $"There are no notebooks in {course.Folder}; put .ipynb or .md files there, or try `workbook new`.";
+            var sentences = sentencesByIsBoilerplate.SelectMany(group => group).Prepend(headline);
+            throw new SiteException(string.Join('\n', sentences));
+        }
+
+        var folderPages = listedFiles.Where(IsFolderPage).Concat(ownPages.Where(Course.IsReadme));
         return course with
         {
-            LeftOut = [.. known.Except(listed).Where(IsNotebook)],
-            Warnings = [.. skipped[false]],
-            Notes = course.IsWorkbook ? [] : [.. skipped[true]],
-            FolderPages = listed.Where(IsFolderPage).Concat(own.Where(Course.IsReadme)).Select(course.PublicPath)
-                .GroupBy(path => path[..path.LastIndexOf('/')])
-                .ToDictionary(folder => folder.Key, folder => folder.First()),
+            LeftOut = [.. candidateFiles.Except(listedFiles).Where(IsNotebook)],
+            Warnings = [.. sentencesByIsBoilerplate[false]],
+            Notes = course.IsWorkbook ? [] : [.. sentencesByIsBoilerplate[true]],
+            FolderPages = folderPages.Select(course.PublicPath).DistinctBy(FolderOf).ToDictionary(FolderOf),
         };
+
+        static string FolderOf(string path) => path[..path.LastIndexOf('/')];
     }
 
     /// <summary>Whether a file or folder of this name is never published.</summary>
-    public static bool IsPrivate(string name) => name is ['_' or '.', ..] || IsOfStudents(name);
+    public static bool IsPrivate(string name) => name.StartsWith('_') || name.StartsWith('.') || IsStudentFolder(name);
 
     /// <summary>Whether a file of the course is never published.</summary>
     public static bool IsPrivate(Course course, string file) =>
@@ -80,44 +95,53 @@ internal static partial class CourseFolder
         Course.IsReadme(file) || Path.GetFileNameWithoutExtension(file) == "index";
 
     /// <summary>One sentence if a file's address is taken; otherwise null.</summary>
-    public static string? Clash(Course course, IEnumerable<ListedPage> pages, string file)
+    public static string? DescribeNameClash(Course course, IEnumerable<ListedPage> pages, string file)
     {
         // Windows and macOS would put names that differ only in case into one file.
         var name = course.NameOf(file);
-        return pages.FirstOrDefault(page => page.Name.Equals(name, StringComparison.OrdinalIgnoreCase))?.File switch
-        {
-            null => null,
-            var other when other == file => $"{course.Label(file)} is listed twice; keep one of the two lines.",
-            var other => $"{course.Label(other)} and {course.Label(file)} would both be {name}.html; rename one.",
-        };
+        var otherPage = pages.FirstOrDefault(page => page.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        if (otherPage is null) return null;
+        if (otherPage.File == file) return $"{course.Label(file)} is listed twice; keep one of the two lines.";
+        return $"{course.Label(otherPage.File)} and {course.Label(file)} would both be {name}.html; rename one.";
     }
 
     /// <summary>
     /// The files in and below a folder. Sites, clones, installed packages and hidden entries are
     /// left out, except for pages. Links and students' folders count as files.
     /// </summary>
-    public static IEnumerable<FileSystemInfo> Files(string folder)
+    public static IEnumerable<FileSystemInfo> ListFiles(string folder)
     {
         try
         {
-            return
-            [
-                .. new DirectoryInfo(folder)
-                    .EnumerateFileSystemInfos("*", new EnumerationOptions { AttributesToSkip = FileAttributes.System })
-                    .Where(entry => !entry.Name.StartsWith('.') || IsPage(entry.Name))
-                    .SelectMany(entry => entry is not DirectoryInfo { LinkTarget: null } || IsOfStudents(entry.Name)
-                        ? [entry]
-                        : IsForeign(entry) ? [] : Files(entry.FullName)),
-            ];
+            var entries = new List<FileSystemInfo>();
+            var options = new EnumerationOptions { AttributesToSkip = FileAttributes.System };
+            foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos("*", options))
+            {
+                if (entry.Name.StartsWith('.') && !IsPage(entry.Name)) continue;
+
+                var isRealFolder = entry is DirectoryInfo { LinkTarget: null };
+                if (!isRealFolder || IsStudentFolder(entry.Name)) entries.Add(entry);
+                else if (!IsToolFolder(entry)) entries.AddRange(ListFiles(entry.FullName));
+            }
+
+            return entries;
         }
         catch (DirectoryNotFoundException)
         {
             return [];
         }
+    }
 
-        static bool IsForeign(FileSystemInfo folder) => folder.Name is "node_modules" or "_build" or "_site"
-            || ((string[])[SiteFolder.Marker, SiteFolder.Unfinished, "Workbook.sln", "pyvenv.cfg", "conda-meta"])
-                .Any(mark => Path.Exists(Path.Combine(folder.FullName, mark)));
+    /// <summary>The full paths of <see cref="ListFiles"/>.</summary>
+    public static IEnumerable<string> ListPaths(string folder) => ListFiles(folder).Select(file => file.FullName);
+
+    /// <summary>Whether a folder is a site, a clone, or a place for installed packages.</summary>
+    private static bool IsToolFolder(FileSystemInfo folder)
+    {
+        if (folder.Name is "node_modules" or "_build" or "_site") return true;
+
+        string[] markers = [SiteFolder.Marker, SiteFolder.UnfinishedMarker, "Workbook.sln", "pyvenv.cfg", "conda-meta"];
+        return markers.Any(marker => Path.Exists(Path.Combine(folder.FullName, marker)));
     }
 
     /// <summary>Whether a file is a notebook or Markdown.</summary>
@@ -126,7 +150,7 @@ internal static partial class CourseFolder
     private static bool IsNotebook(string file) => NotebookFile.IsOne(file);
 
     /// <summary>Windows ignores dots and spaces at the end of a name.</summary>
-    private static bool IsOfStudents(string folder) =>
+    private static bool IsStudentFolder(string folder) =>
         folder.TrimEnd('.', ' ').ToLowerInvariant() is "submissions" or "grades";
 
     private static bool IsMisnamed(string file) =>
@@ -136,38 +160,49 @@ internal static partial class CourseFolder
     private static bool IsBoilerplate(Course course, string file, bool hasList)
     {
         var name = Path.GetFileName(file).Split('.')[0].ToUpperInvariant();
-        return SourcePlace.IsGuide(file) && (name == "README" ? hasList || course.IsWorkbook : NoPages.Contains(name));
+        if (!SourcePlace.IsGuide(file)) return false;
+        if (name == "README") return hasList || course.IsWorkbook;
+        return BoilerplateNames.Contains(name);
     }
 
-    private static string? WhyNoPage(Course course, IEnumerable<ListedPage> pages, string file)
+    private static string? ExplainUnusablePage(Course course, IEnumerable<ListedPage> pages, string file)
     {
         if (IsPrivate(course, file)) return "it is a link, or hidden by a leading _ or dot";
         if (SourcePlace.IsGuide(file) && new FileInfo(file) is { Exists: true, Length: 0 }) return "it is empty";
-        return Clash(course, pages, file)?.TrimEnd('.');
+        return DescribeNameClash(course, pages, file)?.TrimEnd('.');
     }
 
-    private static string? WhySkipped(Course course, string file, bool hasList)
+    private static string? ExplainSkip(Course course, string file, bool hasList)
     {
-        if (!IsPage(file) || Directory.Exists(file)) return WhyUnread(file);
-        return WhyNoPage(course, hasList ? [] : course.Pages, file)
-            ?? $"{CourseFile.Name} does not list it{(IsNotebook(file) ? "" : "; a link to it would still publish it")}";
+        if (!IsPage(file) || Directory.Exists(file)) return ExplainNonPage(file);
+        if (ExplainUnusablePage(course, hasList ? [] : course.Pages, file) is { } reason) return reason;
+
+        var caveat = IsNotebook(file) ? "" : "; a link to it would still publish it";
+        return $"{CourseFile.Name} does not list it{caveat}";
     }
 
-    private static string? WhyUnread(string file) => Path.GetFileName(file).ToLowerInvariant() switch
+    private static string? ExplainNonPage(string file)
     {
-        var name when Directory.Exists(file) =>
-            IsOfStudents(name) ? "it holds students' work" : "it is a link to a folder",
-        "_quarto.yml" or "_toc.yml" or "myst.yml" => $"only {CourseFile.Name} describes a course",
-        var name when Path.GetExtension(name) is ".qmd" or ".rmd" or ".rst" or ".mdx" or ".adoc" =>
-            "only .ipynb, .dib and .md files become pages",
-        _ => null,
-    };
+        var name = Path.GetFileName(file).ToLowerInvariant();
+        if (Directory.Exists(file))
+            return IsStudentFolder(name) ? "it holds students' work" : "it is a link to a folder";
+        if (name is "_quarto.yml" or "_toc.yml" or "myst.yml") return $"only {CourseFile.Name} describes a course";
+        if (Path.GetExtension(name) is ".qmd" or ".rmd" or ".rst" or ".mdx" or ".adoc")
+            return "only .ipynb, .dib and .md files become pages";
+        return null;
+    }
 
     /// <summary>A folder's page comes first, and week 2 comes before week 10.</summary>
-    private static string SortKey(string label) => Digits().Replace(
-        IsFolderPage(label) ? label.Insert(label.LastIndexOf('/') + 1, " ") : label,
-        digits => digits.Value.PadLeft(20, '0'));
+    private static string SortKeyOf(string label)
+    {
+        const int numberWidth = 20;
+
+        // A space sorts before all letters and digits.
+        var nameStart = label.LastIndexOf('/') + 1;
+        var key = IsFolderPage(label) ? label.Insert(nameStart, " ") : label;
+        return DigitsRegex().Replace(key, digits => digits.Value.PadLeft(numberWidth, '0'));
+    }
 
     [GeneratedRegex("[0-9]+")]
-    private static partial Regex Digits();
+    private static partial Regex DigitsRegex();
 }

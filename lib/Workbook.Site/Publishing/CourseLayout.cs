@@ -12,28 +12,30 @@ internal sealed record CourseLayout(
     CoursePage Page, SiteMap Site, IReadOnlyList<LectureFacts> Lectures, CourseText Text, Glossary? Glossary)
 {
     /// <summary>The first page's other inputs; null for all other pages.</summary>
-    public CourseTexts? First { get; init; }
+    public CourseTexts? FirstPageTexts { get; init; }
 
     public async Task<LaidOutPage> LayOutAsync()
     {
-        var lectures = Site.Lectures.Zip(Lectures).ToList();
-        var facts = lectures.SelectMany(lecture => lecture.Second.Facts.Select(fact => (lecture.First, fact)));
-        var mentions = lectures.ConvertAll(lecture => (lecture.First, lecture.Second.Mentions));
+        var lectures = Site.Lectures.Zip(Lectures, (card, data) => (Card: card, data.Facts, data.Mentions)).ToList();
+        var facts = lectures.SelectMany(lecture => lecture.Facts.Select(fact => (lecture.Card, fact)));
+        var mentions = lectures.ConvertAll(lecture => (lecture.Card, lecture.Mentions));
+
         if (Page == CoursePage.First)
         {
-            var more = First!;
-            var map = CourseMap.Of(Site.Lectures, more.Course.Parts);
-            var first = FirstPage.Of(map, Text, [.. facts], more.Course.Lectures) with
+            var texts = FirstPageTexts!;
+            var map = CourseMap.Of(Site.Lectures, texts.Course.Parts);
+            var firstPage = FirstPage.Of(map, Text, [.. facts], texts.Course.Lectures) with
             {
-                Pictures = more.Pictures,
+                Pictures = texts.Pictures,
             };
-            return new LaidOutPage(await PageRenderer.RenderAsync(Site, first), [], []) { Scripts = first.Scripts };
+            var html = await PageRenderer.RenderAsync(Site, firstPage);
+            return new LaidOutPage(html, Search: [], Mentions: []) { Scripts = firstPage.Scripts };
         }
 
         if (Page == CoursePage.Rules)
         {
             var rules = RulesPage.Of(facts, Text);
-            return new LaidOutPage(await PageRenderer.RenderAsync(Site, rules), rules.Search, [])
+            return new LaidOutPage(await PageRenderer.RenderAsync(Site, rules), rules.Search, Mentions: [])
             {
                 Scripts = rules.Scripts,
             };
@@ -42,22 +44,22 @@ internal sealed record CourseLayout(
         if (Page == CoursePage.Figures)
         {
             var figures = FiguresPage.Of(facts);
-            return new LaidOutPage(await PageRenderer.RenderAsync(Site, figures), figures.Search, []);
+            return new LaidOutPage(await PageRenderer.RenderAsync(Site, figures), figures.Search, Mentions: []);
         }
 
         if (Page == CoursePage.Threads)
         {
             var threads = ThreadsPage.Of(Text, Glossary, mentions);
-            return new LaidOutPage(await PageRenderer.RenderAsync(Site, threads), threads.Search, []);
+            return new LaidOutPage(await PageRenderer.RenderAsync(Site, threads), threads.Search, Mentions: []);
         }
 
         if (Page == CoursePage.Practice)
-            return new LaidOutPage(await PageRenderer.RenderPracticeAsync(Site), [], []);
+            return new LaidOutPage(await PageRenderer.RenderPracticeAsync(Site), Search: [], Mentions: []);
 
         if (Page == CoursePage.License)
-            return new LaidOutPage(await PageRenderer.RenderLicenseAsync(Site), [], []);
+            return new LaidOutPage(await PageRenderer.RenderLicenseAsync(Site), Search: [], Mentions: []);
 
         var glossary = GlossaryPage.Of(Glossary!, mentions);
-        return new LaidOutPage(await PageRenderer.RenderAsync(Site, glossary), glossary.Search, []);
+        return new LaidOutPage(await PageRenderer.RenderAsync(Site, glossary), glossary.Search, Mentions: []);
     }
 }

@@ -9,51 +9,54 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 internal sealed class CourseRun
 {
-    private readonly ConcurrentDictionary<string, RenderedLecture> _lectures = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, RenderedLecture> _lecturesByFile = new(StringComparer.Ordinal);
     private readonly LectureSource _source;
     private readonly NotebookText[] _texts;
-    private readonly string[] _asked;
+    private readonly string[] _requestedFiles;
 
-    private CourseRun(LectureSource source, Course course, string[] asked) =>
-        (_source, _texts, _asked) =
-            (source, [.. course.Pages.Select(page => new NotebookText(page.File, course))], asked);
+    private CourseRun(LectureSource source, Course course, string[] requestedFiles)
+    {
+        _source = source;
+        _texts = [.. course.Pages.Select(page => new NotebookText(page.File, course))];
+        _requestedFiles = requestedFiles;
+    }
 
     /// <summary>Whether no notebook is left to run.</summary>
-    public bool IsDone => _asked.All(_lectures.ContainsKey);
+    public bool IsDone => _requestedFiles.All(_lecturesByFile.ContainsKey);
 
     /// <summary>Finds the notebooks that need not run, and copies all into the new site.</summary>
     /// <param name="source">Gets each notebook's run.</param>
     /// <param name="folder">The site's folder.</param>
     /// <param name="course">The course.</param>
-    /// <param name="asked">The files of the requested notebooks.</param>
+    /// <param name="requestedFiles">The files of the requested notebooks.</param>
     /// <param name="cancellationToken">Ends the search.</param>
     public static async Task<CourseRun> BeginAsync(
         LectureSource source,
         SiteFolder folder,
         Course course,
-        string[] asked,
+        string[] requestedFiles,
         CancellationToken cancellationToken)
     {
-        var run = new CourseRun(source, course, asked);
+        var run = new CourseRun(source, course, requestedFiles);
         await Parallel.ForEachAsync(run._texts, cancellationToken, (text, _) =>
         {
-            var lecture = source.Remembered(text);
-            if (lecture is not null || asked.Contains(text.File)) folder.Copy(text);
-            else lecture = source.Published(text, folder);
-            if (lecture is not null) run._lectures[text.File] = lecture;
+            var lecture = source.FindCached(text);
+            if (lecture is not null || requestedFiles.Contains(text.File)) folder.Copy(text);
+            else lecture = source.FindPublished(text, folder);
+            if (lecture is not null) run._lecturesByFile[text.File] = lecture;
             return ValueTask.CompletedTask;
         });
         return run;
     }
 
     /// <summary>All lectures of the new site. Those still to run have only a card.</summary>
-    public IReadOnlyList<RenderedLecture> Preview()
+    public IReadOnlyList<RenderedLecture> ListLectures()
     {
         var lectures = new List<RenderedLecture>();
         foreach (var text in _texts)
         {
-            if (_lectures.TryGetValue(text.File, out var lecture)) lectures.Add(lecture);
-            else if (_asked.Contains(text.File)) lectures.Add(LectureSource.Waiting(text));
+            if (_lecturesByFile.TryGetValue(text.File, out var lecture)) lectures.Add(lecture);
+            else if (_requestedFiles.Contains(text.File)) lectures.Add(LectureSource.CreatePending(text));
         }
 
         return lectures;
@@ -66,48 +69,52 @@ internal sealed class CourseRun
     /// </summary>
     public async Task<IReadOnlyList<RenderedLecture>> RunAsync(
         RenderOptions options,
-        RememberedTimes times,
-        EarlySite? early,
+        RunDurations durations,
+        EarlySite? earlySite,
         IProgress<RenderProgress>? progress,
         CancellationToken cancellationToken)
     {
-        var files = early?.Wanted.ToList()
-            ?? [.. _asked.OrderByDescending(file => times.Of(NameOf(file)) ?? TimeSpan.MaxValue)];
-        var toRun = files.Where(file => !_lectures.ContainsKey(file))
-            .Select(file => (file, NameOf(file), times.Of(NameOf(file)))).ToList();
-        var news = new RenderNews(
-            new RenderPace(toRun, _asked.Length - toRun.Count, options.Jobs, TimeProvider.System), progress);
-        news.Unchanged(_asked.Where(_lectures.ContainsKey).Select(file => _lectures[file].Result));
-        var parallel = new ParallelOptions
+        var files = earlySite?.FilesInRunOrder.ToList()
+            ?? [.. _requestedFiles.OrderByDescending(file => durations.Of(NameOf(file)) ?? TimeSpan.MaxValue)];
+        var notebooksToRun = files.Where(file => !_lecturesByFile.ContainsKey(file))
+            .Select(file => (file, NameOf(file), durations.Of(NameOf(file)))).ToList();
+        var unchangedCount = _requestedFiles.Length - notebooksToRun.Count;
+        var pace = new RenderPace(notebooksToRun, unchangedCount, options.Jobs, TimeProvider.System);
+        var reporter = new RenderReporter(pace, progress);
+        var unchangedFiles = _requestedFiles.Where(_lecturesByFile.ContainsKey);
+        reporter.ReportUnchanged(unchangedFiles.Select(file => _lecturesByFile[file].Result));
+
+        var parallelOptions = new ParallelOptions
         {
             MaxDegreeOfParallelism = Math.Max(1, options.Jobs),
             CancellationToken = cancellationToken,
         };
-        await Parallel.ForEachAsync(WantedFirst(files, options.Reader), parallel, async (file, canceled) =>
+        var queue = OrderByDemand(files, options.Reader);
+        await Parallel.ForEachAsync(queue, parallelOptions, async (file, token) =>
         {
-            if (!_lectures.TryGetValue(file, out var lecture))
+            if (!_lecturesByFile.TryGetValue(file, out var lecture))
             {
                 var name = NameOf(file);
-                news.Begin(name);
+                reporter.ReportStart(name);
                 var text = _texts.First(text => text.File == file);
-                lecture = await _source.RunAsync(text, news.Of(name), canceled);
-                var took = news.End(lecture.Result);
-                if (!lecture.FromCache) times.Keep(name, took);
-                _lectures[file] = lecture;
+                lecture = await _source.RunAsync(text, reporter.CreateCellReporter(name), token);
+                var duration = reporter.ReportEnd(lecture.Result);
+                if (!lecture.FromCache) durations.Save(name, duration);
+                _lecturesByFile[file] = lecture;
             }
 
-            if (early is not null) await early.AddAsync(lecture, canceled);
+            if (earlySite is not null) await earlySite.AddAsync(lecture, token);
         });
-        return [.. _texts.Select(text => _lectures.GetValueOrDefault(text.File)).OfType<RenderedLecture>()];
+        return [.. _texts.Select(text => _lecturesByFile.GetValueOrDefault(text.File)).OfType<RenderedLecture>()];
     }
 
     /// <summary>Asks for the reader's wish whenever a worker is free.</summary>
-    private IEnumerable<string> WantedFirst(List<string> files, WaitingReader? reader)
+    private IEnumerable<string> OrderByDemand(List<string> files, WaitingReader? reader)
     {
         while (files.Count > 0)
         {
-            var wanted = reader?.Wants?.Invoke();
-            var next = files.Find(file => NameOf(file) == wanted) ?? files[0];
+            var requestedName = reader?.GetRequestedName?.Invoke();
+            var next = files.Find(file => NameOf(file) == requestedName) ?? files[0];
             files.Remove(next);
             yield return next;
         }

@@ -8,12 +8,12 @@ namespace Workbook.Site.Publishing;
 /// which then says why.
 /// </summary>
 /// <param name="Course">The course.</param>
-/// <param name="First">The first page's own words.</param>
+/// <param name="FirstPageText">The first page's own words.</param>
 /// <param name="Mistakes">The kinds of mistakes, for the atlas of failures.</param>
 /// <param name="Threads">The ideas that come back.</param>
 /// <param name="Glossary">The glossary; null when there is none.</param>
 internal sealed record CourseTexts(
-    Course Course, CourseText First, CourseText Mistakes, CourseText Threads, Glossary? Glossary)
+    Course Course, CourseText FirstPageText, CourseText Mistakes, CourseText Threads, Glossary? Glossary)
 {
     /// <summary>The first page's pictures, by their file names without extension.</summary>
     public IReadOnlyDictionary<string, Thumbnail> Pictures { get; } = ReadPictures(Course.Home)
@@ -22,44 +22,52 @@ internal sealed record CourseTexts(
 
     /// <summary>Changes when a text or picture does, or the reason why it can't be read.</summary>
     public string Version =>
-        $"{First.Version} {Course.Version} {Mistakes.Version} {Threads.Version} {Glossary?.Version} "
+        $"{FirstPageText.Version} {Course.Version} {Mistakes.Version} {Threads.Version} {Glossary?.Version} "
         + TextHash.Of(string.Concat(Pictures));
 
     /// <summary>One of the first page's lists, without the links that would lead nowhere.</summary>
     /// <remarks>An instructor's course has neither our examples nor our ways in.</remarks>
-    public IReadOnlyList<CourseLink> Links(string list, IEnumerable<LectureCard> lectures) =>
-        !Course.IsWorkbook ? []
-        : CourseLink.Of(
-            First,
-            list,
-            lectures.Where(card => !IsInstructorsPage(Course, card.Name)),
-            Course,
-            file => SiteLinks.Refusal(Course.Home, file) is null);
+    public IReadOnlyList<CourseLink> GetLinks(string heading, IEnumerable<LectureCard> lectures)
+    {
+        if (!Course.IsWorkbook) return [];
+
+        var workbookLectures = lectures.Where(card => !IsInstructorsPage(Course, card.Name));
+        return CourseLink.Of(FirstPageText, heading, workbookLectures, Course, CanPublish);
+
+        bool CanPublish(string file) => SiteLinks.FindPublishProblem(Course.Home, file) is null;
+    }
 
     /// <summary>Reads the texts. A thread needs two of the course's lectures.</summary>
     public static CourseTexts Read(Course course)
     {
-        var threads = Read(course.Home, "data/course/threads.md");
+        var threads = ReadText(course.Home, "data/course/threads.md");
         var cards = course.Pages.Where(page => File.Exists(Path.Combine(course.Lectures, $"{page.Name}.ipynb")))
             .Where(page => course.IsFromWorkbook(page.File))
-            .Select(page => LectureReader.CreateErrorCard(page.Name)).ToList();
-        var returning = from thread in threads.Parts
-                        let stops = thread.Items.Where(item => CourseMap.FindByPrefix(item.Name, cards).Any()).ToList()
-                        where stops.Count > 1
-                        let words = thread.Items.Where(item => item.Name == ThreadsPage.TermsItemName)
-                        select thread with { Items = [.. words, .. stops.Select(Spelled)] };
-        return new(
-            course,
-            Read(course.Home, "data/course/first-page.md"),
-            Read(course.Home, "data/course/mistakes.md"),
-            course.LeftOut.Count == 0 ? threads : threads with { Parts = [.. returning] },
-            cards.Count > 0 && File.Exists(course.FullPath(Glossary.File))
-                ? ReadGlossary(course)
-                : null);
+            .Select(page => LectureReader.CreatePlaceholderCard(page.Name)).ToList();
+        if (course.LeftOut.Count > 0) threads = threads with { Parts = [.. RestrictThreads(threads, cards)] };
 
-        // The text says "05", and an instructor's own notebook may begin with that, too.
-        CourseItem Spelled(CourseItem stop) =>
-            stop with { Name = CourseMap.FindByPrefix(stop.Name, cards).First().Name };
+        var firstPage = ReadText(course.Home, "data/course/first-page.md");
+        var mistakes = ReadText(course.Home, "data/course/mistakes.md");
+        var hasGlossary = cards.Count > 0 && File.Exists(course.FullPath(Glossary.File));
+        return new(course, firstPage, mistakes, threads, hasGlossary ? ReadGlossary(course) : null);
+    }
+
+    /// <summary>Keeps only the given lectures, and the threads with two or more of them.</summary>
+    private static IEnumerable<CoursePart> RestrictThreads(CourseText threads, List<LectureCard> lectures)
+    {
+        foreach (var thread in threads.Parts)
+        {
+            var stops = new List<CourseItem>();
+            foreach (var item in thread.Items)
+            {
+                // The text says "05", and an instructor's own notebook may begin with that, too.
+                var lecture = CourseMap.FindByPrefix(item.Name, lectures).FirstOrDefault();
+                if (lecture is not null) stops.Add(item with { Name = lecture.Name });
+            }
+
+            var termItems = thread.Items.Where(item => item.Name == ThreadsPage.TermsItemName);
+            if (stops.Count > 1) yield return thread with { Items = [.. termItems, .. stops] };
+        }
     }
 
     private static bool IsInstructorsPage(Course course, string name) =>
@@ -67,11 +75,11 @@ internal sealed record CourseTexts(
 
     private static Glossary ReadGlossary(Course course)
     {
-        var glossary = Glossary.Of(Read(course.Home, Glossary.File));
+        var glossary = Glossary.Of(ReadText(course.Home, Glossary.File));
         return course.IsWorkbook ? glossary : glossary.WithoutLectureSources();
     }
 
-    private static CourseText Read(string root, string file)
+    private static CourseText ReadText(string root, string file)
     {
         var path = Path.Combine(root, file);
         try
@@ -80,8 +88,8 @@ internal sealed record CourseTexts(
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            var why = new PrivatePaths(root).Hide(error.Message).TrimEnd('.');
-            return new([], why) { Failure = $"{file} can't be read: {why}." };
+            var reason = new PrivatePaths(root).Hide(error.Message).TrimEnd('.');
+            return new(Parts: [], Version: reason) { Failure = $"{file} can't be read: {reason}." };
         }
     }
 
@@ -96,7 +104,8 @@ internal sealed record CourseTexts(
             var path = $"{folder}/{Path.GetFileName(file)}";
             try
             {
-                if (SiteLinks.Refusal(root, path) is null) pictures[name] = Thumbnail.Of(File.ReadAllText(file));
+                if (SiteLinks.FindPublishProblem(root, path) is null)
+                    pictures[name] = Thumbnail.Of(File.ReadAllText(file));
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {

@@ -15,33 +15,39 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
     /// The pages besides the first. A page without content is left out: if no cell showed a rule,
     /// there is no page of rules.
     /// </summary>
-    public IReadOnlyList<CoursePage> Pages =>
-    [
-        .. lectures.Any(lecture => lecture.Card.HasQuestion) ? [CoursePage.Practice] : Array.Empty<CoursePage>(),
-        .. Has(CourseFact.Rules) ? [CoursePage.Rules] : Array.Empty<CoursePage>(),
-        .. Has(CourseFact.Comparison) ? [CoursePage.Figures] : Array.Empty<CoursePage>(),
-        .. texts.Threads is { Parts.Count: > 0 } or { Failure: not null }
-            ? [CoursePage.Threads]
-            : Array.Empty<CoursePage>(),
-        .. texts.Glossary is not null ? [CoursePage.Glossary] : Array.Empty<CoursePage>(),
-    ];
+    public IReadOnlyList<CoursePage> Pages
+    {
+        get
+        {
+            var pages = new List<CoursePage>();
+            if (lectures.Any(lecture => lecture.Card.HasQuestion)) pages.Add(CoursePage.Practice);
+            if (HasFacts(CourseFact.Rules)) pages.Add(CoursePage.Rules);
+            if (HasFacts(CourseFact.Comparison)) pages.Add(CoursePage.Figures);
+            if (texts.Threads.Parts.Count > 0 || texts.Threads.Failure is not null) pages.Add(CoursePage.Threads);
+            if (texts.Glossary is not null) pages.Add(CoursePage.Glossary);
+            return pages;
+        }
+    }
 
     /// <summary>The threads through the lectures that there are.</summary>
     public IReadOnlyList<CourseThread> Threads =>
         CourseThread.Of(texts.Threads, [.. lectures.Select(lecture => lecture.Card)]);
 
     /// <summary>The kinds of mistakes, with the rules of the systems that are there.</summary>
-    public IReadOnlyList<CoursePart> Mistakes => texts.Course.LeftOut.Count == 0 ? texts.Mistakes.Parts :
-    [
-        .. from mistake in RulesPage.Of(
-               from lecture in lectures from fact in lecture.Facts select (lecture.Card, fact), texts.Mistakes).Mistakes
-           let systems = mistake.Rules.Select(rule => rule.System)
-           select mistake.About with { Items = [.. mistake.About.Items.Where(item => systems.Contains(item.Name))] },
-    ];
+    public IReadOnlyList<CoursePart> Mistakes
+    {
+        get
+        {
+            if (texts.Course.LeftOut.Count == 0) return texts.Mistakes.Parts;
+
+            var facts = lectures.SelectMany(lecture => lecture.Facts.Select(fact => (lecture.Card, fact)));
+            return [.. RulesPage.Of(facts, texts.Mistakes).Mistakes.Select(RemoveAbsentSystems)];
+        }
+    }
 
     /// <summary>Writes the pages, and returns their search records.</summary>
     /// <param name="site">The information about the whole site.</param>
-    /// <param name="key">Changes whenever that information does.</param>
+    /// <param name="siteKey">Changes whenever that information does.</param>
     /// <param name="mentions">
     /// Each lecture's uses of the glossary's terms, in reading order.
     /// </param>
@@ -49,64 +55,83 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
     /// <param name="cancellationToken">Ends the writing.</param>
     public async Task<IReadOnlyList<SearchRecord>> WriteAsync(
         SiteMap site,
-        string key,
+        string siteKey,
         IReadOnlyList<IReadOnlyList<Mention>> mentions,
         WritePage write,
         CancellationToken cancellationToken)
     {
-        var found = new List<SearchRecord>();
-        var cards = string.Join('\n', site.Lectures.Select(card => $"{card.Minutes} {card.Summary}"));
+        var searchRecords = new List<SearchRecord>();
+        var cardsKey = string.Join('\n', site.Lectures.Select(card => $"{card.Minutes} {card.Summary}"));
         foreach (var page in Pages.Prepend(CoursePage.First).Append(CoursePage.License))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var (kinds, text) = MadeOf(page);
-            var glossary = page == CoursePage.Threads || page == CoursePage.Glossary ? GlossaryFor(mentions) : null;
-            var first = page == CoursePage.First ? texts : null;
-            var facts = lectures.Zip(mentions, (lecture, used) => new LectureFacts(
-                [.. lecture.Facts.Where(fact => kinds.Contains(fact.Kind))], glossary is null ? [] : used)).ToList();
-            var content = $"{page.Name} {key} {cards} {text.Version} {glossary?.Version} "
-                + $"{Shown(kinds)} {Mentioned(facts)} "
-                + (first is null ? "" : $"{texts.Version} {string.Concat(site.Readers)}");
-            var layout = new CourseLayout(page, site, facts, text, glossary) { First = first };
-            var written = await write(page.Href, content, layout.LayOutAsync);
-            found.AddRange(written.Search);
+            var (kinds, text) = InputsOf(page);
+            var needsGlossary = page == CoursePage.Threads || page == CoursePage.Glossary;
+            var glossary = needsGlossary ? TrimGlossary(mentions) : null;
+            var firstPageTexts = page == CoursePage.First ? texts : null;
+            var facts = new List<LectureFacts>();
+            foreach (var (lecture, lectureMentions) in lectures.Zip(mentions))
+            {
+                var neededFacts = lecture.Facts.Where(fact => kinds.Contains(fact.Kind));
+                facts.Add(new LectureFacts([.. neededFacts], glossary is null ? [] : lectureMentions));
+            }
+
+            var cacheKey = $"{page.Name} {siteKey} {cardsKey} {text.Version} {glossary?.Version} "
+                + $"{CreateFactsKey(kinds)} {CreateMentionsKey(facts)} ";
+            if (page == CoursePage.First) cacheKey += $"{texts.Version} {string.Concat(site.Readers)}";
+
+            var layout = new CourseLayout(page, site, facts, text, glossary) { FirstPageTexts = firstPageTexts };
+            var writtenPage = await write(page.Href, cacheKey, layout.LayOutAsync);
+            searchRecords.AddRange(writtenPage.Search);
         }
 
-        return found;
+        return searchRecords;
+    }
+
+    private static CoursePart RemoveAbsentSystems(MistakeEntry mistake)
+    {
+        var systems = mistake.Rules.Select(rule => rule.System);
+        return mistake.About with { Items = [.. mistake.About.Items.Where(item => systems.Contains(item.Name))] };
     }
 
     /// <summary>A course without some lectures has only the terms that its pages use.</summary>
-    private Glossary? GlossaryFor(IEnumerable<IReadOnlyList<Mention>> mentions)
+    private Glossary? TrimGlossary(IEnumerable<IReadOnlyList<Mention>> mentions)
     {
-        if (texts is not { Course.LeftOut.Count: > 0, Glossary: { } glossary }) return texts.Glossary;
-        var used = mentions.SelectMany(all => all).Select(mention => mention.Term).ToHashSet();
-        return glossary with { Terms = [.. glossary.Terms.Where(term => used.Contains(term.Id))] };
+        var glossary = texts.Glossary;
+        if (glossary is null || texts.Course.LeftOut.Count == 0) return glossary;
+
+        var usedTermIds = mentions.SelectMany(lectureMentions => lectureMentions)
+            .Select(mention => mention.Term).ToHashSet();
+        return glossary with { Terms = [.. glossary.Terms.Where(term => usedTermIds.Contains(term.Id))] };
     }
 
     /// <summary>The facts and the text that a page is made of.</summary>
-    private (string[] Facts, CourseText Text) MadeOf(CoursePage page) =>
-        page == CoursePage.First ? ([CourseFact.Opening, CourseFact.Protocol], texts.First)
-        : page == CoursePage.Rules ? ([CourseFact.Rules, CourseFact.Challenges], texts.Mistakes)
-        : page == CoursePage.Figures ? ([CourseFact.Comparison], CourseText.None)
-        : ([], page == CoursePage.Threads ? texts.Threads : CourseText.None);
+    private (string[] Facts, CourseText Text) InputsOf(CoursePage page)
+    {
+        if (page == CoursePage.First) return ([CourseFact.Opening, CourseFact.Protocol], texts.FirstPageText);
+        if (page == CoursePage.Rules) return ([CourseFact.Rules, CourseFact.Challenges], texts.Mistakes);
+        if (page == CoursePage.Figures) return ([CourseFact.Comparison], CourseText.None);
+        if (page == CoursePage.Threads) return ([], texts.Threads);
+        return ([], CourseText.None);
+    }
 
-    private bool Has(string kind) => lectures.Any(lecture => lecture.Facts.Any(fact => fact.Kind == kind));
+    private bool HasFacts(string kind) => lectures.Any(lecture => lecture.Facts.Any(fact => fact.Kind == kind));
 
     /// <summary>
     /// The inputs of a page that shows such facts. Drawings take megabytes, so a cached run is
     /// represented by its key.
     /// </summary>
-    private string Shown(string[] kinds) => string.Join('\n',
+    private string CreateFactsKey(string[] kinds) => string.Join('\n',
         from lecture in lectures
         from fact in lecture.Facts
         where kinds.Contains(fact.Kind)
-        select $"{lecture.Card.Name} {fact.Cell} {fact.Plot} {lecture.Key ?? Whole(fact)}");
+        select $"{lecture.Card.Name} {fact.Cell} {fact.Plot} {lecture.Key ?? SerializeFact(fact)}");
 
-    private static string Whole(CourseFact fact) =>
-        JsonSerializer.Serialize(new LectureFacts([fact], []), CacheJson.Default.LectureFacts);
+    private static string SerializeFact(CourseFact fact) => Serialize(new LectureFacts([fact], Mentions: []));
 
-    private static string Mentioned(IEnumerable<LectureFacts> facts) =>
-        string.Join(
-            '\n',
-            facts.Select(each => JsonSerializer.Serialize(each with { Facts = [] }, CacheJson.Default.LectureFacts)));
+    private static string CreateMentionsKey(IEnumerable<LectureFacts> facts) =>
+        string.Join('\n', facts.Select(lecture => Serialize(lecture with { Facts = [] })));
+
+    private static string Serialize(LectureFacts facts) =>
+        JsonSerializer.Serialize(facts, CacheJson.Default.LectureFacts);
 }

@@ -17,12 +17,18 @@ internal static class DataFiles
         ListFiles(course).Where(file => CourseFolder.IsPage(file) && !NotebookFile.IsOne(file));
 
     /// <summary>Whether a cell has a string such as <c>"*.md"</c>.</summary>
-    public static bool ReadsMarkdown(Notebook notebook) => notebook.Cells.Any(cell =>
-        cell.Kind == CellKind.Code && cell.Source.Split('"').SkipLast(1).Any(NotebookFile.IsMarkdown));
+    public static bool ReadsMarkdown(Notebook notebook) =>
+        notebook.Cells.Any(cell => cell.Kind == CellKind.Code && HasMarkdownPath(cell.Source));
+
+    private static bool HasMarkdownPath(string code)
+    {
+        var textsBeforeQuotes = code.Split('"').SkipLast(1);
+        return textsBeforeQuotes.Any(NotebookFile.IsMarkdown);
+    }
 
     private static IEnumerable<string> ListFiles(Course course) => course.IsWorkbook
         ? []
-        : ListFiles(course.Folder, []).Order(StringComparer.Ordinal);
+        : ListFiles(course.Folder, visited: []).Order(StringComparer.Ordinal);
 
     private static IEnumerable<string> ListFiles(string folder, HashSet<string> visited)
     {
@@ -30,14 +36,14 @@ internal static class DataFiles
         var prefix = Path.EndsInDirectorySeparator(folder) ? folder : folder + Path.DirectorySeparatorChar;
         if (visited.Any(other => other.StartsWith(prefix, StringComparison.Ordinal))) return [];
         visited.Add(prefix);
-        return CourseFolder.Files(folder)
+        return CourseFolder.ListFiles(folder)
             .Where(entry => !IsBackup(entry.Name))
             .Select(ResolveLink)
             .SelectMany(entry => entry is DirectoryInfo ? ListFiles(entry.FullName, visited) : [entry.FullName]);
     }
 
     /// <summary>Editors write such files whenever the author saves any text.</summary>
-    private static bool IsBackup(string name) => name is [.., '~'] or ['#', .., '#'];
+    private static bool IsBackup(string name) => name.EndsWith('~') || name is ['#', .., '#'];
 
     private static FileSystemInfo ResolveLink(FileSystemInfo entry)
     {

@@ -9,7 +9,7 @@ namespace Workbook.Site.Publishing;
 internal static class FolderExchange
 {
     private const int RelativeToWorkingDirectory = -100;
-    private const uint Exchange = 2;
+    private const uint ExchangeFlag = 2;
 
     /// <summary>Whether the two folders have traded names; when not, nothing has changed.</summary>
     public static bool TryExchange(string first, string second)
@@ -17,7 +17,7 @@ internal static class FolderExchange
         if (!OperatingSystem.IsLinux()) return false;
         try
         {
-            return RenameAt2(RelativeToWorkingDirectory, first, RelativeToWorkingDirectory, second, Exchange) == 0;
+            return RenameAt2(RelativeToWorkingDirectory, first, RelativeToWorkingDirectory, second, ExchangeFlag) == 0;
         }
         catch (EntryPointNotFoundException)
         {

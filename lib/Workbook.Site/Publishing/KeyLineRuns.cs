@@ -20,17 +20,18 @@ internal static class KeyLineRuns
     /// <summary>Moves the result of each copy into that of its original.</summary>
     public static NotebookRun MergeCopies(Notebook withCopies, NotebookRun run)
     {
-        var copies = (
-            from cell in withCopies.Cells
-            where cell.CopyOf is not null
-            join result in run.Cells on cell.Id equals result.CellId
-            select (cell.CopyOf!, result)).ToDictionary();
-        return run with { Cells = [.. run.Cells.Where(cell => !copies.ContainsValue(cell)).Select(MergeCopy)] };
+        var copies = from cell in withCopies.Cells
+                     where cell.CopyOf is not null
+                     join result in run.Cells on cell.Id equals result.CellId
+                     select (OriginalId: cell.CopyOf!, Result: result);
+        var copiesByOriginalId = copies.ToDictionary(copy => copy.OriginalId, copy => copy.Result);
+        var originals = run.Cells.Where(cell => !copiesByOriginalId.ContainsValue(cell));
+        return run with { Cells = [.. originals.Select(MergeCopy)] };
 
         CellRun MergeCopy(CellRun original)
         {
             if (original.Outcome == CellOutcome.Failed) return original;
-            if (!copies.TryGetValue(original.CellId, out var copy)) return original;
+            if (!copiesByOriginalId.TryGetValue(original.CellId, out var copy)) return original;
             return copy.Outcome == CellOutcome.Failed
                 ? original with { Outcome = copy.Outcome, Reason = $"It fails without the key line. {copy.Reason}" }
                 : original with { WithoutKeyLine = copy.Outputs };

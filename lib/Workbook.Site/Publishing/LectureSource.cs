@@ -13,12 +13,12 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 internal sealed class LectureSource(RenderOptions options, Course course, ContentCache cache, RunNotebook runNotebook)
 {
-    private const string Cards = "cards";
-    private const string Runs = "runs";
-    private const string Facts = "facts";
+    private const string CardsKind = "cards";
+    private const string RunsKind = "runs";
+    private const string FactsKind = "facts";
 
     /// <summary>Runs that lack a dataset. Only a render that retries nothing reads them.</summary>
-    private const string RunsOnSamples = "runs-on-samples";
+    private const string SampleRunsKind = "runs-on-samples";
 
     private readonly NotebookKeys _keys = new(course);
 
@@ -26,24 +26,27 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     /// The cache for runs with skipped cells. It lasts one day, because the missing package may be
     /// available tomorrow.
     /// </summary>
-    private static string RunsOfToday => $"{Runs}-{DateTime.UtcNow:yyyy-MM-dd}";
+    private static string TodaysRunsKind => $"{RunsKind}-{DateTime.UtcNow:yyyy-MM-dd}";
 
     /// <summary>An unchanged notebook from the cache; null when any of its text is new.</summary>
-    public RenderedLecture? Remembered(NotebookText text)
+    public RenderedLecture? FindCached(NotebookText text)
     {
         try
         {
-            var key = _keys.Of(text);
-            if (FindRun(key) is not var (kind, run)) return null;
-            var page = KeyOfPage(text, kind, key);
-            if (cache.Read(Facts, page) is not { } facts || cache.Read(Cards, page) is not { } card) return null;
-            var kept = JsonSerializer.Deserialize(facts, CacheJson.Default.LectureFacts)!;
+            var runKey = _keys.ComputeKey(text);
+            if (FindRun(runKey) is not { } run) return null;
+
+            var pageKey = KeyOfPage(text, run.Kind, runKey);
+            if (cache.Read(FactsKind, pageKey) is not { } factsJson) return null;
+            if (cache.Read(CardsKind, pageKey) is not { } cardJson) return null;
+
+            var storedFacts = JsonSerializer.Deserialize(factsJson, CacheJson.Default.LectureFacts)!;
+            var card = JsonSerializer.Deserialize(cardJson, CacheJson.Default.LectureCard)!;
             return new RenderedLecture(
-                text.File, JsonSerializer.Deserialize(card, CacheJson.Default.LectureCard)!, page,
-                () => (text.Read(), run()), [], true, TimeSpan.Zero)
+                text.File, card, pageKey, () => (text.Read(), run.Read()), Failures: [], FromCache: true, TimeSpan.Zero)
             {
-                Facts = kept.Facts,
-                RunWarnings = kept.RunWarnings ?? [],
+                Facts = storedFacts.Facts,
+                RunWarnings = storedFacts.RunWarnings ?? [],
             };
         }
         catch (Exception error) when (error is NotebookException
@@ -56,9 +59,9 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     }
 
     /// <summary>A notebook that has not run yet: it has only its card.</summary>
-    public static RenderedLecture Waiting(NotebookText text)
+    public static RenderedLecture CreatePending(NotebookText text)
     {
-        var card = LectureReader.CreateErrorCard(text.Name);
+        var card = LectureReader.CreatePlaceholderCard(text.Name);
         try
         {
             card = CardOf(text);
@@ -68,7 +71,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             // Its run reports the reason. Until then, only its name is known.
         }
 
-        return new RenderedLecture(text.File, card, null, null, [], false, TimeSpan.Zero);
+        return RenderedLecture.WithoutRun(text.File, card);
     }
 
     /// <summary>Runs a notebook, unless its run is cached. Failures are in the result.</summary>
@@ -79,46 +82,55 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         var paths = new PrivatePaths(options.Root);
         try
         {
-            if (CoursePage.Reserved.TryGetValue(text.Name, out var place))
+            if (CoursePage.Reserved.TryGetValue(text.Name, out var reservedPage))
                 throw new NotebookException(
-                    $"{text.Label} would take the place of {place}; give the notebook another name.");
-            var key = _keys.Of(text);
+                    $"{text.Label} would take the place of {reservedPage}; give the notebook another name.");
+
+            var runKey = _keys.ComputeKey(text);
             var notebook = text.Read();
             var card = CardOf(text);
-            var cached = FindRun(key)?.Read();
-            var result = cached ?? await RunCellsAsync(notebook, paths, progress, cancellationToken);
+            var cachedRun = FindRun(runKey)?.Read();
+            var result = cachedRun ?? await RunCellsAsync(notebook, paths, progress, cancellationToken);
             card = LectureReader.WithRun(card, result);
             var facts = CourseFact.Of(notebook, result);
-            var failures = Failures(text, result);
+            var failures = DescribeFailures(text, result);
             var missingData = FindMissingData(text, result);
             var lecture = new RenderedLecture(
-                file, card, null, () => (notebook, result), failures, cached is not null, result.Elapsed)
+                file,
+                card,
+                Key: null,
+                Content: () => (notebook, result),
+                failures,
+                FromCache: cachedRun is not null,
+                result.Elapsed)
             {
                 Facts = facts,
                 RunWarnings = [.. missingData, .. FindSkippedCells(text, result).Take(1)],
             };
             if (failures.Count > 0) return lecture;
 
-            var kind = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? RunsOfToday : Runs;
-            if (missingData.Count > 0) kind = RunsOnSamples;
-            if (cached is null) cache.Write(kind, key, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
+            var kind = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? TodaysRunsKind : RunsKind;
+            if (missingData.Count > 0) kind = SampleRunsKind;
+            if (cachedRun is null)
+                cache.Write(kind, runKey, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
             // The same code may give another page next time, so this page gets no key.
-            if (kind == RunsOnSamples) return lecture;
+            if (kind == SampleRunsKind) return lecture;
 
-            var page = KeyOfPage(text, kind, key);
-            var kept = new LectureFacts(facts, [], lecture.RunWarnings);
-            cache.Write(Facts, page, JsonSerializer.Serialize(kept, CacheJson.Default.LectureFacts));
-            cache.Write(Cards, page, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
-            return lecture with { Key = page };
+            var pageKey = KeyOfPage(text, kind, runKey);
+            var storedFacts = new LectureFacts(facts, Mentions: [], lecture.RunWarnings);
+            cache.Write(FactsKind, pageKey, JsonSerializer.Serialize(storedFacts, CacheJson.Default.LectureFacts));
+            cache.Write(CardsKind, pageKey, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
+            return lecture with { Key = pageKey };
         }
         catch (Exception error) when (error is NotebookException
             or InvalidOperationException
             or IOException
             or UnauthorizedAccessException)
         {
-            var card = LectureReader.CreateErrorCard(text.Name);
-            return new RenderedLecture(file, card, null, null, [paths.Hide(error.Message)], false, TimeSpan.Zero)
+            var card = LectureReader.CreatePlaceholderCard(text.Name);
+            return RenderedLecture.WithoutRun(file, card) with
             {
+                Failures = [paths.Hide(error.Message)],
                 IsUnreadable = error is NotebookException,
             };
         }
@@ -128,14 +140,15 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     /// A notebook that this render was not asked for, with the page it has on the published site;
     /// null when it has none.
     /// </summary>
-    public RenderedLecture? Published(NotebookText text, SiteFolder folder)
+    public RenderedLecture? FindPublished(NotebookText text, SiteFolder folder)
     {
         var file = text.File;
         if (!folder.IsPublished || !File.Exists(Path.Combine(folder.Path, text.Name + ".html"))) return null;
-        var card = Waiting(text).Card;
+        var card = CreatePending(text).Card;
         var facts = new PublishedFacts(course).Read(folder.Path, card.Name) ?? new([], []);
-        return new RenderedLecture(file, card, null, null, [], true, TimeSpan.Zero)
+        return RenderedLecture.WithoutRun(file, card) with
         {
+            FromCache = true,
             KeepsPage = true,
             Facts = facts.Facts,
             Mentions = facts.Mentions,
@@ -152,13 +165,15 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         return new Recordings(course.Home).FillIn(notebook, KeyLineRuns.MergeCopies(withCopies, run));
     }
 
-    private (string Kind, Func<NotebookRun> Read)? FindRun(string key)
+    private (string Kind, Func<NotebookRun> Read)? FindRun(string runKey)
     {
-        string[] kinds = options.RetriesFailures ? [Runs, RunsOfToday] : [Runs, RunsOfToday, RunsOnSamples];
+        List<string> kinds = [RunsKind, TodaysRunsKind];
+        if (!options.RetriesFailures) kinds.Add(SampleRunsKind);
+
         foreach (var kind in kinds)
         {
-            if (cache.Find(kind, key) is { } json)
-                return (kind, () => JsonSerializer.Deserialize(json(), CacheJson.Default.NotebookRun)!);
+            if (cache.Find(kind, runKey) is { } readJson)
+                return (kind, () => JsonSerializer.Deserialize(readJson(), CacheJson.Default.NotebookRun)!);
         }
 
         return null;
@@ -192,9 +207,9 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     /// One sentence per failed cell. Only code cells are counted, as in stack traces and
     /// <c>workbook run</c>.
     /// </summary>
-    private static List<string> Failures(NotebookText text, NotebookRun run) =>
+    private static List<string> DescribeFailures(NotebookText text, NotebookRun run) =>
         [.. run.Cells.Index().Where(cell => cell.Item.Outcome == CellOutcome.Failed)
-            .Select(cell => $"{text.Label}, cell {cell.Index + 1}: {Why(cell.Item)}")];
+            .Select(cell => $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)}")];
 
     private static List<string> FindMissingData(NotebookText text, NotebookRun run) =>
     [
@@ -208,9 +223,9 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     private static IEnumerable<string> FindSkippedCells(NotebookText text, NotebookRun run) =>
         from cell in run.Cells.Index()
         where cell.Item is { Outcome: CellOutcome.Skipped, RecordedOn: null }
-        select $"{text.Label}, cell {cell.Index + 1}: {Why(cell.Item)} Try again with --no-cache.";
+        select $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)} Try again with --no-cache.";
 
-    private static string Why(CellRun cell)
+    private static string DescribeReason(CellRun cell)
     {
         if (cell.Reason is { Length: > 0 } reason) return reason;
         var error = cell.Outputs.OfType<ErrorOutput>().FirstOrDefault();

@@ -19,31 +19,32 @@ namespace Workbook.Site.Publishing;
 /// </remarks>
 internal sealed partial class NotebookKeys(Course course)
 {
-    private const long Huge = 64 << 20;
+    private const long MaxHashedBytes = 64 << 20;
 
     /// <summary>The folders that builds and renders write.</summary>
-    private static readonly string[] Outputs = ["bin", "obj", "site", "node_modules", "TestResults"];
+    private static readonly string[] OutputFolders = ["bin", "obj", "site", "node_modules", "TestResults"];
 
     /// <summary>The parts of <c>data/</c> that count only if a cell names them.</summary>
-    private static readonly string[] OnlyForPages = ["glossary", "guides", "course", "fonts", "pictures", "NOTICES.md"];
+    private static readonly string[] PageOnlyEntries =
+        ["glossary", "guides", "course", "fonts", "pictures", "NOTICES.md"];
 
-    private static readonly string ProgramCode =
-        $"{CodeOf(typeof(NotebookKeys).Assembly.Location) ?? typeof(NotebookKeys).Module.ModuleVersionId}";
+    private static readonly string ProgramCodeId =
+        (ReadCodeId(typeof(NotebookKeys).Assembly.Location) ?? typeof(NotebookKeys).Module.ModuleVersionId).ToString();
 
     private readonly ConcurrentDictionary<string, Lazy<string>> _hashes = new(StringComparer.Ordinal);
 
     /// <summary>The text between two quotes.</summary>
     [GeneratedRegex("""(?<=")([^"\\\r\n]{1,300})(?=")""")]
-    private static partial Regex Literals();
+    private static partial Regex LiteralRegex();
 
     /// <summary>A script's directive that names another file.</summary>
     [GeneratedRegex("""^\s*#(?:load|r)\s+"([^"\r\n]+)""", RegexOptions.Multiline)]
-    private static partial Regex Directives();
+    private static partial Regex DirectiveRegex();
 
     /// <summary>The key of one notebook.</summary>
     /// <exception cref="NotebookException">The notebook can't be read.</exception>
     /// <exception cref="IOException">Something that it names can't be read.</exception>
-    public string Of(NotebookText notebook)
+    public string ComputeKey(NotebookText notebook)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(notebook.File))!;
         var content = notebook.Read();
@@ -53,7 +54,7 @@ internal sealed partial class NotebookKeys(Course course)
             select $"{cell.Id} {cell.Language} {string.Join(' ', cell.Tags)}\n{cell.Source}");
         var parts = new List<string>
         {
-            ProgramCode,
+            ProgramCodeId,
             typeof(CellOutput).Module.ModuleVersionId.ToString(),
             Environment.Version.ToString(),
             course.PublicPath(notebook.File),
@@ -62,15 +63,17 @@ internal sealed partial class NotebookKeys(Course course)
         if (code.Length == 0) return TextHash.Of(string.Join('\n', parts));
 
         var isLecture = folder == course.Lectures;
-        var data = Path.Combine(isLecture ? course.Home : course.Root, "data");
-        parts.Add(HashOnce($"unnamed {data}", () => HashOfFolder(data, isNamed: false)));
+        var dataFolder = Path.Combine(isLecture ? course.Home : course.Root, "data");
+        parts.Add(HashOnce($"unnamed {dataFolder}", () => HashOfFolder(dataFolder, isNamedByCell: false)));
         if (!isLecture) parts.Add(HashOnce("data files", () => HashFiles(DataFiles.Find(course))));
         if (!isLecture && DataFiles.ReadsMarkdown(content))
             parts.Add(HashOnce("Markdown files", () => HashFiles(DataFiles.FindMarkdown(course))));
         // An instructor's notebook names the library without its path.
         if (!course.IsWorkbook || code.Contains($"\"{LibraryFiles.Workbook}.dll", StringComparison.Ordinal))
             parts.Add(HashOf(LibraryFiles.In(course.Home)));
-        parts.AddRange(WithLoaded([.. Named(code, folder)]).Select(path => path + " " + HashOf(path)));
+
+        var paths = AddLoadedFiles([.. FindNamedPaths(code, folder)]);
+        parts.AddRange(paths.Select(path => path + " " + HashOf(path)));
         parts.AddRange(OutsideCell.AvailableServers(code));
         return TextHash.Of(string.Join('\n', parts));
     }
@@ -79,48 +82,56 @@ internal sealed partial class NotebookKeys(Course course)
     /// The module's own id changes with each embedded style. The id of its symbols is a hash of
     /// only the sources, the references and the compiler's options.
     /// </summary>
-    internal static Guid? CodeOf(string assembly)
+    internal static Guid? ReadCodeId(string assembly)
     {
         using var reader = new PEReader(File.OpenRead(assembly));
-        return reader.ReadDebugDirectory().Where(entry => entry.IsPortableCodeView)
-            .Select(entry => (Guid?)reader.ReadCodeViewDebugDirectoryData(entry).Guid).FirstOrDefault();
+        foreach (var entry in reader.ReadDebugDirectory())
+        {
+            if (entry.IsPortableCodeView) return reader.ReadCodeViewDebugDirectoryData(entry).Guid;
+        }
+
+        return null;
     }
 
-    private IEnumerable<string> Named(string code, string folder) =>
-        Literals().Matches(code)
+    private IEnumerable<string> FindNamedPaths(string code, string folder) =>
+        LiteralRegex().Matches(code)
             .Select(match => match.Groups[1].Value)
             .Distinct(StringComparer.Ordinal)
-            .Select(literal => PathOf(literal, folder))
+            .Select(literal => ResolvePath(literal, folder))
             .OfType<string>()
             .Order(StringComparer.Ordinal);
 
     /// <summary>Adds the files that scripts among the paths load, at any depth.</summary>
-    private List<string> WithLoaded(List<string> paths)
+    private List<string> AddLoadedFiles(List<string> paths)
     {
-        for (var next = 0; next < paths.Count; next++)
+        for (var index = 0; index < paths.Count; index++)
         {
-            var script = new FileInfo(paths[next]);
-            if (script is not { Extension: ".csx" or ".cs", Exists: true, Length: > 0 and < Huge }) continue;
-            var loaded = Directives().Matches(File.ReadAllText(script.FullName))
-                .Select(match => PathOf(match.Groups[1].Value, script.DirectoryName!));
-            paths.AddRange([.. loaded.OfType<string>().Except(paths)]);
+            var script = new FileInfo(paths[index]);
+            if (script.Extension is not (".csx" or ".cs") || !script.Exists) continue;
+            if (script.Length is 0 or >= MaxHashedBytes) continue;
+
+            var loadedPaths = DirectiveRegex().Matches(File.ReadAllText(script.FullName))
+                .Select(match => ResolvePath(match.Groups[1].Value, script.DirectoryName!));
+            paths.AddRange([.. loadedPaths.OfType<string>().Except(paths)]);
         }
 
         return paths;
     }
 
-    private string? PathOf(string literal, string folder)
+    private string? ResolvePath(string literal, string folder)
     {
         if (literal.Contains('\0', StringComparison.Ordinal)) return null;
         var path = Path.GetFullPath(literal, folder);
         if (File.Exists(path)) return path;
-        return literal.Contains('/', StringComparison.Ordinal) && Directory.Exists(path) && IsHere(path) ? path : null;
+
+        var namesFolder = literal.Contains('/', StringComparison.Ordinal) && Directory.Exists(path);
+        return namesFolder && IsInCourse(path) ? path : null;
     }
 
     private bool IsForPages(FileSystemInfo entry) => entry.Name == "README.md"
-        || OnlyForPages.Contains(Path.GetRelativePath(Path.Combine(course.Home, "data"), entry.FullName));
+        || PageOnlyEntries.Contains(Path.GetRelativePath(Path.Combine(course.Home, "data"), entry.FullName));
 
-    private bool IsHere(string path) =>
+    private bool IsInCourse(string path) =>
         (path + Path.DirectorySeparatorChar)
             .StartsWith(course.Root + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
@@ -144,28 +155,29 @@ internal sealed partial class NotebookKeys(Course course)
 
     private string HashOf(string path) => HashOnce(path, () =>
     {
-        if (Directory.Exists(path)) return HashOfFolder(path, isNamed: true);
+        if (Directory.Exists(path)) return HashOfFolder(path, isNamedByCell: true);
         if (!File.Exists(path)) return "missing";
 
-        // A library may call others that lie beside it.
-        return path.EndsWith(".dll", StringComparison.OrdinalIgnoreCase)
-            ? string.Concat(Directory.EnumerateFiles(Path.GetDirectoryName(path)!, "*.dll")
-                .Order(StringComparer.Ordinal)
-                .Select(HashOfFile))
-            : HashOfFile(path);
+        if (!path.EndsWith(".dll", StringComparison.OrdinalIgnoreCase)) return HashOfFile(path);
+
+        // A library may call others in its folder.
+        var libraries = Directory.EnumerateFiles(Path.GetDirectoryName(path)!, "*.dll").Order(StringComparer.Ordinal);
+        return string.Concat(libraries.Select(HashOfFile));
     });
 
-    private string HashOfFolder(string folder, bool isNamed)
+    private string HashOfFolder(string folder, bool isNamedByCell)
     {
         if (!Directory.Exists(folder)) return "missing";
         var entries = new DirectoryInfo(folder).EnumerateFileSystemInfos()
-            .Where(entry => !entry.Name.StartsWith('.') && !Outputs.Contains(entry.Name) && entry.LinkTarget is null)
-            .Where(entry => isNamed || !IsForPages(entry))
+            .Where(entry => !entry.Name.StartsWith('.') && !OutputFolders.Contains(entry.Name))
+            .Where(entry => entry.LinkTarget is null)
+            .Where(entry => isNamedByCell || !IsForPages(entry))
             .OrderBy(entry => entry.Name, StringComparer.Ordinal)
-            .Select(entry => entry.Name + " " + (entry is DirectoryInfo
-                ? HashOfFolder(entry.FullName, isNamed)
-                : HashOfFile(entry.FullName)));
+            .Select(entry => entry.Name + " " + HashEntry(entry));
         return TextHash.Of(string.Join('\n', entries));
+
+        string HashEntry(FileSystemInfo entry) =>
+            entry is DirectoryInfo ? HashOfFolder(entry.FullName, isNamedByCell) : HashOfFile(entry.FullName);
     }
 
     /// <summary>
@@ -175,7 +187,8 @@ internal sealed partial class NotebookKeys(Course course)
     private string HashOfFile(string file)
     {
         var info = new FileInfo(file);
-        if (info.Length is 0 or > Huge || !IsHere(file)) return $"{info.Length} {info.LastWriteTimeUtc.Ticks}";
+        if (info.Length is 0 or > MaxHashedBytes || !IsInCourse(file))
+            return $"{info.Length} {info.LastWriteTimeUtc.Ticks}";
         using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         return Convert.ToHexStringLower(SHA256.HashData(stream));
     }

@@ -20,7 +20,7 @@ internal sealed partial class NotebookText(string file, Course course)
 {
     private readonly Lazy<byte[]> _bytes = new(() => course.HasSolutions || SourcePlace.IsGuide(file)
         ? NotebookFile.ReadConverted(file)
-        : WithoutSolutions(file));
+        : ReadWithoutSolutions(file));
 
     public string File => file;
 
@@ -40,8 +40,9 @@ internal sealed partial class NotebookText(string file, Course course)
     /// notebook.</exception>
     public Notebook Read()
     {
-        var cells = ReadCells();
-        return new(file, [.. cells.Take(1).Select(WithoutFrontMatter), .. cells.Skip(1)]);
+        var cells = ReadCells().ToArray();
+        if (cells.Length > 0) cells[0] = WithoutFrontMatter(cells[0]);
+        return new(file, cells);
     }
 
     /// <summary>Whether its front matter says <c>draft: true</c>.</summary>
@@ -49,8 +50,9 @@ internal sealed partial class NotebookText(string file, Course course)
     {
         try
         {
-            return ReadCells() is [{ Kind: not CellKind.Code } first, ..]
-                && FrontMatter().Match(first.Source).Groups["draft"].Success;
+            var cells = ReadCells();
+            if (cells.Count == 0 || cells[0].Kind == CellKind.Code) return false;
+            return FrontMatterRegex().Match(cells[0].Source).Groups["draft"].Success;
         }
         catch (NotebookException)
         {
@@ -58,24 +60,33 @@ internal sealed partial class NotebookText(string file, Course course)
         }
     }
 
-    private IReadOnlyList<Cell> ReadCells() => IsMarkdown
-        ? [new Cell("text", CellKind.Markdown, NotebookFile.Decode(file, Bytes).ReplaceLineEndings("\n"), [])]
-        : NotebookFile.Read(file, Bytes).Cells;
+    private IReadOnlyList<Cell> ReadCells()
+    {
+        if (!IsMarkdown) return NotebookFile.Read(file, Bytes).Cells;
+
+        var text = NotebookFile.Decode(file, Bytes).ReplaceLineEndings("\n");
+        return [new Cell("text", CellKind.Markdown, text, Tags: [])];
+    }
 
     /// <summary>Other tools begin a page with settings in YAML. Only their title is used.</summary>
     private Cell WithoutFrontMatter(Cell cell)
     {
-        if (cell.Kind == CellKind.Code || FrontMatter().Match(cell.Source) is not { Success: true } matter) return cell;
+        if (cell.Kind == CellKind.Code) return cell;
+
+        var frontMatter = FrontMatterRegex().Match(cell.Source);
+        if (!frontMatter.Success) return cell;
+
         // Blank lines take the settings' place, so that warnings name the right lines.
-        var rest = new string('\n', matter.ValueSpan.Count('\n')) + cell.Source[matter.Length..];
-        if (matter.Groups["draft"].Success)
+        var rest = new string('\n', frontMatter.ValueSpan.Count('\n')) + cell.Source[frontMatter.Length..];
+        if (frontMatter.Groups["draft"].Success)
             throw new NotebookException($"{Label} is a draft; remove “draft: true”, or leave the page out.");
-        var title = Scalar(matter.Groups["title"].Value).ReplaceLineEndings(" ").Trim();
+
+        var title = ParseScalar(frontMatter.Groups["title"].Value).ReplaceLineEndings(" ").Trim();
         var needsHeading = title.Length > 0 && !rest.TrimStart().StartsWith($"# {title}", StringComparison.Ordinal);
         return cell with { Kind = CellKind.Markdown, Source = needsHeading ? $"# {title}{rest}" : rest };
     }
 
-    private static string Scalar(string yaml)
+    private static string ParseScalar(string yaml)
     {
         try
         {
@@ -89,34 +100,41 @@ internal sealed partial class NotebookText(string file, Course course)
     }
 
     [GeneratedRegex(
-        @"\A--- *\n(?=(#.*\n|\n)*[\w-]+:)(?>title:(?<title>.*(\n .*)*)\n|(?<draft>draft: *true)?.*\n)*?--- *$",
-        RegexOptions.Multiline)]
-    private static partial Regex FrontMatter();
+        """
+        \A---[ ]*\n
+        (?= (\#.*\n|\n)* [\w-]+: )              # after comments and blank lines, a key must follow
+        (?> title:(?<title>.*(\n[ ].*)*)\n      # the title, with its indented lines
+          | (?<draft>draft:[ ]*true)?.*\n       # any other line
+        )*?
+        ---[ ]*$
+        """,
+        RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex FrontMatterRegex();
 
     [GeneratedRegex(@"\A(\s|#!.*\n)*//\s*solution\b", RegexOptions.IgnoreCase)]
-    private static partial Regex SolutionLine();
+    private static partial Regex SolutionLineRegex();
 
-    private static byte[] WithoutSolutions(string file)
+    private static byte[] ReadWithoutSolutions(string file)
     {
         var root = NotebookJson.Parse(file, NotebookFile.Decode(file, NotebookFile.ReadConverted(file)));
-        foreach (var (at, cell) in NotebookJson.Cells(file, root).Index().Reverse())
+        foreach (var (index, cell) in NotebookJson.Cells(file, root).Index().Reverse())
         {
             // Saved outputs may show what a solution has computed.
-            if (cell.Kind == CellKind.Code) root["cells"]![at]!["outputs"] = new JsonArray();
+            if (cell.Kind == CellKind.Code) root["cells"]![index]!["outputs"] = new JsonArray();
             var isTagged = cell.Tags.Any(tag => tag.ToLowerInvariant() is CellTag.Solution or "solutions");
-            if (isTagged || SolutionLine().IsMatch(cell.Source))
-                root["cells"]!.AsArray().RemoveAt(at);
+            if (isTagged || SolutionLineRegex().IsMatch(cell.Source))
+                root["cells"]!.AsArray().RemoveAt(index);
             else if (cell.Source.Contains("BEGIN SOLUTION", StringComparison.Ordinal))
-                throw new NotebookException(
-                    $"{file}, cell {at + 1} would publish a solution; move that into a cell with the tag “solution”.");
+                throw new NotebookException($"{file}, cell {index + 1} would publish a solution; "
+                    + "move that into a cell with the tag “solution”.");
         }
 
-        var json = new JsonSerializerOptions
+        var options = new JsonSerializerOptions
         {
             WriteIndented = true,
             IndentSize = 1,
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         };
-        return Encoding.UTF8.GetBytes(root.ToJsonString(json));
+        return Encoding.UTF8.GetBytes(root.ToJsonString(options));
     }
 }

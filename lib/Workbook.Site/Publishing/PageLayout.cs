@@ -19,17 +19,24 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
     public Course Course { get; } = course;
 
     /// <summary>A notebook's page.</summary>
-    public async Task<LaidOutPage> OfLectureAsync(SiteMap site, LectureCard card, Notebook notebook, NotebookRun run)
+    public async Task<LaidOutPage> LayOutLectureAsync(
+        SiteMap site, LectureCard card, Notebook notebook, NotebookRun run)
     {
         // Our lectures are English in any course, and our glossary explains only their words.
         if (Course.IsLecture(notebook.Path) && !Course.IsWorkbook)
             site = site with { Cover = site.Cover with { Language = "en" } };
         // In a guide, words such as "term" and "commit" have their everyday meanings.
-        var words = Course.IsFromWorkbook(notebook.Path) && !Course.IsGuide(notebook.Path) ? _words.Value : null;
-        var page = LectureReader.CreatePage(card, notebook, run, Names(site), _links, words, Course);
+        var usesGlossary = Course.IsFromWorkbook(notebook.Path) && !Course.IsGuide(notebook.Path);
+        var words = usesGlossary ? _words.Value : null;
+        var page = LectureReader.CreatePage(card, notebook, run, ListLectureNames(site), _links, words, Course);
+
         var parts = new SharedParts();
-        var pack = page.Practice.Count > 0 ? parts.AddHtmlScript(await PageRenderer.RenderQuestionsAsync(page)) : null;
-        page = page with { Tasks = page.Tasks! with { Pack = pack } };
+        if (page.Practice.Count > 0)
+        {
+            var questionsFile = parts.AddHtmlScript(await PageRenderer.RenderQuestionsAsync(page));
+            page = page with { Tasks = page.Tasks! with { Pack = questionsFile } };
+        }
+
         return new LaidOutPage(await PageRenderer.RenderAsync(site, page), page.Search, page.Mentions)
         {
             Scripts = page.Scripts.Concat(parts.Scripts).ToDictionary(),
@@ -42,16 +49,26 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
     /// <param name="path">The file, from the repository's folder on.</param>
     /// <param name="code">Its text.</param>
     /// <param name="users">The lectures that link to it.</param>
-    /// <param name="linked">The texts that are published with a guide, by their paths.</param>
-    public async Task<LaidOutPage> OfSourceAsync(
-        SiteMap site, string path, string code, IReadOnlyList<LectureCard> users, Dictionary<string, string> linked)
+    /// <param name="linkedTexts">The texts that are published with a guide, by their paths.</param>
+    public async Task<LaidOutPage> LayOutSourceAsync(
+        SiteMap site,
+        string path,
+        string code,
+        IReadOnlyList<LectureCard> users,
+        Dictionary<string, string> linkedTexts)
     {
-        var page = SourcePlace.IsGuide(path) ? GuideReader.Read(path, code, Names(site), Course, linked)
-            : Path.GetExtension(path) == ".cs" && Course.Locate(path).Folder == Course.Home
-                ? _sources.Read(path, code)
-            : SourcePage.FromPlainText(path, code);
-        return new LaidOutPage(await PageRenderer.RenderSourceAsync(site, page, users), page.Search, []);
+        var page = ReadPage();
+        return new LaidOutPage(await PageRenderer.RenderSourceAsync(site, page, users), page.Search, Mentions: []);
+
+        SourcePage ReadPage()
+        {
+            if (SourcePlace.IsGuide(path))
+                return GuideReader.Read(path, code, ListLectureNames(site), Course, linkedTexts);
+
+            var isWorkbookCode = Path.GetExtension(path) == ".cs" && Course.Locate(path).Folder == Course.Home;
+            return isWorkbookCode ? _sources.Read(path, code) : SourcePage.FromPlainText(path, code);
+        }
     }
 
-    private static IEnumerable<string> Names(SiteMap site) => site.Lectures.Select(card => card.Name);
+    private static IEnumerable<string> ListLectureNames(SiteMap site) => site.Lectures.Select(card => card.Name);
 }

@@ -25,25 +25,27 @@ internal static class PagePack
         CancellationToken cancellationToken)
     {
         var contents = await Task.WhenAll(files.Select(file => ReadAsync(file.File, cancellationToken)));
-        var head = Encoding.UTF8.GetBytes(
+        var index = Encoding.UTF8.GetBytes(
             string.Join('\n', files.Zip(contents, (file, content) => $"{content.Length} {file.Name}")));
-        var length = new byte[sizeof(int)];
-        BinaryPrimitives.WriteInt32LittleEndian(length, head.Length);
-        using var packed = new MemoryStream();
-        await using (var zip = new GZipStream(packed, level, leaveOpen: true))
+        var indexLength = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(indexLength, index.Length);
+
+        using var buffer = new MemoryStream();
+        await using (var zip = new GZipStream(buffer, level, leaveOpen: true))
         {
-            foreach (var piece in new[] { length, head }.Concat(contents))
-                await zip.WriteAsync(piece, cancellationToken);
+            await zip.WriteAsync(indexLength, cancellationToken);
+            await zip.WriteAsync(index, cancellationToken);
+            foreach (var content in contents) await zip.WriteAsync(content, cancellationToken);
         }
 
-        return [.. packed.ToArray()
+        return [.. buffer.ToArray()
             .Chunk(PartBytes)
-            .Select((part, place) => $"workbookFiles(\"{name}\", {place}, \"{Convert.ToBase64String(part)}\");")];
+            .Select((part, number) => $"workbookFiles(\"{name}\", {number}, \"{Convert.ToBase64String(part)}\");")];
     }
 
     /// <summary>Names each script after its pack: <c>name-1</c>, <c>name-2</c>, …</summary>
-    public static IEnumerable<(string Name, string Text)> Named(IReadOnlyList<string> scripts) =>
-        from pack in scripts.GroupBy(script => script[..script.IndexOf(',')].Split('"')[1])
+    public static IEnumerable<(string Name, string Text)> NameScripts(IReadOnlyList<string> scripts) =>
+        from pack in scripts.GroupBy(PackNameOf)
         from part in pack.Index()
         select ($"{pack.Key}-{part.Index + 1}", part.Item + "\n");
 
@@ -51,8 +53,15 @@ internal static class PagePack
     public static async Task WriteAsync(
         string folder, IReadOnlyList<string> scripts, CancellationToken cancellationToken)
     {
-        foreach (var (name, text) in Named(scripts))
+        foreach (var (name, text) in NameScripts(scripts))
             await File.WriteAllTextAsync(Path.Combine(folder, name + ".js"), text, cancellationToken);
+    }
+
+    /// <summary>The pack's name is the first argument in the script, in quotes.</summary>
+    private static string PackNameOf(string script)
+    {
+        var callUpToComma = script[..script.IndexOf(',')];
+        return callUpToComma.Split('"')[1];
     }
 
     private static async Task<byte[]> ReadAsync(string file, CancellationToken cancellationToken)

@@ -12,17 +12,17 @@ namespace Workbook.Site.Publishing;
 /// <param name="Texts">The texts about the course.</param>
 internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout Layout, CourseTexts Texts)
 {
-    private const string Pages = "pages";
-    private const string Besides = "besides";
+    private const string PagesKind = "pages";
+    private const string MetadataKind = "besides";
 
     /// <summary>
     /// Stands for <see cref="SiteMap.Runner"/> during layout. The real addresses are known only
     /// when the browser program is built, and a page must not wait for that or be laid out again.
     /// </summary>
-    private const string Blank = "addresses-of-the-runner";
+    private const string RunnerPlaceholder = "addresses-of-the-runner";
 
     /// <summary>Stands for the address of the notebook as a script during layout.</summary>
-    private const string NotebookBlank = " data-script=\"address-of-the-notebook\"";
+    private const string NotebookPlaceholder = " data-script=\"address-of-the-notebook\"";
 
     /// <summary>The scripts that run cells; none while they are missing.</summary>
     public IReadOnlyList<string> Runner { get; init; } = [];
@@ -36,20 +36,20 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     /// <summary>The information about the whole site, as far as the lectures have run.</summary>
     /// <param name="lectures">The lectures, in reading order.</param>
     /// <param name="runsCells">Whether the pages can run their cells, now or later.</param>
-    public SiteMap MapOf(IReadOnlyList<RenderedLecture> lectures, bool runsCells)
+    public SiteMap CreateSiteMap(IReadOnlyList<RenderedLecture> lectures, bool runsCells)
     {
-        var course = new CourseWriter(lectures, Texts);
+        var courseWriter = new CourseWriter(lectures, Texts);
         LectureCard[] cards = [.. lectures.Select(lecture => lecture.Card)];
         return new SiteMap(cards, SiteAssets.Version)
         {
             Cover = Texts.Course.Cover,
-            Examples = Texts.Links(CourseLink.Examples, cards),
-            Readers = Texts.Links(CourseLink.Readers, cards),
-            ExampleCode = Texts.Links(CourseLink.ExampleCode, cards),
-            Course = course.Pages,
-            Threads = course.Threads,
-            Mistakes = course.Mistakes,
-            Runner = runsCells ? [Blank] : [],
+            Examples = Texts.GetLinks(CourseLink.Examples, cards),
+            Readers = Texts.GetLinks(CourseLink.Readers, cards),
+            ExampleCode = Texts.GetLinks(CourseLink.ExampleCode, cards),
+            Course = courseWriter.Pages,
+            Threads = courseWriter.Threads,
+            Mistakes = courseWriter.Mistakes,
+            Runner = runsCells ? [RunnerPlaceholder] : [],
         };
     }
 
@@ -58,34 +58,39 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     public async Task<(RenderedLecture Lecture, LaidOutPage Page)> WriteAsync(SiteMap site, RenderedLecture lecture)
     {
         var name = lecture.Card.Name + ".html";
-        var content = lecture.Key is null ? null
+        var cacheKey = lecture.Key is null
+            ? null
             : $"page {lecture.Key} {KeyOf(site)} {Texts.Glossary?.Version} {site.WhyNoRunner}";
         try
         {
-            if (lecture.Content is { } read) return (lecture, await WriteAsync(name, content, () => LayOut(read())));
+            if (lecture.Content is { } readContent)
+            {
+                var page = await WriteAsync(name, cacheKey, () => LayOut(readContent()));
+                return (lecture, page);
+            }
         }
         catch (SiteException error)
         {
-            lecture = lecture.And([new PrivatePaths(Layout.Course.Root).Hide(error.Message)]);
+            lecture = lecture.WithFailures([new PrivatePaths(Layout.Course.Root).Hide(error.Message)]);
         }
 
-        var broken =
-            await PageRenderer.RenderAsync(site, LectureReader.CreateErrorPage(lecture.Card, lecture.Failures[^1]));
-        return (lecture, Write(name, new LaidOutPage(broken, [], [])));
+        var errorPage = LectureReader.CreateErrorPage(lecture.Card, lecture.Failures[^1]);
+        var errorHtml = await PageRenderer.RenderAsync(site, errorPage);
+        return (lecture, Write(name, new LaidOutPage(errorHtml, Search: [], Mentions: [])));
 
-        Task<LaidOutPage> LayOut((Notebook Notebook, NotebookRun Run) ran) =>
-            Layout.OfLectureAsync(site, lecture.Card, ran.Notebook, ran.Run);
+        Task<LaidOutPage> LayOut((Notebook Notebook, NotebookRun Run) source) =>
+            Layout.LayOutLectureAsync(site, lecture.Card, source.Notebook, source.Run);
     }
 
     /// <inheritdoc cref="WritePage"/>
-    public async Task<LaidOutPage> WriteAsync(string name, string? content, Func<Task<LaidOutPage>> layOut)
+    public async Task<LaidOutPage> WriteAsync(string name, string? cacheKey, Func<Task<LaidOutPage>> layOut)
     {
-        var key = content is null ? null : TextHash.Of($"{ProgramVersion.Id} {Layout.Course.Version} {content}");
-        var page = key is null ? null : Kept(key);
+        var keyHash = cacheKey is null ? null : TextHash.Of($"{ProgramVersion.Id} {Layout.Course.Version} {cacheKey}");
+        var page = keyHash is null ? null : ReadCachedPage(keyHash);
         if (page is null)
         {
             page = await LayOutAsync(name, layOut);
-            if (key is not null) Keep(page, key);
+            if (keyHash is not null) CachePage(page, keyHash);
         }
 
         return Write(name, page);
@@ -95,28 +100,32 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     public static void WriteFile(string path, string text)
     {
         var folder = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
-        var unfinished = Path.Combine(folder, $"{Guid.NewGuid():n}");
-        File.WriteAllText(unfinished, text);
-        BusyFiles.MoveFile(unfinished, path);
+        var temporaryFile = Path.Combine(folder, $"{Guid.NewGuid():n}");
+        File.WriteAllText(temporaryFile, text);
+        BusyFiles.MoveFile(temporaryFile, path);
     }
 
     /// <summary>The element of <c>HeadView.razor</c> that names the runner's scripts.</summary>
-    public static string RunnerElement(IReadOnlyList<string> runner) =>
+    public static string RenderRunnerElement(IReadOnlyList<string> runner) =>
         runner.Count == 0
             ? "<meta name=\"workbook-no-runner\" />"
             : $"<meta name=\"workbook-runner\" content=\"{string.Join(' ', runner)}\" />";
 
     /// <summary>The part of the site map that appears in a page, as a cache key.</summary>
-    public static string KeyOf(SiteMap site) =>
-        JsonSerializer.Serialize(
-            site.Lectures.Select(card => new[] { card.Name, card.Title })
-                .ToArray(), CacheJson.Default.StringArrayArray)
-        + string.Join(' ', site.Runner)
-        + string.Join(' ', site.Course.Select(page => page.Name)
-            .Concat(site.Threads.Select(thread => $"{thread.Name} {string.Join(' ', thread.Lectures)}")))
-        + string.Concat(site.Mistakes.Select(kind => kind.Name + string.Concat(kind.Items)))
-        + string.Concat(site.Examples)
-        + site.AssetVersion;
+    public static string KeyOf(SiteMap site)
+    {
+        var lectures = site.Lectures.Select(card => new[] { card.Name, card.Title }).ToArray();
+        var pages = site.Course.Select(page => page.Name);
+        var threads = site.Threads.Select(thread => $"{thread.Name} {string.Join(' ', thread.Lectures)}");
+        var mistakes = site.Mistakes.Select(kind => kind.Name + string.Concat(kind.Items));
+
+        return JsonSerializer.Serialize(lectures, CacheJson.Default.StringArrayArray)
+            + string.Join(' ', site.Runner)
+            + string.Join(' ', pages.Concat(threads))
+            + string.Concat(mistakes)
+            + string.Concat(site.Examples)
+            + site.AssetVersion;
+    }
 
     private static async Task<LaidOutPage> LayOutAsync(string name, Func<Task<LaidOutPage>> layOut)
     {
@@ -133,28 +142,30 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
 
     private LaidOutPage Write(string name, LaidOutPage page)
     {
-        var html = page.Html.Replace(RunnerElement([Blank]), RunnerElement(Runner), StringComparison.Ordinal) + Note;
-        html = Address.Locate(name, html);
-        if (html.Contains(NotebookBlank, StringComparison.Ordinal))
+        var placeholder = RenderRunnerElement([RunnerPlaceholder]);
+        var html = page.Html.Replace(placeholder, RenderRunnerElement(Runner), StringComparison.Ordinal) + Note;
+        html = Address.AddToPage(name, html);
+        if (html.Contains(NotebookPlaceholder, StringComparison.Ordinal))
         {
             var script = RunScripts.WriteNotebook(Folder, Path.ChangeExtension(name, ".ipynb"));
-            html = html.Replace(NotebookBlank, $" data-script=\"{script}\"", StringComparison.Ordinal);
+            html = html.Replace(NotebookPlaceholder, $" data-script=\"{script}\"", StringComparison.Ordinal);
         }
 
-        foreach (var (file, text) in page.Scripts.Append(new(name, html))) WriteFile(Path.Combine(Folder, file), text);
+        foreach (var (file, text) in page.Scripts) WriteFile(Path.Combine(Folder, file), text);
+        WriteFile(Path.Combine(Folder, name), html);
         return page with { Html = html };
     }
 
     /// <summary>
     /// The page that an earlier render has kept under a key; null when it has kept none.
     /// </summary>
-    private LaidOutPage? Kept(string key)
+    private LaidOutPage? ReadCachedPage(string keyHash)
     {
         try
         {
-            return Cache.Read(Pages, key) is { } html && Cache.Read(Besides, key) is { } besides
-                ? JsonSerializer.Deserialize(besides, CacheJson.Default.LaidOutPage)! with { Html = html }
-                : null;
+            if (Cache.Read(PagesKind, keyHash) is not { } html) return null;
+            if (Cache.Read(MetadataKind, keyHash) is not { } metadata) return null;
+            return JsonSerializer.Deserialize(metadata, CacheJson.Default.LaidOutPage)! with { Html = html };
         }
         catch (JsonException)
         {
@@ -163,9 +174,10 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     }
 
     /// <summary>Keeps a page for the next render.</summary>
-    private void Keep(LaidOutPage page, string key)
+    private void CachePage(LaidOutPage page, string keyHash)
     {
-        Cache.Write(Pages, key, page.Html);
-        Cache.Write(Besides, key, JsonSerializer.Serialize(page with { Html = "" }, CacheJson.Default.LaidOutPage));
+        Cache.Write(PagesKind, keyHash, page.Html);
+        var metadata = JsonSerializer.Serialize(page with { Html = "" }, CacheJson.Default.LaidOutPage);
+        Cache.Write(MetadataKind, keyHash, metadata);
     }
 }

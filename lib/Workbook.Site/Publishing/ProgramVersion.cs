@@ -6,8 +6,15 @@ namespace Workbook.Site.Publishing;
 internal static class ProgramVersion
 {
     /// <summary>Changes with this assembly, and with each assembly of ours that it uses.</summary>
-    public static string Id { get; } = string.Join(' ', typeof(ProgramVersion).Assembly.GetReferencedAssemblies()
-        .Where(used => used.Name!.StartsWith("Workbook.", StringComparison.Ordinal))
-        .Select(Assembly.Load).Append(typeof(ProgramVersion).Assembly)
-        .Select(assembly => assembly.ManifestModule.ModuleVersionId));
+    public static string Id { get; } = ComputeId();
+
+    private static string ComputeId()
+    {
+        var thisAssembly = typeof(ProgramVersion).Assembly;
+        var assemblies = thisAssembly.GetReferencedAssemblies()
+            .Where(reference => reference.Name!.StartsWith("Workbook.", StringComparison.Ordinal))
+            .Select(Assembly.Load)
+            .Append(thisAssembly);
+        return string.Join(' ', assemblies.Select(assembly => assembly.ManifestModule.ModuleVersionId));
+    }
 }

@@ -19,11 +19,10 @@ internal sealed class PublishedFacts(Course course)
     {
         try
         {
-            return Find(site, lecture) is { } json
-                && JsonSerializer.Deserialize(json(), CacheJson.Default.LectureFacts)
-                    is { Facts: not null, Mentions: not null } facts
-                ? facts
-                : null;
+            if (Find(site, lecture) is not { } readJson) return null;
+
+            var facts = JsonSerializer.Deserialize(readJson(), CacheJson.Default.LectureFacts);
+            return facts is { Facts: not null, Mentions: not null } ? facts : null;
         }
         catch (JsonException)
         {
@@ -38,17 +37,18 @@ internal sealed class PublishedFacts(Course course)
     public bool AreLost(SiteFolder folder, string notebook)
     {
         var lecture = course.NameOf(notebook);
-        return folder.IsPublished && File.Exists(PageOf(folder.Path, lecture)) && Find(folder.Path, lecture) is null;
+        var hasPage = folder.IsPublished && File.Exists(PageOf(folder.Path, lecture));
+        return hasPage && Find(folder.Path, lecture) is null;
     }
 
     /// <summary>Keeps the facts of a site whose pages are complete.</summary>
-    public void Keep(string site, IEnumerable<RenderedLecture> lectures)
+    public void Save(string site, IEnumerable<RenderedLecture> lectures)
     {
         foreach (var lecture in lectures)
         {
             var facts = new LectureFacts(lecture.Facts, lecture.Mentions, lecture.RunWarnings);
             var json = JsonSerializer.Serialize(facts, CacheJson.Default.LectureFacts);
-            _store.Write("", KeyOf(site, lecture.Card.Name), json);
+            _store.Write(kind: "", KeyOf(site, lecture.Card.Name), json);
         }
 
         _store.DeleteUnused();
@@ -58,7 +58,7 @@ internal sealed class PublishedFacts(Course course)
     {
         try
         {
-            return _store.Find("", KeyOf(site, lecture));
+            return _store.Find(kind: "", KeyOf(site, lecture));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

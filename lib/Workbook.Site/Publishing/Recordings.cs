@@ -13,7 +13,7 @@ namespace Workbook.Site.Publishing;
 /// <param name="root">The repository's folder.</param>
 public sealed class Recordings(string root)
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
         NewLine = "\n",
@@ -33,29 +33,32 @@ public sealed class Recordings(string root)
         if (cells.Select(cell => cell.MissingServer).OfType<string>().FirstOrDefault() is { } server)
             throw new NotebookException($"{notebook.Name} needs a server: start it, and set {server} to its address.");
 
-        var run = new PrivatePaths(root).Hide(await runNotebook(
-            OutsideCell.Excerpt(notebook), limits with { WithPlainText = true }, null, cancellationToken));
+        var excerpt = OutsideCell.Excerpt(notebook);
+        var run = await runNotebook(excerpt, limits with { WithPlainText = true }, progress: null, cancellationToken);
+        run = new PrivatePaths(root).Hide(run);
         if (run.Cells.FirstOrDefault(cell => cell.Outcome != CellOutcome.Succeeded) is { } failed)
             throw new NotebookException($"{notebook.Name} was not recorded. Cell {failed.CellId}: {failed.Reason}");
 
         var today = DateOnly.FromDateTime(DateTime.UtcNow);
         var recordings = from cell in cells
-                         join ran in run.Cells on cell.Cell.Id equals ran.CellId
-                         select new Recording(ran.CellId, cell.CodeHash, today, ran.Outputs);
+                         join cellRun in run.Cells on cell.Cell.Id equals cellRun.CellId
+                         select new Recording(cellRun.CellId, cell.CodeHash, today, cellRun.Outputs);
         Directory.CreateDirectory(Path.GetDirectoryName(FileOf(notebook))!);
-        File.WriteAllText(FileOf(notebook), JsonSerializer.Serialize(recordings, Json) + "\n");
+        File.WriteAllText(FileOf(notebook), JsonSerializer.Serialize(recordings, JsonOptions) + "\n");
         return cells.Count;
     }
 
     /// <summary>The run, with a recording for each cell that lacked a server or package.</summary>
     internal NotebookRun FillIn(Notebook notebook, NotebookRun run)
     {
-        var recorded = Read(notebook).ToDictionary(pair => pair.Outside.Cell.Id);
-        return run with { Cells = [.. run.Cells.Select(Filled)] };
+        var recordingsByCellId = Read(notebook).ToDictionary(pair => pair.Outside.Cell.Id);
+        return run with { Cells = [.. run.Cells.Select(FillInCell)] };
 
-        CellRun Filled(CellRun cell)
+        CellRun FillInCell(CellRun cell)
         {
-            if (recorded.GetValueOrDefault(cell.CellId) is not (var outside, { } recording)) return cell;
+            var (outside, recording) = recordingsByCellId.GetValueOrDefault(cell.CellId);
+            if (recording is null) return cell;
+
             var reason = cell.Outcome switch
             {
                 CellOutcome.Skipped => cell.Reason,
@@ -70,7 +73,7 @@ public sealed class Recordings(string root)
     }
 
     /// <summary>The ids of the cells that lack a recording of their current code.</summary>
-    internal IEnumerable<string> Missing(Notebook notebook) =>
+    internal IEnumerable<string> FindMissing(Notebook notebook) =>
         Read(notebook).Where(pair => pair.Recording is null).Select(pair => pair.Outside.Cell.Id);
 
     private IEnumerable<(OutsideCell Outside, Recording? Recording)> Read(Notebook notebook)
@@ -78,11 +81,13 @@ public sealed class Recordings(string root)
         var file = FileOf(notebook);
         try
         {
-            var all = File.Exists(file)
-                ? JsonSerializer.Deserialize<List<Recording>>(File.ReadAllText(file), Json)
+            var recordings = File.Exists(file)
+                ? JsonSerializer.Deserialize<List<Recording>>(File.ReadAllText(file), JsonOptions)
                 : null;
-            return OutsideCell.In(notebook).Select(outside =>
-                (outside, all?.Find(saved => saved.Cell == outside.Cell.Id && saved.CodeHash == outside.CodeHash)));
+            return OutsideCell.In(notebook).Select(cell => (cell, FindRecording(cell)));
+
+            Recording? FindRecording(OutsideCell cell) =>
+                recordings?.Find(recording => recording.Cell == cell.Cell.Id && recording.CodeHash == cell.CodeHash);
         }
         catch (Exception error) when (error is JsonException or NotSupportedException)
         {

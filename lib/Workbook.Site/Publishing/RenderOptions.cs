@@ -73,11 +73,11 @@ public sealed record RenderOptions
 
 /// <summary>A person who reads the course while its first render goes on.</summary>
 /// <param name="Invite">Receives the full path of the first page, before any notebook runs.</param>
-/// <param name="Wants">
+/// <param name="GetRequestedName">
 /// Returns the name of the notebook that should run next; null, or any other name, keeps the
 /// reading order. It is called on any thread.
 /// </param>
-public sealed record WaitingReader(Action<string>? Invite = null, Func<string?>? Wants = null)
+public sealed record WaitingReader(Action<string>? Invite = null, Func<string?>? GetRequestedName = null)
 {
     /// <summary>Receives the full path of the five examples' page, once it can be read.</summary>
     public Action<string>? PlotsReady { get; init; }
@@ -149,7 +149,7 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 
     /// <summary>The number of the workbook's guides among <see cref="Notebooks"/>.</summary>
-    internal int Guides { get; init; }
+    internal int GuideCount { get; init; }
 
     private IEnumerable<string> SiteFailures => WhyNoRunner is null ? [] :
     [
@@ -165,7 +165,9 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     public int Failed => Failures.Count + (IsStrict ? Warnings.Count : 0);
 
     /// <summary>The last line of a render: <c>2 notebooks, 61 cells, 0 failed</c>.</summary>
-    public string Summary =>
-        $"{Plural.Of(Notebooks.Count - Guides, "notebook")}, "
-        + $"{Plural.Of(Notebooks.Sum(notebook => notebook.Cells), "cell")}, {Failed} failed";
+    public string Summary => $"{Plural.Of(NotebookCount, "notebook")}, {Plural.Of(CellCount, "cell")}, {Failed} failed";
+
+    private int NotebookCount => Notebooks.Count - GuideCount;
+
+    private int CellCount => Notebooks.Sum(notebook => notebook.Cells);
 }

@@ -13,114 +13,127 @@ internal sealed class RenderPace
     private readonly Lock _lock = new();
     private readonly TimeProvider _clock;
     private readonly int _jobs;
-    private readonly OrderedDictionary<string, Course> _courses = new(StringComparer.Ordinal);
-    private readonly int _unchanged;
+    private readonly OrderedDictionary<string, NotebookProgress> _notebooksByName = new(StringComparer.Ordinal);
+    private readonly int _unchangedCount;
 
     /// <param name="toRun">The notebooks that run, in the order in which they begin, and the time
     /// each is expected to take if that is known.</param>
-    /// <param name="unchanged">The number of notebooks that need not run.</param>
+    /// <param name="unchangedCount">The number of notebooks that need not run.</param>
     /// <param name="jobs">The number of notebooks that run at once.</param>
     /// <param name="clock">The time.</param>
     public RenderPace(
-        IEnumerable<(string File, string Name, TimeSpan? Expected)> toRun, int unchanged, int jobs, TimeProvider clock)
+        IEnumerable<(string File, string Name, TimeSpan? Expected)> toRun,
+        int unchangedCount,
+        int jobs,
+        TimeProvider clock)
     {
-        foreach (var (_, name, expected) in toRun) _courses.Add(name, new Course(expected));
-        (_clock, _jobs, _unchanged) = (clock, Math.Clamp(jobs, 1, Math.Max(1, _courses.Count)), unchanged);
+        foreach (var (_, name, expected) in toRun) _notebooksByName.Add(name, new NotebookProgress(expected));
+        _clock = clock;
+        _jobs = Math.Clamp(jobs, 1, Math.Max(1, _notebooksByName.Count));
+        _unchangedCount = unchangedCount;
     }
 
     /// <summary>The number of notebooks.</summary>
-    public int Total => _unchanged + _courses.Count;
+    public int Total => _unchangedCount + _notebooksByName.Count;
 
     /// <summary>A notebook begins.</summary>
-    public void Begin(string name)
+    public void BeginNotebook(string name)
     {
-        lock (_lock) _courses[name].Start = _clock.GetTimestamp();
+        lock (_lock) _notebooksByName[name].StartTimestamp = _clock.GetTimestamp();
     }
 
     /// <summary>Records how many of a notebook's cells have ended.</summary>
-    public void Advance(string name, int done, int count)
+    public void RecordProgress(string name, int doneCells, int cellCount)
     {
-        lock (_lock) (_courses[name].Done, _courses[name].Count) = (done, count);
+        lock (_lock)
+        {
+            _notebooksByName[name].DoneCells = doneCells;
+            _notebooksByName[name].CellCount = cellCount;
+        }
     }
 
     /// <summary>A notebook ends.</summary>
     /// <returns>The time that it took.</returns>
-    public TimeSpan End(string name)
+    public TimeSpan EndNotebook(string name)
     {
         lock (_lock)
         {
-            var course = _courses[name];
-            course.Took = course.Start is { } start ? _clock.GetElapsedTime(start) : TimeSpan.Zero;
-            return course.Took.Value;
+            var notebook = _notebooksByName[name];
+            notebook.Duration = notebook.StartTimestamp is { } start ? _clock.GetElapsedTime(start) : TimeSpan.Zero;
+            return notebook.Duration.Value;
         }
     }
 
     /// <summary>
     /// The estimated time until all notebooks have ended; null while there is no estimate.
     /// </summary>
-    public TimeSpan? Left()
+    public TimeSpan? EstimateTimeLeft()
     {
-        lock (_lock) return LeftNow();
+        lock (_lock) return SimulateWorkers();
     }
 
-    private TimeSpan? LeftNow()
+    private TimeSpan? SimulateWorkers()
     {
-        var usual = Usual();
-        var busy = new PriorityQueue<int, TimeSpan>(Enumerable.Repeat((0, TimeSpan.Zero), _jobs));
-        var last = TimeSpan.Zero;
+        var meanDuration = EstimateMeanDuration();
+        var workerEndTimes = new TimeSpan[_jobs];
+
         // Running notebooks keep their workers. The others get a worker, in order, when one becomes
         // free.
-        foreach (var course in _courses.Values.Where(course => course.Took is null)
-            .OrderBy(course => course.Start is null))
+        var unfinishedNotebooks = _notebooksByName.Values.Where(notebook => notebook.Duration is null);
+        foreach (var notebook in unfinishedNotebooks.OrderByDescending(notebook => notebook.StartTimestamp.HasValue))
         {
-            var left = course.Start is { } start
-                ? Left(course, _clock.GetElapsedTime(start), usual)
-                : course.Expected ?? usual;
-            if (left is null) return null;
-            busy.TryPeek(out _, out var free);
-            busy.EnqueueDequeue(0, free + left.Value);
-            last = last < free + left.Value ? free + left.Value : last;
+            var timeLeft = notebook.StartTimestamp is { } start
+                ? EstimateTimeLeft(notebook, _clock.GetElapsedTime(start), meanDuration)
+                : notebook.Expected ?? meanDuration;
+            if (timeLeft is null) return null;
+
+            var firstFreeWorker = Array.IndexOf(workerEndTimes, workerEndTimes.Min());
+            workerEndTimes[firstFreeWorker] += timeLeft.Value;
         }
 
-        return last;
+        return workerEndTimes.Max();
     }
 
-    private static TimeSpan? Left(Course course, TimeSpan elapsed, TimeSpan? usual) => course switch
+    private static TimeSpan? EstimateTimeLeft(NotebookProgress notebook, TimeSpan elapsed, TimeSpan? meanDuration)
     {
-        { Expected: { } expected } when expected > elapsed => expected - elapsed,
-        { IsUnderWay: true } => elapsed * (course.Count - course.Done) / course.Done,
-        _ when usual > elapsed => usual - elapsed,
-        { Expected: not null } => TimeSpan.Zero,
-        _ => usual is null ? null : TimeSpan.Zero,
-    };
+        if (notebook.Expected > elapsed) return notebook.Expected - elapsed;
+        if (notebook.IsUnderWay) return elapsed * (notebook.CellCount - notebook.DoneCells) / notebook.DoneCells;
+        if (meanDuration > elapsed) return meanDuration - elapsed;
+
+        var isOverdue = notebook.Expected is not null || meanDuration is not null;
+        return isOverdue ? TimeSpan.Zero : null;
+    }
 
     /// <summary>
     /// The mean duration of this render's notebooks so far; null before any has made progress.
     /// </summary>
-    private TimeSpan? Usual()
+    private TimeSpan? EstimateMeanDuration()
     {
-        var known = new List<TimeSpan>();
-        foreach (var course in _courses.Values)
+        var durations = new List<TimeSpan>();
+        foreach (var notebook in _notebooksByName.Values)
         {
-            if (course.Took is { } took)
-                known.Add(took);
-            else if (course is { Start: { } start, IsUnderWay: true })
-                known.Add(_clock.GetElapsedTime(start) * course.Count / course.Done);
+            if (notebook.Duration is { } duration)
+                durations.Add(duration);
+            else if (notebook is { StartTimestamp: { } start, IsUnderWay: true })
+                durations.Add(_clock.GetElapsedTime(start) * notebook.CellCount / notebook.DoneCells);
         }
 
-        return known.Count == 0 ? null : TimeSpan.FromTicks((long)known.Average(time => time.Ticks));
+        return durations.Count == 0 ? null : TimeSpan.FromTicks((long)durations.Average(time => time.Ticks));
     }
 
     /// <summary>The progress of one notebook.</summary>
-    private sealed class Course(TimeSpan? expected)
+    private sealed class NotebookProgress(TimeSpan? expected)
     {
         public TimeSpan? Expected { get; } = expected;
-        public long? Start { get; set; }
-        public int Done { get; set; }
-        public int Count { get; set; }
-        public TimeSpan? Took { get; set; }
+        public long? StartTimestamp { get; set; }
+        public int DoneCells { get; set; }
+        public int CellCount { get; set; }
+        public TimeSpan? Duration { get; set; }
 
-        /// <summary>The first cell also waits for its process, so a few cells say little.</summary>
-        public bool IsUnderWay => Done > 0 && 5 * Done >= Count;
+        /// <summary>
+        /// Whether a fifth of the cells is done. Fewer say little, because the first cell also
+        /// waits for its process.
+        /// </summary>
+        public bool IsUnderWay => DoneCells > 0 && 5 * DoneCells >= CellCount;
     }
 }

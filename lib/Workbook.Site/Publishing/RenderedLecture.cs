@@ -48,8 +48,13 @@ internal sealed record RenderedLecture(
     public IReadOnlyList<string> Warnings =>
         [.. RunWarnings.Prepend(Card.Warning).OfType<string>(), .. DeadLinks];
 
+    /// <summary>A lecture that has only its card.</summary>
+    public static RenderedLecture WithoutRun(string file, LectureCard card) =>
+        new(file, card, Key: null, Content: null, Failures: [], FromCache: false, Elapsed: TimeSpan.Zero);
+
     /// <summary>The same lecture with more failures.</summary>
-    public RenderedLecture And(IEnumerable<string> failures) => this with { Failures = [.. Failures, .. failures] };
+    public RenderedLecture WithFailures(IEnumerable<string> failures) =>
+        this with { Failures = [.. Failures, .. failures] };
 
     /// <summary>The notebook's result.</summary>
     public NotebookResult Result => new(Card.Name, Card.CodeCells, FromCache, Elapsed, Failures);

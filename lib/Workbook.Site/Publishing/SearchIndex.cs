@@ -18,27 +18,28 @@ internal static partial class SearchIndex
     /// </summary>
     public const string File = "assets/search.js";
 
-    private const string Opening = "document.currentScript.index = ";
+    private const string ScriptPrefix = "document.currentScript.index = ";
 
-    private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonWriterOptions WriterOptions =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     [GeneratedRegex(@"\s+")]
-    private static partial Regex Spaces();
+    private static partial Regex SpacesRegex();
 
     /// <summary>Writes the index, and the script that names it.</summary>
     /// <param name="site">The site's folder.</param>
     /// <param name="records">The searchable places.</param>
     /// <param name="examples">The places that rank above other sections.</param>
     /// <param name="terms">The glossary's terms, for their Chinese names.</param>
-    /// <param name="engine">The script that finds; null when the site has none, and pages look for
-    /// themselves.</param>
+    /// <param name="engine">The search library; null when the site has none, and pages fall back on
+    /// a simpler search.</param>
     public static void Write(
         string site, IEnumerable<SearchRecord> records, IEnumerable<CourseLink> examples,
         IEnumerable<GlossaryTerm> terms, PinnedScript? engine)
     {
         var index = AssetFiles.WriteScript(site, "search-index", Format(records, examples, terms));
-        var more = engine is null ? "" : $", \"assets/{engine.Name}#{engine.Bytes}\"";
-        PageWriter.WriteFile(Path.Combine(site, File), $"document.currentScript.files = [\"{index}\"{more}];\n");
+        var engineEntry = engine is null ? "" : $", \"assets/{engine.Name}#{engine.Bytes}\"";
+        PageWriter.WriteFile(Path.Combine(site, File), $"document.currentScript.files = [\"{index}\"{engineEntry}];\n");
     }
 
     /// <summary>The index's text: each page's address and title once, then the records.</summary>
@@ -47,7 +48,7 @@ internal static partial class SearchIndex
     {
         var pages = records.GroupBy(record => record.Page, StringComparer.Ordinal).ToArray();
         using var stream = new MemoryStream();
-        using (var json = new Utf8JsonWriter(stream, Plain))
+        using (var json = new Utf8JsonWriter(stream, WriterOptions))
         {
             json.WriteStartObject();
             json.WriteStartArray("examples");
@@ -56,7 +57,7 @@ internal static partial class SearchIndex
             json.WriteStartArray("chinese");
             foreach (var term in terms)
             {
-                foreach (var name in term.Chinese) WriteRow(json, [name, term.Name, .. term.See]);
+                foreach (var name in term.Chinese) WriteRow(json, [name, term.Name, .. term.Notebooks]);
             }
 
             json.WriteEndArray();
@@ -70,17 +71,10 @@ internal static partial class SearchIndex
                 {
                     json.WriteStartArray();
                     json.WriteNumberValue(index);
-                    foreach (var value in new[]
-                    {
-                        record.Section,
-                        record.Id,
-                        Spaces().Replace(record.Text, " "),
-                        record.Code,
-                    })
-                    {
-                        json.WriteStringValue(value);
-                    }
-
+                    json.WriteStringValue(record.Section);
+                    json.WriteStringValue(record.Id);
+                    json.WriteStringValue(SpacesRegex().Replace(record.Text, " "));
+                    json.WriteStringValue(record.Code);
                     json.WriteEndArray();
                 }
             }
@@ -89,7 +83,7 @@ internal static partial class SearchIndex
             json.WriteEndObject();
         }
 
-        return Opening + Encoding.UTF8.GetString(stream.ToArray()) + ";\n";
+        return ScriptPrefix + Encoding.UTF8.GetString(stream.ToArray()) + ";\n";
     }
 
     /// <summary>
@@ -99,16 +93,22 @@ internal static partial class SearchIndex
     {
         try
         {
-            var index = Path.GetFileName(System.IO.File.ReadAllText(file).Split('"', '#')[1]);
+            // The script's first string is the index's address, a # and its size.
+            var address = System.IO.File.ReadAllText(file).Split('"', '#')[1];
+            var index = Path.GetFileName(address);
             var text = System.IO.File.ReadAllText(Path.Combine(Path.GetDirectoryName(file)!, index));
-            using var document = JsonDocument.Parse(text[Opening.Length..].TrimEnd('\n', ';'));
+            using var document = JsonDocument.Parse(text[ScriptPrefix.Length..].TrimEnd('\n', ';'));
             var pages = document.RootElement.GetProperty("pages").EnumerateArray().ToArray();
             return document.RootElement.GetProperty("records").EnumerateArray().Select(row =>
             {
                 var page = pages[row[0].GetInt32()];
                 return new SearchRecord(
-                    page[0].GetString()!, page[1].GetString()!, row[1].GetString()!, row[2].GetString()!,
-                    row[3].GetString()!, row[4].GetString()!);
+                    Page: page[0].GetString()!,
+                    Title: page[1].GetString()!,
+                    Section: row[1].GetString()!,
+                    Id: row[2].GetString()!,
+                    Text: row[3].GetString()!,
+                    Code: row[4].GetString()!);
             }).ToArray();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException

@@ -48,42 +48,53 @@ public sealed partial record SiteAddress
     /// <summary>Puts the address into a page's head, in the place of any earlier one.</summary>
     /// <param name="page">The page's file, relative to the site's folder, with slashes.</param>
     /// <param name="html">The page.</param>
-    internal string Locate(string page, string html)
+    internal string AddToPage(string page, string html)
     {
-        var site = WebUtility.HtmlEncode(Url) ?? string.Concat(Enumerable.Repeat("../", page.AsSpan().Count('/')));
-        var own = WebUtility.HtmlEncode(Of(page));
+        var depth = page.AsSpan().Count('/');
+        var site = Url is null ? string.Concat(Enumerable.Repeat("../", depth)) : WebUtility.HtmlEncode(Url);
+        var pageUrl = WebUtility.HtmlEncode(UrlOf(page));
         var links = Url is null
             ? ""
-            : $"<link rel=\"canonical\" href=\"{own}\"><meta property=\"og:url\" content=\"{own}\">";
-        return Addresses().Replace(
-            html, old => $"{links}<meta property=\"og:image\" content=\"{site}{old.Groups["picture"]}\"", 1);
+            : $"<link rel=\"canonical\" href=\"{pageUrl}\"><meta property=\"og:url\" content=\"{pageUrl}\">";
+        return AddressTagsRegex().Replace(html, RewriteTags, count: 1);
+
+        string RewriteTags(Match oldTags) =>
+            $"{links}<meta property=\"og:image\" content=\"{site}{oldTags.Groups["picture"]}\"";
     }
 
     /// <summary>Adds the files for hosts and search engines to a site that has its pages.</summary>
     internal void WriteHostFiles(string site, CourseCover cover)
     {
-        if (Url is not null)
-        {
-            XNamespace sitemap = "http://www.sitemaps.org/schemas/sitemap/0.9";
-            var pages = Directory.EnumerateFiles(site, "*.html", SearchOption.AllDirectories)
-                .Select(file => Path.GetRelativePath(site, file).Replace(Path.DirectorySeparatorChar, '/'))
-                .Where(page => !page.Contains('/') || page.StartsWith(SourcePlace.Folder, StringComparison.Ordinal))
-                .Order(StringComparer.Ordinal)
-                .Select(page => new XElement(sitemap + "url", new XElement(sitemap + "loc", Of(page))));
-            new XElement(sitemap + "urlset", pages).Save(Path.Combine(site, Sitemap), SaveOptions.DisableFormatting);
-        }
+        if (Url is not null) WriteSitemap(site);
 
         // This page comes after the sitemap, which must not list it.
         File.WriteAllText(Path.Combine(site, CoursePage.Missing.Href), MissingPage.Of(Url, cover));
         File.WriteAllText(Path.Combine(site, NoJekyll), "");
     }
 
-    private string Of(string page) =>
-        page == CoursePage.First.Href ? $"{Url}" : Url + string.Join('/', page.Split('/').Select(Uri.EscapeDataString));
+    private void WriteSitemap(string site)
+    {
+        var pages = Directory.EnumerateFiles(site, "*.html", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(site, file).Replace(Path.DirectorySeparatorChar, '/'))
+            .Where(page => !page.Contains('/') || page.StartsWith(SourcePlace.Folder, StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal);
+
+        XNamespace schema = "http://www.sitemaps.org/schemas/sitemap/0.9";
+        var sitemap = new XElement(schema + "urlset");
+        foreach (var page in pages)
+            sitemap.Add(new XElement(schema + "url", new XElement(schema + "loc", UrlOf(page))));
+        sitemap.Save(Path.Combine(site, Sitemap), SaveOptions.DisableFormatting);
+    }
+
+    private string UrlOf(string page)
+    {
+        if (page == CoursePage.First.Href) return Url ?? "";
+        return Url + string.Join('/', page.Split('/').Select(Uri.EscapeDataString));
+    }
 
     /// <summary>The picture of <c>SharingView.razor</c>, with the links that precede it.</summary>
     [GeneratedRegex(
         """(<link rel="canonical"[^>]*><meta property="og:url"[^>]*>)?"""
         + """<meta property="og:image" content="[^"]*(?<picture>assets/[^"]*)\x22""")]
-    private static partial Regex Addresses();
+    private static partial Regex AddressTagsRegex();
 }

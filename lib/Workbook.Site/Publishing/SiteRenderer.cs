@@ -13,7 +13,7 @@ public sealed class SiteRenderer
     private readonly Course _course;
     private readonly LectureSource _source;
     private readonly ContentCache _cache;
-    private readonly RememberedTimes _times;
+    private readonly RunDurations _durations;
     private readonly ScriptStore _scripts;
     private readonly BrowserProgram _program;
     private readonly PublishedFacts _facts;
@@ -24,19 +24,21 @@ public sealed class SiteRenderer
     public SiteRenderer(RenderOptions options, RunNotebook? run = null)
     {
         _course = CourseFolder.Read(options);
-        var address = options.Address.Url is null && _course.Address is { } own ? SiteAddress.Parse(own) : null;
-        _options = options with { Root = _course.Root, Home = _course.Home, Address = address ?? options.Address };
-        var kept = Path.Combine(_course.Root, ".workbook");
-        var shared = Path.Combine(_course.Home, ".workbook");
-        _cache = new ContentCache(Path.Combine(kept, "cache"), options.IgnoresCache);
+        var address = options.Address;
+        if (address.Url is null && _course.Address is not null) address = SiteAddress.Parse(_course.Address);
+        _options = options with { Root = _course.Root, Home = _course.Home, Address = address };
+
+        var courseState = Path.Combine(_course.Root, ".workbook");
+        var workbookState = Path.Combine(_course.Home, ".workbook");
+        _cache = new ContentCache(Path.Combine(courseState, "cache"), options.IgnoresCache);
         _source = new LectureSource(_options, _course, _cache, run ?? NotebookRunner.RunAsync);
-        _times = new RememberedTimes(new ContentCache(Path.Combine(kept, "cache"), ignoresOldEntries: false));
+        _durations = new RunDurations(new ContentCache(Path.Combine(courseState, "cache"), ignoresOldEntries: false));
         _facts = new PublishedFacts(_course);
-        _scripts = options.Scripts ?? new ScriptStore(Path.Combine(shared, "scripts"))
+        _scripts = options.Scripts ?? new ScriptStore(Path.Combine(workbookState, "scripts"))
         {
             RetryAfter = options.RetriesFailures ? TimeSpan.Zero : TimeSpan.FromHours(1),
         };
-        _program = new BrowserProgram(_course.Home, Path.Combine(shared, "browser"), options.RetriesFailures);
+        _program = new BrowserProgram(_course.Home, Path.Combine(workbookState, "browser"), options.RetriesFailures);
     }
 
     /// <summary>A course of Markdown alone needs no browser program.</summary>
@@ -53,35 +55,42 @@ public sealed class SiteRenderer
         IProgress<RenderProgress>? progress = null, CancellationToken cancellationToken = default)
     {
         string[] notebooks = [.. _course.Pages.Select(page => page.File)];
-        var asked = Asked(notebooks);
+        var requestedFiles = FindRequestedFiles(notebooks);
         using var folder = SiteFolder.Open(_options.Output ?? Path.Combine(_options.Root, "site"));
-        asked = [.. notebooks.Where(file => asked.Contains(file) || _facts.AreLost(folder, file))];
-        // Only the very first render has to fetch this, and to build the browser program.
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var miniSearch = _scripts.FindAsync(PinnedScript.MiniSearch, stop.Token);
-        var program = Task.FromResult(new PublishedProgram(null, null));
+        requestedFiles = [.. notebooks.Where(file => requestedFiles.Contains(file) || _facts.AreLost(folder, file))];
+
+        // Only the very first render has to fetch MiniSearch, and to build the browser program.
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var miniSearch = _scripts.FindAsync(PinnedScript.MiniSearch, cancellation.Token);
+        var program = Task.FromResult(new PublishedProgram(Folder: null, Problem: null));
         try
         {
             var stamp = new SiteStamp(_course, folder.Path, _options.Address, _cache);
-            var course = await CourseRun.BeginAsync(_source, folder, _course, asked, cancellationToken);
-            var (pages, early) = Prepare(folder, course);
-            program = early?.AddProgramAsync(FindProgramAsync, stop.Token)
-                ?? Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
-            var lectures = await course.RunAsync(_options, _times, early, progress, cancellationToken);
-            if (stamp.LinkedFilesIfCurrent(lectures, pages.Texts) is { } linked)
-                return AddPublished(Result(folder, lectures, asked, lacks: []) with { LinkedFiles = linked });
+            var courseRun = await CourseRun.BeginAsync(_source, folder, _course, requestedFiles, cancellationToken);
+            var (pageWriter, earlySite) = PrepareWriters(folder, courseRun);
+            program = earlySite?.AddProgramAsync(FindProgramAsync, cancellation.Token)
+                ?? Task.Run(() => FindProgramAsync(cancellation.Token), CancellationToken.None);
+            var lectures = await courseRun.RunAsync(_options, _durations, earlySite, progress, cancellationToken);
+            if (stamp.ReadLinkedFilesIfCurrent(lectures, pageWriter.Texts) is { } linkedFiles)
+            {
+                var unchangedResult = CreateResult(folder, lectures, requestedFiles, scriptWarnings: []);
+                return AddPublishedFiles(unchangedResult with { LinkedFiles = linkedFiles });
+            }
 
-            if (!program.IsCompleted && RunsCells) progress?.Report(WaitingForProgram(asked.Length));
+            if (!program.IsCompleted && RunsCells) progress?.Report(CreateBuildProgress(requestedFiles.Length));
             var scripts = new SiteScripts(await miniSearch, await program);
-            var writer = new SiteWriter(folder, pages, scripts);
+            var writer = new SiteWriter(folder, pageWriter, scripts);
             lectures = await writer.WriteAsync(lectures, cancellationToken);
-            var lacks = new List<string>();
-            if (scripts.MiniSearch is null) lacks.Add(DescribeLack("MiniSearch", "the search forgives no typos"));
-            if (scripts.Program is { Folder: not null, CodeMirror: null })
-                lacks.Add(DescribeLack("CodeMirror", "the editor in the pages is a plain text field"));
-            if (writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken))
-                lacks.Add(DescribeLack("MathJax", "formulas appear as TeX while a reader is offline"));
-            var result = Result(folder, lectures, asked, lacks) with
+            var scriptWarnings = DescribeMissingScripts(scripts);
+            if (writer.HasFormula)
+            {
+                var hasMathJax = await AddMathJaxAsync(folder, cancellationToken);
+                if (!hasMathJax)
+                    scriptWarnings.Add(
+                        DescribeMissingScript("MathJax", "formulas appear as TeX while a reader is offline"));
+            }
+
+            var result = CreateResult(folder, lectures, requestedFiles, scriptWarnings) with
             {
                 WhyNoRunner = scripts.Program.Problem,
                 LinkedFiles = writer.Links.Files,
@@ -90,22 +99,24 @@ public sealed class SiteRenderer
             var hasFailed = result.Failed > CountToleratedFailures(lectures);
             if (hasFailed && _options.KeepsOldSiteOnFailure && folder.IsPublished)
                 return result with { KeptOldSite = true };
-            _facts.Keep(folder.Staging, lectures);
+
+            _facts.Save(folder.Staging, lectures);
             folder.Publish();
             // The next render tries again whatever is missing.
-            if (result.Failed == 0 && lacks.Count == 0 && writer.IsFlawless)
-                stamp.Keep(lectures, pages.Texts, result.LinkedFiles);
+            if (result.Failed == 0 && scriptWarnings.Count == 0 && writer.IsFlawless)
+                stamp.Save(lectures, pageWriter.Texts, result.LinkedFiles);
             _cache.DeleteUnused();
-            return AddPublished(result);
+            return AddPublishedFiles(result);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            var next = folder.IsPublished ? "the old one is kept" : "correct that, then render again";
-            throw new SiteException($"The new site could not be written ({SiteFolder.Reason(error)}); {next}.", error);
+            var advice = folder.IsPublished ? "the old one is kept" : "correct that, then render again";
+            throw new SiteException(
+                $"The new site could not be written ({SiteFolder.ReasonOf(error)}); {advice}.", error);
         }
         finally
         {
-            await stop.CancelAsync();
+            await cancellation.CancelAsync();
             await ((Task)program).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -115,33 +126,53 @@ public sealed class SiteRenderer
         _course.IsWorkbook || _options.IsStrict ? 0 : lectures.Count(lecture => lecture.IsUnreadable);
 
     /// <summary>Reads the course's texts, and begins an early site if a reader waits.</summary>
-    private (PageWriter Pages, EarlySite? Early) Prepare(SiteFolder folder, CourseRun course)
+    private (PageWriter Pages, EarlySite? Early) PrepareWriters(SiteFolder folder, CourseRun courseRun)
     {
-        var first = _options.Reader is null || folder.IsPublished || course.IsDone ? null
-            : EarlySite.Begin(folder, _course.Cover);
-        if (first is not null) _options.Reader?.Invite?.Invoke(first);
+        var needsEarlySite = _options.Reader is not null && !folder.IsPublished && !courseRun.IsDone;
+        if (needsEarlySite)
+        {
+            var firstPage = EarlySite.Begin(folder, _course.Cover);
+            _options.Reader?.Invite?.Invoke(firstPage);
+        }
+
         var texts = CourseTexts.Read(_course);
-        var pages = new PageWriter(folder.Staging, _cache, new PageLayout(_course, texts.Glossary), texts)
+        var pageWriter = new PageWriter(folder.Staging, _cache, new PageLayout(_course, texts.Glossary), texts)
         {
             Address = _options.Address,
         };
-        if (first is null) return (pages, null);
-        var lectures = course.Preview();
-        return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, RunsCells)
+        if (!needsEarlySite) return (pageWriter, null);
+
+        var earlyWriter = pageWriter with { Folder = folder.Path };
+        var earlySite = new EarlySite(earlyWriter, _scripts, courseRun.ListLectures(), RunsCells)
         {
             Reader = _options.Reader,
-        });
+        };
+        return (pageWriter, earlySite);
     }
 
-    private static string DescribeLack(string script, string effect) =>
+    private static List<string> DescribeMissingScripts(SiteScripts scripts)
+    {
+        var warnings = new List<string>();
+        if (scripts.MiniSearch is null)
+            warnings.Add(DescribeMissingScript("MiniSearch", "the search forgives no typos"));
+        if (scripts.Program is { Folder: not null, CodeMirror: null })
+            warnings.Add(DescribeMissingScript("CodeMirror", "the editor in the pages is a plain text field"));
+        return warnings;
+    }
+
+    private static string DescribeMissingScript(string script, string effect) =>
         $"{script} could not be fetched with npm or from jsDelivr, so {effect}; the next render tries again.";
 
-    private static RenderProgress WaitingForProgram(int notebooks) =>
-        new("pages", 0, 0, "building the browser runtime, once", null) { Ended = notebooks, Total = notebooks };
+    private static RenderProgress CreateBuildProgress(int notebooks) =>
+        new("pages", Done: 0, Count: 0, "building the browser runtime, once", Result: null)
+        {
+            Ended = notebooks,
+            Total = notebooks,
+        };
 
     private async Task<PublishedProgram> FindProgramAsync(CancellationToken cancellationToken)
     {
-        if (!HasNotebook) return new PublishedProgram(null, null);
+        if (!HasNotebook) return new PublishedProgram(Folder: null, Problem: null);
         var program = await _program.FindAsync(cancellationToken);
         if (program.Problem is { } problem)
             return program with { Problem = new PrivatePaths(_options.Root).Hide(problem) };
@@ -157,29 +188,41 @@ public sealed class SiteRenderer
         return true;
     }
 
-    /// <summary>A reader may well give the file instead of the name.</summary>
-    private string[] Asked(string[] notebooks) => _options.Only.Count == 0 ? notebooks :
-    [
-        .. _options.Only.Select(name =>
-            Array.Find(notebooks, file => _course.NameOf(file) == name)
-            ?? notebooks.OrderByDescending(file => _course.Label(file).Length).FirstOrDefault(file =>
-                $"/{name.Replace('\\', '/')}".EndsWith($"/{_course.Label(file)}", StringComparison.Ordinal))
-            ?? throw new SiteException(
-                $"There is no notebook {name}; choose from {string.Join(", ", notebooks.Select(_course.NameOf))}.")),
-    ];
+    private string[] FindRequestedFiles(string[] notebooks) =>
+        _options.Only.Count == 0 ? notebooks : [.. _options.Only.Select(name => FindNotebook(name, notebooks))];
 
-    private RenderResult AddPublished(RenderResult result) =>
-        result with { PublishedFiles = [.. SiteLinks.ListPublished(_course, result.Site)] };
+    private string FindNotebook(string name, string[] notebooks)
+    {
+        if (Array.Find(notebooks, file => _course.NameOf(file) == name) is { } exactMatch) return exactMatch;
 
-    private RenderResult Result(
-        SiteFolder folder, IReadOnlyList<RenderedLecture> lectures, string[] asked, IReadOnlyList<string> lacks) =>
-        new(folder.Path, [.. from lecture in lectures where asked.Contains(lecture.File) select lecture.Result])
+        // A user may give the file's path instead of the name. The longest match wins.
+        var path = "/" + name.Replace('\\', '/');
+        var pathMatch = notebooks.Where(file => path.EndsWith($"/{_course.Label(file)}", StringComparison.Ordinal))
+            .MaxBy(file => _course.Label(file).Length);
+        if (pathMatch is not null) return pathMatch;
+
+        var names = string.Join(", ", notebooks.Select(_course.NameOf));
+        throw new SiteException($"There is no notebook {name}; choose from {names}.");
+    }
+
+    private RenderResult AddPublishedFiles(RenderResult result) =>
+        result with { PublishedFiles = [.. SiteLinks.ListPublishedFiles(_course, result.Site)] };
+
+    private RenderResult CreateResult(
+        SiteFolder folder,
+        IReadOnlyList<RenderedLecture> lectures,
+        string[] requestedFiles,
+        IReadOnlyList<string> scriptWarnings)
+    {
+        var requestedLectures = lectures.Where(lecture => requestedFiles.Contains(lecture.File));
+        return new RenderResult(folder.Path, [.. requestedLectures.Select(lecture => lecture.Result)])
         {
-            Warnings = [.. _course.Warnings, .. lectures.SelectMany(lecture => lecture.Warnings), .. lacks],
+            Warnings = [.. _course.Warnings, .. lectures.SelectMany(lecture => lecture.Warnings), .. scriptWarnings],
             Notes = _course.Notes,
-            Guides = asked.Count(_course.IsGuide),
+            GuideCount = requestedFiles.Count(_course.IsGuide),
             IsStrict = _options.IsStrict,
         };
+    }
 }
 
 /// <summary>
@@ -187,19 +230,21 @@ public sealed class SiteRenderer
 /// is cached under the notebook's name alone.
 /// </summary>
 /// <param name="cache">A cache that does not ignore old entries.</param>
-internal sealed class RememberedTimes(ContentCache cache)
+internal sealed class RunDurations(ContentCache cache)
 {
-    private const string Times = "times";
+    private const string CacheKind = "times";
+    private const double MaxPlausibleSeconds = 1e6;
 
     /// <summary>The duration of a notebook's last run; null when it is unknown.</summary>
-    public TimeSpan? Of(string name) =>
-        cache.Read(Times, TextHash.Of(name)) is { } text
-        && double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
-        && seconds < 1e6
-            ? TimeSpan.FromSeconds(seconds)
-            : null;
+    public TimeSpan? Of(string name)
+    {
+        var text = cache.Read(CacheKind, TextHash.Of(name));
+        if (!double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
+            return null;
+        return seconds < MaxPlausibleSeconds ? TimeSpan.FromSeconds(seconds) : null;
+    }
 
     /// <summary>Notes how long a notebook took.</summary>
-    public void Keep(string name, TimeSpan time) =>
-        cache.Write(Times, TextHash.Of(name), time.TotalSeconds.ToString("0.000", CultureInfo.InvariantCulture));
+    public void Save(string name, TimeSpan time) =>
+        cache.Write(CacheKind, TextHash.Of(name), time.TotalSeconds.ToString("0.000", CultureInfo.InvariantCulture));
 }

@@ -13,55 +13,61 @@ namespace Workbook.Site.Publishing;
 /// <param name="cache">Keeps the stamps.</param>
 internal sealed class SiteStamp(Course course, string site, SiteAddress address, ContentCache cache)
 {
-    private const string Stamps = "stamps";
+    private const string CacheKind = "stamps";
 
     /// <summary>Taken before the render, so a file that changes during it counts as new.</summary>
-    private readonly string _repository =
-        FilesIn(course.Root, except: site) + (course.IsWorkbook ? "" : FilesIn(course.Home, except: site));
+    private readonly string _repositoryHash =
+        HashFileStamps(course.Root, excludedFolder: site)
+        + (course.IsWorkbook ? "" : HashFileStamps(course.Home, excludedFolder: site));
 
     /// <summary>The files that the site's pages link to; null unless the site is current.</summary>
-    public IReadOnlyList<string>? LinkedFilesIfCurrent(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts) =>
-        lectures.All(lecture => lecture.FromCache) && KeyOf(lectures, texts) is { } key
-            ? cache.Read(Stamps, key)?.Split('\0', StringSplitOptions.RemoveEmptyEntries)
-            : null;
-
-    /// <summary>Notes that the published site is current, and lacks nothing.</summary>
-    public void Keep(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts, IReadOnlyList<string> linkedFiles)
+    public IReadOnlyList<string>? ReadLinkedFilesIfCurrent(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts)
     {
-        if (KeyOf(lectures, texts) is { } key) cache.Write(Stamps, key, string.Join('\0', linkedFiles));
+        if (!lectures.All(lecture => lecture.FromCache)) return null;
+        if (KeyOf(lectures, texts) is not { } key) return null;
+        return cache.Read(CacheKind, key)?.Split('\0', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    private string? KeyOf(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts) =>
-        lectures.Any(lecture => lecture.Key is null) || !SiteFolder.IsWhole(site)
-            ? null
-            : TextHash.Of(string.Join(
-                ' ',
-                [
-                    ProgramVersion.Id, _repository, FilesIn(site), address.Url,
-                    texts.Version, .. lectures.Select(lecture => lecture.Key),
-                ]));
+    /// <summary>Notes that the published site is current, and lacks nothing.</summary>
+    public void Save(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts, IReadOnlyList<string> linkedFiles)
+    {
+        if (KeyOf(lectures, texts) is { } key) cache.Write(CacheKind, key, string.Join('\0', linkedFiles));
+    }
+
+    private string? KeyOf(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts)
+    {
+        if (lectures.Any(lecture => lecture.Key is null) || !SiteFolder.IsWhole(site)) return null;
+
+        List<string?> inputs = [ProgramVersion.Id, _repositoryHash, HashFileStamps(site), address.Url, texts.Version];
+        inputs.AddRange(lectures.Select(lecture => lecture.Key));
+        return TextHash.Of(string.Join(' ', inputs));
+    }
 
     /// <summary>
     /// Leaves out hidden files, npm's packages, and a project's <c>obj</c>, which builds touch.
     /// </summary>
-    private static string FilesIn(string folder, string? except = null)
+    private static string HashFileStamps(string folder, string? excludedFolder = null)
     {
-        var files = new FileSystemEnumerable<string>(
-            folder,
-            (ref file) => $"{file.ToFullPath()} {file.Attributes:D} {file.Length} {file.LastWriteTimeUtc.Ticks}",
-            new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.None })
+        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.None };
+        var files = new FileSystemEnumerable<string>(folder, DescribeFile, options)
         {
-            ShouldIncludePredicate = (ref file) =>
-                file.FileName is not ['.', ..] && (!file.IsDirectory || IsLink(file)),
-            ShouldRecursePredicate = (ref inner) =>
-                inner.FileName is not (['.', ..] or "node_modules")
-                && !IsLink(inner) && !IsBuilt(inner) && inner.ToFullPath() != except,
+            ShouldIncludePredicate = (ref entry) => !IsHidden(entry) && (!entry.IsDirectory || IsLink(entry)),
+            ShouldRecursePredicate = (ref subfolder) =>
+                !IsIgnored(subfolder) && subfolder.ToFullPath() != excludedFolder,
         };
         return TextHash.Of(string.Join('\n', files.Order(StringComparer.Ordinal)));
     }
 
+    private static string DescribeFile(ref FileSystemEntry file) =>
+        $"{file.ToFullPath()} {file.Attributes:D} {file.Length} {file.LastWriteTimeUtc.Ticks}";
+
+    private static bool IsIgnored(FileSystemEntry folder) =>
+        IsHidden(folder) || folder.FileName is "node_modules" || IsLink(folder) || IsObjFolder(folder);
+
+    private static bool IsHidden(FileSystemEntry entry) => entry.FileName.StartsWith('.');
+
     private static bool IsLink(FileSystemEntry entry) => entry.Attributes.HasFlag(FileAttributes.ReparsePoint);
 
-    private static bool IsBuilt(FileSystemEntry folder) =>
+    private static bool IsObjFolder(FileSystemEntry folder) =>
         folder.FileName is "obj" && Directory.EnumerateFiles(folder.Directory.ToString(), "*.csproj").Any();
 }

@@ -15,7 +15,7 @@ internal sealed record SiteScripts(string? MiniSearch, PublishedProgram Program)
 /// <param name="scripts">The third-party scripts.</param>
 internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScripts scripts)
 {
-    private readonly Lazy<ILookup<string, SearchRecord>> _published =
+    private readonly Lazy<ILookup<string, SearchRecord>> _oldSearchRecords =
         new(() => SearchIndex.Read(Path.Combine(folder.Path, SearchIndex.File)).ToLookup(record => record.Page));
 
     /// <summary>Whether a written page needs MathJax.</summary>
@@ -34,54 +34,78 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     public async Task<IReadOnlyList<RenderedLecture>> WriteAsync(
         IReadOnlyList<RenderedLecture> lectures, CancellationToken cancellationToken)
     {
-        var course = new CourseWriter(lectures, writer.Texts);
+        var courseWriter = new CourseWriter(lectures, writer.Texts);
         var sources = new SourcePages(writer.Layout);
         WriteAssets();
-        var runner = scripts.Program.Folder is { } program
-            ? await RunScripts.WriteAsync(
-                folder.Staging, program, writer.Layout.Course, writer.Cache, cancellationToken)
-            : [];
-        runner = [.. runner, .. RunScripts.WriteCodeMirror(folder.Staging, scripts.Program)];
-        var whole = writer with { Runner = runner };
-        var site = whole.MapOf(lectures, runner.Count > 0) with
+        var runner = await WriteRunnerAsync(cancellationToken);
+        var pageWriter = writer with { Runner = runner };
+        var site = pageWriter.CreateSiteMap(lectures, runsCells: runner.Count > 0) with
         {
             WhyNoRunner = scripts.Program.Problem,
         };
-        var written = lectures.ToArray();
+
+        var results = lectures.ToArray();
         var pages = new LaidOutPage[lectures.Count];
-        await Parallel.ForAsync(0, lectures.Count, cancellationToken, async (place, _) =>
+        await Parallel.ForAsync(0, lectures.Count, cancellationToken, async (index, _) =>
         {
-            if (lectures[place].KeepsPage) pages[place] = await KeepPageAsync(lectures[place]);
-            else (written[place], pages[place]) = await whole.WriteAsync(site, lectures[place]);
-            sources.Use(lectures[place].Card, pages[place].Html);
-            written[place] = written[place] with { Mentions = pages[place].Mentions };
+            var lecture = lectures[index];
+            LaidOutPage page;
+            if (lecture.KeepsPage) page = await KeepPageAsync(lecture);
+            else (lecture, page) = await pageWriter.WriteAsync(site, lecture);
+
+            sources.AddLinksFrom(lecture.Card, page.Html);
+            pages[index] = page;
+            results[index] = lecture with { Mentions = page.Mentions };
         });
-        foreach (var (_, page) in lectures.Zip(pages).Where(pair => pair.First.KeepsPage))
-            AssetFiles.CopyFor(page.Html, folder);
+
+        foreach (var (lecture, page) in lectures.Zip(pages))
+        {
+            if (lecture.KeepsPage) AssetFiles.CopyAssetsOfPage(page.Html, folder);
+        }
+
         AssetFiles.WriteTasks(folder.Staging, pages);
-        sources.UseForFirstPage(site);
+        sources.AddFirstPageLinks(site);
         IReadOnlyList<Mention>[] mentions = [.. pages.Select(page => page.Mentions)];
-        var others = await Task.WhenAll(
-            course.WriteAsync(site, PageWriter.KeyOf(site), mentions, whole.WriteAsync, cancellationToken),
-            sources.WriteAsync(site, whole.WriteAsync, cancellationToken));
+        var otherRecords = await Task.WhenAll(
+            courseWriter.WriteAsync(site, PageWriter.KeyOf(site), mentions, pageWriter.WriteAsync, cancellationToken),
+            sources.WriteAsync(site, pageWriter.WriteAsync, cancellationToken));
+
         SearchIndex.Write(
             folder.Staging,
-            pages.SelectMany(page => page.Search).Concat(others.SelectMany(found => found)),
+            pages.SelectMany(page => page.Search).Concat(otherRecords.SelectMany(records => records)),
             site.Examples,
             writer.Texts.Glossary?.Terms ?? [],
             scripts.MiniSearch is null ? null : PinnedScript.MiniSearch);
         HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.MetaTag, StringComparison.Ordinal));
-        written =
-            [.. written.Zip(pages, (lecture, page) => lecture with { DeadLinks = Links.Follow(lecture.File, page) })];
+
+        foreach (var (index, page) in pages.Index())
+        {
+            var deadLinks = Links.ResolveLinks(results[index].File, page);
+            results[index] = results[index] with { DeadLinks = deadLinks };
+        }
+
         SitePictures.Write(folder.Staging);
         writer.Address.WriteHostFiles(folder.Staging, site.Cover);
-        IsFlawless = written.All(lecture => lecture is { Failures: [], DeadLinks: [] });
-        return written;
+        IsFlawless = results.All(lecture => lecture is { Failures: [], DeadLinks: [] });
+        return results;
+    }
+
+    /// <summary>Writes the scripts that run and edit cells, and returns their addresses.</summary>
+    private async Task<IReadOnlyList<string>> WriteRunnerAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> addresses = [];
+        if (scripts.Program.Folder is { } programFolder)
+        {
+            addresses = await RunScripts.WriteAsync(
+                folder.Staging, programFolder, writer.Layout.Course, writer.Cache, cancellationToken);
+        }
+
+        return [.. addresses, .. RunScripts.WriteCodeMirror(folder.Staging, scripts.Program)];
     }
 
     private void WriteAssets()
     {
-        AssetFiles.WriteOwn(folder.Staging, writer.Layout.Course.Cover, writer.Cache);
+        AssetFiles.WriteSiteAssets(folder.Staging, writer.Layout.Course.Cover, writer.Cache);
         var assets = Path.Combine(folder.Staging, "assets");
         if (scripts.MiniSearch is not null)
             File.Copy(scripts.MiniSearch, Path.Combine(assets, PinnedScript.MiniSearch.Name));
@@ -90,14 +114,14 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     private async Task<LaidOutPage> KeepPageAsync(RenderedLecture lecture)
     {
         var name = lecture.Card.Name + ".html";
-        foreach (var kept in new[] { lecture.Card.Name + ".ipynb", name })
+        foreach (var file in new[] { lecture.Card.Name + ".ipynb", name })
         {
-            if (File.Exists(Path.Combine(folder.Path, kept)))
-                File.Copy(Path.Combine(folder.Path, kept), Path.Combine(folder.Staging, kept));
+            if (File.Exists(Path.Combine(folder.Path, file)))
+                File.Copy(Path.Combine(folder.Path, file), Path.Combine(folder.Staging, file));
         }
 
-        var html = writer.Address.Locate(name, await File.ReadAllTextAsync(Path.Combine(folder.Staging, name)));
+        var html = writer.Address.AddToPage(name, await File.ReadAllTextAsync(Path.Combine(folder.Staging, name)));
         await File.WriteAllTextAsync(Path.Combine(folder.Staging, name), html);
-        return new LaidOutPage(html, [.. _published.Value[lecture.Card.Href]], lecture.Mentions);
+        return new LaidOutPage(html, [.. _oldSearchRecords.Value[lecture.Card.Href]], lecture.Mentions);
     }
 }

@@ -9,41 +9,45 @@ namespace Workbook.Site.Serving;
 /// </summary>
 internal sealed class ChangedNotebooks
 {
-    private readonly List<string> _toRender = [];
-    private readonly List<string> _broken = [];
+    private readonly List<string> _namesToRender = [];
+    private readonly List<string> _errors = [];
 
     internal ChangedNotebooks(Course course, string site, FileChanges changes)
     {
         // Any other file, such as course.yml or a deleted notebook, may change every page.
-        IsAll = changes.IsFirst || changes.Files.Except(course.Pages.Select(page => page.File)).Count > 0;
+        var hasOtherChanges = changes.Files.Except(course.Pages.Select(page => page.File)).Count > 0;
         // A Markdown page may also be a notebook's data.
         var hasNewMarkdown = !course.IsWorkbook && !changes.Files.All(NotebookFile.IsOne);
-        var data = Path.Combine(course.Root, "data") + Path.DirectorySeparatorChar;
-        IsAll |= hasNewMarkdown && changes.Files.Any(file => file.StartsWith(data, StringComparison.Ordinal));
+        var dataFolder = Path.Combine(course.Root, "data") + Path.DirectorySeparatorChar;
+        var hasDataChanges = changes.Files.Any(file => file.StartsWith(dataFolder, StringComparison.Ordinal));
+        AffectsAllPages = changes.IsFirst || hasOtherChanges || (hasNewMarkdown && hasDataChanges);
+
         foreach (var (name, file, _) in course.Pages)
         {
-            var isChanged = IsAll || changes.Files.Contains(file);
-            if (!isChanged && !(hasNewMarkdown && NotebookFile.IsOne(file))) continue;
+            var isChanged = AffectsAllPages || changes.Files.Contains(file);
+            var mayReadNewMarkdown = hasNewMarkdown && NotebookFile.IsOne(file);
+            if (!isChanged && !mayReadNewMarkdown) continue;
+
             try
             {
                 var notebook = new NotebookText(file, course).Read();
-                if (isChanged || DataFiles.ReadsMarkdown(notebook)) _toRender.Add(name);
+                if (isChanged || DataFiles.ReadsMarkdown(notebook)) _namesToRender.Add(name);
             }
             catch (NotebookException error)
             {
                 var hasPage = SiteFolder.IsWhole(site) && File.Exists(Path.Combine(site, name + ".html"));
-                if (hasPage) _broken.Add(error.Message);
-                else _toRender.Add(name);
+                if (hasPage) _errors.Add(error.Message);
+                else _namesToRender.Add(name);
             }
         }
     }
 
     /// <summary>Whether more than single pages has changed.</summary>
-    internal bool IsAll { get; }
+    internal bool AffectsAllPages { get; }
 
     /// <summary>Names of the notebooks to render.</summary>
-    internal IReadOnlyList<string> ToRender => _toRender;
+    internal IReadOnlyList<string> NamesToRender => _namesToRender;
 
     /// <summary>One sentence for each that can't be read.</summary>
-    internal IReadOnlyList<string> Broken => _broken;
+    internal IReadOnlyList<string> Errors => _errors;
 }

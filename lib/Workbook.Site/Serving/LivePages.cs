@@ -13,11 +13,11 @@ namespace Workbook.Site.Serving;
 /// Serves pages with the script that reloads them, and the server-sent events that this script
 /// listens to.
 /// </summary>
-internal sealed class LivePages(string folder, PageNews news, CancellationToken stopping)
+internal sealed class LivePages(string folder, PageUpdates updates, CancellationToken stoppingToken)
 {
     private const string NewsPath = "/_live/news";
     private const string ScriptPath = "/_live/live.js";
-    private static readonly TimeSpan SignOfLife = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// The published files only: nothing above the folder, hidden, or behind a symbolic link.
@@ -32,7 +32,7 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
         else if (path == ScriptPath)
             await WriteAsync(context, "text/javascript", SiteAssets.LiveScript);
         else if (path == NewsPath)
-            await TellAsync(context);
+            await StreamUpdatesAsync(context);
         else if (path == "/" || path.EndsWith(".html", StringComparison.OrdinalIgnoreCase))
             await WritePageAsync(context, path == "/" ? "/index.html" : path);
         else
@@ -41,7 +41,7 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
 
     private async Task WritePageAsync(HttpContext context, string path)
     {
-        var page = await ReadAsync(path);
+        var page = await ReadPageAsync(path);
         if (page is null && path != "/index.html")
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
@@ -51,38 +51,41 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
 
         page ??= WaitingPage.First;
         if (WaitingPage.IsWaitingPage(page) && path != "/index.html")
-            news.Wanted = Path.GetFileNameWithoutExtension(path);
+            updates.RequestedPage = Path.GetFileNameWithoutExtension(path);
         var script =
             $"<script defer src=\"{ScriptPath}\" data-page=\"{WebUtility.HtmlEncode(path)}\" "
                 + $"data-version=\"{VersionOf(page)}\"></script>\n";
-        var end = page.LastIndexOf("</body>", StringComparison.Ordinal);
-        await WriteAsync(context, "text/html", end < 0 ? page + script : page.Insert(end, script));
+        var bodyEnd = page.LastIndexOf("</body>", StringComparison.Ordinal);
+        await WriteAsync(context, "text/html", bodyEnd < 0 ? page + script : page.Insert(bodyEnd, script));
     }
 
     /// <summary>
     /// Sends the page's version, at once and after each render, until the page is closed.
     /// </summary>
-    private async Task TellAsync(HttpContext context)
+    private async Task StreamUpdatesAsync(HttpContext context)
     {
         var path = context.Request.Query["page"].ToString();
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stoppingToken);
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers.CacheControl = "no-store";
         try
         {
             while (true)
             {
-                var next = news.Next;
-                var page = await ReadAsync(path);
+                var nextUpdate = updates.NextUpdate;
+                var page = await ReadPageAsync(path);
                 var state = JsonSerializer.Serialize(
-                    new { version = page is null ? "" : VersionOf(page), notice = news.Notice ?? "" });
-                await context.Response.WriteAsync($"event: state\ndata: {state}\n\n", ends.Token);
-                await context.Response.Body.FlushAsync(ends.Token);
-                while (await Task.WhenAny(next, Task.Delay(SignOfLife, ends.Token)) != next)
+                    new { version = page is null ? "" : VersionOf(page), notice = updates.Notice ?? "" });
+                await context.Response.WriteAsync($"event: state\ndata: {state}\n\n", cancellation.Token);
+                await context.Response.Body.FlushAsync(cancellation.Token);
+                while (true)
                 {
+                    var firstToEnd = await Task.WhenAny(nextUpdate, Task.Delay(KeepAliveInterval, cancellation.Token));
+                    if (firstToEnd == nextUpdate) break;
+
                     // A write is how a server learns that nobody listens.
-                    await context.Response.WriteAsync(":\n\n", ends.Token);
-                    await context.Response.Body.FlushAsync(ends.Token);
+                    await context.Response.WriteAsync(":\n\n", cancellation.Token);
+                    await context.Response.Body.FlushAsync(cancellation.Token);
                 }
             }
         }
@@ -96,13 +99,13 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
     /// A page's text; null when there is none. While a site takes another's place there may be none
     /// for a moment.
     /// </summary>
-    private async Task<string?> ReadAsync(string path)
+    private async Task<string?> ReadPageAsync(string path)
     {
         try
         {
             if (Files.GetFileInfo(path) is not { Exists: true, IsDirectory: false } file) return null;
             using var reader = new StreamReader(file.CreateReadStream(), Encoding.UTF8);
-            return await reader.ReadToEndAsync(stopping);
+            return await reader.ReadToEndAsync(stoppingToken);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -114,9 +117,13 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
     /// A page that waits has no version. An early page has that of the finished one if only its
     /// note differs, so that its reader is not interrupted.
     /// </summary>
-    private static string VersionOf(string page) =>
-        WaitingPage.IsWaitingPage(
-            page) ? "" : TextHash.Of(page.Replace(WaitingPage.Note, "", StringComparison.Ordinal))[..16];
+    private static string VersionOf(string page)
+    {
+        if (WaitingPage.IsWaitingPage(page)) return "";
+
+        var pageWithoutNote = page.Replace(WaitingPage.Note, "", StringComparison.Ordinal);
+        return TextHash.Of(pageWithoutNote)[..16];
+    }
 
     private static async Task WriteAsync(HttpContext context, string type, string text)
     {
@@ -137,10 +144,10 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
             if (!File.Exists(Path.Combine(folder, SiteFolder.Marker)) || subpath.EndsWith('/'))
                 return new NotFoundFileInfo(subpath);
             using var files = new PhysicalFileProvider(folder);
-            return files.GetFileInfo(subpath) is { PhysicalPath: { } path } file
-                && SiteLinks.Refusal(folder, Path.GetRelativePath(folder, path)) is null
-                ? file
-                : new NotFoundFileInfo(subpath);
+            var file = files.GetFileInfo(subpath);
+            var canServe = file.PhysicalPath is { } path
+                && SiteLinks.FindPublishProblem(folder, Path.GetRelativePath(folder, path)) is null;
+            return canServe ? file : new NotFoundFileInfo(subpath);
         }
 
         public IDirectoryContents GetDirectoryContents(string subpath) => NotFoundDirectoryContents.Singleton;
@@ -152,22 +159,23 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
 /// <summary>
 /// The news for open pages: the site has been published again, perhaps with errors.
 /// </summary>
-internal sealed class PageNews
+internal sealed class PageUpdates
 {
-    private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _nextUpdate = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The errors of the last render; null when there were none.</summary>
     internal string? Notice { get; private set; }
 
     /// <summary>The name of the last page that was asked for before it was ready.</summary>
-    internal string? Wanted { get; set; }
+    internal string? RequestedPage { get; set; }
 
     /// <summary>Completes when there is something new.</summary>
-    internal Task Next => Volatile.Read(ref _next).Task;
+    internal Task NextUpdate => Volatile.Read(ref _nextUpdate).Task;
 
     internal void Publish(string? notice)
     {
         Notice = notice;
-        Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        var signal = Interlocked.Exchange(ref _nextUpdate, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        signal.SetResult();
     }
 }

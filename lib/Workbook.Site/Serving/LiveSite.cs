@@ -13,12 +13,12 @@ namespace Workbook.Site.Serving;
 /// Serves the published folder over HTTP on 127.0.0.1. It adds a script that reloads the pages; the
 /// published files don't have it.
 /// </summary>
-internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
+internal sealed class LiveSite(string folder, PageUpdates updates) : IAsyncDisposable
 {
     /// <summary>Ports that are tried when none is asked for.</summary>
-    private const int PortsTried = 20;
+    private const int MaxExtraPorts = 20;
 
-    private static readonly string[] OwnNames = ["localhost", "127.0.0.1", "[::1]"];
+    private static readonly string[] LocalHostNames = ["localhost", "127.0.0.1", "[::1]"];
 
     private WebApplication? _app;
 
@@ -28,9 +28,9 @@ internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
     /// <exception cref="SiteException">The port is not available.</exception>
     internal async Task StartAsync(int? port, CancellationToken cancellationToken)
     {
-        for (var tried = port ?? ServeOptions.DefaultPort; ; tried++)
+        for (var candidatePort = port ?? ServeOptions.DefaultPort; ; candidatePort++)
         {
-            var app = Create(tried);
+            var app = CreateApp(candidatePort);
             try
             {
                 await app.StartAsync(cancellationToken);
@@ -42,12 +42,13 @@ internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
                 await app.DisposeAsync();
                 if (port is not null)
                     throw new SiteException(
-                        $"Port {tried} is not available ({error.Message.TrimEnd('.')}); "
+                        $"Port {candidatePort} is not available ({error.Message.TrimEnd('.')}); "
                             + "choose another with --port, or omit the option.",
                         error);
-                if (tried == ServeOptions.DefaultPort + PortsTried)
+                if (candidatePort == ServeOptions.DefaultPort + MaxExtraPorts)
                     throw new SiteException(
-                        $"None of the ports {ServeOptions.DefaultPort} to {tried} is free; give one with --port.",
+                        $"None of the ports {ServeOptions.DefaultPort} to {candidatePort} is free; "
+                            + "give one with --port.",
                         error);
             }
         }
@@ -60,15 +61,15 @@ internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    private WebApplication Create(int port)
+    private WebApplication CreateApp(int port)
     {
         // Nothing but a server: no settings from files or the environment, no log, no signals.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(options => options.Listen(IPAddress.Loopback, port));
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(2));
         var app = builder.Build();
-        var pages = new LivePages(folder, news, app.Lifetime.ApplicationStopping);
-        app.Use(RefuseOthersAsync);
+        var pages = new LivePages(folder, updates, app.Lifetime.ApplicationStopping);
+        app.Use(RefuseOtherSitesAsync);
         app.Use(pages.HandleAsync);
         app.UseStaticFiles(new StaticFileOptions
         {
@@ -85,16 +86,16 @@ internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
     /// our search index with the notebooks' text. The header makes browsers refuse that, even for
     /// other servers on this machine.
     /// </summary>
-    private static async Task RefuseOthersAsync(HttpContext context, RequestDelegate next)
+    private static async Task RefuseOtherSitesAsync(HttpContext context, RequestDelegate next)
     {
         context.Response.Headers["Cross-Origin-Resource-Policy"] = "same-origin";
-        if (OwnNames.Contains(context.Request.Host.Host, StringComparer.OrdinalIgnoreCase))
+        if (LocalHostNames.Contains(context.Request.Host.Host, StringComparer.OrdinalIgnoreCase))
         {
             await next(context);
             return;
         }
 
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
-        await context.Response.WriteAsync($"This site is served to {string.Join(", ", OwnNames)} only.\n");
+        await context.Response.WriteAsync($"This site is served to {string.Join(", ", LocalHostNames)} only.\n");
     }
 }

@@ -12,14 +12,14 @@ public sealed class SiteServer : IAsyncDisposable
 {
     private readonly ServeOptions _options;
     private readonly RunNotebook? _run;
-    private readonly Action<ServeNews>? _told;
-    private readonly PageNews _news = new();
+    private readonly Action<ServeNews>? _onRendered;
+    private readonly PageUpdates _updates = new();
     private readonly WatchedFiles _files;
     private readonly LiveSite _site;
-    private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _shutdown = new();
     private readonly string _folder;
-    private IReadOnlyList<string> _linked = [];
-    private Task _work = Task.CompletedTask;
+    private IReadOnlyList<string> _linkedFiles = [];
+    private Task _renderLoop = Task.CompletedTask;
 
     /// <param name="options">The site to serve, and the port.</param>
     /// <param name="run">Runs one notebook; null for <see cref="NotebookRunner"/>.</param>
@@ -28,10 +28,10 @@ public sealed class SiteServer : IAsyncDisposable
     {
         _options = options;
         _run = run;
-        _told = told;
-        _files = new WatchedFiles(options.Render.EmptyCourse, options.Quiet);
+        _onRendered = told;
+        _files = new WatchedFiles(options.Render.EmptyCourse, options.QuietPeriod);
         _folder = Path.GetFullPath(options.Render.Output ?? Path.Combine(options.Render.Root, "site"));
-        _site = new LiveSite(_folder, _news);
+        _site = new LiveSite(_folder, _updates);
     }
 
     /// <summary>The address of the site's first page, once it has been started.</summary>
@@ -43,51 +43,53 @@ public sealed class SiteServer : IAsyncDisposable
     {
         _files.Start();
         await _site.StartAsync(_options.Port, cancellationToken);
-        _work = Task.Run(WorkAsync, CancellationToken.None);
+        _renderLoop = Task.Run(RunRenderLoopAsync, CancellationToken.None);
     }
 
     /// <summary>
     /// Completes when the server stops rendering, because it was disposed or a render crashed.
     /// </summary>
-    public Task Completion => _work;
+    public Task Completion => _renderLoop;
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
+        await _shutdown.CancelAsync();
         await _site.DisposeAsync();
         try
         {
-            await _work;
+            await _renderLoop;
         }
         catch (OperationCanceledException)
         {
             // That is how it ends.
         }
 
-        _stop.Dispose();
+        _shutdown.Dispose();
     }
 
     /// <summary>
     /// Renders everything once, and then whatever changes. A change during a render restarts it.
     /// </summary>
-    private async Task WorkAsync()
+    private async Task RunRenderLoopAsync()
     {
-        var changes = new FileChanges(IsFirst: true, []);
+        var changes = new FileChanges(IsFirst: true, Files: []);
         while (true)
         {
-            using var current = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            var more = _files.NextAsync(current.Token);
-            var render = RenderAsync(changes, current.Token);
-            var isChangedAgain = await Task.WhenAny(render, more) == more && more.IsCompletedSuccessfully;
-            if (isChangedAgain) await current.CancelAsync();
-            var isDone = await IsDoneAsync(render);
-            _stop.Token.ThrowIfCancellationRequested();
-            var next = await more;
-            changes = isDone ? next : changes.And(next);
+            using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(_shutdown.Token);
+            var nextChanges = _files.WaitForChangesAsync(cancellation.Token);
+            var render = RenderAsync(changes, cancellation.Token);
+            var firstToEnd = await Task.WhenAny(render, nextChanges);
+            var isChangedAgain = firstToEnd == nextChanges && nextChanges.IsCompletedSuccessfully;
+            if (isChangedAgain) await cancellation.CancelAsync();
+
+            var isDone = await TryFinishAsync(render);
+            _shutdown.Token.ThrowIfCancellationRequested();
+            var newChanges = await nextChanges;
+            changes = isDone ? newChanges : changes.Merge(newChanges);
         }
     }
 
-    private static async Task<bool> IsDoneAsync(Task render)
+    private static async Task<bool> TryFinishAsync(Task render)
     {
         try
         {
@@ -104,24 +106,24 @@ public sealed class SiteServer : IAsyncDisposable
     {
         // A cell may write a picture that its notebook shows. That must not restart the render,
         // which copies the pictures last anyway.
-        _files.Follow([]);
+        _files.WatchLinkedFiles([]);
         _files.PauseData();
         RenderResult? result = null;
         var notices = new List<string>();
         try
         {
             var notebooks = new ChangedNotebooks(CourseFolder.Read(_options.Render), _folder, changes);
-            notices.AddRange(notebooks.Broken);
-            if (notebooks.ToRender.Count > 0 || notebooks.Broken.Count == 0)
+            notices.AddRange(notebooks.Errors);
+            if (notebooks.NamesToRender.Count > 0 || notebooks.Errors.Count == 0)
             {
-                var reader = new WaitingReader(Wants: () => _news.Wanted);
+                var reader = new WaitingReader(GetRequestedName: () => _updates.RequestedPage);
                 var options = _options.Render with
                 {
-                    Only = notebooks.ToRender,
+                    Only = notebooks.NamesToRender,
                     Reader = reader,
-                    RetriesFailures = notebooks.IsAll,
+                    RetriesFailures = notebooks.AffectsAllPages,
                 };
-                result = await new SiteRenderer(options, _run).RenderAsync(null, cancellationToken);
+                result = await new SiteRenderer(options, _run).RenderAsync(progress: null, cancellationToken);
                 notices.AddRange(result.Failures);
             }
         }
@@ -135,18 +137,18 @@ public sealed class SiteServer : IAsyncDisposable
             notices.Add(error.Message);
         }
 
-        _linked = result?.LinkedFiles ?? _linked;
-        _files.Follow(_linked);
-        if (_files.ResumeData() is { } unsettled)
+        _linkedFiles = result?.LinkedFiles ?? _linkedFiles;
+        _files.WatchLinkedFiles(_linkedFiles);
+        if (_files.ResumeData() is { } unstableFile)
         {
-            notices.Add($"{unsettled} changes during every render, so pages may show older data; "
+            notices.Add($"{unstableFile} changes during every render, so pages may show older data; "
                 + "if a cell writes it, begin its name with a dot.");
         }
 
         var paths = new PrivatePaths(_options.Render.Root);
         var notice = notices.Count == 0 ? null : paths.Hide(string.Join('\n', notices));
-        _news.Publish(notice);
-        _told?.Invoke(new ServeNews(result, notice));
+        _updates.Publish(notice);
+        _onRendered?.Invoke(new ServeNews(result, notice));
     }
 }
 
@@ -169,7 +171,7 @@ public sealed record ServeOptions
     /// The time without changes before a render starts. Editors and builds write a file in several
     /// steps.
     /// </summary>
-    public TimeSpan Quiet { get; init; } = TimeSpan.FromMilliseconds(250);
+    public TimeSpan QuietPeriod { get; init; } = TimeSpan.FromMilliseconds(250);
 }
 
 /// <summary>News of a server.</summary>

@@ -12,7 +12,7 @@ namespace Workbook.Site.Serving;
 /// It compares lengths and times. The system's own notifications would also report each file of
 /// each new site, because that lies inside an instructor's folder.
 /// </remarks>
-internal sealed class WatchedFiles(Course course, TimeSpan quiet)
+internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
 {
     /// <summary>
     /// A cell creates its file in the first render, and writes the same bytes in the second. So the
@@ -21,9 +21,9 @@ internal sealed class WatchedFiles(Course course, TimeSpan quiet)
     private const int RendersToSettle = 3;
 
     private readonly Lock _lock = new();
-    private HashSet<Stamp> _seen = [];
-    private IReadOnlyList<string> _linked = [];
-    private HashSet<Stamp> _data = [];
+    private HashSet<Stamp> _fileStamps = [];
+    private IReadOnlyList<string> _linkedFiles = [];
+    private HashSet<Stamp> _dataStamps = [];
     private bool _isDataPaused;
     private int _unsettledRenders;
 
@@ -40,69 +40,87 @@ internal sealed class WatchedFiles(Course course, TimeSpan quiet)
         lock (_lock)
         {
             _isDataPaused = false;
-            _unsettledRenders = _data.SetEquals(StampData()) ? 0 : _unsettledRenders + 1;
+            _unsettledRenders = _dataStamps.SetEquals(StampData()) ? 0 : _unsettledRenders + 1;
             return _unsettledRenders < RendersToSettle ? null : TakeDataChanges().FirstOrDefault();
         }
     }
 
     /// <summary>Sets the linked files, by full path. Their changes count from now on.</summary>
-    internal void Follow(IReadOnlyList<string> linked)
+    internal void WatchLinkedFiles(IReadOnlyList<string> linkedFiles)
     {
         lock (_lock)
         {
-            _seen.RemoveWhere(stamp => stamp.IsLinked);
-            _linked = linked;
-            _seen.UnionWith(Stamps(linked, areLinked: true));
+            _fileStamps.RemoveWhere(stamp => stamp.IsLinked);
+            _linkedFiles = linkedFiles;
+            _fileStamps.UnionWith(StampFiles(linkedFiles, areLinked: true));
         }
     }
 
     /// <summary>Notes the files as they are now.</summary>
-    internal void Start() => Look();
+    internal void Start() => TakeChanges();
 
     /// <summary>The next changes, once nothing has changed for a while.</summary>
-    internal async Task<FileChanges> NextAsync(CancellationToken cancellationToken)
+    internal async Task<FileChanges> WaitForChangesAsync(CancellationToken cancellationToken)
     {
-        for (ImmutableHashSet<string> changed = []; ;)
+        ImmutableHashSet<string> changes = [];
+        while (true)
         {
-            await Task.Delay(quiet, cancellationToken);
-            var more = Look();
-            if (more.Count == 0 && changed.Count > 0) return new(false, changed);
-            changed = changed.Union(more);
+            await Task.Delay(quietPeriod, cancellationToken);
+            var newChanges = TakeChanges();
+            if (newChanges.Count == 0 && changes.Count > 0) return new(IsFirst: false, changes);
+            changes = changes.Union(newChanges);
         }
     }
 
-    /// <summary>The files that have changed since the last look.</summary>
-    private List<string> Look()
+    /// <summary>The files that have changed since the last call.</summary>
+    private List<string> TakeChanges()
     {
-        var lib = Path.Combine(course.Root, "lib");
-        var files = Below(course.Folder).Where(file => CourseFolder.IsPage(file) || Path.GetExtension(file) is ".csx")
-            .Append(Path.Combine(course.Folder, CourseFile.Name))
-            .Concat(course.IsWorkbook ? Below(Path.Combine(course.Root, "data")) : [])
-            .Concat((course.IsWorkbook && Directory.Exists(lib) ? Directory.GetDirectories(lib) : [])
-                .SelectMany(project => Below(Path.Combine(project, "bin")))
-                .Where(file => Path.GetExtension(file) == ".dll"));
+        var files = ListWatchedFiles();
         lock (_lock)
         {
-            var changed = _seen;
-            _seen = [.. Stamps(files, areLinked: false), .. Stamps(_linked, areLinked: true)];
-            changed.SymmetricExceptWith(_seen);
-            return [.. changed.Select(stamp => stamp.File), .. _isDataPaused ? [] : TakeDataChanges()];
+            // A stamp that is only among the old ones, or only among the new ones, is a change.
+            var changes = _fileStamps;
+            _fileStamps = [.. StampFiles(files, areLinked: false), .. StampFiles(_linkedFiles, areLinked: true)];
+            changes.SymmetricExceptWith(_fileStamps);
+
+            var changedFiles = changes.Select(stamp => stamp.File).ToList();
+            if (!_isDataPaused) changedFiles.AddRange(TakeDataChanges());
+            return changedFiles;
         }
+    }
+
+    private List<string> ListWatchedFiles()
+    {
+        var files = CourseFolder.ListPaths(course.Folder)
+            .Where(file => CourseFolder.IsPage(file) || Path.GetExtension(file) is ".csx")
+            .ToList();
+        files.Add(Path.Combine(course.Folder, CourseFile.Name));
+        if (!course.IsWorkbook) return files;
+
+        files.AddRange(CourseFolder.ListPaths(Path.Combine(course.Root, "data")));
+        var libFolder = Path.Combine(course.Root, "lib");
+        if (!Directory.Exists(libFolder)) return files;
+
+        foreach (var project in Directory.GetDirectories(libFolder))
+        {
+            var buildOutputs = CourseFolder.ListPaths(Path.Combine(project, "bin"));
+            files.AddRange(buildOutputs.Where(file => Path.GetExtension(file) == ".dll"));
+        }
+
+        return files;
     }
 
     private List<string> TakeDataChanges()
     {
-        var changed = _data;
-        _data = [.. StampData()];
-        changed.SymmetricExceptWith(_data);
-        return [.. changed.Select(stamp => stamp.File)];
+        var changes = _dataStamps;
+        _dataStamps = [.. StampData()];
+        changes.SymmetricExceptWith(_dataStamps);
+        return [.. changes.Select(stamp => stamp.File)];
     }
 
-    private IEnumerable<Stamp> StampData() => Stamps(DataFiles.Find(course), areLinked: false);
+    private IEnumerable<Stamp> StampData() => StampFiles(DataFiles.Find(course), areLinked: false);
 
-    private static IEnumerable<string> Below(string folder) => CourseFolder.Files(folder).Select(file => file.FullName);
-
-    private static IEnumerable<Stamp> Stamps(IEnumerable<string> files, bool areLinked) =>
+    private static IEnumerable<Stamp> StampFiles(IEnumerable<string> files, bool areLinked) =>
         from file in files.Select(file => new FileInfo(file))
         where file.Exists
         select new Stamp(file.FullName, file.Length, file.LastWriteTimeUtc, areLinked);
@@ -115,5 +133,5 @@ internal sealed class WatchedFiles(Course course, TimeSpan quiet)
 /// <param name="Files">The full paths of the files that have changed.</param>
 internal sealed record FileChanges(bool IsFirst, ImmutableHashSet<string> Files)
 {
-    internal FileChanges And(FileChanges more) => this with { Files = Files.Union(more.Files) };
+    internal FileChanges Merge(FileChanges newChanges) => this with { Files = Files.Union(newChanges.Files) };
 }

@@ -16,27 +16,36 @@ internal sealed class LibraryDocuments
     /// </summary>
     private static readonly Guid TypeDefinitionDocuments = new("932e74bc-dba9-4478-8d46-0f32a7bab3d3");
 
-    private readonly Dictionary<EntityHandle, SortedSet<string>> _files = [];
-    private readonly Dictionary<EntityHandle, (string File, int Line)> _bodies = [];
+    private readonly Dictionary<EntityHandle, SortedSet<string>> _filesByType = [];
+    private readonly Dictionary<EntityHandle, (string File, int Line)> _bodiesByMethod = [];
 
     private LibraryDocuments(MetadataReader library, MetadataReader pdb)
+    {
+        ReadMethods(library, pdb);
+        ReadTypesWithoutMethods(library, pdb);
+    }
+
+    private void ReadMethods(MetadataReader library, MetadataReader pdb)
     {
         foreach (var handle in pdb.MethodDebugInformation)
         {
             var information = pdb.GetMethodDebugInformation(handle);
             if (information.SequencePointsBlob.IsNil) continue;
-            var first = information.GetSequencePoints().FirstOrDefault(point => !point.IsHidden);
-            if (first.Document.IsNil) continue;
-            var file = Name(pdb, first.Document);
+            var firstPoint = information.GetSequencePoints().FirstOrDefault(point => !point.IsHidden);
+            if (firstPoint.Document.IsNil) continue;
+            var file = PathOf(pdb, firstPoint.Document);
             var method = handle.ToDefinitionHandle();
             AddFile(library, library.GetMethodDefinition(method).GetDeclaringType(), file);
 
             // The code of an async method or an iterator is in a class that the compiler made; the
             // method itself only starts it.
             var kickoff = information.GetStateMachineKickoffMethod();
-            _bodies.TryAdd(kickoff.IsNil ? method : kickoff, (file, first.StartLine));
+            _bodiesByMethod.TryAdd(kickoff.IsNil ? method : kickoff, (file, firstPoint.StartLine));
         }
+    }
 
+    private void ReadTypesWithoutMethods(MetadataReader library, MetadataReader pdb)
+    {
         foreach (var handle in pdb.CustomDebugInformation)
         {
             var information = pdb.GetCustomDebugInformation(handle);
@@ -49,10 +58,8 @@ internal sealed class LibraryDocuments
             var blob = pdb.GetBlobReader(information.Value);
             while (blob.RemainingBytes > 0)
             {
-                AddFile(
-                    library,
-                    (TypeDefinitionHandle)information.Parent,
-                    Name(pdb, MetadataTokens.DocumentHandle(blob.ReadCompressedInteger())));
+                var document = MetadataTokens.DocumentHandle(blob.ReadCompressedInteger());
+                AddFile(library, (TypeDefinitionHandle)information.Parent, PathOf(pdb, document));
             }
         }
     }
@@ -68,12 +75,11 @@ internal sealed class LibraryDocuments
         {
             using var image = new PEReader(File.OpenRead(library));
             using var pdb = MetadataReaderProvider.FromPortablePdbStream(File.OpenRead(file));
-            var link = image.ReadDebugDirectory()
+            var codeView = image.ReadDebugDirectory()
                 .FirstOrDefault(entry => entry.Type == DebugDirectoryEntryType.CodeView);
             var id = new BlobContentId(pdb.GetMetadataReader().DebugMetadataHeader!.Id);
-            return link.DataSize > 0 && image.ReadCodeViewDebugDirectoryData(link).Guid == id.Guid
-                ? new LibraryDocuments(image.GetMetadataReader(), pdb.GetMetadataReader())
-                : null;
+            var isMatch = codeView.DataSize > 0 && image.ReadCodeViewDebugDirectoryData(codeView).Guid == id.Guid;
+            return isMatch ? new LibraryDocuments(image.GetMetadataReader(), pdb.GetMetadataReader()) : null;
         }
         catch (Exception error) when (error is IOException
             or UnauthorizedAccessException
@@ -89,25 +95,25 @@ internal sealed class LibraryDocuments
     /// compiler.
     /// </summary>
     public IReadOnlyCollection<string> FilesOf(int typeToken) =>
-        _files.GetValueOrDefault(MetadataTokens.EntityHandle(typeToken)) ?? [];
+        _filesByType.GetValueOrDefault(MetadataTokens.EntityHandle(typeToken)) ?? [];
 
     /// <summary>
     /// The start of a method's code, by the method's token; null when it has no code of its own.
     /// </summary>
     public (string File, int Line)? BodyOf(int methodToken) =>
-        _bodies.TryGetValue(MetadataTokens.EntityHandle(methodToken), out var body) ? body : null;
+        _bodiesByMethod.TryGetValue(MetadataTokens.EntityHandle(methodToken), out var body) ? body : null;
 
     /// <summary>A file belongs to a type and to those around it.</summary>
     private void AddFile(MetadataReader library, TypeDefinitionHandle type, string file)
     {
-        for (; !type.IsNil; type = library.GetTypeDefinition(type).GetDeclaringType())
+        while (!type.IsNil)
         {
-            if (!_files.TryGetValue(type, out var files))
-                _files[type] = files = new SortedSet<string>(StringComparer.Ordinal);
-            files.Add(file);
+            if (!_filesByType.ContainsKey(type)) _filesByType[type] = new SortedSet<string>(StringComparer.Ordinal);
+            _filesByType[type].Add(file);
+            type = library.GetTypeDefinition(type).GetDeclaringType();
         }
     }
 
-    private static string Name(MetadataReader pdb, DocumentHandle document) =>
+    private static string PathOf(MetadataReader pdb, DocumentHandle document) =>
         pdb.GetString(pdb.GetDocument(document).Name);
 }

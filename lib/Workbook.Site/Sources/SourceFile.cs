@@ -19,49 +19,49 @@ internal sealed class SourceFile
     /// this file.
     /// </summary>
     /// <param name="symbol">The type or member.</param>
-    /// <param name="body">The line on which its code begins, which tells overloads apart; null when
-    /// it has none.</param>
-    public int? LineOf(ISymbol symbol, int? body)
+    /// <param name="bodyLine">The line on which its code begins, which tells overloads apart; null
+    /// when it has none.</param>
+    public int? LineOf(ISymbol symbol, int? bodyLine)
     {
         var type = symbol as INamedTypeSymbol ?? symbol.ContainingType;
-        var parts = type is null ? [] : Parts(type).ToArray();
-        if (symbol is INamedTypeSymbol) return parts.Length == 0 ? null : Line(NameOf(parts[0]));
-        var found = parts.SelectMany(Members).Where(member => IsNamed(member, symbol)).ToArray();
-        var best = found.FirstOrDefault(member => body is { } line && Holds(member, line))
-            ?? found.FirstOrDefault(member => ParameterCount(member) == ParameterCount(symbol))
-            ?? found.FirstOrDefault();
-        if (best is not null) return Line(NameOf(best));
+        var parts = type is null ? [] : FindDeclarations(type).ToArray();
+        if (symbol is INamedTypeSymbol) return parts.Length == 0 ? null : LineOfToken(NameOf(parts[0]));
+
+        var overloads = parts.SelectMany(MembersOf).Where(member => HasNameOf(member, symbol)).ToArray();
+        var bestMatch = overloads.FirstOrDefault(member => bodyLine is { } line && ContainsLine(member, line))
+            ?? overloads.FirstOrDefault(member => CountParameters(member) == CountParameters(symbol))
+            ?? overloads.FirstOrDefault();
+        if (bestMatch is not null) return LineOfToken(NameOf(bestMatch));
 
         // A primary constructor declares the constructor itself, and a record's properties.
         var primary = parts.OfType<TypeDeclarationSyntax>().FirstOrDefault(part => part.ParameterList is not null);
-        return symbol switch
-        {
-            IMethodSymbol { MethodKind: MethodKind.Constructor } when primary is not null => Line(primary.Identifier),
-            IPropertySymbol when primary?.ParameterList!.Parameters.FirstOrDefault(
-                declared => declared.Identifier.ValueText == symbol.Name) is { } parameter =>
-                Line(parameter.Identifier),
-            _ => null,
-        };
+        if (primary is null) return null;
+        if (symbol is IMethodSymbol { MethodKind: MethodKind.Constructor }) return LineOfToken(primary.Identifier);
+        if (symbol is not IPropertySymbol) return null;
+
+        var parameters = primary.ParameterList!.Parameters;
+        var parameter = parameters.FirstOrDefault(candidate => candidate.Identifier.ValueText == symbol.Name);
+        return parameter is null ? null : LineOfToken(parameter.Identifier);
     }
 
-    private IEnumerable<MemberDeclarationSyntax> Parts(INamedTypeSymbol type)
+    private IEnumerable<MemberDeclarationSyntax> FindDeclarations(INamedTypeSymbol type)
     {
-        var around = type.ContainingType is { } outer
-            ? Parts(outer).SelectMany(Members)
+        var candidates = type.ContainingType is { } outer
+            ? FindDeclarations(outer).SelectMany(MembersOf)
             : _root.DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)
                 .OfType<MemberDeclarationSyntax>();
-        return around.Where(member => member is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax
-            && NameOf(member).ValueText == type.Name && Arity(member) == type.Arity);
+        return candidates.Where(member => member is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax)
+            .Where(member => NameOf(member).ValueText == type.Name && ArityOf(member) == type.Arity);
     }
 
-    private static IEnumerable<MemberDeclarationSyntax> Members(MemberDeclarationSyntax type) => type switch
+    private static IEnumerable<MemberDeclarationSyntax> MembersOf(MemberDeclarationSyntax type) => type switch
     {
         TypeDeclarationSyntax { Members: var members } => members,
         EnumDeclarationSyntax { Members: var members } => members,
         _ => [],
     };
 
-    private static bool IsNamed(MemberDeclarationSyntax member, ISymbol symbol) => (member, symbol) switch
+    private static bool HasNameOf(MemberDeclarationSyntax member, ISymbol symbol) => (member, symbol) switch
     {
         (ConstructorDeclarationSyntax, IMethodSymbol { MethodKind: MethodKind.Constructor }) => true,
         (ConstructorDeclarationSyntax, _) or (BaseTypeDeclarationSyntax, _) or (DelegateDeclarationSyntax, _) => false,
@@ -85,23 +85,26 @@ internal sealed class SourceFile
         _ => member.GetFirstToken(),
     };
 
-    private static int Arity(MemberDeclarationSyntax type) => type switch
+    private static int ArityOf(MemberDeclarationSyntax type) => type switch
     {
         TypeDeclarationSyntax declaration => declaration.Arity,
         DelegateDeclarationSyntax declaration => declaration.Arity,
         _ => 0,
     };
 
-    private static int? ParameterCount(MemberDeclarationSyntax member) =>
+    private static int? CountParameters(MemberDeclarationSyntax member) =>
         (member as BaseMethodDeclarationSyntax)?.ParameterList.Parameters.Count;
 
-    private static int? ParameterCount(ISymbol symbol) => (symbol as IMethodSymbol)?.Parameters.Length;
+    private static int? CountParameters(ISymbol symbol) => (symbol as IMethodSymbol)?.Parameters.Length;
 
-    private static bool Holds(MemberDeclarationSyntax member, int line)
+    private static bool ContainsLine(MemberDeclarationSyntax member, int line)
     {
         var span = member.SyntaxTree.GetLineSpan(member.Span);
-        return span.StartLinePosition.Line < line && line <= span.EndLinePosition.Line + 1;
+        var firstLine = span.StartLinePosition.Line + 1;
+        var lastLine = span.EndLinePosition.Line + 1;
+        return firstLine <= line && line <= lastLine;
     }
 
-    private static int Line(SyntaxToken token) => token.SyntaxTree!.GetLineSpan(token.Span).StartLinePosition.Line + 1;
+    private static int LineOfToken(SyntaxToken token) =>
+        token.SyntaxTree!.GetLineSpan(token.Span).StartLinePosition.Line + 1;
 }

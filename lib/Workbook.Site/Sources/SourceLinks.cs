@@ -15,8 +15,8 @@ internal sealed class SourceLinks
     private readonly string _root;
     private readonly ConcurrentDictionary<string, LibraryDocuments?> _libraries = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, SourceFile?> _files = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, string?> _paths = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<(string Library, string Id), SourcePlace?> _found = new();
+    private readonly ConcurrentDictionary<string, string?> _repositoryPaths = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Library, string Id), SourcePlace?> _placesBySymbol = new();
 
     /// <param name="root">The repository's folder; files outside it have no page.</param>
     public SourceLinks(string root) => _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
@@ -32,11 +32,11 @@ internal sealed class SourceLinks
         var definition = (symbol as IMethodSymbol)?.ReducedFrom ?? symbol;
         definition = definition.OriginalDefinition;
         return definition.GetDocumentationCommentId() is { } id
-            ? _found.GetOrAdd((library, id), _ => FindNew(definition, library))
+            ? _placesBySymbol.GetOrAdd((library, id), _ => FindUncached(definition, library))
             : null;
     }
 
-    private SourcePlace? FindNew(ISymbol symbol, string library)
+    private SourcePlace? FindUncached(ISymbol symbol, string library)
     {
         var type = symbol as INamedTypeSymbol ?? symbol.ContainingType;
         if (type is null || _libraries.GetOrAdd(library, LibraryDocuments.Read) is not { } documents) return null;
@@ -48,16 +48,15 @@ internal sealed class SourceLinks
         // The file that holds the code comes first, then the one named as the type: the others of a
         // partial type may declare it, too.
         var files = documents.FilesOf(type.MetadataToken)
-            .OrderBy(file => body is { } known
-                && known.File == file ? 0 : Path.GetFileNameWithoutExtension(Slashes(file)) == type.Name ? 1 : 2);
+            .OrderByDescending(file => file == body?.File)
+            .ThenByDescending(file => Path.GetFileNameWithoutExtension(NormalizeSlashes(file)) == type.Name);
         foreach (var file in files)
         {
-            if (_paths.GetOrAdd(file, PathInRepository) is { } path
-                && _files.GetOrAdd(path, Parse)
-                    ?.LineOf(symbol, body is { } known && known.File == file ? known.Line : null) is { } line)
-            {
-                return new SourcePlace(path, line);
-            }
+            if (_repositoryPaths.GetOrAdd(file, FindInRepository) is not { } path) continue;
+
+            var source = _files.GetOrAdd(path, Parse);
+            var bodyLine = file == body?.File ? body?.Line : null;
+            if (source?.LineOf(symbol, bodyLine) is { } line) return new SourcePlace(path, line);
         }
 
         return null;
@@ -67,13 +66,13 @@ internal sealed class SourceLinks
     /// The path from the repository's folder on; a library that was built elsewhere is matched by
     /// the end of its paths.
     /// </summary>
-    private string? PathInRepository(string file)
+    private string? FindInRepository(string file)
     {
-        var parts = Slashes(file).Split('/', StringSplitOptions.RemoveEmptyEntries);
+        var parts = NormalizeSlashes(file).Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (parts.Contains("..") || parts.Contains("obj")) return null;
-        for (var from = 0; from < parts.Length - 1; from++)
+        for (var start = 0; start < parts.Length - 1; start++)
         {
-            var path = string.Join('/', parts[from..]);
+            var path = string.Join('/', parts[start..]);
             // Path.Combine would drop the root before a path that begins with a drive, such as C:.
             if (File.Exists(Path.Join(_root, path))) return path;
         }
@@ -93,7 +92,7 @@ internal sealed class SourceLinks
         }
     }
 
-    private static string Slashes(string path) => path.Replace('\\', '/');
+    private static string NormalizeSlashes(string path) => path.Replace('\\', '/');
 }
 
 /// <summary>A line of a source file of the repository.</summary>

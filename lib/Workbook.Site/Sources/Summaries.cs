@@ -11,27 +11,27 @@ namespace Workbook.Site.Sources;
 /// <summary>The first sentence of the documentation of each type and member of a library.</summary>
 internal sealed partial class Summaries
 {
-    private const int Longest = 300;
+    private const int MaxSentenceLength = 300;
 
     /// <summary>
     /// Each file is read once per process, because a large one takes longer than a page.
     /// </summary>
-    private static readonly ConcurrentDictionary<(string File, DateTime Written), Summaries> Known = new();
+    private static readonly ConcurrentDictionary<(string File, DateTime WriteTime), Summaries> Cache = new();
 
-    private readonly Dictionary<string, XElement> _members = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, XElement> _membersById = new(StringComparer.Ordinal);
 
     [GeneratedRegex(@"^.+?[.!?](?=\s+\p{Lu}|\s*$)", RegexOptions.Singleline)]
-    private static partial Regex FirstSentence();
+    private static partial Regex FirstSentenceRegex();
 
     [GeneratedRegex(@"\s+")]
-    private static partial Regex Spaces();
+    private static partial Regex SpacesRegex();
 
     private Summaries(string file)
     {
         try
         {
             foreach (var member in XDocument.Load(file).Descendants("member"))
-                _members[(string?)member.Attribute("name") ?? ""] = member;
+                _membersById[(string?)member.Attribute("name") ?? ""] = member;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or XmlException)
         {
@@ -43,44 +43,66 @@ internal sealed partial class Summaries
     public static Summaries Beside(string library)
     {
         var file = Path.ChangeExtension(library, ".xml");
-        return Known.GetOrAdd(
-            (file, File.Exists(file) ? File.GetLastWriteTimeUtc(file) : default), key => new Summaries(key.File));
+        var writeTime = File.Exists(file) ? File.GetLastWriteTimeUtc(file) : default;
+        return Cache.GetOrAdd((file, writeTime), key => new Summaries(key.File));
     }
 
     /// <summary>The sentence as plain text; null when nothing is said of the symbol.</summary>
     public string? Of(ISymbol symbol) => SummaryLines.Places(symbol)
-        .Select(place => Of(place.Member, place.Parameter))
+        .Select(place => FindSentence(place.Member, place.Parameter))
         .FirstOrDefault(sentence => sentence is not null);
 
     /// <summary>All sentences, as <see cref="SummaryLines"/>.</summary>
-    public string Lines() => string.Concat(
-        from member in _members
-        from parameter in member.Value.Elements("param").Where(_ => member.Key.StartsWith('T'))
-            .Select(element => (string?)element.Attribute("name")).Prepend(null)
-        let sentence = Of(member.Key, parameter)
-        where sentence is not null
-        select SummaryLines.Line(member.Key, parameter, sentence));
-
-    /// <summary>Follows one <c>inheritdoc</c> that names a member of the same library.</summary>
-    private string? Of(string member, string? parameter) => Own(member, parameter)
-        ?? Own((string?)_members.GetValueOrDefault(member)?.Element("inheritdoc")?.Attribute("cref") ?? "", parameter);
-
-    private string? Own(string member, string? parameter) =>
-        _members.GetValueOrDefault(member)?.Elements(parameter is null ? "summary" : "param")
-            .FirstOrDefault(element => (string?)element.Attribute("name") == parameter) is { } found
-            ? Sentence(found)
-            : null;
-
-    private static string? Sentence(XElement element)
+    public string FormatLines()
     {
-        var text = new StringBuilder();
-        Append(text, element);
-        var plain = Spaces().Replace(text.ToString(), " ").Trim();
-        if (FirstSentence().Match(plain) is { Success: true } sentence) plain = sentence.Value;
-        return plain.Length == 0 ? null : plain.Length <= Longest ? plain : plain[..Longest].TrimEnd() + "…";
+        var lines = new StringBuilder();
+        foreach (var (id, element) in _membersById)
+        {
+            AppendSentence(id, parameter: null);
+
+            // A record's parameters document its properties.
+            var isType = id.StartsWith('T');
+            if (!isType) continue;
+            foreach (var parameter in element.Elements("param")) AppendSentence(id, parameter.Attribute("name")?.Value);
+        }
+
+        return lines.ToString();
+
+        void AppendSentence(string id, string? parameter)
+        {
+            if (FindSentence(id, parameter) is { } sentence) lines.Append(SummaryLines.Line(id, parameter, sentence));
+        }
     }
 
-    private static void Append(StringBuilder text, XElement element)
+    /// <summary>Follows one <c>inheritdoc</c> that names a member of the same library.</summary>
+    private string? FindSentence(string member, string? parameter)
+    {
+        if (FindOwnSentence(member, parameter) is { } sentence) return sentence;
+
+        var inheritedMember = _membersById.GetValueOrDefault(member)?.Element("inheritdoc")?.Attribute("cref")?.Value;
+        return FindOwnSentence(inheritedMember ?? "", parameter);
+    }
+
+    private string? FindOwnSentence(string member, string? parameter)
+    {
+        if (!_membersById.TryGetValue(member, out var documentation)) return null;
+
+        var candidates = documentation.Elements(parameter is null ? "summary" : "param");
+        var element = candidates.FirstOrDefault(candidate => candidate.Attribute("name")?.Value == parameter);
+        return element is null ? null : ReadFirstSentence(element);
+    }
+
+    private static string? ReadFirstSentence(XElement element)
+    {
+        var text = new StringBuilder();
+        AppendText(text, element);
+        var plainText = SpacesRegex().Replace(text.ToString(), " ").Trim();
+        if (FirstSentenceRegex().Match(plainText) is { Success: true } sentence) plainText = sentence.Value;
+        if (plainText.Length == 0) return null;
+        return plainText.Length <= MaxSentenceLength ? plainText : plainText[..MaxSentenceLength].TrimEnd() + "…";
+    }
+
+    private static void AppendText(StringBuilder text, XElement element)
     {
         foreach (var node in element.Nodes())
         {
@@ -90,19 +112,19 @@ internal sealed partial class Summaries
             }
             else if (node is XElement { Name.LocalName: "para" or "list" or "item" or "code" } block)
             {
-                Append(text.Append(' '), block);
+                text.Append(' ');
+                AppendText(text, block);
             }
             else if (node is XElement inner && inner.Nodes().Any())
             {
-                Append(text, inner);
+                AppendText(text, inner);
             }
             else if (node is XElement reference)
             {
-                text.Append(LastName(
-                    (string?)reference.Attribute("cref")
-                        ?? (string?)reference.Attribute("name")
-                        ?? (string?)reference.Attribute("langword")
-                        ?? ""));
+                var target = reference.Attribute("cref")
+                    ?? reference.Attribute("name")
+                    ?? reference.Attribute("langword");
+                text.Append(SimpleNameOf(target?.Value ?? ""));
             }
         }
     }
@@ -110,9 +132,10 @@ internal sealed partial class Summaries
     /// <summary>
     /// <c>M:Workbook.Raft.RaftCluster.Crash(Workbook.Sim.NodeId)</c> as <c>Crash</c>.
     /// </summary>
-    private static string LastName(string id)
+    private static string SimpleNameOf(string id)
     {
-        var name = id.Split('(')[0];
-        return name[(name.LastIndexOfAny(['.', ':']) + 1)..].Split('`')[0];
+        var qualifiedName = id.Split('(')[0];
+        var nameWithArity = qualifiedName.Split('.', ':')[^1];
+        return nameWithArity.Split('`')[0];
     }
 }

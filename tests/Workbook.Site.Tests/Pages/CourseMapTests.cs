@@ -34,7 +34,7 @@ public sealed class CourseMapTests
 
     [Fact]
     public void A_lab_without_a_number_is_called_by_its_subject() =>
-        Assert.Equal("lock lab", LectureReader.CreateErrorCard("lab-lock").Short);
+        Assert.Equal("lock lab", LectureReader.CreatePlaceholderCard("lab-lock").Short);
 
     [Fact]
     public async Task The_first_page_explains_each_part_and_adds_up_the_hours_without_the_labs()

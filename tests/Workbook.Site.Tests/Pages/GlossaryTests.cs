@@ -50,7 +50,7 @@ public sealed class GlossaryTests
         var history = glossary.Terms[2];
         Assert.Equal(("history", "What clients did.", "lecture 7"), (history.Id, history.Definition, history.From));
         Assert.Contains("<em>did</em>", history.Html);
-        Assert.Equal(["01-sample"], history.See);
+        Assert.Equal(["01-sample"], history.Notebooks);
         Assert.True(glossary.Terms[4].IsQuiet);
         Assert.Contains("&lt;b&gt;call&lt;/b&gt; &amp; its answer", glossary.Terms[3].Html);
     }
@@ -150,9 +150,9 @@ public sealed class GlossaryTests
         var notebooks = Directory.GetFiles(Path.Combine(root, "notebooks"), "*.ipynb")
             .Select(Path.GetFileNameWithoutExtension)
             .ToHashSet();
-        Assert.All(glossary.Terms, term => Assert.All(term.See, name => Assert.Contains(name, notebooks)));
+        Assert.All(glossary.Terms, term => Assert.All(term.Notebooks, name => Assert.Contains(name, notebooks)));
         Assert.All(glossary.Terms, term => Assert.NotEmpty(term.From));
-        Assert.All(glossary.Terms, term => Assert.NotEmpty(term.See));
+        Assert.All(glossary.Terms, term => Assert.NotEmpty(term.Notebooks));
         Assert.All(glossary.Terms, term => Assert.NotEmpty(term.Chinese));
         Assert.All(glossary.Terms.SelectMany(term => term.Chinese),
             name => Assert.Matches(@"\p{IsCJKUnifiedIdeographs}", name));

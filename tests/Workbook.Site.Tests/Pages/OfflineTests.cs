@@ -211,7 +211,7 @@ public sealed class OfflineTests(SiteInBrowser chromium, SiteForHost small) : IC
     [Fact]
     public async Task Pages_of_workbook_serve_store_nothing()
     {
-        await using var server = new LiveSite(small.Folder, new PageNews());
+        await using var server = new LiveSite(small.Folder, new PageUpdates());
         await server.StartAsync(0, TestContext.Current.CancellationToken);
         await using var open = await chromium.OpenServedAsync(new Uri(server.Address, "01-text.html"));
 

@@ -287,7 +287,7 @@ public sealed partial class PageTests
     [Fact]
     public async Task The_page_of_a_broken_notebook_says_why_and_keeps_its_neighbors()
     {
-        var card = LectureReader.CreateErrorCard("01-broken");
+        var card = LectureReader.CreatePlaceholderCard("01-broken");
         var site = new SiteMap(
             [new("00-start", "Start", "", 0, 0, false), card, new("02-next", "Next", "", 0, 0, false)], "v");
 

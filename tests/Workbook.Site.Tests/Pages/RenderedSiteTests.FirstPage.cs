@@ -149,7 +149,7 @@ public sealed partial class RenderedSiteTests
     {
         var file = Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), Glossary.File);
         var asked = Glossary.Of(CourseText.Parse(File.ReadAllText(file))).Terms
-            .SelectMany(term => term.Chinese, (term, name) => (Words: name, term.See))
+            .SelectMany(term => term.Chinese, (term, name) => (Words: name, term.Notebooks))
             .Append((Words: "什么是Raft算法", See: ["05-raft"])).ToList();
         await using var open = await VisitFirstPageAsync(1366, 650);
         await open.Page.ClickAsync("#find");

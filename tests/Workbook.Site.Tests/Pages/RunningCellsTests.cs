@@ -89,7 +89,7 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     [Fact]
     public async Task A_cell_that_never_ends_is_stopped_and_another_one_runs()
     {
-        await using var server = new LiveSite(Folder, new PageNews());
+        await using var server = new LiveSite(Folder, new PageUpdates());
         await server.StartAsync(null, TestContext.Current.CancellationToken);
         await using var open = await chromium.OpenServedAsync(new Uri(server.Address, "05-raft.html"));
         var endless = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");

@@ -21,11 +21,11 @@ public sealed class BrowserProgramTests
             repository.Write(project, File.ReadAllText(Path.Combine(Clone.Root, project)));
         }
 
-        var program = new BrowserProgram(repository.Root, kept: "", retries: false);
-        var before = program.Key();
+        var program = new BrowserProgram(repository.Root, cacheFolder: "", retriesFailures: false);
+        var before = program.ComputeKey();
 
         repository.Write($"lib/{source}", "class New;");
 
-        Assert.Equal(isPublished, program.Key() != before);
+        Assert.Equal(isPublished, program.ComputeKey() != before);
     }
 }

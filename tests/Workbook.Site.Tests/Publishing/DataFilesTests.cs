@@ -98,7 +98,7 @@ public sealed class DataFilesTests : IDisposable
     {
         var render = new RenderOptions { Root = _folder, Home = _workbook.Root, Scripts = _workbook.Scripts };
         var server = new SiteServer(
-            new() { Render = render, Port = 0, Quiet = TimeSpan.FromMilliseconds(50) },
+            new() { Render = render, Port = 0, QuietPeriod = TimeSpan.FromMilliseconds(50) },
             (notebook, _, _, _) =>
             {
                 if (notebook.Name == "count") runCell();
@@ -118,6 +118,6 @@ public sealed class DataFilesTests : IDisposable
     private string GetKey()
     {
         var course = new Course(_folder, _workbook.Root);
-        return new NotebookKeys(course).Of(new NotebookText(Path.Combine(_folder, "count.dib"), course));
+        return new NotebookKeys(course).ComputeKey(new NotebookText(Path.Combine(_folder, "count.dib"), course));
     }
 }

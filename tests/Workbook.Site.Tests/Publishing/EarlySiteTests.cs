@@ -158,7 +158,7 @@ public sealed class EarlySiteTests : IDisposable
         var writer = new PageWriter(folder.Path, cache, new PageLayout(_repository.Course, null), texts);
         var lectures = Array.ConvertAll(Names, name => new RenderedLecture(
             Path.Combine(_repository.Course.Lectures, name),
-            LectureReader.CreateErrorCard(name), null, () => Notebook(name), [], false, TimeSpan.Zero));
+            LectureReader.CreatePlaceholderCard(name), null, () => Notebook(name), [], false, TimeSpan.Zero));
         var site = new EarlySite(writer, new ScriptStore(_repository.Root), lectures, runsCells: true);
         var program = Path.GetDirectoryName(_repository.Write("program/program-1.js", "the program"));
 

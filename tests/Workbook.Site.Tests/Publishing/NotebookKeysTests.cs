@@ -86,7 +86,7 @@ public sealed class NotebookKeysTests : IDisposable
     [Fact]
     public void The_programs_code_counts_and_its_embedded_styles_do_not()
     {
-        Assert.NotNull(NotebookKeys.CodeOf(typeof(NotebookKeys).Assembly.Location));
+        Assert.NotNull(NotebookKeys.ReadCodeId(typeof(NotebookKeys).Assembly.Location));
         Assert.Equal(CodeOf(number: 1, style: 1), CodeOf(number: 1, style: 2));
         Assert.NotEqual(CodeOf(number: 1, style: 1), CodeOf(number: 2, style: 1));
     }
@@ -124,9 +124,9 @@ public sealed class NotebookKeysTests : IDisposable
                 options: new(debugInformationFormat: DebugInformationFormat.PortablePdb));
         }
 
-        return NotebookKeys.CodeOf(file);
+        return NotebookKeys.ReadCodeId(file);
     }
 
     private string Key(string? file = null) =>
-        new NotebookKeys(_repository.Course).Of(new NotebookText(file ?? _notebook, _repository.Course));
+        new NotebookKeys(_repository.Course).ComputeKey(new NotebookText(file ?? _notebook, _repository.Course));
 }

@@ -30,7 +30,7 @@ public sealed class RecordingTests : IDisposable
     {
         var root = RepositoryRoot.Find(AppContext.BaseDirectory);
         var missing = Directory.EnumerateFiles(Path.Combine(root, "notebooks"), "*.ipynb")
-            .Where(file => new Recordings(root).Missing(NotebookFile.Read(file)).Any())
+            .Where(file => new Recordings(root).FindMissing(NotebookFile.Read(file)).Any())
             .ToList();
 
         Assert.True(missing.Count == 0, $"Run `workbook record {string.Join(' ', missing)}`; see data/recordings.");
@@ -65,7 +65,7 @@ public sealed class RecordingTests : IDisposable
             "01-n", (Loads with { Source = Loads.Source + edit }, Says("fresh", outcome)));
 
         Assert.Equal(Says(shown).Outputs, Saved.FillIn(notebook, run).Cells[0].Outputs);
-        Assert.Equal(edit.Length > 0, Saved.Missing(notebook).Any());
+        Assert.Equal(edit.Length > 0, Saved.FindMissing(notebook).Any());
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class RecordingTests : IDisposable
         await Assert.ThrowsAsync<NotebookException>(() => RecordAsync(Asks, Says("no server")));
         await Assert.ThrowsAsync<NotebookException>(() => RecordAsync(Loads, Says("", CellOutcome.Skipped)));
 
-        Assert.Equal(["c"], Saved.Missing(new Notebook("01-n.ipynb", [Loads])));
+        Assert.Equal(["c"], Saved.FindMissing(new Notebook("01-n.ipynb", [Loads])));
     }
 
     [Fact]

@@ -12,13 +12,13 @@ public sealed class RenderPaceTests
     {
         var pace = Pace(2, ("long", 60), ("middle", 40), ("short", 10));
 
-        Assert.Equal(60, pace.Left()!.Value.TotalSeconds);
-        pace.Begin("long");
-        pace.Begin("middle");
+        Assert.Equal(60, pace.EstimateTimeLeft()!.Value.TotalSeconds);
+        pace.BeginNotebook("long");
+        pace.BeginNotebook("middle");
         _clock.Now += TimeSpan.FromSeconds(35);
-        Assert.Equal(25, pace.Left()!.Value.TotalSeconds);
-        pace.End("long");
-        Assert.Equal(10, pace.Left()!.Value.TotalSeconds);
+        Assert.Equal(25, pace.EstimateTimeLeft()!.Value.TotalSeconds);
+        pace.EndNotebook("long");
+        Assert.Equal(10, pace.EstimateTimeLeft()!.Value.TotalSeconds);
     }
 
     [Fact]
@@ -26,12 +26,12 @@ public sealed class RenderPaceTests
     {
         var pace = Pace(1, ("new", null));
 
-        pace.Begin("new");
-        Assert.Null(pace.Left());
+        pace.BeginNotebook("new");
+        Assert.Null(pace.EstimateTimeLeft());
         _clock.Now += TimeSpan.FromSeconds(6);
-        pace.Advance("new", 2, 10);
+        pace.RecordProgress("new", 2, 10);
 
-        Assert.Equal(24, pace.Left()!.Value.TotalSeconds);
+        Assert.Equal(24, pace.EstimateTimeLeft()!.Value.TotalSeconds);
     }
 
     [Fact]
@@ -39,12 +39,12 @@ public sealed class RenderPaceTests
     {
         var pace = Pace(1, ("slower", 10));
 
-        pace.Begin("slower");
-        pace.Advance("slower", 3, 4);
+        pace.BeginNotebook("slower");
+        pace.RecordProgress("slower", 3, 4);
         _clock.Now += TimeSpan.FromSeconds(9);
-        Assert.Equal(1, pace.Left()!.Value.TotalSeconds);
+        Assert.Equal(1, pace.EstimateTimeLeft()!.Value.TotalSeconds);
         _clock.Now += TimeSpan.FromSeconds(9);
-        Assert.Equal(6, pace.Left()!.Value.TotalSeconds);
+        Assert.Equal(6, pace.EstimateTimeLeft()!.Value.TotalSeconds);
     }
 
     [Fact]
@@ -52,28 +52,28 @@ public sealed class RenderPaceTests
     {
         var pace = Pace(1, ("known", 8), ("unknown", null));
 
-        pace.Begin("known");
+        pace.BeginNotebook("known");
         _clock.Now += TimeSpan.FromSeconds(4);
-        Assert.Null(pace.Left());
+        Assert.Null(pace.EstimateTimeLeft());
         _clock.Now += TimeSpan.FromSeconds(2);
-        Assert.Equal(6, pace.End("known").TotalSeconds);
+        Assert.Equal(6, pace.EndNotebook("known").TotalSeconds);
 
-        Assert.Equal(6, pace.Left()!.Value.TotalSeconds);
+        Assert.Equal(6, pace.EstimateTimeLeft()!.Value.TotalSeconds);
     }
 
     [Fact]
     public void A_slow_first_cell_does_not_promise_minutes()
     {
         var pace = Pace(1, ("first", null), ("last", null));
-        pace.Begin("first");
+        pace.BeginNotebook("first");
         _clock.Now += TimeSpan.FromSeconds(6);
-        pace.End("first");
+        pace.EndNotebook("first");
 
-        pace.Begin("last");
+        pace.BeginNotebook("last");
         _clock.Now += TimeSpan.FromSeconds(2);
-        pace.Advance("last", 1, 42);
+        pace.RecordProgress("last", 1, 42);
 
-        Assert.Equal(4, pace.Left()!.Value.TotalSeconds);
+        Assert.Equal(4, pace.EstimateTimeLeft()!.Value.TotalSeconds);
     }
 
     [Fact]
@@ -81,11 +81,11 @@ public sealed class RenderPaceTests
     {
         var pace = Pace(int.MaxValue, ("one", 8));
 
-        pace.Begin("one");
-        pace.End("one");
+        pace.BeginNotebook("one");
+        pace.EndNotebook("one");
 
-        Assert.Equal(TimeSpan.Zero, pace.Left());
-        Assert.Equal(TimeSpan.Zero, Pace(1).Left());
+        Assert.Equal(TimeSpan.Zero, pace.EstimateTimeLeft());
+        Assert.Equal(TimeSpan.Zero, Pace(1).EstimateTimeLeft());
     }
 
     private RenderPace Pace(int jobs, params (string Name, double? Seconds)[] notebooks) => new(

@@ -19,7 +19,7 @@ public sealed class ScriptStoreTests
         using var folder = new TemporaryFolder();
         folder.Write(SiteFolder.Marker, "");
         folder.Write("public.js", served);
-        await using var server = new LiveSite(folder.Path, new PageNews());
+        await using var server = new LiveSite(folder.Path, new PageUpdates());
         await server.StartAsync(null, TestContext.Current.CancellationToken);
         var hash = Convert.ToBase64String(SHA384.HashData("draw();"u8));
         var script = new PinnedScript("./no-such-folder", "1", "public.js", hash, "kept.js", 7)

@@ -71,7 +71,7 @@ public sealed class SiteFolderTests : IDisposable
 
         using (var folder = Stage(("index.html", "new"), ("assets/a.css", "new")))
         {
-            folder.BeginUnfinished();
+            folder.BeginEarlySite();
             folder.ReplaceFileByFile();
             Assert.True(folder.IsPublished);
         }

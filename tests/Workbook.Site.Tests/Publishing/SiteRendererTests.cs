@@ -233,11 +233,11 @@ public sealed class SiteRendererTests : IDisposable
         AddTwo();
         _repository.Add("03-three", (Text("# Three"), null), (Code("c", "3"), Ran("c")));
         _repository.Add("04-four", (Text("# Four"), null), (Code("d", "4"), Ran("d")));
-        var times = new RememberedTimes(
+        var times = new RunDurations(
             new ContentCache(Path.Combine(_repository.Root, ".workbook", "cache"), ignoresOldEntries: false));
-        times.Keep("01-one", TimeSpan.FromSeconds(2));
-        times.Keep("02-two", TimeSpan.FromSeconds(20));
-        times.Keep("04-four", TimeSpan.FromSeconds(9.5));
+        times.Save("01-one", TimeSpan.FromSeconds(2));
+        times.Save("02-two", TimeSpan.FromSeconds(20));
+        times.Save("04-four", TimeSpan.FromSeconds(9.5));
 
         await _repository.RenderAsync(options => options with { Jobs = 1, IgnoresCache = true });
 

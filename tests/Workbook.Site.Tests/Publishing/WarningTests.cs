@@ -18,7 +18,7 @@ public sealed class WarningTests : IDisposable
     {
         _repository.Add("01-one", (Text("# One\n\n$2f + 1$"), null));
         _repository.Add("02-two", (Text("# Two\n\n$3f + 1$"), null));
-        _repository.Write($"{BrowserProgram.Prebuilt}/runtime-1.js", "");
+        _repository.Write($"{BrowserProgram.PrebuiltFolder}/runtime-1.js", "");
         var script = _repository.Write("script.js", "");
 
         var offline = await _repository.RenderAsync(all => all with { Scripts = new StandInScripts(null) });

@@ -288,7 +288,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         await using var open = await chromium.OpenServedAsync(new Uri(_server.Address, "01-one.html"));
         Assert.Equal(1, await open.Page.EvaluateAsync<int>(load, index));
 
-        await using var other = new LiveSite(_repository.Site, new PageNews());
+        await using var other = new LiveSite(_repository.Site, new PageUpdates());
         await other.StartAsync(0, TestContext.Current.CancellationToken);
         await open.Page.GotoAsync(new Uri(other.Address, "01-one.html").ToString());
         Assert.Equal(-1, await open.Page.EvaluateAsync<int>(load, index));
@@ -316,7 +316,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         {
             Render = new RenderOptions { Root = _repository.Root },
             Port = 0,
-            Quiet = TimeSpan.FromMilliseconds(100),
+            QuietPeriod = TimeSpan.FromMilliseconds(100),
         };
         _server = new SiteServer(options, _repository.Run, news => _news.Writer.TryWrite(news));
         await _server.StartAsync(TestContext.Current.CancellationToken);

@@ -56,10 +56,11 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
     public IEnumerable<(MapStop From, MapStop To, string Path)> ListEdges()
     {
         var stops = Stops.DistinctBy(stop => stop.Card).ToDictionary(stop => stop.Card);
-        return from to in Stops
-               from need in to.Needs
-               where stops.ContainsKey(need)
-               select (stops[need], to, FormatCurve(stops[need], to));
+        return from target in Stops
+               from prerequisite in target.Needs
+               where stops.ContainsKey(prerequisite)
+               let source = stops[prerequisite]
+               select (source, target, FormatCurve(source, target));
     }
 
     private static string FormatCurve(MapStop from, MapStop to)

@@ -63,7 +63,7 @@ public static class CourseMapPicture
     /// </summary>
     private static string FormatLabel(LectureCard card)
     {
-        var title = card.Title.Split(card.IsLab ? '\n' : ':')[0];
+        var title = card.IsLab ? card.Title.Split('\n')[0] : card.Topic;
         var text = card.Number is null ? title : $"{card.Short} {title}";
         return text.Length <= MaxTitleLength + 1 ? text : text[..MaxTitleLength].TrimEnd() + "…";
     }

@@ -18,9 +18,9 @@ public sealed record CourseItem(string Name, string Text)
 /// <summary>A part of one of the course's own texts.</summary>
 /// <param name="Name">Its heading.</param>
 /// <param name="Html">The paragraphs below it, as HTML.</param>
-/// <param name="Plain">The same as plain text.</param>
+/// <param name="PlainText">The same as plain text.</param>
 /// <param name="Items">Its list.</param>
-public sealed record CoursePart(string Name, string Html, string Plain, IReadOnlyList<CourseItem> Items)
+public sealed record CoursePart(string Name, string Html, string PlainText, IReadOnlyList<CourseItem> Items)
 {
     /// <summary>The line of its heading, from 1.</summary>
     public int Line { get; init; }

@@ -9,8 +9,8 @@ namespace Workbook.Site.Pages;
 /// <param name="Definition">Plain text of its definition.</param>
 /// <param name="Html">The definition as HTML.</param>
 /// <param name="From">The paper or lecture it is from; may be empty.</param>
-/// <param name="Also">Other forms of the term that appear in texts.</param>
-/// <param name="See">Names of notebooks that are about it.</param>
+/// <param name="OtherForms">Other forms of the term that appear in texts.</param>
+/// <param name="Notebooks">Names of notebooks that are about it.</param>
 /// <param name="IsQuiet">Whether it is so common that pages do not link to it.</param>
 public sealed record GlossaryTerm(
     string Id,
@@ -18,8 +18,8 @@ public sealed record GlossaryTerm(
     string Definition,
     string Html,
     string From,
-    IReadOnlyList<string> Also,
-    IReadOnlyList<string> See,
+    IReadOnlyList<string> OtherForms,
+    IReadOnlyList<string> Notebooks,
     bool IsQuiet)
 {
     /// <summary>Whether the word has this meaning only in the notebooks about it.</summary>
@@ -71,15 +71,13 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
     }
 
     /// <summary>Keeps only sources such as papers: another course has its own lecture 3.</summary>
-    internal Glossary WithoutLectureSources() => this with
+    internal Glossary WithoutLectureSources() => this with { Terms = [.. Terms.Select(RemoveLectureSources)] };
+
+    private static GlossaryTerm RemoveLectureSources(GlossaryTerm term)
     {
-        Terms =
-        [
-            .. from term in Terms
-               let papers = term.From.Split("; ").Where(source => !LectureSourceRegex().IsMatch(source))
-               select term with { From = string.Join("; ", papers) },
-        ],
-    };
+        var papers = term.From.Split("; ").Where(source => !LectureSourceRegex().IsMatch(source));
+        return term with { From = string.Join("; ", papers) };
+    }
 
     [GeneratedRegex(@"\b(lectures?|labs?|workbook)\b")]
     private static partial Regex LectureSourceRegex();
@@ -128,7 +126,7 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
 
         var id = ids.Take(part.Name);
         var html = LinkOrImageTagRegex().Replace(part.Html, "");
-        var term = new GlossaryTerm(id, part.Name, part.Plain, html, origin, otherForms, notebooks, isQuiet);
+        var term = new GlossaryTerm(id, part.Name, part.PlainText, html, origin, otherForms, notebooks, isQuiet);
         return (term with { IsLocal = isLocal, Chinese = chinese }, "");
     }
 

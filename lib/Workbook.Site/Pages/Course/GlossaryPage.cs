@@ -61,7 +61,7 @@ public sealed record GlossaryPage(IReadOnlyList<GlossaryLetter> Letters, string?
         foreach (var (lecture, mentions) in lectures)
         {
             var places = mentions.Where(mention => mention.Term == term.Id).ToList();
-            var isAboutTerm = term.See.Count == 0 || term.See.Contains(lecture.Name);
+            var isAboutTerm = term.Notebooks.Count == 0 || term.Notebooks.Contains(lecture.Name);
             if (places.Count == 0 || (term.IsQuiet && !isAboutTerm)) continue;
 
             var headings = places.Where(mention => mention.Id.Length > 0 && mention.Heading != lecture.Title)

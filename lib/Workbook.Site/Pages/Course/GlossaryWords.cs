@@ -41,8 +41,11 @@ public sealed class GlossaryWords
     public Glossary Glossary { get; }
 
     /// <summary>The same without the terms that mean something else in this notebook.</summary>
-    internal GlossaryWords For(string notebook) =>
-        new(Glossary with { Terms = [.. Glossary.Terms.Where(term => !term.IsLocal || term.See.Contains(notebook))] });
+    internal GlossaryWords For(string notebook)
+    {
+        var terms = Glossary.Terms.Where(term => !term.IsLocal || term.Notebooks.Contains(notebook));
+        return new GlossaryWords(Glossary with { Terms = [.. terms] });
+    }
 
     /// <summary>The terms in a text, in their order, each with its place.</summary>
     internal IEnumerable<(GlossaryTerm Term, int Start, int Length)> FindTerms(string text)
@@ -57,7 +60,7 @@ public sealed class GlossaryWords
     /// </summary>
     private static IEnumerable<string> ListForms(GlossaryTerm term)
     {
-        foreach (var singular in term.Also.Prepend(term.Name))
+        foreach (var singular in term.OtherForms.Prepend(term.Name))
         {
             var plural = Pluralize(singular);
             yield return singular;

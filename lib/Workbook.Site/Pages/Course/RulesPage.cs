@@ -109,7 +109,7 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
            select CoursePage.Rules.CreateSearchRecord(
                $"{system.Name}: {rule.Name}", rule.Id, $"{rule.Words}: {rule.Prevents}. {rule.Anomaly}"),
         .. Mistakes.Select(
-            mistake => CoursePage.Rules.CreateSearchRecord(mistake.About.Name, mistake.Id, mistake.About.Plain)),
+            mistake => CoursePage.Rules.CreateSearchRecord(mistake.About.Name, mistake.Id, mistake.About.PlainText)),
     ];
 
     /// <summary>The styles of all drawings, each once.</summary>

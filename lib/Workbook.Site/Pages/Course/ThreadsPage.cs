@@ -17,20 +17,23 @@ public sealed record CourseThread(string Id, string Name, IReadOnlyList<string> 
     public static IReadOnlyList<CourseThread> Of(CourseText text, IReadOnlyList<LectureCard> lectures)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return
-        [
-            .. from part in text.Parts
-               let name = part.Name.Split(':')[0]
-               let lectureNames = part.Items.SelectMany(item => CourseMap.FindByPrefix(item.Name, lectures))
-                   .Select(lecture => lecture.Name)
-               select new CourseThread(PageIds.Slug(name), name, [.. lectureNames.Distinct()]),
-        ];
+        var threads = new List<CourseThread>();
+        foreach (var part in text.Parts)
+        {
+            var name = part.Name.Split(':')[0];
+            var lectureNames = part.Items.SelectMany(item => CourseMap.FindByPrefix(item.Name, lectures))
+                .Select(lecture => lecture.Name)
+                .Distinct();
+            threads.Add(new CourseThread(PageIds.Slug(name), name, [.. lectureNames]));
+        }
+
+        return threads;
     }
 }
 
 /// <summary>A thread's idea in one lecture.</summary>
 /// <param name="Lecture">The lecture.</param>
-/// <param name="Sentence">One sentence.</param>
+/// <param name="Sentence">The form that the idea takes there.</param>
 /// <param name="Places">The headings under which the lecture mentions it, with their texts.</param>
 public sealed record ThreadStop(
     LectureCard Lecture, string Sentence, IReadOnlyList<(PlaceInLecture Place, string Text)> Places);
@@ -107,6 +110,6 @@ public sealed record ThreadsPage(IReadOnlyList<ThreadEntry> Threads)
     private static SearchRecord ToSearchRecord(ThreadEntry thread)
     {
         var stops = string.Join(' ', thread.Stops.Select(stop => $"{stop.Lecture.Title}: {stop.Sentence}"));
-        return CoursePage.Threads.CreateSearchRecord(thread.About.Name, thread.Id, $"{thread.About.Plain} {stops}");
+        return CoursePage.Threads.CreateSearchRecord(thread.About.Name, thread.Id, $"{thread.About.PlainText} {stops}");
     }
 }

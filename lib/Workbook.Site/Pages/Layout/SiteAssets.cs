@@ -124,7 +124,7 @@ public static class SiteAssets
     /// belongs to the file's path, so the name must never change.
     /// </summary>
     public static (string Name, string Text) StoragePage { get; } = ("storage.html",
-        $"<!DOCTYPE html>\n<meta charset=\"utf-8\">\n<title>Storage</title>\n"
+        "<!DOCTYPE html>\n<meta charset=\"utf-8\">\n<title>Storage</title>\n"
         + $"<script>{ReadAsset("storage.js")}</script>\n");
 
     /// <summary>

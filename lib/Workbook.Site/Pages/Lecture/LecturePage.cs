@@ -94,7 +94,13 @@ public sealed partial record LecturePage(
     };
 
     /// <summary>Headings, and perhaps a paragraph in italics. Other text needs room.</summary>
-    [GeneratedRegex(@"\A(<h\d.*\n)+(<p><em>(?s:(?!</p>).)*</em></p>\n)?(<h\d.*\n)*\z")]
+    [GeneratedRegex(
+        """
+        \A (<h\d.*\n)+                              # the title
+        (<p><em> (?s:(?!</p>).)* </em></p>\n)?      # one paragraph in italics
+        (<h\d.*\n)* \z                              # the stage's heading
+        """,
+        RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex TitleAndBylineRegex();
 }
 

@@ -87,7 +87,7 @@ public static partial class LectureReader
 
     /// <summary>The card of a notebook that could not be read or run at all.</summary>
     /// <param name="name">Its file name without extension.</param>
-    public static LectureCard CreateErrorCard(string name) =>
+    public static LectureCard CreatePlaceholderCard(string name) =>
         new(name, Title: name, Summary: "", CodeCells: 0, Failures: 1, HasFigure: false);
 
     /// <summary>The page of a notebook that could not be read or run at all.</summary>

@@ -87,7 +87,7 @@ internal sealed class ScrollingTable : HtmlTableRenderer
 }
 
 /// <summary>A task's checkbox, with a label for screen readers.</summary>
-internal sealed class NamedTask : HtmlObjectRenderer<TaskList>
+internal sealed class LabeledCheckbox : HtmlObjectRenderer<TaskList>
 {
     protected override void Write(HtmlRenderer renderer, TaskList task) => renderer.Write(
         task.Checked

@@ -149,7 +149,7 @@ internal sealed partial class MarkdownText
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlBlockRenderer>(new AuthorHtml.BlockRenderer(html));
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlInlineRenderer>(new AuthorHtml.InlineRenderer(html));
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTableRenderer>(new ScrollingTable());
-        renderer.ObjectRenderers.ReplaceOrAdd<HtmlTaskListRenderer>(new NamedTask());
+        renderer.ObjectRenderers.ReplaceOrAdd<HtmlTaskListRenderer>(new LabeledCheckbox());
         renderer.ObjectRenderers.Add(new GlossaryLinks.Renderer());
         var footnotes = _ids.Take("footnotes");
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlFootnoteGroupRenderer>(new FootnoteList(footnotes));

@@ -16,7 +16,10 @@ internal static partial class GuideReader
     /// </summary>
     public static IEnumerable<string> FindLinkedFiles(string path, string text)
     {
-        var links = new PageLinks(new HashSet<string>()) { Folder = new SourcePage(path, [], []).Folder };
+        var page = new SourcePage(path, Lines: [], Search: []);
+        var links = new PageLinks(new HashSet<string>()) { Folder = page.Folder };
+
+        // Rewriting an address also adds its link to the list.
         foreach (Match link in MarkdownLinkRegex().Matches(text)) links.Rewrite(link.Groups["file"].Value);
 
         var files = links.All.Select(link => link.File).OfType<string>().Distinct();
@@ -38,7 +41,7 @@ internal static partial class GuideReader
         Course course,
         Dictionary<string, string> linkedTexts)
     {
-        var page = new SourcePage(path, [], []);
+        var page = new SourcePage(path, Lines: [], Search: []);
         var links = new PageLinks(lectures.ToHashSet(StringComparer.Ordinal), course) { Folder = page.Folder };
         var html = RenderGuide(text, links, page.Base, linkedTexts).Html;
         return page with { Guide = new(MarkdownText.FindTitleAndSummary([text]).Title, html) };

@@ -1,0 +1,65 @@
+using Workbook.Site.Running;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>Reports the progress of each notebook, and of the whole render.</summary>
+internal sealed class RenderReporter(RenderPace pace, IProgress<RenderProgress>? progress)
+{
+    private readonly Lock _lock = new();
+    private int _endedCount;
+
+    /// <summary>These notebooks need not run.</summary>
+    public void ReportUnchanged(IEnumerable<NotebookResult> results)
+    {
+        foreach (var result in results) ReportResult(result);
+    }
+
+    /// <summary>A notebook begins.</summary>
+    public void ReportStart(string name)
+    {
+        pace.BeginNotebook(name);
+        Report(new RenderProgress(name, Done: 0, Count: 0, Note: null, Result: null));
+    }
+
+    /// <summary>Receives the progress of one notebook's cells.</summary>
+    public IProgress<CellProgress> CreateCellReporter(string name) => new CellReporter(this, name);
+
+    /// <summary>A notebook has ended.</summary>
+    /// <returns>The time that it took.</returns>
+    public TimeSpan ReportEnd(NotebookResult result)
+    {
+        var duration = pace.EndNotebook(result.Name);
+        ReportResult(result);
+        return duration;
+    }
+
+    private void ReportResult(NotebookResult result) =>
+        Report(new RenderProgress(result.Name, Done: result.Cells, Count: result.Cells, Note: null, result));
+
+    private void ReportCells(string name, int doneCells, int cellCount, string? note)
+    {
+        pace.RecordProgress(name, doneCells, cellCount);
+        Report(new RenderProgress(name, doneCells, cellCount, note, Result: null));
+    }
+
+    /// <summary>Reports on the caller's thread, so that the order is kept.</summary>
+    private void Report(RenderProgress update)
+    {
+        if (progress is null) return;
+        lock (_lock)
+        {
+            if (update.Result is not null) _endedCount++;
+            progress.Report(update with { Ended = _endedCount, Total = pace.Total, Left = pace.EstimateTimeLeft() });
+        }
+    }
+
+    /// <summary>Turns a cell's progress into progress of the render.</summary>
+    private sealed class CellReporter(RenderReporter reporter, string name) : IProgress<CellProgress>
+    {
+        public void Report(CellProgress cell)
+        {
+            var doneCells = cell.Index + (cell.Run is null ? 0 : 1);
+            reporter.ReportCells(name, doneCells, cell.Count, cell.Note);
+        }
+    }
+}
