@@ -10,9 +10,9 @@ namespace Workbook.Mutation;
 /// </summary>
 internal static class EditLimits
 {
-    private const int DeepestBracket = 100;
+    private const int MaxBracketDepth = 100;
 
-    private static readonly (string Advice, string[] Types)[] Outside =
+    private static readonly (string Advice, string[] Types)[] ForbiddenTypes =
     [
         ("use Sleep, After and Spawn", ["System.Threading.Thread", "System.Threading.ThreadPool"]),
         ("use the process's own members, such as Now", ["System.Environment", "System.Diagnostics.Process"]),
@@ -23,28 +23,37 @@ internal static class EditLimits
     ];
 
     /// <summary>The first line whose brackets could overflow the parser's stack; or null.</summary>
-    public static int? TooDeepLine(string text)
+    public static int? FindTooDeepLine(string text)
     {
-        var (line, depth) = (1, 0);
+        var line = 1;
+        var depth = 0;
         foreach (var letter in text)
         {
             if (letter == '\n') line++;
             else if (letter is ')' or ']' or '}') depth = Math.Max(0, depth - 1);
-            else if (letter is '(' or '[' or '{' && ++depth > DeepestBracket) return line;
+            else if (letter is '(' or '[' or '{') depth++;
+
+            if (depth > MaxBracketDepth) return line;
         }
 
         return null;
     }
 
     /// <summary>An error for each type in the edit that acts on the real machine.</summary>
-    public static IEnumerable<(string File, int Line, string Message)> Escapes(SemanticModel model, TextSpan edit) =>
-        from name in model.SyntaxTree.GetRoot().DescendantNodes(node => node.Span.IntersectsWith(edit))
-        where name is IdentifierNameSyntax && name.Span.OverlapsWith(edit)
-        let type = $"{model.GetSymbolInfo(name).Symbol}"
-        from outside in Outside
-        where outside.Types.Contains(type)
-        select (
-            model.SyntaxTree.FilePath,
-            name.GetLocation().GetLineSpan().StartLinePosition.Line + 1,
-            $"{type} reaches outside the simulation: {outside.Advice}.");
+    public static IEnumerable<CompileError> FindForbiddenTypes(SemanticModel model, TextSpan edit)
+    {
+        var tree = model.SyntaxTree;
+        foreach (var node in tree.GetRoot().DescendantNodes(parent => parent.Span.IntersectsWith(edit)))
+        {
+            if (node is not IdentifierNameSyntax || !node.Span.OverlapsWith(edit)) continue;
+
+            var type = $"{model.GetSymbolInfo(node).Symbol}";
+            foreach (var (advice, types) in ForbiddenTypes)
+            {
+                if (!types.Contains(type)) continue;
+                var line = node.GetLocation().GetLineSpan().StartLinePosition.Line + 1;
+                yield return new(tree.FilePath, line, $"{type} reaches outside the simulation: {advice}.");
+            }
+        }
+    }
 }

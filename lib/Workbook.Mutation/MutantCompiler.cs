@@ -10,12 +10,18 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Workbook.Mutation;
 
+/// <summary>An error in an edit. Lines count from 1.</summary>
+internal sealed record CompileError(string File, int Line, string Message);
+
 /// <summary>A mutant's assembly, or the errors that prevent it.</summary>
 /// <param name="Image">The assembly; null if there are errors.</param>
-/// <param name="Errors">The first errors, with lines from 1.</param>
+/// <param name="Errors">The first errors.</param>
 /// <param name="IsProbed">Whether a run reports that it has reached the edit.</param>
-internal sealed record CompiledMutant(
-    byte[]? Image, IReadOnlyList<(string File, int Line, string Message)> Errors, bool IsProbed);
+internal sealed record CompiledMutant(byte[]? Image, IReadOnlyList<CompileError> Errors, bool IsProbed)
+{
+    public static CompiledMutant FromErrors(IReadOnlyList<CompileError> errors) =>
+        new(Image: null, errors, IsProbed: false);
+}
 
 /// <summary>Compiles a system's folder again, with one file changed, against the library.</summary>
 internal sealed class MutantCompiler(Assembly library)
@@ -32,15 +38,15 @@ internal sealed class MutantCompiler(Assembly library)
         + "global using System.IO; global using System.Linq; global using System.Threading; "
         + "global using System.Threading.Tasks;";
 
-    private const string Mark = "[assembly: Workbook.Sim.CourseCode(IsMutant = true)]";
+    private const string MutantAttribute = "[assembly: Workbook.Sim.CourseCode(IsMutant = true)]";
 
     /// <summary>A page must fetch these, so they count only if a source names them.</summary>
-    private static readonly string[] Optional = ["NBitcoin", "Nethereum", "System.Data"];
+    private static readonly string[] OptionalPackages = ["NBitcoin", "Nethereum", "System.Data"];
 
-    private static readonly CSharpParseOptions Language = new(LanguageVersion.Latest, DocumentationMode.None);
+    private static readonly CSharpParseOptions ParseOptions = new(LanguageVersion.Latest, DocumentationMode.None);
 
-    private readonly ConcurrentDictionary<(string Path, string Systems), SyntaxTree> _unchanged = [];
-    private readonly ConcurrentDictionary<string, CSharpCompilation> _empty = [];
+    private readonly ConcurrentDictionary<(string Path, string Systems), SyntaxTree> _unchangedTrees = [];
+    private readonly ConcurrentDictionary<string, CSharpCompilation> _emptyCompilationByPackages = [];
 
     /// <param name="file">The edited file, such as <c>Raft/RaftLog.cs</c>.</param>
     /// <param name="text">Its whole text after the edit.</param>
@@ -48,83 +54,108 @@ internal sealed class MutantCompiler(Assembly library)
     /// <param name="script">A script that is compiled for both the original and the mutant.</param>
     public CompiledMutant Compile(string file, string text, IReadOnlyList<string> systems, string? script = null)
     {
-        if (EditLimits.TooDeepLine(text) is { } line) return TooDeep(line);
-        var (before, after) = (Moved(SystemSources.Read(file)!, systems), Moved(text, systems));
-        var (edited, edit) = (Parse(file, after), Changed(before, after));
-        if (ErrorsOf(edited.GetDiagnostics()) is { Count: > 0 } misspelled) return new(null, misspelled, false);
-        Dictionary<string, string> written = new() { [file] = $"{text}\n{script}" };
-        var others = Others(written, systems);
+        if (EditLimits.FindTooDeepLine(text) is { } line) return RefuseDeepNesting(line);
+
+        var before = RenameNamespaces(SystemSources.Read(file)!, systems);
+        var after = RenameNamespaces(text, systems);
+        var editedTree = Parse(file, after);
+        var edit = FindChangedSpan(before, after);
+        if (ErrorsOf(editedTree.GetDiagnostics()) is { Count: > 0 } syntaxErrors)
+            return CompiledMutant.FromErrors(syntaxErrors);
+
+        Dictionary<string, string> editedTextByFile = new() { [file] = $"{text}\n{script}" };
+        var compilation = CompileUnchangedFiles(editedTextByFile, systems);
         if (script is not null)
         {
-            var source = ScriptSource.Of(script, file, SystemSources.Needed(systems, written));
-            SyntaxTree[] both =
-                [Parse(ScriptSource.FileName, source), Parse(ScriptSource.FileName, Moved(source, systems))];
-            if (ErrorsOf(both[0].GetDiagnostics()) is { Count: > 0 } typos) return new(null, typos, false);
-            others = others.AddSyntaxTrees(both.Select(Probes.AddToSwitched));
+            var source = ScriptSource.Of(script, file, SystemSources.FindNeededFiles(systems, editedTextByFile));
+            var forOriginal = Parse(ScriptSource.FileName, source);
+            var forMutant = Parse(ScriptSource.FileName, RenameNamespaces(source, systems));
+            if (ErrorsOf(forOriginal.GetDiagnostics()) is { Count: > 0 } scriptErrors)
+                return CompiledMutant.FromErrors(scriptErrors);
+            compilation = compilation.AddSyntaxTrees(
+                Probes.AddFuelToWholeFile(forOriginal), Probes.AddFuelToWholeFile(forMutant));
         }
 
         // Most errors are in the edited file, and checking one file takes a fraction of the time.
-        var model = others.AddSyntaxTrees(edited).GetSemanticModel(edited);
-        if (ErrorsOf(model.GetDiagnostics()) is { Count: > 0 } mistakes) return new(null, mistakes, false);
-        if (EditLimits.Escapes(model, edit).Take(1).ToList() is { Count: > 0 } escape) return new(null, escape, false);
+        var model = compilation.AddSyntaxTrees(editedTree).GetSemanticModel(editedTree);
+        if (ErrorsOf(model.GetDiagnostics()) is { Count: > 0 } errors) return CompiledMutant.FromErrors(errors);
+        if (EditLimits.FindForbiddenTypes(model, edit).FirstOrDefault() is { } forbiddenUse)
+            return CompiledMutant.FromErrors([forbiddenUse]);
+
         try
         {
-            return Emit(others.AddSyntaxTrees(Probes.AddToEdited(model, edit, out var isProbed)), isProbed);
+            var withProbes = Probes.AddToEdited(model, edit, out var isProbed);
+            return Emit(compilation.AddSyntaxTrees(withProbes), isProbed);
         }
         catch (InsufficientExecutionStackException)
         {
-            return TooDeep(after[..edit.Start].Split('\n').Length);
+            var firstEditedLine = after[..edit.Start].Split('\n').Length;
+            return RefuseDeepNesting(firstEditedLine);
         }
 
-        CompiledMutant TooDeep(int line) =>
-            new(null, [(file, line, "The code is nested too deeply: split it into several statements.")], false);
+        CompiledMutant RefuseDeepNesting(int line) => CompiledMutant.FromErrors(
+            [new(file, line, "The code is nested too deeply: split it into several statements.")]);
     }
 
     /// <summary>Compiles many edits into one assembly, each behind its switch.</summary>
     public CompiledMutant Compile(IReadOnlyList<SourceEdit> edits, IReadOnlyList<string> systems)
     {
-        var texts = Mutations.Switched(edits);
-        var switched = texts.Select(file => Probes.AddToSwitched(Parse(file.Key, Moved(file.Value, systems))));
-        return Emit(Others(texts, systems).AddSyntaxTrees(switched), isProbed: true);
+        var texts = Mutations.BuildSchema(edits);
+        var trees = texts
+            .Select(file => Parse(file.Key, RenameNamespaces(file.Value, systems)))
+            .Select(Probes.AddFuelToWholeFile);
+        return Emit(CompileUnchangedFiles(texts, systems).AddSyntaxTrees(trees), isProbed: true);
     }
 
-    public static SyntaxTree Parse(string path, string text) => CSharpSyntaxTree.ParseText(text, Language, path);
+    public static SyntaxTree Parse(string path, string text) => CSharpSyntaxTree.ParseText(text, ParseOptions, path);
 
     /// <summary>
     /// In the library's own namespace, the two copies of an extension method would be ambiguous.
     /// </summary>
-    private static string Moved(string source, IReadOnlyList<string> systems) =>
+    private static string RenameNamespaces(string source, IReadOnlyList<string> systems) =>
         Regex.Replace(source, $@"\bWorkbook(?=\.({string.Join('|', systems)})\b)", Namespace);
 
     /// <summary>
     /// The part of the new text that remains without the common beginning and end.
     /// </summary>
-    private static TextSpan Changed(string before, string after)
+    private static TextSpan FindChangedSpan(string before, string after)
     {
-        var (start, same) = (after.AsSpan().CommonPrefixLength(before), 0);
-        while (start + same < Math.Min(before.Length, after.Length) && before[^(same + 1)] == after[^(same + 1)])
-            same++;
-        return TextSpan.FromBounds(start, after.Length - same);
+        var start = after.AsSpan().CommonPrefixLength(before);
+        var maxSuffixLength = Math.Min(before.Length, after.Length) - start;
+        var suffixLength = 0;
+        while (suffixLength < maxSuffixLength && before[^(suffixLength + 1)] == after[^(suffixLength + 1)])
+            suffixLength++;
+        return TextSpan.FromBounds(start, after.Length - suffixLength);
     }
 
     /// <summary>The unchanged files that the edited ones and the scenarios need.</summary>
-    private CSharpCompilation Others(Dictionary<string, string> edited, IReadOnlyList<string> systems)
+    private CSharpCompilation CompileUnchangedFiles(
+        Dictionary<string, string> editedTextByFile, IReadOnlyList<string> systems)
     {
-        var key = string.Join('|', systems);
-        var needed = SystemSources.Needed(systems, edited);
-        var packages = Packages(needed.Select(path => edited.GetValueOrDefault(path) ?? SystemSources.Read(path)!));
-        var unchanged = needed.Except(edited.Keys).Select(path => _unchanged.GetOrAdd(
-            (path, key), _ => Probes.AddToUnchanged(Parse(path, Moved(SystemSources.Read(path)!, systems)))));
+        var systemsKey = string.Join('|', systems);
+        var neededPaths = SystemSources.FindNeededFiles(systems, editedTextByFile);
+        var sources = neededPaths.Select(path => editedTextByFile.GetValueOrDefault(path) ?? SystemSources.Read(path)!);
+        var packages = FindUsedPackages(sources);
+        var unchangedTrees = neededPaths.Except(editedTextByFile.Keys)
+            .Select(path => _unchangedTrees.GetOrAdd((path, systemsKey), _ => ParseUnchanged(path, systems)));
 
         // Compilations that derive from one share its imported symbols, so only the first is slow.
-        return _empty.GetOrAdd(string.Join('|', packages), _ => Empty(packages)).AddSyntaxTrees(unchanged);
+        var empty = _emptyCompilationByPackages.GetOrAdd(
+            string.Join('|', packages), _ => CreateEmptyCompilation(packages));
+        return empty.AddSyntaxTrees(unchangedTrees);
+    }
+
+    private static SyntaxTree ParseUnchanged(string path, IReadOnlyList<string> systems)
+    {
+        var source = RenameNamespaces(SystemSources.Read(path)!, systems);
+        return Probes.AddToUnchanged(Parse(path, source));
     }
 
     /// <summary>The optional assemblies that some of these sources name.</summary>
-    private static string[] Packages(IEnumerable<string> sources)
+    private static string[] FindUsedPackages(IEnumerable<string> sources)
     {
         var text = string.Concat(sources);
-        return Array.FindAll(Optional, name => text.Contains($"using {name}", StringComparison.Ordinal));
+        return Array.FindAll(OptionalPackages, name => text.Contains($"using {name}", StringComparison.Ordinal));
     }
 
     private CompiledMutant Emit(CSharpCompilation compilation, bool isProbed)
@@ -134,48 +165,70 @@ internal sealed class MutantCompiler(Assembly library)
             .Any(tree => SystemSources.Read(tree.FilePath)?.Contains("GetManifestResourceStream") == true);
         var resources = library.GetManifestResourceNames()
             .Where(name => needsData && !name.StartsWith("asset:", StringComparison.Ordinal))
-            .Select(name => new ResourceDescription(name, () => library.GetManifestResourceStream(name)!, true));
+            .Select(name =>
+                new ResourceDescription(name, () => library.GetManifestResourceStream(name)!, isPublic: true));
+
         using var image = new MemoryStream();
         var result = compilation.Emit(image, manifestResources: [.. resources]);
         return new(result.Success ? image.ToArray() : null, ErrorsOf(result.Diagnostics), isProbed);
     }
 
-    private static List<(string File, int Line, string Message)> ErrorsOf(IEnumerable<Diagnostic> diagnostics) =>
-    [
-        .. diagnostics.Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error).Select(error => (
-            error.Location.GetLineSpan().Path ?? "",
-            error.Location.GetLineSpan().StartLinePosition.Line + 1,
-            error.GetMessage(CultureInfo.InvariantCulture).Replace(Namespace, "Workbook")))
-            .Distinct().Take(MaxErrors),
-    ];
+    private static List<CompileError> ErrorsOf(IEnumerable<Diagnostic> diagnostics)
+    {
+        var errors = diagnostics.Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
+        return [.. errors.Select(ToError).Distinct().Take(MaxErrors)];
+    }
 
-    private CSharpCompilation Empty(string[] packages) => CSharpCompilation.Create(
-        AssemblyName,
-        [Parse("Usings.cs", Usings + Mark)],
-        References(packages).Select(MetadataOf),
-        new(OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release, allowUnsafe: true,
-            concurrentBuild: false, warningLevel: 0, nullableContextOptions: NullableContextOptions.Annotations));
+    private static CompileError ToError(Diagnostic diagnostic)
+    {
+        var span = diagnostic.Location.GetLineSpan();
+        var message = diagnostic.GetMessage(CultureInfo.InvariantCulture).Replace(Namespace, "Workbook");
+        return new(span.Path ?? "", span.StartLinePosition.Line + 1, message);
+    }
+
+    private CSharpCompilation CreateEmptyCompilation(string[] packages)
+    {
+        var preamble = Parse("Usings.cs", Usings + MutantAttribute);
+        var references = LoadReferences(packages).Select(MetadataOf);
+        var options = new CSharpCompilationOptions(
+            OutputKind.DynamicallyLinkedLibrary,
+            optimizationLevel: OptimizationLevel.Release,
+            allowUnsafe: true,
+            concurrentBuild: false,
+            warningLevel: 0,
+            nullableContextOptions: NullableContextOptions.Annotations);
+        return CSharpCompilation.Create(AssemblyName, [preamble], references, options);
+    }
 
     /// <summary>The library, the parts of .NET that it refers to, and these packages.</summary>
-    private List<Assembly> References(string[] packages)
+    private List<Assembly> LoadReferences(string[] packages)
     {
         var context = AssemblyLoadContext.GetLoadContext(library)!;
-        List<Assembly> all = [library, typeof(object).Assembly];
-        all.AddRange([.. library.GetReferencedAssemblies()
-            .Where(name => Array.Find(Optional, start => name.Name!.StartsWith(start, StringComparison.Ordinal))
-                is { } package
-                    ? packages.Contains(package)
-                    : name.Name!.Split('.')[0] is "System" or "Microsoft" or "Workbook")
-            .Select(Load).OfType<Assembly>().Except(all)]);
+        List<Assembly> assemblies = [library, typeof(object).Assembly];
+        AddAssemblies(library.GetReferencedAssemblies().Where(IsNeeded));
 
         // Many of .NET's public assemblies only forward their types to private ones.
-        all.AddRange([.. all.SelectMany(assembly => assembly.GetReferencedAssemblies())
-            .Where(name => name.Name!.StartsWith("System.Private.", StringComparison.Ordinal))
-            .Select(Load).OfType<Assembly>().Except(all)]);
-        return all;
+        var privateNames = assemblies.SelectMany(assembly => assembly.GetReferencedAssemblies())
+            .Where(name => name.Name!.StartsWith("System.Private.", StringComparison.Ordinal));
+        AddAssemblies(privateNames);
+        return assemblies;
+
+        bool IsNeeded(AssemblyName assembly)
+        {
+            var name = assembly.Name!;
+            var package = Array.Find(OptionalPackages, prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+            if (package is not null) return packages.Contains(package);
+            return name.Split('.')[0] is "System" or "Microsoft" or "Workbook";
+        }
+
+        void AddAssemblies(IEnumerable<AssemblyName> names)
+        {
+            var newAssemblies = names.Select(TryLoad).OfType<Assembly>().Except(assemblies).ToList();
+            assemblies.AddRange(newAssemblies);
+        }
 
         // A page has only the parts of .NET that something calls there.
-        Assembly? Load(AssemblyName name)
+        Assembly? TryLoad(AssemblyName name)
         {
             try
             {

@@ -23,14 +23,15 @@ internal static class Mutations
     public static IEnumerable<SourceEdit> Of(string file)
     {
         var root = MutantCompiler.Parse(file, SystemSources.Read(file)!).GetRoot();
-        var seen = new Dictionary<string, int>();
-        foreach (var node in root.DescendantNodes(node => !IsBesideTheProtocol(node)))
+        var countByName = new Dictionary<string, int>();
+        foreach (var node in root.DescendantNodes(node => !IsOutsideProtocol(node)))
         {
-            if (IsBesideTheProtocol(node) || ChangeOf(node) is not { } change) continue;
-            var name = $"{MemberOf(node)}: {change}";
-            var copy = seen[name] = seen.GetValueOrDefault(name) + 1;
+            if (IsOutsideProtocol(node) || DescribeMutation(node) is not { } change) continue;
+            var name = $"{MemberNameOf(node)}: {change}";
+            var occurrence = countByName.GetValueOrDefault(name) + 1;
+            countByName[name] = occurrence;
             var line = node.GetLocation().GetLineSpan().StartLinePosition.Line + 1;
-            yield return new(file, line, copy == 1 ? name : $"{name} #{copy}", node);
+            yield return new(file, line, occurrence == 1 ? name : $"{name} #{occurrence}", node);
         }
     }
 
@@ -41,17 +42,25 @@ internal static class Mutations
     /// </summary>
     /// <param name="edits">Edits from one call of <see cref="Of"/> per file.</param>
     /// <returns>The new text of each edited file.</returns>
-    public static Dictionary<string, string> Switched(IReadOnlyList<SourceEdit> edits) =>
-        edits.Index().GroupBy(edit => edit.Item.File).ToDictionary(file => file.Key, file =>
+    public static Dictionary<string, string> BuildSchema(IReadOnlyList<SourceEdit> edits)
+    {
+        Dictionary<string, string> textByFile = [];
+        foreach (var fileEdits in edits.Index().GroupBy(edit => edit.Item.File))
         {
-            var numbers = file.ToDictionary(edit => edit.Item.Node, edit => edit.Index);
-            return numbers.Keys.First().SyntaxTree.GetRoot()
-                .ReplaceNodes(numbers.Keys, (node, changed) =>
-                    Behind($"{Probes.Probe}.IsOn({numbers[node]})", changed).WithTriviaFrom(changed))
-                .ToFullString();
-        });
+            var numberByNode = fileEdits.ToDictionary(edit => edit.Item.Node, edit => edit.Index);
+            var root = numberByNode.Keys.First().SyntaxTree.GetRoot();
+            var newRoot = root.ReplaceNodes(numberByNode.Keys, (original, rewritten) =>
+            {
+                var isOn = $"{Probes.ProbeClass}.IsOn({numberByNode[original]})";
+                return PutBehindSwitch(isOn, rewritten).WithTriviaFrom(rewritten);
+            });
+            textByFile.Add(fileEdits.Key, newRoot.ToFullString());
+        }
 
-    private static SyntaxNode Behind(string isOn, SyntaxNode node) => node switch
+        return textByFile;
+    }
+
+    private static SyntaxNode PutBehindSwitch(string isOn, SyntaxNode node) => node switch
     {
         IfStatementSyntax guard =>
             guard.WithCondition(SyntaxFactory.ParseExpression($"!{isOn} && ({guard.Condition})")),
@@ -59,20 +68,21 @@ internal static class Mutations
         _ => SyntaxFactory.ParseExpression($"(({node}) != {isOn})"),
     };
 
-    private static string? ChangeOf(SyntaxNode node) => node switch
+    private static string? DescribeMutation(SyntaxNode node) => node switch
     {
-        IfStatementSyntax { Else: null } guard when Leaves(guard.Statement) && !Declares(guard.Condition) =>
-            $"delete the guard “{OneLine(guard.Condition)}”",
-        ExpressionStatementSyntax statement when Assigns(statement.Expression) => $"delete “{OneLine(node)}”",
+        IfStatementSyntax { Else: null } guard
+            when EndsWithJump(guard.Statement) && !DeclaresVariableUsedLater(guard.Condition) =>
+            $"delete the guard “{ToSingleLine(guard.Condition)}”",
+        ExpressionStatementSyntax statement when IsAssignment(statement.Expression) => $"delete “{ToSingleLine(node)}”",
         BinaryExpressionSyntax { OperatorToken.Text: "==" or "!=" or "<" or "<=" or ">" or ">=" } =>
-            $"flip “{OneLine(node)}”",
+            $"flip “{ToSingleLine(node)}”",
         _ => null,
     };
 
     /// <summary>
     /// Assertions, remarks, checks of arguments, and code for a rule that is off.
     /// </summary>
-    private static bool IsBesideTheProtocol(SyntaxNode node) => node switch
+    private static bool IsOutsideProtocol(SyntaxNode node) => node switch
     {
         InvocationExpressionSyntax { Expression: IdentifierNameSyntax name } =>
             name.Identifier.Text is "Assert" or "Note" or "RecordEvent",
@@ -86,34 +96,42 @@ internal static class Mutations
 
     private static bool NeedsRuleOff(ExpressionSyntax condition) => condition switch
     {
-        BinaryExpressionSyntax both when both.IsKind(SyntaxKind.LogicalAndExpression) =>
-            NeedsRuleOff(both.Left) || NeedsRuleOff(both.Right),
+        BinaryExpressionSyntax conjunction when conjunction.IsKind(SyntaxKind.LogicalAndExpression) =>
+            NeedsRuleOff(conjunction.Left) || NeedsRuleOff(conjunction.Right),
         PrefixUnaryExpressionSyntax { Operand: MemberAccessExpressionSyntax rule } =>
             rule.Expression.ToString().EndsWith("rules", StringComparison.OrdinalIgnoreCase),
         _ => false,
     };
 
-    private static bool Leaves(StatementSyntax statement) => statement is BlockSyntax { Statements: [.., var last] }
-        ? Leaves(last)
-        : statement is ReturnStatementSyntax or ContinueStatementSyntax or BreakStatementSyntax or ThrowStatementSyntax;
+    private static bool EndsWithJump(StatementSyntax statement) => statement switch
+    {
+        BlockSyntax { Statements: [.., var last] } => EndsWithJump(last),
+        ReturnStatementSyntax or ContinueStatementSyntax or BreakStatementSyntax or ThrowStatementSyntax => true,
+        _ => false,
+    };
 
     /// <summary>The code after such a guard may need its variable, and would not compile.</summary>
-    private static bool Declares(ExpressionSyntax condition) =>
-        condition.DescendantNodes().OfType<SingleVariableDesignationSyntax>().Any(variable =>
-            condition.Parent!.Parent!.DescendantNodes().OfType<IdentifierNameSyntax>().Any(use =>
-                use.SpanStart > condition.Parent.Span.End && use.Identifier.Text == variable.Identifier.Text));
+    private static bool DeclaresVariableUsedLater(ExpressionSyntax condition)
+    {
+        var guard = condition.Parent!;
+        var namesUsedLater = guard.Parent!.DescendantNodes().OfType<IdentifierNameSyntax>()
+            .Where(use => use.SpanStart > guard.Span.End)
+            .Select(use => use.Identifier.Text);
+        var variables = condition.DescendantNodes().OfType<SingleVariableDesignationSyntax>();
+        return variables.Any(variable => namesUsedLater.Contains(variable.Identifier.Text));
+    }
 
-    private static bool Assigns(ExpressionSyntax expression) =>
+    private static bool IsAssignment(ExpressionSyntax expression) =>
         expression is AssignmentExpressionSyntax { Left: not DeclarationExpressionSyntax }
         || expression.Kind() is SyntaxKind.PostIncrementExpression or SyntaxKind.PostDecrementExpression;
 
-    private static string MemberOf(SyntaxNode node) => node.FirstAncestorOrSelf<MemberDeclarationSyntax>() switch
+    private static string MemberNameOf(SyntaxNode node) => node.FirstAncestorOrSelf<MemberDeclarationSyntax>() switch
     {
         MethodDeclarationSyntax method => method.Identifier.Text,
         PropertyDeclarationSyntax property => property.Identifier.Text,
         _ => node.FirstAncestorOrSelf<BaseTypeDeclarationSyntax>()!.Identifier.Text,
     };
 
-    private static string OneLine(SyntaxNode node) =>
+    private static string ToSingleLine(SyntaxNode node) =>
         string.Join(' ', node.ToString().Split('\n', StringSplitOptions.TrimEntries));
 }

@@ -15,76 +15,130 @@ namespace Workbook.Mutation;
 /// <param name="model">Gives the types of expressions; needed only in the edit.</param>
 internal sealed class Probes(TextSpan? edit, SemanticModel? model) : CSharpSyntaxRewriter
 {
-    public const string Probe = "global::Workbook.Mutants.Probe";
+    public const string ProbeClass = "global::Workbook.Mutants.Probe";
 
-    private static readonly ExpressionSyntax Burn = ParseExpression($"{Probe}.Burn(1)");
-    private static readonly ExpressionSyntax Received = ParseExpression($"{Probe}.Received()");
-    private static readonly ExpressionSyntax Reach = ParseExpression($"{Probe}.Reach()");
-    private static readonly ExpressionSyntax Assert = ParseExpression($"{Probe}.Assert");
+    private static readonly ExpressionSyntax BurnCall = ParseExpression($"{ProbeClass}.Burn(1)");
+    private static readonly ExpressionSyntax ReceivedCall = ParseExpression($"{ProbeClass}.Received()");
+    private static readonly ExpressionSyntax ReachCall = ParseExpression($"{ProbeClass}.Reach()");
+    private static readonly ExpressionSyntax AssertMethod = ParseExpression($"{ProbeClass}.Assert");
 
     // The edit's own loops are stopped sooner, because each round may allocate or send something.
-    private static readonly ExpressionSyntax BurnInEdit = ParseExpression($"{Probe}.Burn(20)");
+    private static readonly ExpressionSyntax BurnCallInEdit = ParseExpression($"{ProbeClass}.Burn(20)");
 
     // An exception needs quadratic time to leave a deep stack of async calls, so they get few.
-    private static readonly ExpressionSyntax BurnInAsyncEdit = ParseExpression($"{Probe}.Burn(2000)");
+    private static readonly ExpressionSyntax BurnCallInAsyncEdit = ParseExpression($"{ProbeClass}.Burn(2000)");
 
     /// <summary>The innermost body around the edit. It reports that a run has reached it.</summary>
-    private SyntaxNode? Place { get; init; }
+    private SyntaxNode? EditedBody { get; init; }
 
     public static SyntaxTree AddToUnchanged(SyntaxTree tree) =>
-        tree.WithRootAndOptions(new Probes(null, null).Visit(tree.GetRoot())!, tree.Options);
+        tree.WithRootAndOptions(new Probes(edit: null, model: null).Visit(tree.GetRoot())!, tree.Options);
 
     /// <summary>A script, or a file whose switches report that they are reached.</summary>
-    public static SyntaxTree AddToSwitched(SyntaxTree tree) =>
-        tree.WithRootAndOptions(new Probes(default(TextSpan), null).Visit(tree.GetRoot())!, tree.Options);
+    public static SyntaxTree AddFuelToWholeFile(SyntaxTree tree) =>
+        tree.WithRootAndOptions(new Probes(edit: new TextSpan(0, 0), model: null).Visit(tree.GetRoot())!, tree.Options);
 
     /// <param name="model">The edited file.</param>
     /// <param name="edit">The changed text in it.</param>
     /// <param name="isProbed">False if the edit is not within one body, as in a field.</param>
     public static SyntaxTree AddToEdited(SemanticModel model, TextSpan edit, out bool isProbed)
     {
-        var (tree, root) = (model.SyntaxTree, model.SyntaxTree.GetRoot());
+        var tree = model.SyntaxTree;
+        var root = tree.GetRoot();
         var probes = new Probes(edit, model)
         {
-            Place = root.DescendantNodes(node => node.Span.Contains(edit))
-                .LastOrDefault(node => Inside(node)?.Contains(edit) == true),
+            EditedBody = root.DescendantNodes(node => node.Span.Contains(edit))
+                .LastOrDefault(node => GetBodySpan(node)?.Contains(edit) == true),
         };
-        isProbed = probes.Place is not null;
+        isProbed = probes.EditedBody is not null;
         return tree.WithRootAndOptions(probes.Visit(root)!, tree.Options);
     }
 
+    /// <summary>
+    /// Rewrites the children first, and then the node. Only an original node knows its position,
+    /// parent and type. So the methods below look at the original, and change the rewritten node.
+    /// </summary>
     public override SyntaxNode? Visit(SyntaxNode? node)
     {
-        var visited = base.Visit(node);
-        return (node, visited) switch
+        var rewritten = base.Visit(node);
+        return (node, rewritten) switch
         {
-            (_, InvocationExpressionSyntax { Expression: IdentifierNameSyntax { Identifier.Text: "Assert" } } call) =>
-                call.WithExpression(Assert.WithTriviaFrom(call.Expression)),
-            (MemberAccessExpressionSyntax old, MemberAccessExpressionSyntax access) when Blocks(old) =>
-                access.WithExpression(
-                    ParseExpression($"{Probe}.Ended({access.Expression})").WithTriviaFrom(access.Expression)),
-            (BlockSyntax old, BlockSyntax block) => block.WithStatements(
-                WithReach(old, old.Statements, block.Statements).InsertRange(0, Statements(FuelOf(old)))),
-            (SwitchSectionSyntax old, SwitchSectionSyntax section) =>
-                section.WithStatements(WithReach(old, old.Statements, section.Statements)),
-            (StatementSyntax old, StatementSyntax body) when CallsBefore(old) is { Count: > 0 } calls =>
-                Block(Statements(calls).Append(body)),
-            (MethodDeclarationSyntax { ExpressionBody: { } old }, MethodDeclarationSyntax method) when IsVoid(old) =>
-                method.WithExpressionBody(null).WithSemicolonToken(default)
-                    .WithBody(Body(old, method.ExpressionBody!, method.SemicolonToken)),
-            (LocalFunctionStatementSyntax { ExpressionBody: { } old }, LocalFunctionStatementSyntax function)
-                when IsVoid(old) => function.WithExpressionBody(null).WithSemicolonToken(default)
-                    .WithBody(Body(old, function.ExpressionBody!, function.SemicolonToken)),
-            (ArrowExpressionClauseSyntax old, ArrowExpressionClauseSyntax arrow) when HasValue(old) =>
-                arrow.WithExpression(CallsBefore(old).Aggregate(arrow.Expression, After)),
-            (LambdaExpressionSyntax { ExpressionBody: { } old }, LambdaExpressionSyntax lambda)
-                when edit?.Contains(old.SpanStart) == true => Fueled((LambdaExpressionSyntax)node, lambda),
-            _ => visited,
+            (_, InvocationExpressionSyntax call) => RedirectAssert(call),
+            (MemberAccessExpressionSyntax original, MemberAccessExpressionSyntax access) =>
+                AddToMemberAccess(original, access),
+            (BlockSyntax original, BlockSyntax block) => AddToBlock(original, block),
+            (SwitchSectionSyntax original, SwitchSectionSyntax section) =>
+                section.WithStatements(InsertReachCall(original, original.Statements, section.Statements)),
+            (StatementSyntax original, StatementSyntax body) when ListProbeCalls(original) is { Count: > 0 } calls =>
+                Block(ToStatements(calls).Append(body)),
+            (MethodDeclarationSyntax original, MethodDeclarationSyntax method) => AddToVoidMethod(original, method),
+            (LocalFunctionStatementSyntax original, LocalFunctionStatementSyntax function) =>
+                AddToVoidFunction(original, function),
+            (ArrowExpressionClauseSyntax original, ArrowExpressionClauseSyntax arrow) => AddToArrow(original, arrow),
+            (LambdaExpressionSyntax original, LambdaExpressionSyntax lambda) => AddToLambda(original, lambda),
+            _ => rewritten,
         };
     }
 
+    private static InvocationExpressionSyntax RedirectAssert(InvocationExpressionSyntax call)
+    {
+        if (call.Expression is not IdentifierNameSyntax { Identifier.Text: "Assert" }) return call;
+        return call.WithExpression(AssertMethod.WithTriviaFrom(call.Expression));
+    }
+
+    private MemberAccessExpressionSyntax AddToMemberAccess(
+        MemberAccessExpressionSyntax original, MemberAccessExpressionSyntax access)
+    {
+        if (!MayBlock(original)) return access;
+        var checkedTask = ParseExpression($"{ProbeClass}.Ended({access.Expression})");
+        return access.WithExpression(checkedTask.WithTriviaFrom(access.Expression));
+    }
+
+    private BlockSyntax AddToBlock(BlockSyntax original, BlockSyntax block)
+    {
+        var statements = InsertReachCall(original, original.Statements, block.Statements);
+        var fuelStatements = ToStatements(ListFuelCalls(original));
+        return block.WithStatements(statements.InsertRange(0, fuelStatements));
+    }
+
+    private MethodDeclarationSyntax AddToVoidMethod(MethodDeclarationSyntax original, MethodDeclarationSyntax method)
+    {
+        if (original.ExpressionBody is not { } arrow || !IsVoid(arrow)) return method;
+        var body = ToBlockBody(arrow, method.ExpressionBody!, method.SemicolonToken);
+        return method.WithExpressionBody(null).WithSemicolonToken(default).WithBody(body);
+    }
+
+    private LocalFunctionStatementSyntax AddToVoidFunction(
+        LocalFunctionStatementSyntax original, LocalFunctionStatementSyntax function)
+    {
+        if (original.ExpressionBody is not { } arrow || !IsVoid(arrow)) return function;
+        var body = ToBlockBody(arrow, function.ExpressionBody!, function.SemicolonToken);
+        return function.WithExpressionBody(null).WithSemicolonToken(default).WithBody(body);
+    }
+
+    private ArrowExpressionClauseSyntax AddToArrow(
+        ArrowExpressionClauseSyntax original, ArrowExpressionClauseSyntax arrow)
+    {
+        if (!HasValue(original)) return arrow;
+        var value = arrow.Expression;
+        foreach (var call in ListProbeCalls(original)) value = PrependCall(value, call);
+        return arrow.WithExpression(value);
+    }
+
+    private LambdaExpressionSyntax AddToLambda(LambdaExpressionSyntax original, LambdaExpressionSyntax lambda)
+    {
+        if (original.ExpressionBody is not { } body || edit?.Contains(body.SpanStart) != true) return lambda;
+        if (model!.GetSymbolInfo(original).Symbol is not IMethodSymbol method) return lambda;
+        if (lambda.Body is ThrowExpressionSyntax) return lambda;
+
+        var returnsPlainTask = method.IsAsync && method.ReturnType is INamedTypeSymbol { Arity: 0 };
+        if (method.ReturnsVoid || returnsPlainTask)
+            return lambda.WithBody(Block(ExpressionStatement(BurnCall), ToStatement(lambda.ExpressionBody!)));
+        return lambda.WithBody(PrependCall(lambda.ExpressionBody!, BurnCall));
+    }
+
     /// <summary>The text in which a body can report an edit; null for other nodes.</summary>
-    private static TextSpan? Inside(SyntaxNode node) => node switch
+    private static TextSpan? GetBodySpan(SyntaxNode node) => node switch
     {
         BlockSyntax block => TextSpan.FromBounds(block.OpenBraceToken.Span.End, block.CloseBraceToken.SpanStart),
         StatementSyntax { Parent: not (BlockSyntax or SwitchSectionSyntax) } => node.Span,
@@ -103,23 +157,25 @@ internal sealed class Probes(TextSpan? edit, SemanticModel? model) : CSharpSynta
     private static bool IsVoid(TypeSyntax type, SyntaxTokenList modifiers) => type.ToString() == "void"
         || (modifiers.Any(SyntaxKind.AsyncKeyword) && type is not GenericNameSyntax);
 
-    private static bool HasValue(ArrowExpressionClauseSyntax arrow) =>
-        arrow.Expression is not (ThrowExpressionSyntax or RefExpressionSyntax) && !IsVoid(arrow)
-        && (arrow.Parent is MethodDeclarationSyntax or LocalFunctionStatementSyntax or BasePropertyDeclarationSyntax
-            || arrow.Parent.IsKind(SyntaxKind.GetAccessorDeclaration));
+    private static bool HasValue(ArrowExpressionClauseSyntax arrow)
+    {
+        if (arrow.Expression is ThrowExpressionSyntax or RefExpressionSyntax || IsVoid(arrow)) return false;
+        return arrow.Parent is MethodDeclarationSyntax or LocalFunctionStatementSyntax or BasePropertyDeclarationSyntax
+            || arrow.Parent.IsKind(SyntaxKind.GetAccessorDeclaration);
+    }
 
     /// <summary>Every probe returns true, so <c>probe ? value : throw</c> has the value.</summary>
-    private static ExpressionSyntax After(ExpressionSyntax value, ExpressionSyntax call) =>
+    private static ExpressionSyntax PrependCall(ExpressionSyntax value, ExpressionSyntax call) =>
         ConditionalExpression(call, value, ThrowExpression(LiteralExpression(SyntaxKind.NullLiteralExpression)));
 
-    private static IEnumerable<StatementSyntax> Statements(IEnumerable<ExpressionSyntax> calls) =>
+    private static IEnumerable<StatementSyntax> ToStatements(IEnumerable<ExpressionSyntax> calls) =>
         calls.Select(call => ExpressionStatement(call));
 
-    private static StatementSyntax StatementOf(ExpressionSyntax value) =>
+    private static StatementSyntax ToStatement(ExpressionSyntax value) =>
         value is ThrowExpressionSyntax thrown ? ThrowStatement(thrown.Expression) : ExpressionStatement(value);
 
     /// <summary>Whether the edit may block the run's only thread until a task has ended.</summary>
-    private bool Blocks(MemberAccessExpressionSyntax access) =>
+    private bool MayBlock(MemberAccessExpressionSyntax access) =>
         IsEdited(access) && access.Name.Identifier.Text is "Wait" or "Result" or "GetAwaiter"
         && !access.ToString().StartsWith('.') // After “?.” the task is no whole expression.
         && model!.GetSymbolInfo(access).Symbol is { ContainingType.Name: nameof(Task) };
@@ -129,40 +185,37 @@ internal sealed class Probes(TextSpan? edit, SemanticModel? model) : CSharpSynta
     private bool IsEditedAndAsync(SyntaxNode function) =>
         IsEdited(function) && function.ChildTokens().Any(token => token.IsKind(SyntaxKind.AsyncKeyword));
 
-    private BlockSyntax Body(ArrowExpressionClauseSyntax old, ArrowExpressionClauseSyntax arrow, SyntaxToken end) =>
-        Block(Statements(CallsBefore(old)).Append(StatementOf(arrow.Expression)))
+    private BlockSyntax ToBlockBody(
+        ArrowExpressionClauseSyntax original, ArrowExpressionClauseSyntax arrow, SyntaxToken semicolon) =>
+        Block(ToStatements(ListProbeCalls(original)).Append(ToStatement(arrow.Expression)))
             .WithOpenBraceToken(Token(SyntaxKind.OpenBraceToken).WithTriviaFrom(arrow.ArrowToken))
-            .WithCloseBraceToken(Token(SyntaxKind.CloseBraceToken).WithTriviaFrom(end));
+            .WithCloseBraceToken(Token(SyntaxKind.CloseBraceToken).WithTriviaFrom(semicolon));
 
-    private LambdaExpressionSyntax Fueled(LambdaExpressionSyntax old, LambdaExpressionSyntax lambda) =>
-        model!.GetSymbolInfo(old).Symbol is not IMethodSymbol method || lambda.Body is ThrowExpressionSyntax
-            ? lambda
-            : method.ReturnsVoid || (method.IsAsync && method.ReturnType is INamedTypeSymbol { Arity: 0 })
-                ? lambda.WithBody(Block(ExpressionStatement(Burn), StatementOf(lambda.ExpressionBody!)))
-                : lambda.WithBody(After(lambda.ExpressionBody!, Burn));
+    private SyntaxList<StatementSyntax> InsertReachCall(
+        SyntaxNode owner, SyntaxList<StatementSyntax> original, SyntaxList<StatementSyntax> rewritten)
+    {
+        if (owner != EditedBody) return rewritten;
+        var statementsBeforeEdit = original.Count(statement => statement.Span.End <= edit!.Value.Start);
+        return rewritten.Insert(statementsBeforeEdit, ExpressionStatement(ReachCall));
+    }
 
-    private SyntaxList<StatementSyntax> WithReach(
-        SyntaxNode owner, SyntaxList<StatementSyntax> old, SyntaxList<StatementSyntax> visited) => owner != Place
-        ? visited
-        : visited.Insert(old.Count(statement => statement.Span.End <= edit!.Value.Start), ExpressionStatement(Reach));
-
-    private List<ExpressionSyntax> CallsBefore(SyntaxNode body) =>
-        body == Place ? [Reach, .. FuelOf(body)] : FuelOf(body);
+    private List<ExpressionSyntax> ListProbeCalls(SyntaxNode body) =>
+        body == EditedBody ? [ReachCall, .. ListFuelCalls(body)] : ListFuelCalls(body);
 
     /// <summary>
     /// All loops burn fuel, because an edit can keep another file's loop going. Functions do so in
     /// the edited file.
     /// </summary>
-    private List<ExpressionSyntax> FuelOf(SyntaxNode body) => body.Parent switch
+    private List<ExpressionSyntax> ListFuelCalls(SyntaxNode body) => body.Parent switch
     {
-        _ when body is GotoStatementSyntax => [BurnInEdit],
+        _ when body is GotoStatementSyntax => [BurnCallInEdit],
         // Only a process's Receive refills the fuel, and not that of a channel between threads.
-        MethodDeclarationSyntax { Identifier.Text: "Receive", ParameterList.Parameters.Count: > 0 } => [Received],
+        MethodDeclarationSyntax { Identifier.Text: "Receive", ParameterList.Parameters.Count: > 0 } => [ReceivedCall],
         WhileStatementSyntax or ForStatementSyntax or DoStatementSyntax or CommonForEachStatementSyntax =>
-            [edit?.Contains(body.Parent.SpanStart) == true ? BurnInEdit : Burn],
+            [edit?.Contains(body.Parent.SpanStart) == true ? BurnCallInEdit : BurnCall],
         MemberDeclarationSyntax or AccessorDeclarationSyntax or LocalFunctionStatementSyntax
             or AnonymousFunctionExpressionSyntax when edit is not null =>
-            [IsEditedAndAsync(body.Parent) ? BurnInAsyncEdit : Burn],
+            [IsEditedAndAsync(body.Parent) ? BurnCallInAsyncEdit : BurnCall],
         _ => [],
     };
 }

@@ -6,17 +6,19 @@ namespace Workbook.Mutation;
 /// <summary>Makes a source file of a reader's script. Its line numbers stay.</summary>
 internal static class ScriptSource
 {
-    /// <summary>The names of the script's file, class and method.</summary>
-    public const string FileName = "The script", ClassName = "ReaderScript", MethodName = "PlayReaderScript";
+    public const string FileName = "The script";
+    public const string ClassName = "ReaderScript";
+    public const string MethodName = "PlayReaderScript";
 
-    private static readonly string[] Engine = ["Workbook.Check", "Workbook.Clusters", "Workbook.Sim"];
+    private static readonly string[] EngineNamespaces = ["Workbook.Check", "Workbook.Clusters", "Workbook.Sim"];
 
     /// <param name="script">Statements. As in a cell, a last expression is the result.</param>
     /// <param name="file">The edited file, whose namespace the script is in.</param>
-    /// <param name="others">The files whose namespaces it may use, too.</param>
-    public static string Of(string script, string file, IEnumerable<string> others)
+    /// <param name="otherFiles">The files whose namespaces it may use, too.</param>
+    public static string Of(string script, string file, IEnumerable<string> otherFiles)
     {
-        var usings = string.Concat(Engine.Union(others.Select(NamespaceOf)).Select(name => $"using {name}; "));
+        var namespaces = EngineNamespaces.Union(otherFiles.Select(NamespaceOf));
+        var usings = string.Concat(namespaces.Select(name => $"using {name}; "));
         var source = $"{usings}namespace {NamespaceOf(file)}; static class {ClassName} {{ "
             + $"public static object {MethodName}() {{ {script}\n; return null; }} }}";
         var body = MutantCompiler.Parse(FileName, source).GetRoot().DescendantNodes().OfType<BlockSyntax>().First();

@@ -10,15 +10,15 @@ namespace Workbook.Mutation;
 internal static partial class SystemSources
 {
     // A build on Windows names the resources with backslashes.
-    private static readonly SortedDictionary<string, string> Resources = new(
+    private static readonly SortedDictionary<string, string> ResourceByPath = new(
         typeof(SystemSources).Assembly.GetManifestResourceNames()
             .Where(name => !name.StartsWith(ProposalTexts.Prefix, StringComparison.Ordinal))
             .ToDictionary(name => name.Replace('\\', '/')),
         StringComparer.Ordinal);
 
-    private static readonly ConcurrentDictionary<string, SourceNames> Names = [];
+    private static readonly ConcurrentDictionary<string, SourceNames> NamesByPath = [];
 
-    public static IEnumerable<string> Paths => Resources.Keys;
+    public static IEnumerable<string> Paths => ResourceByPath.Keys;
 
     public static IEnumerable<string> Systems => Paths.Select(SystemOf).Distinct();
 
@@ -29,7 +29,7 @@ internal static partial class SystemSources
     /// </summary>
     public static string? Read(string path)
     {
-        if (!Resources.TryGetValue(path, out var resource)) return null;
+        if (!ResourceByPath.TryGetValue(path, out var resource)) return null;
         using var reader = new StreamReader(typeof(SystemSources).Assembly.GetManifestResourceStream(resource)!);
         return reader.ReadToEnd().ReplaceLineEndings("\n");
     }
@@ -38,41 +38,51 @@ internal static partial class SystemSources
     /// The files that a mutant needs: the edited ones, the scenarios, and whatever these name. Most
     /// pictures and stages are left out, which halves the compiler's work.
     /// </summary>
-    public static IReadOnlyList<string> Needed(IReadOnlyList<string> systems, Dictionary<string, string> edited)
+    public static IReadOnlyList<string> FindNeededFiles(
+        IReadOnlyList<string> systems, Dictionary<string, string> editedTextByFile)
     {
-        var all = Paths.Where(path => systems.Contains(SystemOf(path))).ToList();
-        var declaring = all.SelectMany(path => NamesIn(path).Declared, (path, name) => (path, name))
+        var systemPaths = Paths.Where(path => systems.Contains(SystemOf(path))).ToList();
+        var pathsByDeclaredName = systemPaths.SelectMany(path => GetNames(path).Declared, (path, name) => (path, name))
             .ToLookup(pair => pair.name, pair => pair.path);
-        var needed = all.FindAll(path => edited.ContainsKey(path) || NamesIn(path).IsAlwaysNeeded);
-        for (var next = 0; next < needed.Count; next++)
-            needed.AddRange([.. NamesIn(needed[next]).Used.SelectMany(name => declaring[name]).Except(needed)]);
-        return needed;
+        var neededPaths =
+            systemPaths.FindAll(path => editedTextByFile.ContainsKey(path) || GetNames(path).IsAlwaysNeeded);
+        for (var next = 0; next < neededPaths.Count; next++)
+        {
+            var usedNames = GetNames(neededPaths[next]).Used;
+            var newPaths = usedNames.SelectMany(name => pathsByDeclaredName[name]).Except(neededPaths).ToList();
+            neededPaths.AddRange(newPaths);
+        }
 
-        SourceNames NamesIn(string path) =>
-            edited.TryGetValue(path, out var text) ? new(text) : Names.GetOrAdd(path, static path => new(Read(path)!));
+        return neededPaths;
+
+        SourceNames GetNames(string path)
+        {
+            if (editedTextByFile.TryGetValue(path, out var text)) return new(text);
+            return NamesByPath.GetOrAdd(path, static path => new(Read(path)!));
+        }
     }
 
     [GeneratedRegex(@"^\s*//.*$", RegexOptions.Multiline)]
-    private static partial Regex CommentLine();
+    private static partial Regex CommentLinePattern();
 
     [GeneratedRegex(@"\b[A-Z]\w*")]
-    private static partial Regex Name();
+    private static partial Regex NamePattern();
 
     /// <summary>Matches the name of a top-level type, or of an extension method.</summary>
     [GeneratedRegex(
         @"^(?:public|internal)(?: [a-z]+)*(?: delegate \S+)? (?<name>[A-Z]\w*)"
         + @"|\b(?<name>[A-Z]\w*)(?:<[\w, ]+>)?\(\s*this \w",
         RegexOptions.Multiline)]
-    private static partial Regex Declaration();
+    private static partial Regex DeclarationPattern();
 
     /// <summary>The names that a file declares and uses, found from its words alone.</summary>
     private sealed class SourceNames(string text)
     {
         public string[] Declared { get; } =
-            [.. Declaration().Matches(text).Select(match => match.Groups["name"].Value)];
+            [.. DeclarationPattern().Matches(text).Select(match => match.Groups["name"].Value)];
 
         public string[] Used { get; } =
-            [.. Name().Matches(CommentLine().Replace(text, "")).Select(match => match.Value).Distinct()];
+            [.. NamePattern().Matches(CommentLinePattern().Replace(text, "")).Select(match => match.Value).Distinct()];
 
         /// <summary>
         /// Whether the file has scenarios, or extension members, which nobody names.
