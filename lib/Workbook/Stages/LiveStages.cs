@@ -13,31 +13,34 @@ namespace Workbook.Stages;
 internal sealed class LiveStages
 {
     /// <summary>A segment ends after about this many messages, so that it comes quickly.</summary>
-    private const int EnoughMessages = 40;
-    private const int QuarterSeconds = 16;
+    private const int MessagesPerSegment = 40;
 
-    private (Type Stage, string Script, StageRecording Recording)? _last;
+    /// <summary>A segment grows in steps, up to four seconds of the reader's time.</summary>
+    private const int MaxSteps = 4 * StepsPerSecond;
+    private const int StepsPerSecond = 4;
+
+    private Session? _lastSession;
+
+    private sealed record Session(Type Stage, string Script, StageRecording Recording);
 
     /// <summary>The next segment of a run, as JSON. It reaches at least the script's end.</summary>
     /// <param name="question">Three lines: the stage's name, a time in ticks, a script.</param>
     /// <exception cref="FormatException">The script does not fit the stage.</exception>
-    public string Segment(string question)
+    public string PlaySegment(string question)
     {
-        var (name, from, script) = Read(question);
+        var (name, from, script) = ParseQuestion(question);
         if (ShownChecks.Shared.Find(name) is { } check) return check.Record(StageScript.Read(script)).ToSegment().Text;
+
         var stage = StageName.Find(name);
-        var goesOn = _last is { } last
-            && (last.Stage, last.Script, last.Recording.Run.Now.Ticks + 1) == (stage, script, from.Ticks);
-        var recording = goesOn
-            ? _last!.Value.Recording
-            : new StageRecording(new StageRun(stage, StageScript.Read(script)), from);
-        _last = (stage, script, recording);
+        var recording = FindRecordingToContinue(stage, script, from)
+            ?? new StageRecording(new StageRun(stage, StageScript.Read(script)), from);
+        _lastSession = new(stage, script, recording);
 
         var run = recording.Run;
         run.PlayTo(run.Script.Until is { } until && until > from ? until : from);
-        var enough = recording.Flights.Count + EnoughMessages;
-        for (var step = 0; step < QuarterSeconds && recording.Flights.Count < enough; step++)
-            run.PlayTo(run.Now + run.Stage.Pace / 4);
+        var flightLimit = recording.Flights.Count + MessagesPerSegment;
+        for (var step = 0; step < MaxSteps && recording.Flights.Count < flightLimit; step++)
+            run.PlayTo(run.Now + run.Stage.Pace / StepsPerSecond);
         return recording.TakeSegment().Text;
     }
 
@@ -45,36 +48,57 @@ internal sealed class LiveStages
     /// The run up to a time as a replay, event by event. If a rule is off, the same moves with the
     /// rule on stand beside it. The JSON holds the markup, and the stage's start in the replay.
     /// </summary>
-    /// <inheritdoc cref="Segment"/>
-    public static string ReplayOf(string question)
+    /// <inheritdoc cref="PlaySegment"/>
+    public static string DrawReplay(string question)
     {
-        var (name, until, text) = Read(question);
+        var (name, until, text) = ParseQuestion(question);
         var script = StageScript.Read(text);
         if (ShownChecks.Shared.Find(name) is { } check)
             return StageJson.Of((check.Replay(script, until).ToMimeBundle().Html, TimeSpan.Zero)).Text;
         var stage = StageName.Find(name);
-        var (replay, start) = Replayed(stage, script, until);
-        IDisplay shown = script.Without == "" ? replay : Replay.Beside(
-            replay.Title,
-            ($"without {script.Without}", replay),
-            ("all rules on", Replayed(stage, script with { Without = "" }, until).Replay));
-        return StageJson.Of((shown.ToMimeBundle().Html, start)).Text;
+        var (replay, start) = RecordReplay(stage, script, until);
+        IDisplay display = replay;
+        if (script.Without != "")
+        {
+            var (withAllRules, _) = RecordReplay(stage, script with { Without = "" }, until);
+            display = Replay.Beside(
+                replay.Title, ($"without {script.Without}", replay), ("all rules on", withAllRules));
+        }
+
+        return StageJson.Of((display.ToMimeBundle().Html, start)).Text;
     }
 
-    /// <summary>A cluster that records no fields of its own is shown by its looks.</summary>
-    private static (Replay Replay, TimeSpan Start) Replayed(Type stage, StageScript script, TimeSpan until)
+    private StageRecording? FindRecordingToContinue(Type stage, string script, TimeSpan from)
+    {
+        if (_lastSession is not { } last || last.Stage != stage || last.Script != script) return null;
+        var endsJustBefore = last.Recording.Run.Now.Ticks + 1 == from.Ticks;
+        return endsJustBefore ? last.Recording : null;
+    }
+
+    /// <summary>A cluster that records no fields of its own shows its appearances.</summary>
+    private static (Replay Replay, TimeSpan Start) RecordReplay(Type stage, StageScript script, TimeSpan until)
     {
         var run = new StageRun(stage, script, script.Seed);
-        var shown = run.Stage.Machines.Select(machine => machine.Id).ToList();
-        var recorder = run.Stage.Booted.Recorder ?? new ReplayRecorder(
-            run.Stage.Run, process => shown.Contains(process.Self) ? run.Stage.AppearanceOf(process).ToFields() : []);
+        var visibleMachines = run.Stage.Machines.Select(machine => machine.Id).ToList();
+        var recorder = run.Stage.BootedCluster.Recorder ?? new ReplayRecorder(run.Stage.Run, ReadFields);
         run.PlayTo(until);
-        return (recorder.ToReplay("Replay"), -run.OnClock(Instant.Start));
+
+        // The stage's clock starts after the boot, so the simulation's start is negative on it.
+        var bootDuration = -run.ToStageTime(Instant.Start);
+        return (recorder.ToReplay("Replay"), bootDuration);
+
+        IEnumerable<(string Field, ReplayView View)> ReadFields(Process process) =>
+            visibleMachines.Contains(process.Self) ? run.Stage.AppearanceOf(process).ToFields() : [];
     }
 
-    private static (string Name, TimeSpan Time, string Script) Read(string question) =>
-        question.Split('\n', 3) is [var name, var ticks, var script]
-        && long.TryParse(ticks, NumberStyles.None, CultureInfo.InvariantCulture, out var time)
-            ? (name, new TimeSpan(time), script)
-            : throw new FormatException("This is no question about a stage: load the page again.");
+    private static (string Name, TimeSpan Time, string Script) ParseQuestion(string question)
+    {
+        if (question.Split('\n', 3) is [var name, var time, var script]
+            && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var ticks))
+        {
+            return (name, new TimeSpan(ticks), script);
+        }
+
+        throw new FormatException("This is no question about a stage: load the page again.");
+    }
 }

@@ -67,13 +67,16 @@ public sealed record MachineAppearance(string Status, Emphasis Emphasis = Emphas
     public MachineAppearance With(string name, params IEnumerable<Chip> chips)
     {
         Chip[] row = [.. chips];
-        if (row.Length > MaxChips) row = ["…", .. row[^(MaxChips - 1)..]];
+        if (row.Length > MaxChips) row = ["…", .. row.TakeLast(MaxChips - 1)];
         return row.Length == 0 ? this : this with { Rows = [.. Rows, (name, row)] };
     }
 
     /// <summary>The same as fields of a replay.</summary>
-    internal IEnumerable<(string Field, ReplayView View)> ToFields() =>
-        Rows.Select(row => (row.Name, ReplayView.List(row.Chips.Select(chip => $"{chip}")))).Prepend(("state", State));
+    internal IEnumerable<(string Field, ReplayView View)> ToFields()
+    {
+        yield return ("state", State);
+        foreach (var (name, chips) in Rows) yield return (name, ReplayView.List(chips.Select(chip => $"{chip}")));
+    }
 
     private ReplayText State =>
         new(Status, Emphasis == Emphasis.None ? null : Hue) { IsLeader = Emphasis == Emphasis.Leader };

@@ -13,15 +13,21 @@ internal sealed class RandomVisit
     /// <summary>
     /// The reader's seconds for which a healed system may keep everybody waiting.
     /// </summary>
-    private const int LongestWait = 45;
+    private const int MaxWaitSeconds = 45;
 
     private static readonly TimeSpan Tick = TimeSpan.FromTicks(1);
 
     private readonly StageRecording _recording;
     private readonly List<StageMove> _moves;
 
-    private RandomVisit(Type stage, StageScript script) =>
-        (_recording, _moves) = (new(new StageRun(stage, script)), [.. script.Moves]);
+    private RandomVisit(Type stage, StageScript script)
+    {
+        _recording = new(new StageRun(stage, script));
+        _moves = [.. script.Moves];
+    }
+
+    /// <summary>Picks a random fault of one kind; null if it finds no target.</summary>
+    private delegate PlannedFault? FaultPicker(Rng random, TimeSpan at);
 
     private StageRun Run => _recording.Run;
 
@@ -34,68 +40,85 @@ internal sealed class RandomVisit
     /// </summary>
     public static ScenarioRun Play(Type stage, string without, ulong seed)
     {
-        var visit = new RandomVisit(stage, new(seed, null, without, []));
-        return visit.Judge(() => visit.Click(new Rng(seed).Fork("visitor")));
+        var visit = new RandomVisit(stage, new StageScript(seed, Until: null, without, Moves: []));
+        return visit.JudgeVisit(() => visit.MakeRandomClicks(new Rng(seed).Fork("visitor")));
     }
 
     /// <summary>Repeats the clicks of a script, and ends the visit in the same way.</summary>
     public static ScenarioRun Repeat(Type stage, StageScript script)
     {
         var visit = new RandomVisit(stage, script);
-        return visit.Judge(() => visit.Run.PlayTo(script.Moves is [.., var last] ? last.Fault.At : default));
+        return visit.JudgeVisit(() => visit.Run.PlayTo(script.LastMoveTime));
     }
 
-    private void Click(Rng random)
+    private void MakeRandomClicks(Rng random)
     {
-        Func<Rng, TimeSpan, PlannedFault?>[] all = Stage.OnlyDelays ? [Hold] : [Crash, Isolate, Cut, Hold, Lose];
-        Func<Rng, TimeSpan, PlannedFault?>[] faults = [.. all.Where(_ => random.Chance(0.6))];
+        // Each visitor uses only some of the faults and buttons, at rates of its own.
+        FaultPicker[] allPickers = Stage.OnlyDelays
+            ? [PickHeldMessage]
+            : [PickCrash, PickIsolation, PickLinkCut, PickHeldMessage, PickLostMessage];
+        FaultPicker[] faultPickers = [.. allPickers.Where(_ => random.Chance(0.6))];
         ClientOperation[] buttons = [.. Simulation.Operations.Where(_ => random.Chance(0.8))];
-        var clicks = Math.Min(StageScript.MaxMoves, (int)random.NextLogUniform(5, 600));
-        var (faultShare, repairShare) = (random.NextLogUniform(0.05, 0.8), random.NextLogUniform(0.1, 0.6));
-        var longestGap = random.NextLogUniform(0.1, 8);
-        while (_moves.Count < clicks)
+        var clickCount = Math.Min(StageScript.MaxMoves, (int)random.NextLogUniform(5, 600));
+        var faultShare = random.NextLogUniform(0.05, 0.8);
+        var repairShare = random.NextLogUniform(0.1, 0.6);
+        var maxGapSeconds = random.NextLogUniform(0.1, 8);
+
+        while (_moves.Count < clickCount)
         {
-            var seconds = random.NextLogUniform(0.001, random.Chance(0.01) ? 300 : longestGap);
+            var takesLongBreak = random.Chance(0.01);
+            var seconds = random.NextLogUniform(0.001, takesLongBreak ? 300 : maxGapSeconds);
             Run.PlayTo(Run.Now + Stage.Pace * seconds + Tick);
             if (Run.IsOver) return;
 
             // A script's moves come first among the events of their time, so this one has its own.
             var at = Run.Now + Tick;
-            var move = random.Chance(repairShare) && Repairs(at) is [_, ..] repairs ? random.Pick(repairs)
-                : faults.Length > 0 && random.Chance(faultShare) ? random.Pick(faults)(random, at)
-                : null;
+            var repairOrFault = PickRepairOrFault(at);
             var button = random.Pick(buttons.Length > 0 ? buttons : Simulation.Operations);
-            _moves.Add(new(move ?? new PlannedOperation(at, button.Client, button.Name), ""));
-            Make(_moves[^1].Fault);
+            var move = repairOrFault ?? new PlannedOperation(at, button.Client, button.Name);
+            _moves.Add(new(move, Cue: ""));
+            MakeMoves(move);
+        }
+
+        PlannedFault? PickRepairOrFault(TimeSpan at)
+        {
+            if (random.Chance(repairShare) && ListRepairs(at) is { Count: > 0 } repairs) return random.Pick(repairs);
+            if (faultPickers.Length == 0 || !random.Chance(faultShare)) return null;
+
+            var pickFault = random.Pick(faultPickers);
+            return pickFault(random, at);
         }
     }
 
-    private void Make(params IEnumerable<PlannedFault> moves)
+    private void MakeMoves(params IEnumerable<PlannedFault> moves)
     {
         Simulation.Plan([.. moves.Select(move => move with { At = Simulation.Now.SinceStart + Tick })]);
         Run.PlayTo(Run.Now + Tick);
     }
 
-    private CrashFault? Crash(Rng random, TimeSpan at) =>
+    private CrashFault? PickCrash(Rng random, TimeSpan at) =>
         random.Pick(_recording.Machines) is { IsUp: true } machine ? new(at, machine.Id) : null;
 
-    private LinkFault Isolate(Rng random, TimeSpan at) => new(at, random.Pick(_recording.Machines).Id, null);
+    private LinkFault PickIsolation(Rng random, TimeSpan at) =>
+        new(at, random.Pick(_recording.Machines).Id, Other: null);
 
-    private LinkFault? Cut(Rng random, TimeSpan at) =>
-        (random.Pick(_recording.Machines).Id, random.Pick(_recording.Machines).Id) is var (end, other) && end != other
-            ? new(at, end, other)
-            : null;
+    private LinkFault? PickLinkCut(Rng random, TimeSpan at)
+    {
+        var end = random.Pick(_recording.Machines).Id;
+        var otherEnd = random.Pick(_recording.Machines).Id;
+        return end != otherEnd ? new(at, end, otherEnd) : null;
+    }
 
-    private HeldMessageFault? Hold(Rng random, TimeSpan at) =>
-        Traveling(random) is { } sent ? new(at, sent.From.Id, sent.To.Id, sent.Number) : null;
+    private HeldMessageFault? PickHeldMessage(Rng random, TimeSpan at) =>
+        PickTravelingMessage(random) is { } message ? new(at, message.From.Id, message.To.Id, message.Number) : null;
 
-    private LostMessageFault? Lose(Rng random, TimeSpan at) =>
-        Traveling(random) is { } sent ? new(at, sent.From.Id, sent.To.Id, sent.Number) : null;
+    private LostMessageFault? PickLostMessage(Rng random, TimeSpan at) =>
+        PickTravelingMessage(random) is { } message ? new(at, message.From.Id, message.To.Id, message.Number) : null;
 
     /// <summary>
     /// A message under way. Labeled messages are easier to hit than routine ones.
     /// </summary>
-    private Delivery? Traveling(Rng random)
+    private Delivery? PickTravelingMessage(Rng random)
     {
         List<StageFlight> flights = [.. _recording.UnderWay.Where(flight => !flight.IsHeld)];
         if (flights.Exists(flight => flight.Label != "") && random.Chance(0.8))
@@ -104,27 +127,41 @@ internal sealed class RandomVisit
     }
 
     /// <summary>The clicks that would undo a fault.</summary>
-    private List<PlannedFault> Repairs(TimeSpan at) =>
-    [
-        .. _recording.Machines.Where(machine => !machine.IsUp).Select(machine => new RestartFault(at, machine.Id)),
-        .. from machine in _recording.Machines
-           let cut = Simulation.Nodes.Where(other => !Simulation.Network.Connects(machine.Id, other.Id)).ToList()
-           where cut.Count > 0
-           select new LinkFault(at, machine.Id, cut.Count == 1 ? cut[0].Id : default(NodeId?), IsCut: false),
-        .. from flight in _recording.UnderWay
-           where flight.IsHeld
-           select new HeldMessageFault(
-               at, flight.Delivery.From.Id, flight.Delivery.To.Id, flight.Delivery.Number, IsHeld: false),
-    ];
+    private List<PlannedFault> ListRepairs(TimeSpan at)
+    {
+        List<PlannedFault> repairs = [];
+        foreach (var machine in _recording.Machines)
+        {
+            if (!machine.IsUp) repairs.Add(new RestartFault(at, machine.Id));
+        }
 
-    private ScenarioRun Judge(Action clicks)
+        foreach (var machine in _recording.Machines)
+        {
+            var unreachableNodes = Simulation.Nodes
+                .Where(other => !Simulation.Network.Connects(machine.Id, other.Id)).ToList();
+            if (unreachableNodes is [var otherEnd])
+                repairs.Add(new LinkFault(at, machine.Id, otherEnd.Id, IsCut: false));
+            else if (unreachableNodes.Count > 1)
+                repairs.Add(new LinkFault(at, machine.Id, Other: null, IsCut: false));
+        }
+
+        foreach (var flight in _recording.UnderWay.Where(flight => flight.IsHeld))
+        {
+            var message = flight.Delivery;
+            repairs.Add(new HeldMessageFault(at, message.From.Id, message.To.Id, message.Number, IsHeld: false));
+        }
+
+        return repairs;
+    }
+
+    private ScenarioRun JudgeVisit(Action makeClicks)
     {
         Violation? violation;
         try
         {
-            clicks();
-            violation = End();
-            _recording.TakeSegment();
+            makeClicks();
+            violation = HealAndCheck();
+            _recording.TakeSegment(); // Writing the JSON must not throw either.
         }
         catch (Exception error)
         {
@@ -132,22 +169,25 @@ internal sealed class RandomVisit
         }
 
         var script = Run.Script with { Moves = _moves };
-        var judged = new ScenarioRun(null, Simulation)
+        var result = new ScenarioRun(null, Simulation)
         {
             Faults = [.. _moves.Select(move => move.Fault)],
             SometimesReached = Run.Death is null ? [] : [HardScenario.Unrecoverable],
             SometimesProperties = [],
-            WithFaults = moves =>
-                Repeat(Stage.GetType(), script with { Moves = [.. moves.Select(move => new StageMove(move, ""))] }),
+            WithFaults = faults =>
+            {
+                var moves = faults.Select(fault => new StageMove(fault, Cue: ""));
+                return Repeat(Stage.GetType(), script with { Moves = [.. moves] });
+            },
         };
-        return violation is null ? judged
-            : judged.WithViolation(violation with { Message = $"{violation.Message} The clicks were “{script}”." });
+        if (violation is null) return result;
+        return result.WithViolation(violation with { Message = $"{violation.Message} The clicks were “{script}”." });
     }
 
-    private Violation? End()
+    private Violation? HealAndCheck()
     {
-        Run.Prolong();
-        Make(Repairs(default));
+        Run.LiftEventLimit();
+        MakeMoves(ListRepairs(at: default));
 
         // A stage's own move may have divided the network, and no click on a link undoes that.
         Simulation.Heal();
@@ -155,19 +195,23 @@ internal sealed class RandomVisit
         if (Simulation.Failure is { Property: null } failure)
             return new("no process throws", $"{failure.Node} threw {failure.InnerException}");
         if (Stage.Without != "") return null;
-        if (Run.Death is { } death && Stage.Booted.UnrecoverableReason is null)
+        if (Run.Death is { } death && Stage.BootedCluster.UnrecoverableReason is null)
             return new("a dead system stays dead", $"The stage said “{death.Why}”, and then the system recovered.");
         if (Stage.Broken is null && Run.Death is null)
         {
             if (!isAnswered)
-                return new(Property.Answered, $"{Simulation.Unanswered()}, and nobody had one for {LongestWait} s.");
-            Stage.Broken ??= StageRun.ViolationOf(HardScenario.End(Stage.Booted));
+                return new(
+                    Property.Answered, $"{Simulation.Unanswered()}, and nobody had one for {MaxWaitSeconds} s.");
+            Stage.Broken ??= StageRun.ViolationOf(HardScenario.End(Stage.BootedCluster));
         }
 
         // A design may have a known weakness, but then a challenge is about it.
-        if (Run.Met.Keys.Select(place => Run.Challenges[place]).FirstOrDefault(NeedsRuleOff) is { } unearned)
-            return new("a challenge is earned", $"All rules are on, yet the visitor has met “{unearned.Goal}”.");
-        return Run.Met.ContainsValue(Run.BrokenAt ?? TimeSpan.MinValue) ? null : Stage.Broken;
+        var metChallenges = Run.MetChallenges.Keys.Select(index => Run.Challenges[index]);
+        if (metChallenges.FirstOrDefault(NeedsRuleOff) is { } challenge)
+            return new("a challenge is earned", $"All rules are on, yet the visitor has met “{challenge.Goal}”.");
+
+        var isKnownWeakness = Run.BrokenAt is { } brokenAt && Run.MetChallenges.ContainsValue(brokenAt);
+        return isKnownWeakness ? null : Stage.Broken;
     }
 
     private static bool NeedsRuleOff(Challenge challenge) => challenge.Stopped is not null;
@@ -175,13 +219,14 @@ internal sealed class RandomVisit
     /// <summary>Waits for as long as answers keep coming; true if all have come.</summary>
     private bool WaitForAnswers()
     {
-        for (var waited = 0; waited < LongestWait && Run.Open.Count > 0 && Stage.Broken is null;)
+        var secondsWithoutAnswer = 0;
+        while (secondsWithoutAnswer < MaxWaitSeconds && Run.OpenRequests.Count > 0 && Stage.Broken is null)
         {
-            var open = Run.Open.Count;
+            var openBefore = Run.OpenRequests.Count;
             Run.PlayTo(Run.Now + Stage.Pace);
-            waited = Run.Open.Count < open ? 0 : waited + 1;
+            secondsWithoutAnswer = Run.OpenRequests.Count < openBefore ? 0 : secondsWithoutAnswer + 1;
         }
 
-        return Run.Open.Count == 0;
+        return Run.OpenRequests.Count == 0;
     }
 }

@@ -10,10 +10,10 @@ namespace Workbook.Stages;
 /// </summary>
 internal sealed class RisingValue
 {
-    private const int Hues = 5;
+    private const int HueCount = 5;
 
-    private int _puts;
-    private string? _stepBack;
+    private int _putCount;
+    private string? _staleReadMessage;
 
     /// <summary>The highest value whose put is done.</summary>
     public int Written { get; private set; }
@@ -22,12 +22,12 @@ internal sealed class RisingValue
     public int Read { get; private set; }
 
     /// <summary>Whether there has been a put, and the latest one is done.</summary>
-    public bool IsLatestPutDone => _puts > 0 && Written == _puts;
+    public bool IsLatestPutDone => _putCount > 0 && Written == _putCount;
 
     public static int Number(string? value) => int.Parse(value ?? "0", CultureInfo.InvariantCulture);
 
     /// <summary>A value has the same color on every machine.</summary>
-    public static Chip ChipOf(string? value) => new(value ?? "none", Number(value) % Hues);
+    public static Chip ChipOf(string? value) => new(value ?? "none", Number(value) % HueCount);
 
     /// <summary>The label of a client's request or its answer; null for other messages.</summary>
     public static string? Label(Message message) => message switch
@@ -40,7 +40,8 @@ internal sealed class RisingValue
 
     public async Task<string> Put(Process client)
     {
-        var value = ++_puts;
+        _putCount++;
+        var value = _putCount;
         await ((StoreClient)client).Put("x", $"{value}");
         Written = value;
         return $"{value} is stored";
@@ -48,16 +49,22 @@ internal sealed class RisingValue
 
     public async Task<string> Get(Process client)
     {
-        var (written, read) = (Written, Read);
-        var value = Number((await ((StoreClient)client).Get("x")).Value);
+        var writtenBefore = Written;
+        var readBefore = Read;
+        var reply = await ((StoreClient)client).Get("x");
+        var value = Number(reply.Value);
         Read = Math.Max(Read, value);
-        _stepBack = value < written ? $"{client.Self} reads x = {value}, although “put x = {written}” was done."
-            : value < read ? $"{client.Self} has read x = {read}, and now it reads the older x = {value}."
-            : null;
+
+        if (value < writtenBefore)
+            _staleReadMessage = $"{client.Self} reads x = {value}, although “put x = {writtenBefore}” was done.";
+        else if (value < readBefore)
+            _staleReadMessage = $"{client.Self} has read x = {readBefore}, and now it reads the older x = {value}.";
+        else
+            _staleReadMessage = null;
         return $"{value}";
     }
 
     /// <summary>Says the checker's verdict on the latest get in plain words.</summary>
     public Violation? Reword(Violation? verdict) =>
-        verdict is null || _stepBack is null ? verdict : verdict with { Message = _stepBack };
+        verdict is null || _staleReadMessage is null ? verdict : verdict with { Message = _staleReadMessage };
 }

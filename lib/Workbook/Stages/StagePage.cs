@@ -10,7 +10,7 @@ namespace Workbook.Stages;
 internal sealed class StagePage
 {
     private readonly List<StageJson> _scenarios = [];
-    private readonly List<string> _words = [];
+    private readonly List<string> _lines = [];
     private readonly bool _isSmall;
     private readonly bool _showsScore;
     private readonly StagePeople _people;
@@ -19,92 +19,125 @@ internal sealed class StagePage
     public StagePage(SystemStage stage)
     {
         List<StageScript> scripts = [];
-        var scenarios = stage.Caption is { } caption ? [Captioned(stage, caption)]
-            : stage.Script is null ? stage.Scenarios
-            : [];
-        _scenarios.AddRange(scenarios.Select(scenario => Add(scenario, scripts)));
+        foreach (var scenario in ChooseScenarios(stage)) AddScenario(scenario, scripts);
+
         _isSmall = stage.Caption is not null;
         _showsScore = !_isSmall || stage.ShowsScore;
-        if (scripts.Count == 0) scripts.Add(StageScript.Read(stage.Script ?? stage.Opening));
+        if (scripts.Count == 0) scripts.Add(StageScript.Read(stage.Script ?? stage.OpeningScript));
         Recordings = [.. scripts.Select(script => StageRecording.Of(stage.GetType(), script))];
-        _people = new(_isSmall ? "" : First.Stage.People);
+        _people = new(_isSmall ? "" : FirstRun.Stage.People);
         if (_scenarios.Count > 0) return;
 
-        _words.AddRange(First.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}"));
-        if (First.Stage.Broken is { } broken) _words.Add($"{Words.Time(First.Now)}: {broken.Message}");
+        _lines.AddRange(FirstRun.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}"));
+        if (FirstRun.Stage.Broken is { } broken) _lines.Add($"{Words.Time(FirstRun.Now)}: {broken.Message}");
     }
 
     public IReadOnlyList<StageRecording> Recordings { get; }
 
-    private StageRun First => Recordings[0].Run;
+    private StageRun FirstRun => Recordings[0].Run;
 
     /// <summary>The names under which <c>stage-challenges.js</c> remembers wins.</summary>
     private IEnumerable<string> ChallengeKeys =>
-        _isSmall ? [] : First.Challenges.Select(challenge => $"{First.Stage.GetType().Name}: {challenge.Goal}");
+        _isSmall ? [] : FirstRun.Challenges.Select(challenge => $"{FirstRun.Stage.GetType().Name}: {challenge.Goal}");
 
     /// <summary>The player with the recordings, and words for where no script runs.</summary>
-    public MimeBundle ToMimeBundle() => StageHtml.Of(
-        First.Stage.Title,
-        [.. _words.Select(words => _people.InText(words).Replace("**", "", StringComparison.Ordinal))],
-        ToJson(), ForAtlas(), ChallengeKeys, _isSmall);
+    public MimeBundle ToMimeBundle()
+    {
+        var plainLines =
+            _lines.ConvertAll(line => _people.InsertNames(line).Replace("**", "", StringComparison.Ordinal));
+        return StageHtml.Of(FirstRun.Stage.Title, plainLines, ToJson(), WriteAtlasJson(), ChallengeKeys, _isSmall);
+    }
 
     /// <summary>Hands over the data. The recordings are empty afterwards.</summary>
     public string ToJson() => StageJson.Object(
-        ("type", StageName.Of(First.Stage.GetType())),
-        ("title", First.Stage.Title),
-        ("invitation", First.Stage.FreePlayPrompt),
-        ("pace", First.Stage.Pace),
-        ("playsAfterMove", First.Stage.PlaysAfterMove),
-        ("onlyDelays", First.Stage.OnlyDelays),
+        ("type", StageName.Of(FirstRun.Stage.GetType())),
+        ("title", FirstRun.Stage.Title),
+        ("invitation", FirstRun.Stage.FreePlayPrompt),
+        ("pace", FirstRun.Stage.Pace),
+        ("playsAfterMove", FirstRun.Stage.PlaysAfterMove),
+        ("onlyDelays", FirstRun.Stage.OnlyDelays),
         ("showsScore", _showsScore),
         ("people", _people.Names),
-        ("rules", First.Stage.Rules.Select(rule =>
-            (rule.Name, First.Stage.NameOfRule(rule.Name), rule.Prevents, First.Stage.NameInAtlas(rule.Name)))),
-        ("challenges", First.Challenges.Select(challenge => (
-            challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution)),
-            challenge.Start is { } start ? Json(StageScript.Read(start)) : null))),
+        ("rules", FirstRun.Stage.Rules.Select(WriteRule)),
+        ("challenges", FirstRun.Challenges.Select(WriteChallenge)),
         ("scenarios", _scenarios),
-        ("runs", Recordings.Select(recording => (Json(recording.Run.Script), recording.TakeSegment())))).Text;
+        ("runs", Recordings.Select(WriteRun))).Text;
+
+    private StageJson WriteRule((string Name, string Prevents) rule)
+    {
+        var stage = FirstRun.Stage;
+        return StageJson.Of((rule.Name, stage.NameOfRule(rule.Name), rule.Prevents, stage.NameInAtlas(rule.Name)));
+    }
+
+    private static StageJson WriteChallenge(Challenge challenge)
+    {
+        var solution = WriteScript(StageScript.Read(challenge.Solution));
+        var start = challenge.Start is null ? null : WriteScript(StageScript.Read(challenge.Start));
+        return StageJson.Of((challenge.Goal, challenge.Hint, challenge.Lesson, solution, start));
+    }
+
+    private static StageJson WriteRun(StageRecording recording)
+    {
+        var script = WriteScript(recording.Run.Script);
+        var segment = recording.TakeSegment();
+        return StageJson.Of((script, segment));
+    }
 
     /// <summary>The challenges that need a rule off. The atlas of failures links to them.</summary>
-    private string ForAtlas() => StageJson.Object(("challenges",
-        from challenge in First.Challenges
-        let rule = StageScript.Read(challenge.Solution).Without
-        where rule.Length > 0 && !_isSmall
-        select StageJson.Object(
-            ("rule", First.Stage.NameInAtlas(rule)), ("goal", _people.InText(challenge.Goal))))).Text;
+    private string WriteAtlasJson()
+    {
+        List<StageJson> challenges = [];
+        foreach (var challenge in FirstRun.Challenges)
+        {
+            var rule = StageScript.Read(challenge.Solution).Without;
+            if (rule == "" || _isSmall) continue;
+
+            var goal = _people.InsertNames(challenge.Goal);
+            challenges.Add(StageJson.Object(("rule", FirstRun.Stage.NameInAtlas(rule)), ("goal", goal)));
+        }
+
+        return StageJson.Object(("challenges", challenges)).Text;
+    }
+
+    private static IEnumerable<StageScenario> ChooseScenarios(SystemStage stage)
+    {
+        if (stage.Caption is { } caption) return [CreateCaptionScenario(stage, caption)];
+        return stage.Script is null ? stage.Scenarios : [];
+    }
 
     /// <summary>A small stage is a scenario of one step, which holds the whole run.</summary>
-    private static StageScenario Captioned(SystemStage stage, string caption)
+    private static StageScenario CreateCaptionScenario(SystemStage stage, string caption)
     {
-        var text = stage.Script ?? stage.Opening;
+        var text = stage.Script ?? stage.OpeningScript;
         var end = new StageRun(stage.GetType(), StageScript.Read(text)).End;
         return new(caption, new GuidedStep("", caption) { Script = text, Until = end, Seconds = 10 });
     }
 
-    public static StageJson Json(StageScript script) => StageJson.Object(
+    public static StageJson WriteScript(StageScript script) => StageJson.Object(
         ("seed", $"{script.Seed}"),
         ("without", script.Without),
         ("inputs", StageJson.Object(script.Inputs.Select(input => (input.Key, (object?)input.Value)))),
         ("moves", script.Moves.Select(move => (move.Fault.At, FaultText.Words(move.Fault), move.Cue))));
 
     /// <summary>Steps that continue each other share the recording of the last one.</summary>
-    private StageJson Add(StageScenario scenario, List<StageScript> scripts)
+    private void AddScenario(StageScenario scenario, List<StageScript> scripts)
     {
         List<StageJson> steps = [];
         foreach (var (step, script, since) in scenario.Unfold())
         {
-            step.Guess?.Check(isFirstStep: steps.Count == 0);
+            step.Guess?.Validate(isFirstStep: steps.Count == 0);
             if (step.StartsRun || steps.Count == 0) scripts.Add(script);
             else scripts[^1] = script;
-            _words.Add($"{step.Headline} {step.Text}".Trim());
+            _lines.Add($"{step.Headline} {step.Text}".Trim());
+
+            var guess = step.Guess is null ? null : StageJson.Object(StageJson.PropertiesOf(step.Guess));
             steps.Add(StageJson.Object(
                 ("headline", step.Headline), ("text", step.Text), ("button", step.Button), ("run", scripts.Count - 1),
                 ("since", since), ("until", step.Until), ("seconds", step.Seconds),
                 ("showsControls", step.ShowsControls), ("move", step.Move),
-                ("guess", step.Guess is { } guess ? StageJson.Object(StageJson.PropertiesOf(guess)) : null)));
+                ("guess", guess)));
         }
 
-        return StageJson.Object(("title", scenario.Title), ("steps", steps));
+        _scenarios.Add(StageJson.Object(("title", scenario.Title), ("steps", steps)));
     }
 }

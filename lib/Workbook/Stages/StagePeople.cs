@@ -8,17 +8,20 @@ namespace Workbook.Stages;
 internal sealed partial class StagePeople(string people)
 {
     public IReadOnlyList<(string Machine, string Name)> Names { get; } =
-        [.. people.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Read)];
+    [
+        .. people.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Select(ParsePerson),
+    ];
 
     public string? NameAt(string machine) => Names.FirstOrDefault(person => person.Machine == machine).Name;
 
-    public string InText(string text) => Word().Replace(text, word => NameAt(word.Value) ?? word.Value);
+    public string InsertNames(string text) => WordPattern().Replace(text, word => NameAt(word.Value) ?? word.Value);
 
-    private static (string, string) Read(string person) =>
+    private static (string Machine, string Name) ParsePerson(string person) =>
         person.Split(' ', 2, StringSplitOptions.TrimEntries) is [var machine, var name]
             ? (machine, name)
             : throw new FormatException($"“{person}” is not a machine and a name: write People as “c1 Alice, c2 Bob”.");
 
     [GeneratedRegex("[A-Za-z0-9_]+")]
-    private static partial Regex Word();
+    private static partial Regex WordPattern();
 }

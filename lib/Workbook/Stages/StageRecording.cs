@@ -3,6 +3,9 @@ using Workbook.Sim;
 
 namespace Workbook.Stages;
 
+/// <summary>A new value on a track. A track follows one aspect of one machine over time.</summary>
+internal readonly record struct TrackChange(TimeSpan At, int Track, string Json);
+
 /// <summary>
 /// Records what a page draws of a run: its pictures, the machines' looks, cut links, and messages.
 /// The page's side of this format is <c>Player/stage-data.d.ts</c>.
@@ -10,31 +13,38 @@ namespace Workbook.Stages;
 internal sealed class StageRecording
 {
     // Player/stage-recording.js has the same numbers.
-    internal const int LookTrack = 0, CountdownTrack = 1, RequestsTrack = 2, CutsTrack = 3, TracksPerMachine = 4;
+    internal const int AppearanceTrack = 0;
+    internal const int CountdownTrack = 1;
+    internal const int RequestsTrack = 2;
+    internal const int CutsTrack = 3;
+    internal const int TracksPerMachine = 4;
 
     private readonly List<StageFlight> _flights = [];
     private readonly List<StageFlight> _underWay = [];
-    private readonly List<(TimeSpan At, int Track, string Json)> _changes = [];
-    private readonly Dictionary<int, string> _latest = [];
+    private readonly List<TrackChange> _changes = [];
+    private readonly Dictionary<int, string> _latestJsonByTrack = [];
     private readonly List<(TimeSpan At, (int Score, int Picture, int Controls) Views)> _frames = [];
     private ViewTable _views = new();
-    private TimeSpan _from;
-    private Node? _touched;
-    private long _read;
-    private int _lines;
+    private TimeSpan _segmentStart;
+
+    /// <summary>The node of the current event; null if the event may change any node.</summary>
+    private Node? _activeNode;
+    private long _recordsRead;
+    private int _linesRead;
 
     /// <param name="run">A run that has just booted.</param>
     /// <param name="since">The page has the run before this time, so it is not recorded.</param>
     public StageRecording(StageRun run, TimeSpan since = default)
     {
-        (Run, _from) = (run, since);
+        Run = run;
+        _segmentStart = since;
         Machines = [.. Stage.Machines];
-        _read = Simulation.Trace.Total;
-        foreach (var delivery in Simulation.UnderWay()) Launch(delivery);
-        Simulation.Network.Sending += Launch;
-        Simulation.BeforeEach += next => _touched = next.Node;
-        Simulation.AfterEach += Follow;
-        Follow();
+        _recordsRead = Simulation.Trace.Total;
+        foreach (var delivery in Simulation.UnderWay()) LaunchMessage(delivery);
+        Simulation.Network.Sending += LaunchMessage;
+        Simulation.BeforeEach += next => _activeNode = next.Node;
+        Simulation.AfterEach += RecordEvent;
+        RecordEvent();
     }
 
     public StageRun Run { get; }
@@ -71,100 +81,139 @@ internal sealed class StageRecording
             ("links", Stage.Links),
             ("buttons", Run.Buttons.Select(button => (button.Client.Name, button.Name))),
             ("pictureMoves", Simulation.Operations.Skip(Run.Buttons.Count).Select(move => $"{move}")),
-            ("from", _from),
+            ("from", _segmentStart),
             ("end", Run.Now),
             ("isOver", Run.IsOver),
             ("broken", Stage.Broken is { } broken ? (broken.Message, broken.Property.Name) : null),
             ("death", Run.Death),
-            ("lines", Run.Lines.Where(line => line.At >= _from)),
-            ("met", Run.Met.Select(met => (met.Value, met.Key))),
-            ("stopped", Run.Stopped.Select(stop => (stop.Value.At, stop.Key, stop.Value.Text))),
-            ("missed", Run.Missed),
+            ("lines", Run.Lines.Where(line => line.At >= _segmentStart)),
+            ("met", Run.MetChallenges.Select(met => (At: met.Value, Challenge: met.Key))),
+            ("stopped", Run.StoppedChallenges.Select(stop => (stop.Value.At, Challenge: stop.Key, stop.Value.Text))),
+            ("missed", Run.MissedChances),
             ("values", values.Select(value => new StageJson(value))),
             ("changes", _changes.Select(change => (change.At, change.Track, values.IndexOf(change.Json)))),
             ("views", _views.Views),
             ("frames", _frames),
             ("labels", labels),
-            ("flights", _flights.Select(flight => Row(flight, labels))));
-        _from = Run.Now + TimeSpan.FromTicks(1);
+            ("flights", _flights.Select(flight => ToRow(flight, labels))));
+
+        _segmentStart = Run.Now + TimeSpan.FromTicks(1);
         _changes.Clear();
         _frames.Clear();
         _views = new();
-        _flights.RemoveAll(flight => flight.Ended is not null);
+        _flights.RemoveAll(flight => flight.EndedAt is not null);
         return segment;
     }
 
-    private object?[] Row(StageFlight flight, List<string> labels) => flight.ToRow(
-        Machines, labels.IndexOf(flight.Label), Simulation.View.ColorOf(flight.Delivery.Message).Hue, Run.OnClock);
+    private object?[] ToRow(StageFlight flight, List<string> labels)
+    {
+        var hue = Simulation.View.ColorOf(flight.Delivery.Message).Hue;
+        return flight.ToRow(Machines, labels.IndexOf(flight.Label), hue, Run.ToStageTime);
+    }
 
-    private void Launch(Delivery delivery)
+    private void LaunchMessage(Delivery delivery)
     {
         if (delivery.From == delivery.To || !Machines.Contains(delivery.From) || !Machines.Contains(delivery.To))
             return;
         if (Stage.Label(delivery.Message) is not { } label) return;
-        _flights.Add(new StageFlight(delivery, label, Simulation.Now));
-        _underWay.Add(_flights[^1]);
+
+        var flight = new StageFlight(delivery, label, Simulation.Now);
+        _flights.Add(flight);
+        _underWay.Add(flight);
     }
 
-    private void Follow()
+    private void RecordEvent()
     {
-        var isAnywhere = _touched is null || _lines != Run.Lines.Count;
-        foreach (var record in Simulation.Trace.Since(_read))
+        var mayAffectAll = _activeNode is null || _linesRead != Run.Lines.Count;
+        foreach (var record in Simulation.Trace.Since(_recordsRead))
         {
-            isAnywhere |= record.Kind == TraceKind.Fault;
-            if (record.Kind is TraceKind.Delivered or TraceKind.Dropped) Land(record);
+            mayAffectAll |= record.Kind == TraceKind.Fault;
+            if (record.Kind is TraceKind.Delivered or TraceKind.Dropped) LandMessage(record);
         }
 
-        (_read, _lines) = (Simulation.Trace.Total, Run.Lines.Count);
-        foreach (var flight in _underWay) flight.Follow(Simulation.Now);
-        if (Run.Now < _from) return;
-        Draw();
-        for (var place = 0; place < Machines.Count; place++)
+        _recordsRead = Simulation.Trace.Total;
+        _linesRead = Run.Lines.Count;
+        foreach (var flight in _underWay) flight.UpdateHold(Simulation.Now);
+        if (Run.Now < _segmentStart) return;
+
+        RecordFrame();
+        for (var index = 0; index < Machines.Count; index++)
         {
-            if (isAnywhere || Machines[place] == _touched) Look(place, isAnywhere);
+            if (mayAffectAll || Machines[index] == _activeNode)
+                RecordMachine(index, withLinks: mayAffectAll);
         }
     }
 
     /// <summary>Of several pictures at one time, only the last can be seen.</summary>
-    private void Draw()
+    private void RecordFrame()
     {
-        var views = (_views.Add(Stage.Score), _views.Add(Stage.Picture), _views.Add(Stage.Controls));
+        var score = _views.Add(Stage.Score);
+        var picture = _views.Add(Stage.Picture);
+        var controls = _views.Add(Stage.Controls);
+        var views = (score, picture, controls);
+
         if (_frames is [.., var last] && last.At == Run.Now) _frames.RemoveAt(_frames.Count - 1);
         if (_frames is [] || _frames[^1].Views != views) _frames.Add((Run.Now, views));
     }
 
-    private void Land(TraceRecord record)
+    private void LandMessage(TraceRecord record)
     {
-        if (_underWay.Find(flight => flight.Delivery.MessageId == record.MessageId) is not { } landed) return;
-        landed.End(record.Time, isLost: record.Kind == TraceKind.Dropped);
-        _underWay.Remove(landed);
-        if (Run.Now < _from) _flights.Remove(landed);
+        if (_underWay.Find(flight => flight.Delivery.MessageId == record.MessageId) is not { } endedFlight) return;
+        endedFlight.End(record.Time, isLost: record.Kind == TraceKind.Dropped);
+        _underWay.Remove(endedFlight);
+        if (Run.Now < _segmentStart) _flights.Remove(endedFlight);
     }
 
     /// <summary>
-    /// Each machine has four tracks: its look, countdown, requests and cut links.
+    /// Each machine has four tracks: its appearance, countdown, requests and cut links.
     /// </summary>
-    private void Look(int place, bool withLinks)
+    private void RecordMachine(int index, bool withLinks)
     {
-        var machine = Machines[place];
-        var look = machine.Process is { } process ? Stage.AppearanceOf(process) : Stage.LookWhileDown(machine);
-        Note(LookTrack, look is null ? null : (look.Status, look.Emphasis, (Hue)look.Hue, look.Rows.Select(
-            row => (row.Name, row.Chips.Select(chip => (chip.Text, (Hue)(chip.Hue ?? -1), chip.IsTentative))))));
-        Note(CountdownTrack, look?.Countdown is var (since, length) ? (Run.OnClock(since), length) : null);
-        var last = Run.Answered.GetValueOrDefault(machine.Id);
-        Note(RequestsTrack, (
-            Run.Open.Where(open => open.Operation.Client == machine.Id).Select(open => open.Operation.Name),
-            last is { Answer: [_, ..] } ? $"{last.Operation.Name}: {last.Answer}" : ""));
+        var machine = Machines[index];
+        var appearance = machine.Process is { } process
+            ? Stage.AppearanceOf(process)
+            : Stage.LookWhileDown(machine);
+        RecordTrack(AppearanceTrack, appearance is null ? null : WriteAppearance(appearance));
+        RecordTrack(CountdownTrack, WriteCountdown(appearance));
+        RecordTrack(RequestsTrack, WriteRequests(machine.Id));
         if (withLinks)
         {
-            Note(CutsTrack,
-                Machines.Select(other => other != machine && !Simulation.Network.Connects(machine.Id, other.Id)));
+            var isCutByMachine =
+                Machines.Select(other => other != machine && !Simulation.Network.Connects(machine.Id, other.Id));
+            RecordTrack(CutsTrack, StageJson.Of(isCutByMachine));
         }
 
-        void Note(int kind, object? value)
+        void RecordTrack(int trackOffset, StageJson? value)
         {
-            var (track, json) = (TracksPerMachine * place + kind, StageJson.Of(value).Text);
-            if (_latest.GetValueOrDefault(track) != json) _changes.Add((Run.Now, track, _latest[track] = json));
+            var track = TracksPerMachine * index + trackOffset;
+            var json = value?.Text ?? "null";
+            if (_latestJsonByTrack.GetValueOrDefault(track) == json) return;
+            _latestJsonByTrack[track] = json;
+            _changes.Add(new(Run.Now, track, json));
         }
+    }
+
+    private static StageJson WriteAppearance(MachineAppearance appearance)
+    {
+        var rows = appearance.Rows.Select(row => (row.Name, row.Chips.Select(ToTuple)));
+        return StageJson.Of((appearance.Status, appearance.Emphasis, (Hue)appearance.Hue, rows));
+
+        static object ToTuple(Chip chip) => (chip.Text, Hue.FromNumber(chip.Hue), chip.IsTentative);
+    }
+
+    private StageJson? WriteCountdown(MachineAppearance? appearance)
+    {
+        if (appearance?.Countdown is not { } countdown) return null;
+        return StageJson.Of((Run.ToStageTime(countdown.Since), countdown.Length));
+    }
+
+    private StageJson WriteRequests(NodeId client)
+    {
+        var openNames = Run.OpenRequests
+            .Where(request => request.Operation.Client == client)
+            .Select(request => request.Operation.Name);
+        var last = Run.LastAnsweredByClient.GetValueOrDefault(client);
+        var lastAnswer = last is { Answer.Length: > 0 } ? $"{last.Operation.Name}: {last.Answer}" : "";
+        return StageJson.Of((openNames, lastAnswer));
     }
 }

@@ -13,17 +13,19 @@ internal sealed class StageRun
     /// <summary>Every move repeats the run, and a stranger's link must not run forever.</summary>
     private const int MaxEvents = 30_000;
 
+    private const int SecondsAfterLastMove = 6;
+
     /// <summary>Clusters record a replay only of a whole trace, and a stage needs none.</summary>
     private static readonly TraceLimit RecentTrace = TraceLimit.Newest(10_000);
 
-    private readonly Instant _begins;
-    private readonly List<ClientRequest> _open = [];
-    private readonly HashSet<int> _stillMissed = [];
+    private readonly Instant _startTime;
+    private readonly List<ClientRequest> _openRequests = [];
+    private readonly HashSet<int> _missedChallenges = [];
     private readonly StagePeople _people;
-    private PlannedFault? _move;
-    private long _lastEvent;
-    private long _read;
-    private int _requests;
+    private PlannedFault? _currentMove;
+    private long _eventLimit;
+    private long _recordsRead;
+    private int _requestsRead;
 
     /// <param name="stage">The type of the stage.</param>
     /// <param name="script">The moves.</param>
@@ -31,23 +33,36 @@ internal sealed class StageRun
     /// <exception cref="FormatException">The script does not fit the stage.</exception>
     public StageRun(Type stage, StageScript script, Schedule? schedule = null)
     {
-        (Stage, Script) = ((SystemStage)Activator.CreateInstance(stage)!, script);
-        if (script.Without != "") Demand(script.Without, Stage.Rules.Select(rule => rule.Name), "rule");
-        (Stage.Without, Stage.Inputs) = (script.Without, script.Inputs);
-        if (schedule is null || schedule.Trace == TraceLimit.Off)
-            schedule = (schedule ?? script.Seed) with { Trace = RecentTrace };
-        Stage.Booted = Stage.Boot(schedule);
-        foreach (var input in script.Inputs.Keys) Demand(input, Stage.InputsRead, "input");
+        Stage = (SystemStage)Activator.CreateInstance(stage)!;
+        Script = script;
+        if (script.Without != "") RequireKnown(script.Without, Stage.Rules.Select(rule => rule.Name), "rule");
+        Stage.Without = script.Without;
+        Stage.Inputs = script.Inputs;
+
+        var needsTraceLimit = schedule is null || schedule.Trace == TraceLimit.Off;
+        schedule ??= script.Seed;
+        if (needsTraceLimit) schedule = schedule with { Trace = RecentTrace };
+        Stage.BootedCluster = Stage.Boot(schedule);
+        foreach (var input in script.Inputs.Keys) RequireKnown(input, Stage.InputsRead, "input");
+
         _people = new(Stage.People);
         Buttons = [.. Stage.Buttons];
         Run.Operations = [.. Buttons, .. Stage.PictureMoves];
         Challenges = [.. Stage.Challenges];
-        (_begins, _lastEvent) = (Run.Now, Run.Events + MaxEvents);
-        (_read, _requests) = (Run.Trace.Total, Run.Requests.Count);
+
+        _startTime = Run.Now;
+        _eventLimit = Run.Events + MaxEvents;
+        _recordsRead = Run.Trace.Total;
+        _requestsRead = Run.Requests.Count;
         Lines.Add((TimeSpan.Zero, Stage.Introduction));
-        foreach (var (fault, _) in script.Moves) Run.Plan(Checked(fault) with { At = _begins.SinceStart + fault.At });
-        Run.Applying += fault => _move = fault;
-        Run.AfterEach += Follow;
+        foreach (var (fault, _) in script.Moves)
+        {
+            ValidateMove(fault);
+            Run.Plan(fault with { At = _startTime.SinceStart + fault.At });
+        }
+
+        Run.Applying += fault => _currentMove = fault;
+        Run.AfterEach += OnEvent;
         if (Stage is Toy) CheckChallenges();
     }
 
@@ -63,14 +78,14 @@ internal sealed class StageRun
     /// <summary>The sentences so far.</summary>
     public List<(TimeSpan At, string Text)> Lines { get; } = [];
 
-    /// <summary>When each challenge was first met, by its place.</summary>
-    public SortedDictionary<int, TimeSpan> Met { get; } = [];
+    /// <summary>When each challenge was first met, by its index.</summary>
+    public SortedDictionary<int, TimeSpan> MetChallenges { get; } = [];
 
-    /// <summary>When and how a rule first stopped the reader, by the challenge's place.</summary>
-    public SortedDictionary<int, (TimeSpan At, string Text)> Stopped { get; } = [];
+    /// <summary>When and how a rule first stopped the reader, by the challenge's index.</summary>
+    public SortedDictionary<int, (TimeSpan At, string Text)> StoppedChallenges { get; } = [];
 
     /// <summary>Each time that the chance for a challenge has passed, and why.</summary>
-    public List<(TimeSpan At, int Challenge, string Why)> Missed { get; } = [];
+    public List<(TimeSpan At, int Challenge, string Why)> MissedChances { get; } = [];
 
     /// <summary>When and why the system became dead for good; null while it can recover.</summary>
     public (TimeSpan At, string Why)? Death { get; private set; }
@@ -79,27 +94,30 @@ internal sealed class StageRun
     public TimeSpan? BrokenAt { get; private set; }
 
     /// <summary>The requests that wait for their answers.</summary>
-    public IReadOnlyList<ClientRequest> Open => _open;
+    public IReadOnlyList<ClientRequest> OpenRequests => _openRequests;
 
     /// <summary>The request that each machine got an answer to last.</summary>
-    public Dictionary<NodeId, ClientRequest> Answered { get; } = [];
+    public Dictionary<NodeId, ClientRequest> LastAnsweredByClient { get; } = [];
 
-    public TimeSpan Now => OnClock(Run.Now);
+    public TimeSpan Now => ToStageTime(Run.Now);
 
     /// <summary>The script's end, or a while after its last move.</summary>
-    public TimeSpan End => Script.Until ?? (Script.Moves is [.., var last] ? last.Fault.At : default) + 6 * Stage.Pace;
+    public TimeSpan End => Script.Until ?? (Script.LastMoveTime + SecondsAfterLastMove * Stage.Pace);
 
     /// <summary>Whether the run can't go on: a property is broken, or it is too long.</summary>
-    public bool IsOver => Stage.Broken is not null || Run.Events >= _lastEvent;
+    public bool IsOver => Stage.Broken is not null || Run.Events >= _eventLimit;
 
     private Simulation Run => Stage.Run;
 
     /// <summary>A scenario's violation, with the property and the sentence apart.</summary>
-    public static Violation? ViolationOf(ScenarioRun scenario) =>
-        scenario.Broken
-            ?? (scenario.Violation is { } sentence ? new("", sentence) { Headline = scenario.Headline } : null);
+    public static Violation? ViolationOf(ScenarioRun scenario)
+    {
+        if (scenario.Broken is { } violation) return violation;
+        if (scenario.Violation is not { } sentence) return null;
+        return new("", sentence) { Headline = scenario.Headline };
+    }
 
-    public TimeSpan OnClock(Instant time) => time - _begins;
+    public TimeSpan ToStageTime(Instant time) => time - _startTime;
 
     /// <summary>Runs up to a time, or until the run is over.</summary>
     public void PlayTo(TimeSpan time)
@@ -110,18 +128,18 @@ internal sealed class StageRun
         }
         catch (SimulationException failure)
         {
-            Stage.Broken ??= ViolationOf(ScenarioRun.Of(failure, _begins));
-            Follow();
+            Stage.Broken ??= ViolationOf(ScenarioRun.Of(failure, _startTime));
+            OnEvent();
         }
     }
 
     /// <summary>Lifts the limit on events, for a run that no page has to repeat.</summary>
-    public void Prolong() => _lastEvent = long.MaxValue;
+    public void LiftEventLimit() => _eventLimit = long.MaxValue;
 
     /// <summary>
     /// The run as a scenario. Shrinking takes moves away, and leaves messages alone.
     /// </summary>
-    public ScenarioRun ToScenario() => Stage.Booted.Verdict() with
+    public ScenarioRun ToScenario() => Stage.BootedCluster.Verdict() with
     {
         Violation = Stage.Broken?.Message,
         Property = Stage.Broken?.Property.Name,
@@ -129,102 +147,136 @@ internal sealed class StageRun
         IsSafety = false,
     };
 
-    private void Follow()
+    private void OnEvent()
     {
-        if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(ScenarioRun.Of(failure, _begins));
-        foreach (var record in Run.Trace.Since(_read)) Explain(record);
-        if (Stage.Said.Count == 0 && Describe(_move, Run.Trace.Total > _read) is { } move) Stage.Said.Add(move);
-        _read = Run.Trace.Total;
-        _move = null;
-        FollowRequests();
+        if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(ScenarioRun.Of(failure, _startTime));
+        foreach (var record in Run.Trace.Since(_recordsRead)) ExplainRecord(record);
+
+        var hasEffect = Run.Trace.Total > _recordsRead;
+        if (Stage.Sentences.Count == 0 && DescribeMove(_currentMove, hasEffect) is { } sentence)
+            Stage.Sentences.Add(sentence);
+        _recordsRead = Run.Trace.Total;
+        _currentMove = null;
+
+        UpdateRequests();
         if (Stage.Broken is not null) BrokenAt ??= Now;
-        if (Death is null && Stage.Booted.UnrecoverableReason is { } why)
+        if (Death is null && Stage.BootedCluster.UnrecoverableReason is { } why)
         {
             Death = (Now, why);
-            Stage.Said.Add(why);
+            Stage.Sentences.Add(why);
         }
 
-        if (Stage.Said.Count > 0) Lines.Add((Now, string.Join(' ', Stage.Said.Distinct())));
-        Stage.Said.Clear();
+        if (Stage.Sentences.Count > 0) Lines.Add((Now, string.Join(' ', Stage.Sentences.Distinct())));
+        Stage.Sentences.Clear();
         CheckChallenges();
     }
 
     private void CheckChallenges()
     {
-        for (var place = 0; place < Challenges.Count; place++)
+        for (var index = 0; index < Challenges.Count; index++)
         {
-            if (Challenges[place].IsMet()) Met.TryAdd(place, Now);
-            var isDecided = Met.ContainsKey(place) || Stopped.ContainsKey(place);
-            if (isDecided || Challenges[place].Missed?.Invoke() is not { } why) _stillMissed.Remove(place);
-            else if (_stillMissed.Add(place)) Missed.Add((Now, place, why));
+            if (Challenges[index].IsMet()) MetChallenges.TryAdd(index, Now);
+            var isDecided = MetChallenges.ContainsKey(index) || StoppedChallenges.ContainsKey(index);
+            var whyMissed = isDecided ? null : Challenges[index].Missed?.Invoke();
+            if (whyMissed is null)
+            {
+                _missedChallenges.Remove(index);
+                continue;
+            }
+
+            var isNewlyMissed = _missedChallenges.Add(index);
+            if (isNewlyMissed) MissedChances.Add((Now, index, whyMissed));
         }
     }
 
-    private void Explain(TraceRecord record)
+    private void ExplainRecord(TraceRecord record)
     {
-        if (Stage.Explain(record) is { } sentence) Stage.Said.Add(sentence);
-        for (var place = 0; place < Challenges.Count; place++)
+        if (Stage.Explain(record) is { } sentence) Stage.Sentences.Add(sentence);
+        for (var index = 0; index < Challenges.Count; index++)
         {
-            if (Challenges[place].Stopped?.Invoke(record) is { } how) Stopped.TryAdd(place, (Now, how));
+            if (Challenges[index].Stopped?.Invoke(record) is { } how) StoppedChallenges.TryAdd(index, (Now, how));
         }
     }
 
-    private void FollowRequests()
+    private void UpdateRequests()
     {
-        while (_requests < Run.Requests.Count) _open.Add(Run.Requests[_requests++]);
-        while (_open.Find(request => !request.IsOpen) is { } ended)
+        while (_requestsRead < Run.Requests.Count)
         {
-            _open.Remove(ended);
-            var (client, name, _) = ended.Operation;
-            Answered[client] = ended;
-            if (ended.Answer is not { Length: > 0 } answer) continue;
-            if (Stage.Said.Count == 0 && Lines[^1].At != Now)
-                Stage.Said.Add($"{Subject(client)} gets its answer to “{name}”: {answer.TrimEnd('.')}.");
+            _openRequests.Add(Run.Requests[_requestsRead]);
+            _requestsRead++;
+        }
+
+        while (_openRequests.Find(request => !request.IsOpen) is { } endedRequest)
+        {
+            _openRequests.Remove(endedRequest);
+            var (client, name, _) = endedRequest.Operation;
+            LastAnsweredByClient[client] = endedRequest;
+            if (endedRequest.Answer is not { Length: > 0 } answer) continue;
+
+            var isExplained = Stage.Sentences.Count > 0 || Lines[^1].At == Now;
+            if (!isExplained)
+                Stage.Sentences.Add($"{NameMachine(client)} gets its answer to “{name}”: {answer.TrimEnd('.')}.");
             Stage.Broken ??= Stage.Judge();
         }
     }
 
     /// <summary>Says what a move has really done. In a repeated run, that may be nothing.</summary>
-    private string? Describe(PlannedFault? move, bool hasEffect) => move switch
+    private string? DescribeMove(PlannedFault? move, bool hasEffect) => move switch
     {
-        CrashFault crash when !hasEffect => $"{Subject(crash.Node)} is down already.",
-        RestartFault restart when !hasEffect => $"{Subject(restart.Node)} is running already.",
+        CrashFault crash when !hasEffect => $"{NameMachine(crash.Node)} is down already.",
+        RestartFault restart when !hasEffect => $"{NameMachine(restart.Node)} is running already.",
         LostMessageFault lost when lost.Number > Run[lost.From].Links[lost.To].Sent =>
             $"A later message from {lost.From} to {lost.To} will be lost.",
         LostMessageFault or HeldMessageFault { IsHeld: true } when !hasEffect =>
             "Nothing changes, because that message is not on its way.",
         HeldMessageFault when !hasEffect => "Nothing changes, because that message is not held back.",
-        LinkFault { IsCut: false, Other: { } other } link when !Run.Network.Connects(link.Node, other) =>
-            $"{Stage.WhyPartitioned}, so {link.Node} can't reach {other}.",
-        LinkFault { IsCut: false, Other: null } link
-            when Run.Nodes.Any(other => !Run.Network.Connects(link.Node, other.Id)) =>
-            $"{Stage.WhyPartitioned}, so {link.Node} can't reach the other side.",
-        CrashFault crash => $"{Subject(crash.Node)} crashes and loses its memory. Nobody is told.",
-        RestartFault restart => $"{Subject(restart.Node)} boots again. It knows only what is on its disk.",
-        LinkFault { Other: null, IsCut: true } link =>
-            $"{Subject(link.Node)} is cut off. "
-            + $"{(Run[link.Node].IsUp ? "It keeps running, but no" : "No")} new message gets in or out.",
-        LinkFault { Other: null } link => $"{Subject(link.Node)} is connected again.",
-        LinkFault { IsCut: true } link =>
-            $"The link between {link.Node} and {link.Other} is cut. Messages that are sent from now on are lost.",
-        LinkFault link => $"The link between {link.Node} and {link.Other} is healed.",
+        CrashFault crash => $"{NameMachine(crash.Node)} crashes and loses its memory. Nobody is told.",
+        RestartFault restart => $"{NameMachine(restart.Node)} boots again. It knows only what is on its disk.",
+        LinkFault link => link.IsCut ? DescribeCut(link) : DescribeHeal(link),
         LostMessageFault lost => $"A message from {lost.From} to {lost.To} is lost. Neither of them is told.",
-        HeldMessageFault held =>
-            $"A message from {held.From} to {held.To} {(held.IsHeld ? "is held back" : "travels on")}.",
+        HeldMessageFault { IsHeld: true } held => $"A message from {held.From} to {held.To} is held back.",
+        HeldMessageFault released => $"A message from {released.From} to {released.To} travels on.",
         _ => null,
     };
+
+    private string DescribeCut(LinkFault link)
+    {
+        if (link.Other is { } other)
+            return $"The link between {link.Node} and {other} is cut. Messages that are sent from now on are lost.";
+        return Run[link.Node].IsUp
+            ? $"{NameMachine(link.Node)} is cut off. It keeps running, but no new message gets in or out."
+            : $"{NameMachine(link.Node)} is cut off. No new message gets in or out.";
+    }
+
+    private string DescribeHeal(LinkFault link)
+    {
+        if (link.Other is { } other)
+        {
+            return Run.Network.Connects(link.Node, other)
+                ? $"The link between {link.Node} and {other} is healed."
+                : $"{Stage.WhyPartitioned}, so {link.Node} can't reach {other}.";
+        }
+
+        var reachesAll = Run.Nodes.All(node => Run.Network.Connects(link.Node, node.Id));
+        return reachesAll
+            ? $"{NameMachine(link.Node)} is connected again."
+            : $"{Stage.WhyPartitioned}, so {link.Node} can't reach the other side.";
+    }
 
     /// <summary>
     /// A name that is a word, such as <c>master</c>, can't start a sentence. And a person does not
     /// crash.
     /// </summary>
-    private string Subject(NodeId node) =>
-        _people.NameAt(node.Name) is not null ? $"{node}'s computer"
-        : !node.Name.All(char.IsLower) ? node.Name
-        : Stage.ShapeOf(node) == Shape.Person ? $"The computer of {node}"
-        : $"The machine “{node}”";
+    private string NameMachine(NodeId node)
+    {
+        if (_people.NameAt(node.Name) is not null) return $"{node}'s computer";
 
-    private PlannedFault Checked(PlannedFault move)
+        var isWord = node.Name.All(char.IsLower);
+        if (!isWord) return node.Name;
+        return Stage.ShapeOf(node) == Shape.Person ? $"The computer of {node}" : $"The machine “{node}”";
+    }
+
+    private void ValidateMove(PlannedFault move)
     {
         if (Stage.OnlyDelays && move is CrashFault or LinkFault or LostMessageFault)
             throw new FormatException($"This stage only delays messages: leave out “{FaultText.Words(move)}”.");
@@ -237,16 +289,15 @@ internal sealed class StageRun
             HeldMessageFault held => [held.From, held.To],
             _ => [],
         };
-        foreach (var machine in machines) Demand(machine.Name, Run.Nodes.Select(node => node.Id.Name), "machine");
+        foreach (var machine in machines) RequireKnown(machine.Name, Run.Nodes.Select(node => node.Id.Name), "machine");
         if (move is PlannedOperation)
-            Demand(FaultText.Words(move), Run.Operations.Select(known => $"{known}"), "button");
-        return move;
+            RequireKnown(FaultText.Words(move), Run.Operations.Select(operation => $"{operation}"), "button");
     }
 
-    private static void Demand(string name, IEnumerable<string> known, string kind)
+    private static void RequireKnown(string name, IEnumerable<string> knownNames, string kind)
     {
-        if (known.Contains(name)) return;
-        var advice = known.Any() ? $"choose from {Words.List(known)}" : "leave it out";
+        if (knownNames.Contains(name)) return;
+        var advice = knownNames.Any() ? $"choose from {Words.List(knownNames)}" : "leave it out";
         throw new FormatException($"This stage has no {kind} “{name}”: {advice}.");
     }
 }

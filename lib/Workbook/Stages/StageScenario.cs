@@ -11,12 +11,19 @@ public sealed record StageScenario(string Title, params GuidedStep[] Steps)
     /// <exception cref="FormatException">A script makes no sense.</exception>
     internal IEnumerable<(GuidedStep Step, StageScript Script, TimeSpan Since)> Unfold()
     {
-        var (text, since) = ("", TimeSpan.Zero);
+        var text = "";
+        var since = TimeSpan.Zero;
         foreach (var step in Steps)
         {
-            if (step.StartsRun) (text, since) = ("", TimeSpan.Zero);
+            if (step.StartsRun)
+            {
+                text = "";
+                since = TimeSpan.Zero;
+            }
+
             text += $"\n{step.Script}";
-            yield return (step, StageScript.Read(text) with { Until = step.Until }, step.Since ?? since);
+            var script = StageScript.Read(text) with { Until = step.Until };
+            yield return (step, script, step.Since ?? since);
             since = step.Until;
         }
     }
@@ -66,14 +73,21 @@ public sealed record GuidedStep(string Headline, string Text)
 public sealed record Guess(string Question, IReadOnlyList<string> Choices, string Answer)
 {
     /// <exception cref="FormatException">The player can't ask this question.</exception>
-    internal void Check(bool isFirstStep)
+    internal void Validate(bool isFirstStep)
     {
-        var fault = isFirstStep ? "is on a first step, to which no button leads: move it to a later step"
-            : string.IsNullOrWhiteSpace(Question) ? "needs a question"
-            : Choices is not { Count: 2 or 3 } || Choices.Any(string.IsNullOrWhiteSpace)
-                || Choices.Distinct().Count() < Choices.Count ? "needs two or three different choices"
-            : !Choices.Contains(Answer) ? $"has no choice “{Answer}”: repeat the right one word for word"
-            : null;
-        if (fault is not null) throw new FormatException($"The guess “{Question}” {fault}.");
+        if (FindMistake(isFirstStep) is { } mistake) throw new FormatException($"The guess “{Question}” {mistake}.");
+    }
+
+    private string? FindMistake(bool isFirstStep)
+    {
+        if (isFirstStep) return "is on a first step, to which no button leads: move it to a later step";
+        if (string.IsNullOrWhiteSpace(Question)) return "needs a question";
+
+        var hasValidChoices = Choices is { Count: 2 or 3 }
+            && !Choices.Any(string.IsNullOrWhiteSpace)
+            && Choices.Distinct().Count() == Choices.Count;
+        if (!hasValidChoices) return "needs two or three different choices";
+        if (!Choices.Contains(Answer)) return $"has no choice “{Answer}”: repeat the right one word for word";
+        return null;
     }
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Workbook.Sim;
 
 namespace Workbook.Stages;
@@ -15,46 +17,93 @@ internal sealed record StageScript(ulong Seed, TimeSpan? Until, string Without, 
 {
     public const int MaxMoves = 300;
 
+    private const int MaxDays = 10_000;
+
     /// <summary>The reader's own inputs by name, such as a text to count.</summary>
     public IReadOnlyDictionary<string, string> Inputs { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Zero for a script without moves.</summary>
+    public TimeSpan LastMoveTime => Moves is [.., var last] ? last.Fault.At : TimeSpan.Zero;
 
     /// <exception cref="FormatException">A part of the text makes no sense.</exception>
     public static StageScript Read(string text)
     {
-        var (schedule, without, moves) = (Schedule.FromSeed(1), "", new List<StageMove>());
+        var schedule = Schedule.FromSeed(1);
+        var without = "";
+        var moves = new List<StageMove>();
         var inputs = new Dictionary<string, string>();
         var parts = text.Split([';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         foreach (var part in parts)
         {
-            var halves = part.Split(" — ", 2);
-            if (part.Split(' ') is ["seed", _] or ["seed", _, "until", _]) schedule = Schedule.Parse(part);
-            else if ($"{part} ".Split(' ', 3) is ["set", var name, var value]) inputs[name] = Unescape(value.Trim());
-            else if (part.Split(' ', 2) is ["without", var rule] && without == "") without = rule;
-            else moves.Add(new(FaultText.Read(halves[0]), halves.ElementAtOrDefault(1) ?? ""));
+            switch (part.Split(' '))
+            {
+                case ["seed", _] or ["seed", _, "until", _]:
+                    schedule = Schedule.Parse(part);
+                    break;
+                case ["set", var name, .. var valueWords]:
+                    inputs[name] = Unescape(string.Join(' ', valueWords).Trim());
+                    break;
+                case ["without", _, ..] when without == "":
+                    without = part["without ".Length..];
+                    break;
+                default:
+                    moves.Add(ReadMove(part));
+                    break;
+            }
         }
 
         if (moves.Count > MaxMoves) throw new FormatException($"A run has at most {MaxMoves} moves: start over.");
-        if (schedule.Until?.TotalDays > 10_000) throw new FormatException("This run is too long: give an earlier end.");
+        if (schedule.Until?.TotalDays > MaxDays)
+            throw new FormatException("This run is too long: give an earlier end.");
         moves = [.. moves.OrderBy(move => move.Fault.At)];
         return new(schedule.Seed, schedule.Until, without, moves) { Inputs = inputs };
     }
 
     /// <summary>The script without its cues, as <see cref="Read"/> takes it.</summary>
-    public override string ToString() => string.Join("; ", [
-        $"{Schedule.FromSeed(Seed) with { Until = Until }}",
-        .. Without == "" ? [] : new[] { $"without {Without}" },
-        .. Inputs.Select(input => $"set {input.Key} {Escape(input.Value)}".TrimEnd()),
-        .. Moves.Select(move => FaultText.Write(move.Fault))]);
+    public override string ToString()
+    {
+        var schedule = Schedule.FromSeed(Seed) with { Until = Until };
+        List<string> parts = [$"{schedule}"];
+        if (Without != "") parts.Add($"without {Without}");
+        foreach (var (name, value) in Inputs) parts.Add($"set {name} {Escape(value)}".TrimEnd());
+        foreach (var move in Moves) parts.Add(FaultText.Write(move.Fault));
+        return string.Join("; ", parts);
+    }
 
-    /// <summary>A value writes as <c>%3B</c> what would end it, or end a string in C#.</summary>
-    private static string Escape(string value) => string.Concat(value.Select((letter, place) =>
-        letter is < ' ' or '%' or ';' or '"' or '\\' || (letter == ' ' && (place == 0 || place == value.Length - 1))
-            ? $"%{(int)letter:X2}"
-            : $"{letter}"));
+    private static StageMove ReadMove(string text)
+    {
+        var faultAndCue = text.Split(" — ", 2);
+        return new(FaultText.Read(faultAndCue[0]), Cue: faultAndCue.ElementAtOrDefault(1) ?? "");
+    }
 
-    private static string Unescape(string value) => string.Concat(value.Split('%').Select((part, place) =>
-        place == 0 ? part
-        : part.Length >= 2 && char.IsAsciiHexDigit(part[0]) && char.IsAsciiHexDigit(part[1])
-            ? (char)Convert.ToInt32(part[..2], 16) + part[2..]
-            : $"%{part}"));
+    /// <summary>
+    /// Percent-encodes the characters that would end the value, end a string in C#, or be trimmed.
+    /// </summary>
+    private static string Escape(string value)
+    {
+        var text = new StringBuilder();
+        foreach (var (index, letter) in value.Index())
+        {
+            var isReserved = letter is < ' ' or '%' or ';' or '"' or '\\';
+            var isOuterSpace = letter == ' ' && (index == 0 || index == value.Length - 1);
+            if (isReserved || isOuterSpace) text.Append(CultureInfo.InvariantCulture, $"%{(int)letter:X2}");
+            else text.Append(letter);
+        }
+
+        return text.ToString();
+    }
+
+    private static string Unescape(string value)
+    {
+        var parts = value.Split('%');
+        var text = new StringBuilder(parts[0]);
+        foreach (var part in parts.Skip(1))
+        {
+            var startsWithHexCode = part.Length >= 2 && part[..2].All(char.IsAsciiHexDigit);
+            if (startsWithHexCode) text.Append((char)Convert.ToInt32(part[..2], 16)).Append(part[2..]);
+            else text.Append('%').Append(part);
+        }
+
+        return text.ToString();
+    }
 }

@@ -15,7 +15,7 @@ namespace Workbook.Stages;
 [TypeFormatterSource]
 public abstract class SystemStage : IDisplay
 {
-    private readonly HashSet<(string Topic, object? Detail)> _topics = [];
+    private readonly HashSet<(string Topic, object? Detail)> _seenTopics = [];
 
     private protected SystemStage()
     {
@@ -122,12 +122,12 @@ public abstract class SystemStage : IDisplay
     protected internal string Without { get; internal set; } = "";
 
     /// <summary>The run on this stage, once the system has booted.</summary>
-    protected internal Simulation Run => Booted.Run;
+    protected internal Simulation Run => BootedCluster.Run;
 
     /// <summary>The script of the first scenario's last run.</summary>
-    internal string Opening => $"{Scenarios.FirstOrDefault()?.Unfold().Last().Script}";
+    internal string OpeningScript => $"{Scenarios.FirstOrDefault()?.Unfold().Last().Script}";
 
-    internal ICluster Booted { get; set; } = null!;
+    internal ICluster BootedCluster { get; set; } = null!;
 
     internal IReadOnlyDictionary<string, string> Inputs { get; set; } = new Dictionary<string, string>();
 
@@ -135,7 +135,7 @@ public abstract class SystemStage : IDisplay
     internal HashSet<string> InputsRead { get; } = [];
 
     /// <summary>The sentences about the current event.</summary>
-    internal List<string> Said { get; } = [];
+    internal List<string> Sentences { get; } = [];
 
     /// <summary>The machines of <see cref="VisibleMachines"/>.</summary>
     internal IEnumerable<Node> Machines =>
@@ -146,7 +146,7 @@ public abstract class SystemStage : IDisplay
     /// <exception cref="FormatException">The script does not fit this stage.</exception>
     public ScenarioRun Play(Schedule? schedule = null)
     {
-        var script = StageScript.Read(Script ?? Opening);
+        var script = StageScript.Read(Script ?? OpeningScript);
         var run = new StageRun(GetType(), script, schedule ?? Schedule.FromSeed(script.Seed));
         run.PlayTo(run.End);
         return run.ToScenario() with { WithSchedule = Play };
@@ -176,7 +176,7 @@ public abstract class SystemStage : IDisplay
     public MimeBundle ToMimeBundle() => new StagePage(this).ToMimeBundle();
 
     /// <summary>Plays the script to its end, and records it.</summary>
-    internal StageRecording Record() => StageRecording.Of(GetType(), StageScript.Read(Script ?? Opening));
+    internal StageRecording Record() => StageRecording.Of(GetType(), StageScript.Read(Script ?? OpeningScript));
 
     /// <summary>
     /// The outline of a machine. By default, c1, c2 and so on are people, and all others servers.
@@ -196,7 +196,7 @@ public abstract class SystemStage : IDisplay
     /// </summary>
     protected internal virtual MachineAppearance AppearanceOf(Process process) => new("");
 
-    /// <summary>The look of a machine whose process has ended; null draws it as crashed.</summary>
+    /// <summary>The appearance of a machine without a process; null draws it as crashed.</summary>
     internal virtual MachineAppearance? LookWhileDown(Node machine) => null;
 
     /// <summary>
@@ -209,13 +209,14 @@ public abstract class SystemStage : IDisplay
     /// A few words on a message. An empty text makes it routine, a small dot that does not slow the
     /// run down. Null hides it.
     /// </summary>
-    protected internal virtual string? Label(Message message) => Run.View.Shows(message) ? Run.View.Label(message) : "";
+    protected internal virtual string? Label(Message message) =>
+        Run.View.Shows(message) ? Run.View.Label(message) : "";
 
     /// <summary>
     /// Judges the answers so far, whenever a button has got one. By default the cluster's own
     /// checker does that. The properties that the run itself watches stop the stage, too.
     /// </summary>
-    protected internal virtual Violation? Judge() => StageRun.ViolationOf(Booted.Verdict());
+    protected internal virtual Violation? Judge() => StageRun.ViolationOf(BootedCluster.Verdict());
 
     /// <summary>
     /// The reader's input of this name, which a script gives as <c>set name value</c>. Ask for each
@@ -231,20 +232,23 @@ public abstract class SystemStage : IDisplay
 
     /// <summary>An input that is a whole number in a range, both ends included.</summary>
     /// <exception cref="FormatException">The script gives something else.</exception>
-    protected int Input(string name, int usual, int least, int most) =>
-        int.TryParse(Input(name, $"{usual}"), CultureInfo.InvariantCulture, out var value)
-        && least <= value && value <= most
-            ? value
-            : throw new FormatException($"Set {name} to a whole number from {least} to {most}.");
+    protected int Input(string name, int usual, int least, int most)
+    {
+        var text = Input(name, $"{usual}");
+        if (!int.TryParse(text, CultureInfo.InvariantCulture, out var value) || value < least || value > most)
+            throw new FormatException($"Set {name} to a whole number from {least} to {most}.");
+        return value;
+    }
 
     /// <summary>Says a sentence now, for a button whose work leaves no record to explain.</summary>
-    protected void Say(string sentence) => Said.Add(sentence);
+    protected void Say(string sentence) => Sentences.Add(sentence);
 
     /// <summary>Returns a sentence the first time in a run, and null after that.</summary>
-    protected string? Once(string? sentence) => sentence is not null && IsFirst(sentence, null) ? sentence : null;
+    protected string? Once(string? sentence) =>
+        sentence is not null && IsFirst(sentence, detail: null) ? sentence : null;
 
     /// <summary>True only the first time that a topic comes up with this detail.</summary>
-    private protected bool IsFirst(string topic, object? detail) => _topics.Add((topic, detail));
+    private protected bool IsFirst(string topic, object? detail) => _seenTopics.Add((topic, detail));
 
     /// <summary>Whether a property has broken while this rule is off.</summary>
     private protected bool BreaksWithout(string rule) => Without == rule && Broken is not null;
@@ -269,7 +273,7 @@ public abstract class SystemStage<TCluster, TRules>(RuleTable<TRules> table) : S
     where TRules : class, new()
 {
     /// <summary>The system on this stage, once it has booted.</summary>
-    protected TCluster Cluster => (TCluster)Booted;
+    protected TCluster Cluster => (TCluster)BootedCluster;
 
     /// <inheritdoc/>
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>

@@ -39,7 +39,7 @@ public sealed class ChannelTests
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(hello, $"rebound.example:{stage.Url.Port}"));
         Assert.Equal(
             HttpStatusCode.RequestEntityTooLarge,
-            await StatusAsync(ShownStage.Request(stage.Secret, "hello", new('x', LoopbackServer.LargestRequest))));
+            await StatusAsync(ShownStage.Request(stage.Secret, "hello", new('x', LoopbackServer.MaxRequestBytes))));
         Assert.Equal(
             [IPAddress.Loopback],
             IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners()

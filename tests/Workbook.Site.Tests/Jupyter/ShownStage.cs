@@ -41,7 +41,7 @@ internal sealed partial class ShownStage(string html)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, Url) { Content = new StringContent(body) };
         // A server that refuses a large body must get the chance to say so.
-        (request.Headers.Host, request.Headers.ExpectContinue) = (host, body.Length > LoopbackServer.LargestRequest);
+        (request.Headers.Host, request.Headers.ExpectContinue) = (host, body.Length > LoopbackServer.MaxRequestBytes);
         using var response = await Http.SendAsync(request, stop);
         return (response.StatusCode, await response.Content.ReadAsStringAsync(stop));
     }

@@ -36,7 +36,7 @@ public sealed class PeerStageTests
 
     [Fact]
     public void The_run_on_the_stage_has_a_replay_with_the_students_fields() => Assert.Contains(
-        "_vote", LiveStages.ReplayOf($"{StageName.Of(typeof(Correct))}\n{1.Seconds().Ticks}\nseed 1"));
+        "_vote", LiveStages.DrawReplay($"{StageName.Of(typeof(Correct))}\n{1.Seconds().Ticks}\nseed 1"));
 
     private sealed class Correct : PeerStage
     {

@@ -48,7 +48,7 @@ internal static class StageRules
                 yield return $"“{step.Headline}” shows the break before the reader has guessed.";
         }
 
-        var shown = new StagePeople(Opening(stage).Run.Stage.People).InText(new StagePage(New(stage)).ToJson());
+        var shown = new StagePeople(Opening(stage).Run.Stage.People).InsertNames(new StagePage(New(stage)).ToJson());
         foreach (var client in Regex.Matches(shown, @"\bc\d\b").Select(found => found.Value).Distinct())
             yield return $"The client {client} needs a name in People.";
     }
@@ -99,22 +99,23 @@ internal static class StageRules
             yield return "Its solution needs a cue, or the challenge needs a start.";
         var solved = StageRecording.Of(stage, solution);
         foreach (var offense in OfAnyScript(solved)) yield return offense;
-        if (!solved.Run.Met.TryGetValue(place, out var met)) yield return "Its solution does not meet it.";
+        if (!solved.Run.MetChallenges.TryGetValue(place, out var met)) yield return "Its solution does not meet it.";
         else if (solution.Moves is [.., var last] && met < last.Fault.At)
             yield return "It is met before the solution's last move.";
-        if (solved.Run.Missed.Any(missed => missed.Challenge == place))
+        if (solved.Run.MissedChances.Any(missed => missed.Challenge == place))
             yield return "Its own solution is called too late.";
         var setting = challenge.Start is { } start
             ? StageScript.Read(start)
             : solution with { Moves = [.. solution.Moves.TakeWhile(move => move.Cue == "")] };
         setting = setting with { Until = solved.Run.End };
-        if (StageRecording.Of(stage, setting).Run.Met.ContainsKey(place))
+        if (StageRecording.Of(stage, setting).Run.MetChallenges.ContainsKey(place))
             yield return "It is met without any move of the reader's.";
         if (solution.Without == "") yield break;
         var guarded = StageRecording.Of(stage, solution with { Without = "" }).Run;
-        if (guarded.Met.ContainsKey(place)) yield return $"It is met although {solution.Without} is on.";
-        if (!guarded.Stopped.ContainsKey(place)) yield return $"Nothing says how {solution.Without} stops the reader.";
-        if (StageRecording.Of(stage, setting with { Without = "" }).Run.Stopped.ContainsKey(place))
+        if (guarded.MetChallenges.ContainsKey(place)) yield return $"It is met although {solution.Without} is on.";
+        if (!guarded.StoppedChallenges.ContainsKey(place))
+            yield return $"Nothing says how {solution.Without} stops the reader.";
+        if (StageRecording.Of(stage, setting with { Without = "" }).Run.StoppedChallenges.ContainsKey(place))
             yield return "The reader is told to have been stopped without having moved.";
     }
 
@@ -135,8 +136,8 @@ internal static class StageRules
         {
             var isHit = recording.Flights.Any(flight => flight is { Label: not "", Delivery: var sent }
                 && $"{fault}".EndsWith($"message {sent.Number} from {sent.From.Id} to {sent.To.Id}")
-                && run.OnClock(flight.Path.First().At) < fault.At
-                && flight.Path.Any(point => run.OnClock(point.At) == fault.At));
+                && run.ToStageTime(flight.Path.First().At) < fault.At
+                && flight.Path.Any(point => run.ToStageTime(point.At) == fault.At));
             if (!isHit) yield return $"No labeled message is under way for “{fault}”.";
         }
     }

@@ -39,7 +39,7 @@ internal static class TileSketch
 
     /// <summary>The places of the challenges for which the script is too late.</summary>
     public static IEnumerable<int> Missed<TStage>(string script) =>
-        StageRecording.Of(typeof(TStage), StageScript.Read(script)).Run.Missed
+        StageRecording.Of(typeof(TStage), StageScript.Read(script)).Run.MissedChances
             .Select(missed => missed.Challenge).Distinct().Order();
 
     private static bool IsShown(TileView tile) => tile is not { Thing: not null, Text: "" };

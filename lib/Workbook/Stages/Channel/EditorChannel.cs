@@ -23,33 +23,41 @@ internal sealed class EditorChannel(OutputQuestions questions)
 
     private readonly ECDsa _signer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly ConcurrentDictionary<string, bool> _usedProofs = [];
-    private readonly Lock _signing = new();
+    private readonly Lock _signerLock = new();
 
     /// <summary>An output needs the secret and the public key.</summary>
     internal string Keys => field ??= $"{_secret} {Convert.ToBase64String(_signer.ExportSubjectPublicKeyInfo())}";
 
     internal LoopbackReply Answer(LoopbackRequest request)
     {
-        if (request.Body.Split('\n', 4) is not [var proof, _, var topic, var question]
-            || !Proves(proof, request.Body[(proof.Length + 1)..])
-            || !_usedProofs.TryAdd(proof, true))
-        {
+        if (request.Body.Split('\n', 4) is not [var proof, _, var topic, var question])
             return new(HttpStatusCode.Forbidden);
-        }
+
+        var textAfterProof = request.Body[(proof.Length + 1)..];
+        if (!IsValidProof(proof, textAfterProof)) return new(HttpStatusCode.Forbidden);
+
+        var isFirstUse = _usedProofs.TryAdd(proof, true);
+        if (!isFirstUse) return new(HttpStatusCode.Forbidden);
 
         // The reader's Stop closes the connection.
         var reply = topic == "hello" ? null : questions.Ask(topic, question, request.IsAborted);
-        var body = $"{(reply is { IsRefusal: true } ? "refusal" : "answer")}\n{reply?.Text}";
-        return new(HttpStatusCode.OK, $"{Sign($"{proof}\n{body}")}\n{body}");
+        var outcome = reply is { IsRefusal: true } ? "refusal" : "answer";
+        var body = $"{outcome}\n{reply?.Text}";
+        var signature = Sign($"{proof}\n{body}");
+        return new(HttpStatusCode.OK, $"{signature}\n{body}");
     }
 
-    private bool Proves(string proof, string request) => CryptographicOperations.FixedTimeEquals(
-        Utf8(proof), Utf8(Convert.ToBase64String(HMACSHA256.HashData(Utf8(_secret), Utf8(request)))));
+    private bool IsValidProof(string proof, string request)
+    {
+        var hmac = HMACSHA256.HashData(ToUtf8(_secret), ToUtf8(request));
+        var expectedProof = Convert.ToBase64String(hmac);
+        return CryptographicOperations.FixedTimeEquals(ToUtf8(proof), ToUtf8(expectedProof));
+    }
 
     private string Sign(string text)
     {
-        lock (_signing) return Convert.ToBase64String(_signer.SignData(Utf8(text), HashAlgorithmName.SHA256));
+        lock (_signerLock) return Convert.ToBase64String(_signer.SignData(ToUtf8(text), HashAlgorithmName.SHA256));
     }
 
-    private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
+    private static byte[] ToUtf8(string text) => Encoding.UTF8.GetBytes(text);
 }

@@ -13,14 +13,14 @@ namespace Workbook.Topics;
 /// </summary>
 internal sealed class EditorOutputs : IDisposable
 {
-    private const int LongestAnswerSeconds = 30;
+    private const int MaxAnswerSeconds = 30;
 
     /// <summary>
     /// An editor takes End, Enter and single letters for its own commands, and "dd" deletes a cell.
     /// It still gets Escape, Tab, function keys, Shift+Enter, and shortcuts such as Ctrl+S.
     /// Outside a field or a box that scrolls, the browser itself would scroll the whole notebook.
     /// </summary>
-    private const string KeepKeys = """
+    private const string KeyHandlerScript = """
         const { key, target } = event, moves = /^(Arrow|Page|Home|End|Backspace|Delete)/.test(key);
         if (/^(Escape|Tab|F\d+)$/.test(key) || (key === 'Enter' && event.shiftKey)) return;
         if (!moves && (event.ctrlKey || event.metaKey || event.altKey)) return;
@@ -31,29 +31,34 @@ internal sealed class EditorOutputs : IDisposable
         """;
 
     /// <summary>The channel's script removes this sentence.</summary>
-    private const string NoScripts = "<p class=\"wb-no-scripts\">This viewer runs none of the notebook's scripts, "
+    private const string NoScriptsNotice =
+        "<p class=\"wb-no-scripts\">This viewer runs none of the notebook's scripts, "
         + "so you see only text. Run the cell in an editor to make it live.</p>";
 
     private readonly Lazy<EditorChannel> _channel =
-        new(() => new(new OutputQuestions(LongestAnswerSeconds, EditorKernel.AdoptThread)));
+        new(() => new EditorChannel(new OutputQuestions(MaxAnswerSeconds, EditorKernel.AdoptThread)));
 
     /// <summary>The port opens when the first output needs it.</summary>
     private readonly Lazy<LoopbackServer> _server;
 
-    internal EditorOutputs() => _server = new(() => new(Answer));
+    internal EditorOutputs() => _server = new(() => new LoopbackServer(Answer));
 
     /// <summary>A value's HTML, as an editor needs it.</summary>
     internal string Prepare(string html)
     {
         if (html.Contains("window.workbookPlotly", StringComparison.Ordinal))
             html = $"<script>window.workbookPlotlyCopy = '{_server.Value.Url}/plotly.js';</script>{html}";
-        var keys = $"class=\"wb-editor\" onkeydown=\"{WebUtility.HtmlEncode(KeepKeys.ReplaceLineEndings(" "))}\"";
-        if (!html.Contains("function openChannel(", StringComparison.Ordinal)) return $"<div {keys}>{html}</div>";
+
+        var keyHandler = WebUtility.HtmlEncode(KeyHandlerScript.ReplaceLineEndings(" "));
+        var attributes = $"class=\"wb-editor\" onkeydown=\"{keyHandler}\"";
+        var needsChannel = html.Contains("function openChannel(", StringComparison.Ordinal);
+        if (!needsChannel) return $"<div {attributes}>{html}</div>";
 
         var address = $"{_server.Value.Url}/ask {_channel.Value.Keys}";
         // With a tabindex, a click on a network link or a message also takes the keyboard from the
         // editor.
-        return $"<div {keys} tabindex=\"-1\" style=\"outline:0\" data-kernel=\"{address}\">{NoScripts}{html}</div>";
+        return $"<div {attributes} tabindex=\"-1\" style=\"outline:0\" data-kernel=\"{address}\">"
+            + $"{NoScriptsNotice}{html}</div>";
     }
 
     public void Dispose()

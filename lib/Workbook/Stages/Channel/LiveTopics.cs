@@ -24,8 +24,8 @@ internal sealed class LiveTopics
     public string Answer(string topic, string question) => topic switch
     {
         "judge" when OperatingSystem.IsBrowser() => _edits.Answer(question),
-        "segment" => _stages.Segment(question),
-        "replay" => LiveStages.ReplayOf(question),
+        "segment" => _stages.PlaySegment(question),
+        "replay" => LiveStages.DrawReplay(question),
         "outcomes" => _outcomes.Search(question),
         "outcome run" => LiveOutcomes.Draw(question),
         "failed run" => FailedRuns.Answer(question),

@@ -20,21 +20,23 @@ internal sealed record LoopbackReply(HttpStatusCode Status, string Body = "", st
 /// </remarks>
 internal sealed class LoopbackServer : IDisposable
 {
-    /// <summary>Bytes. A script of 300 moves has about a fifth of that.</summary>
-    internal const int LargestRequest = 64 << 10;
+    /// <summary>A script of 300 moves has about a fifth of that.</summary>
+    internal const int MaxRequestBytes = 64 << 10;
 
     private const int MaxConnections = 64;
     private const int TimeoutMilliseconds = 30_000;
 
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly SemaphoreSlim _connections = new(MaxConnections);
-    private readonly Func<LoopbackRequest, LoopbackReply> _answer;
+    private readonly TcpListener _listener = new(IPAddress.Loopback, port: 0);
+    private readonly SemaphoreSlim _freeConnections = new(MaxConnections);
+    private readonly Func<LoopbackRequest, LoopbackReply> _handler;
     private readonly string _host;
 
-    internal LoopbackServer(Func<LoopbackRequest, LoopbackReply> answer)
+    internal LoopbackServer(Func<LoopbackRequest, LoopbackReply> handler)
     {
         _listener.Start();
-        (_answer, _host) = (answer, $"{_listener.LocalEndpoint}");
+        _handler = handler;
+        _host = $"{_listener.LocalEndpoint}";
+
         // The thread must inherit nothing from the cell or the simulation that runs now.
         new Thread(Listen) { IsBackground = true }.UnsafeStart();
     }
@@ -47,7 +49,7 @@ internal sealed class LoopbackServer : IDisposable
     {
         while (true)
         {
-            _connections.Wait();
+            _freeConnections.Wait();
             try
             {
                 var socket = _listener.AcceptSocket();
@@ -56,7 +58,7 @@ internal sealed class LoopbackServer : IDisposable
             catch (SocketException)
             {
                 // A client has left before it was accepted.
-                _connections.Release();
+                _freeConnections.Release();
             }
             catch (InvalidOperationException)
             {
@@ -70,10 +72,13 @@ internal sealed class LoopbackServer : IDisposable
     {
         try
         {
-            socket.ReceiveTimeout = socket.SendTimeout = TimeoutMilliseconds;
+            socket.SendTimeout = TimeoutMilliseconds;
+            socket.ReceiveTimeout = TimeoutMilliseconds;
             socket.NoDelay = true;
             using var stream = new NetworkStream(socket);
-            Write(stream, Answer(new BufferedStream(stream), () => socket.Poll(0, SelectMode.SelectRead)));
+            var reply = AnswerRequest(
+                new BufferedStream(stream), isAborted: () => socket.Poll(0, SelectMode.SelectRead));
+            WriteReply(stream, reply);
         }
         catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
         {
@@ -82,25 +87,25 @@ internal sealed class LoopbackServer : IDisposable
         finally
         {
             socket.Dispose();
-            _connections.Release();
+            _freeConnections.Release();
         }
     }
 
-    private LoopbackReply Answer(Stream stream, Func<bool> isAborted)
+    private LoopbackReply AnswerRequest(Stream stream, Func<bool> isAborted)
     {
         var head = ReadHead(stream);
-        if (head[0].Split(' ') is not [_, var path, _]
-            || !long.TryParse(Header(head, "Content-Length:") ?? "0", NumberStyles.None, null, out var length))
-        {
-            return new(HttpStatusCode.BadRequest);
-        }
+        if (head[0].Split(' ') is not [_, var path, _]) return new(HttpStatusCode.BadRequest);
 
-        if (length > LargestRequest) return new(HttpStatusCode.RequestEntityTooLarge);
+        var contentLength = FindHeader(head, "Content-Length:") ?? "0";
+        if (!long.TryParse(contentLength, NumberStyles.None, provider: null, out var length))
+            return new(HttpStatusCode.BadRequest);
+        if (length > MaxRequestBytes) return new(HttpStatusCode.RequestEntityTooLarge);
+
         var body = new byte[length];
         stream.ReadExactly(body);
         // A web site can point its name at 127.0.0.1 (DNS rebinding), but the name gives it away.
-        return Header(head, "Host:") == _host
-            ? _answer(new(path, Encoding.UTF8.GetString(body), isAborted))
+        return FindHeader(head, "Host:") == _host
+            ? _handler(new(path, Encoding.UTF8.GetString(body), isAborted))
             : new(HttpStatusCode.NotFound);
     }
 
@@ -109,18 +114,22 @@ internal sealed class LoopbackServer : IDisposable
         var head = new StringBuilder();
         while (head is not [.., '\r', '\n', '\r', '\n'])
         {
-            var next = head.Length < LargestRequest ? stream.ReadByte() : -1;
-            head.Append(next >= 0 ? (char)next : throw new IOException("The request's head has no end."));
+            var next = head.Length < MaxRequestBytes ? stream.ReadByte() : -1;
+            if (next < 0) throw new IOException("The request's head has no end.");
+            head.Append((char)next);
         }
 
         return head.ToString().Split("\r\n");
     }
 
-    private static string? Header(string[] head, string name) =>
-        Array.Find(head, line => line.StartsWith(name, StringComparison.OrdinalIgnoreCase))?[name.Length..].Trim();
+    private static string? FindHeader(string[] head, string name)
+    {
+        var header = Array.Find(head, line => line.StartsWith(name, StringComparison.OrdinalIgnoreCase));
+        return header?[name.Length..].Trim();
+    }
 
     /// <summary>Any origin may read a reply, because VS Code gives outputs a random one.</summary>
-    private static void Write(Stream stream, LoopbackReply reply) => stream.Write(Encoding.UTF8.GetBytes(
+    private static void WriteReply(Stream stream, LoopbackReply reply) => stream.Write(Encoding.UTF8.GetBytes(
         $"HTTP/1.1 {reply.Status:D} {reply.Status}\r\n"
         + $"Content-Type: {reply.MimeType}; charset=utf-8\r\n"
         + $"Content-Length: {Encoding.UTF8.GetByteCount(reply.Body)}\r\n"

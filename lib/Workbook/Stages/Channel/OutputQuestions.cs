@@ -15,14 +15,15 @@ internal sealed record QuestionReply(string Text, bool IsRefusal);
 internal sealed class OutputQuestions(int limitSeconds, Action<string, CancellationToken>? adoptThread)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestStop = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The session that answered last. It can go on with a run where it ended.</summary>
-    private Session? _idle;
+    private Session? _idleSession;
 
     internal QuestionReply Ask(string topic, string question, Func<bool> isStopped)
     {
-        var session = Interlocked.Exchange(ref _idle, null) ?? new(new(), new());
+        var session = Interlocked.Exchange(ref _idleSession, null)
+            ?? new Session(new LiveTopics(), new CancellationTokenSource());
         QuestionReply? reply = null;
         var worker = new Thread(() => reply = Answer(session, topic, question)) { IsBackground = true };
         var clock = Stopwatch.StartNew();
@@ -31,12 +32,13 @@ internal sealed class OutputQuestions(int limitSeconds, Action<string, Cancellat
         {
             if (!isStopped() && clock.Elapsed.TotalSeconds < limitSeconds) continue;
             session.Interrupt.Cancel();
-            return Refusal(worker.Join(LongestStop)
+            var hasStopped = worker.Join(StopTimeout);
+            return Refuse(hasStopped
                 ? $"The stage was stopped after {limitSeconds} s: look for an endless loop in its code."
                 : $"The stage is stuck after {limitSeconds} s, and can't be stopped: restart the kernel.");
         }
 
-        if (!reply!.IsRefusal) _idle = session;
+        if (!reply!.IsRefusal) _idleSession = session;
         return reply;
     }
 
@@ -45,18 +47,20 @@ internal sealed class OutputQuestions(int limitSeconds, Action<string, Cancellat
         try
         {
             // A stage's name comes first, and ends in the compilation that declared it.
-            adoptThread?.Invoke(question.Split('\n', 2)[0].Split('@')[^1], session.Interrupt.Token);
+            var stageName = question.Split('\n', 2)[0];
+            var compilationId = stageName.Split('@')[^1];
+            adoptThread?.Invoke(compilationId, session.Interrupt.Token);
             return new(session.Topics.Answer(topic, question), IsRefusal: false);
         }
         catch (Exception error)
         {
             // A reader's stage may throw anything, and that must not cost the reader's variables.
             var cause = error is TargetInvocationException { InnerException: { } inner } ? inner : error;
-            return Refusal(cause is FormatException ? cause.Message : $"{cause.GetType().Name}: {cause.Message}");
+            return Refuse(cause is FormatException ? cause.Message : $"{cause.GetType().Name}: {cause.Message}");
         }
     }
 
-    private static QuestionReply Refusal(string sentence) => new(sentence, IsRefusal: true);
+    private static QuestionReply Refuse(string sentence) => new(sentence, IsRefusal: true);
 
     /// <summary>
     /// All its questions share one interrupt, because a run that goes on has async methods that

@@ -30,61 +30,74 @@ internal enum EndingKind
 /// <summary>The last words of a check's run.</summary>
 internal sealed partial record CheckEnding(EndingKind Kind, string Headline, string Text)
 {
-    private const int LongestText = 300;
+    private const int MaxTextLength = 300;
     private const string Invitation = "Your turn: go to any moment, and crash a machine or cut a link.";
 
-    public bool IsAccusation => Kind is EndingKind.Stuck or EndingKind.Broken;
+    public bool BlamesProtocol => Kind is EndingKind.Stuck or EndingKind.Broken;
 
     /// <summary>Whether no later move can make the run go on.</summary>
     public bool IsFinal => Kind is EndingKind.Broken or EndingKind.Lesson or EndingKind.Stopped;
 
-    public static CheckEnding Of(Playback playback, ScenarioRun result, ScenarioRun? found, bool hasMoves)
+    public static CheckEnding Of(Playback playback, ScenarioRun result, ScenarioRun? counterexample, bool hasMoves)
     {
-        var excess = playback.ExcessMoves is { Count: > 0 } moves ? CheckNarration.DescribeExcess(moves) : null;
-        var harm = Words.Cut(DescribeHarm(result), LongestText);
-        if (found is { Broken.IsLiveness: true })
-            return new(EndingKind.Stuck, "The run is stuck.", Join(DescribeMissing(found), DescribeWaits(playback)));
-        if (playback.Error is not null || (hasMoves && result.Broken is { IsInconclusive: true }))
+        var excessNote = playback.ExcessMoves is { Count: > 0 } moves
+            ? CheckNarration.DescribeExcessMoves(moves)
+            : null;
+        var harm = Words.Cut(DescribeHarm(result), MaxTextLength);
+        if (counterexample is { Broken.IsLiveness: true })
         {
-            var error = Words.Cut(playback.Error ?? harm, LongestText);
-            return new(EndingKind.Stopped, "The check can't go on from here.", Join(error, excess));
+            var text = Join(DescribeMissingProgress(counterexample), DescribeWaits(playback));
+            return new(EndingKind.Stuck, "The run is stuck.", text);
         }
 
-        if (result.Broken is { IsLiveness: true } late)
+        if (playback.Error is not null || (hasMoves && result.Broken is { IsInconclusive: true }))
         {
-            var advice = excess ?? (hasMoves ? "Undo a fault, and see whether the run goes on." : null);
-            var headline = $"The check still waits until “{late.Property.Name}”.";
+            var error = Words.Cut(playback.Error ?? harm, MaxTextLength);
+            return new(EndingKind.Stopped, "The check can't go on from here.", Join(error, excessNote));
+        }
+
+        if (result.Broken is { IsLiveness: true } livenessViolation)
+        {
+            var advice = excessNote ?? (hasMoves ? "Undo a fault, and see whether the run goes on." : null);
+            var headline = $"The check still waits until “{livenessViolation.Property.Name}”.";
             return new(EndingKind.Waiting, headline, Join(DescribeWaits(playback), advice));
         }
 
         if (result.Violation is not null)
         {
-            var kind = excess is null ? EndingKind.Broken : EndingKind.Lesson;
+            var kind = excessNote is null ? EndingKind.Broken : EndingKind.Lesson;
             // The verdict above the stage has the counterexample's headline.
-            return new(kind, found is null ? $"{result.Headline}." : "The run goes wrong here.", Join(harm, excess));
+            var headline = counterexample is null ? $"{result.Headline}." : "The run goes wrong here.";
+            return new(kind, headline, Join(harm, excessNote));
         }
 
         return playback.IsTooLong
-            ? new(EndingKind.Waiting, "The run goes on like this.", Join(DescribeWaits(playback), excess))
-            : new(EndingKind.Finished, "No property has broken.", excess ?? Invitation);
+            ? new(EndingKind.Waiting, "The run goes on like this.", Join(DescribeWaits(playback), excessNote))
+            : new(EndingKind.Finished, "No property has broken.", excessNote ?? Invitation);
     }
 
     /// <summary>A stage shows no history, so its shorthand, such as Wx1, is spelled out.</summary>
     private static string DescribeHarm(ScenarioRun result)
     {
         if (result.Broken?.Property != Property.Linearizability) return result.Harm;
-        var text = RegisterCall().Replace(result.Harm, call => (call.Value[0], call.Groups["value"].Value) switch
-        {
-            ('W', var value) => $"the write of {value}",
-            (_, "nil") => "the empty read",
-            (_, var value) => $"the read of {value}",
-        });
-        return string.Concat(StepNumber().Split(text).Select(Words.Capital));
+        var text = RegisterCallPattern().Replace(result.Harm, SpellOutCall);
+        var steps = StepNumberPattern().Split(text);
+        return string.Concat(steps.Select(Words.Capital));
+    }
+
+    private static string SpellOutCall(Match call)
+    {
+        var value = call.Groups["value"].Value;
+        if (call.Value.StartsWith('W')) return $"the write of {value}";
+        return value == "nil" ? "the empty read" : $"the read of {value}";
     }
 
     /// <summary>The property's own words, without the last sentence, about its deadline.</summary>
-    private static string DescribeMissing(ScenarioRun stuck) =>
-        Words.Cut(stuck.Harm[..(stuck.Harm.LastIndexOf(". ", StringComparison.Ordinal) + 1)], LongestText);
+    private static string DescribeMissingProgress(ScenarioRun stuckRun)
+    {
+        var lastSentenceStart = stuckRun.Harm.LastIndexOf(". ", StringComparison.Ordinal) + 1;
+        return Words.Cut(stuckRun.Harm[..lastSentenceStart], MaxTextLength);
+    }
 
     private static string DescribeWaits(Playback playback) => Join([.. playback.DescribeWaits().Take(2)]);
 
@@ -92,8 +105,8 @@ internal sealed partial record CheckEnding(EndingKind Kind, string Headline, str
         string.Join(' ', sentences.Where(sentence => !string.IsNullOrEmpty(sentence)));
 
     [GeneratedRegex(@"\b[RW]x(?<value>\d+|nil)\b\??")]
-    private static partial Regex RegisterCall();
+    private static partial Regex RegisterCallPattern();
 
     [GeneratedRegex(@"\(\d+\) ")]
-    private static partial Regex StepNumber();
+    private static partial Regex StepNumberPattern();
 }

@@ -12,46 +12,61 @@ internal static class CheckHtml
     private static readonly string Style = EmbeddedAssets.Engine.Style("kit.css", "wb-verdict")
         + ColorFallbacks.AddTo("\n" + CourseAssets.Files.Text("check-verdict.css").TrimEnd());
 
-    public static string Write(Exploration check, string stage, ScenarioRun? shown, string schedule)
+    public static string Write(Exploration check, string stageHtml, ScenarioRun? shownRun, string schedule)
     {
         var (kind, headline, detail) = Summarize(check);
+        var hasStage = stageHtml != "";
+        if (!hasStage && check.Counterexample is { } counterexample) detail = $"{counterexample.Harm} {detail}";
+
         var report = check.ToMimeBundle().Html;
-        if (check.Counterexample is null && stage != "" && shown is { Run.Network.Sent: <= MaxDrawnMessages })
-            report += shown.SpaceTime().ToMimeBundle().Html;
-        if (stage == "" && check.Counterexample is { } failed) detail = $"{failed.Harm} {detail}";
-        var fold = stage == "" && check.Verdict == Verdict.Unknown
-            ? ""
-            : $"<details><summary>{(stage == "" ? "Report" : "Diagram and report")}</summary>{report}</details>";
+        if (check.Counterexample is null && hasStage && shownRun is { Run.Network.Sent: <= MaxDrawnMessages })
+            report += shownRun.SpaceTime().ToMimeBundle().Html;
+
+        var hasFold = hasStage || check.Verdict != Verdict.Unknown;
+        var foldTitle = hasStage ? "Diagram and report" : "Report";
+        var fold = hasFold ? $"<details><summary>{foldTitle}</summary>{report}</details>" : "";
+        var passedAttribute = check.Verdict == Verdict.Yes ? "true" : "false";
         return $"""
-            <div class="wb-check" data-passed="{(check.Verdict == Verdict.Yes ? "true" : "false")}"
+            <div class="wb-check" data-passed="{passedAttribute}"
               data-schedule="{WebUtility.HtmlEncode(schedule)}">
             <div class="wb-verdict" data-kind="{kind}"><b>{Words.Capital(kind)}</b>
             <span><strong>{WebUtility.HtmlEncode(headline)}</strong> {WebUtility.HtmlEncode(detail)}</span></div>
             <style>{Style}</style>
-            {stage}
+            {stageHtml}
             {fold}
             </div>
             """;
     }
 
-    private static (string Kind, string Headline, string Detail) Summarize(Exploration check)
+    private static Summary Summarize(Exploration check)
     {
         var runs = Words.Count(check.Runs, "run");
-        if (check.Counterexample is { } failed)
+        if (check.Counterexample is { } counterexample)
         {
-            var kind = failed.Broken switch
-            {
-                _ when check.ReproCode is null => "error",
-                null or { IsInconclusive: true } => "error",
-                { IsLiveness: true } => "stuck",
-                _ => "unsafe",
-            };
-            return (kind, $"{failed.Headline}.", $"{Words.Number(check.Violations.Count)} of {runs} went wrong.");
+            var isRepeatable = check.ReproCode is not null;
+            var kind = isRepeatable ? ClassifyFailure(counterexample) : "error";
+            var detail = $"{Words.Number(check.Violations.Count)} of {runs} went wrong.";
+            return new(kind, $"{counterexample.Headline}.", detail);
         }
 
+        // Only the exploration's text says why its runs prove nothing, or why they are slow.
         var lines = check.ToString().Split('\n');
+        var verdictLine = lines[0];
         if (check.Verdict == Verdict.Unknown)
-            return ("unknown", "These runs prove nothing.", lines[0].Split(". ", 2)[^1]);
-        return check.IsSlow ? ("slow", lines[0], lines[1]) : ("passed", lines[0], "");
+        {
+            var textAfterFirstSentence = verdictLine.Split(". ", 2)[^1];
+            return new("unknown", "These runs prove nothing.", textAfterFirstSentence);
+        }
+
+        return check.IsSlow ? new("slow", verdictLine, Detail: lines[1]) : new("passed", verdictLine, Detail: "");
     }
+
+    private static string ClassifyFailure(ScenarioRun counterexample) => counterexample.Broken switch
+    {
+        null or { IsInconclusive: true } => "error",
+        { IsLiveness: true } => "stuck",
+        _ => "unsafe",
+    };
+
+    private sealed record Summary(string Kind, string Headline, string Detail);
 }

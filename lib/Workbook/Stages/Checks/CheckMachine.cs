@@ -11,16 +11,18 @@ internal sealed class CheckMachine(Node node, Simulation run)
     private const int MaxFields = 6;
     private const int MaxItems = 8;
     private const int MaxStates = 150;
-    private const int ChangesThatAreNews = 10;
-    private const int LongestStatus = 24;
+    private const int MaxStatusLength = 24;
+
+    /// <summary>After so many changes without a fault, a field's changes are routine.</summary>
+    private const int MaxNotableChanges = 10;
 
     private readonly List<State> _states = [];
-    private readonly List<(TimeSpan At, List<Node> Ends)> _cuts = [(TimeSpan.Zero, [])];
-    private readonly OrderedDictionary<Field, (StageJson First, bool IsSetting)> _fields = [];
-    private readonly HashSet<Field> _changing = [];
+    private readonly List<(TimeSpan At, List<Node> Unreachable)> _cutHistory = [(TimeSpan.Zero, [])];
+    private readonly OrderedDictionary<Field, (StageJson FirstValue, bool IsSetting)> _fields = [];
+    private readonly HashSet<Field> _changingFields = [];
     private readonly Dictionary<Field, int> _changesSinceFault = [];
     private int _statesSinceFault;
-    private string? _call;
+    private string? _callStatus;
 
     private sealed record State(TimeSpan At, string Status, string Emphasis, Dictionary<Field, StageJson> Values);
 
@@ -44,97 +46,129 @@ internal sealed class CheckMachine(Node node, Simulation run)
     public TimeSpan LastChange => _states[^1].At;
 
     /// <summary>The last change, without those of fields that change all the time.</summary>
-    public TimeSpan LastNews { get; private set; }
+    public TimeSpan LastNotableChange { get; private set; }
 
     private TimeSpan Now => run.Now.SinceStart;
 
     public void ShowCall(Operation call)
     {
         var request = $"{call.Function} {call.Argument}".TrimEnd();
-        _call = Words.Cut(call switch
+        var status = call switch
         {
             { Returned: Operation.Never } => $"{request}…",
             { Outcome: not Outcome.Ok } => $"{request}: no answer",
             { Result: [_, ..] } => $"{request}: {call.Result}",
-            _ => $"{request}: {(call.Argument is null ? "nothing" : "done")}",
-        }, LongestStatus);
+            { Argument: null } => $"{request}: nothing",
+            _ => $"{request}: done",
+        };
+        _callStatus = Words.Cut(status, MaxStatusLength);
     }
 
-    public void FollowFault(List<Node> others)
+    public void OnFault(List<Node> others)
     {
         _changesSinceFault.Clear();
         _statesSinceFault = 0;
-        var ends = others.FindAll(other => other != node && !run.Network.Connects(node.Id, other.Id));
-        if (!ends.SequenceEqual(_cuts[^1].Ends)) _cuts.Add((Now, ends));
+        var unreachable = others.FindAll(other => other != node && !run.Network.Connects(node.Id, other.Id));
+        if (!unreachable.SequenceEqual(_cutHistory[^1].Unreachable)) _cutHistory.Add((Now, unreachable));
     }
 
-    /// <param name="isNeeded">Reads even a machine that changes too often to follow.</param>
-    public void ReadState(bool isNeeded)
+    /// <param name="ignoresLimit">Reads even a machine that changes too often to follow.</param>
+    public void ReadState(bool ignoresLimit)
     {
-        if (_statesSinceFault >= MaxStates && !isNeeded) return;
+        if (_statesSinceFault >= MaxStates && !ignoresLimit) return;
         Role = node.Process?.GetType().Name.Split('`')[0] ?? Role;
         Dictionary<Field, StageJson> values = [];
-        var emphasis = !node.IsUp ? "down" : node.IsPaused ? "paused" : "none";
+        var isLeader = false;
         foreach (var (name, isFile, isParameter, text, items, count) in Playback.ReadFields(node))
         {
             var field = (name, isFile);
-            var hasAll = items?.Count == count;
-            var shown = hasAll ? items!.TakeLast(MaxItems) : items?.Take(MaxItems);
-            values[field] = shown is null ? StageJson.Of(text) : StageJson.Of((shown, count, hasAll));
-            if (!_fields.ContainsKey(field)) _fields[field] = (values[field], isParameter || IsSetting(text, items));
-            if (isFile || _fields[field].First != values[field]) _changing.Add(field);
-            if (name is "IsLeader" or "isLeader" && text == "true" && emphasis == "none") emphasis = "leader";
+            var value = items is null ? StageJson.Of(text) : WriteCollection(items, count);
+            values[field] = value;
+            if (!_fields.ContainsKey(field)) _fields[field] = (value, isParameter || IsSetting(text, items));
+            if (isFile || _fields[field].FirstValue != value) _changingFields.Add(field);
+            if (name is "IsLeader" or "isLeader" && text == "true") isLeader = true;
         }
 
-        AddState(new(Now, DescribeStatus(), emphasis, values));
+        AddState(new(Now, DescribeStatus(), ChooseEmphasis(isLeader), values));
     }
 
     /// <summary>Fields that change get the room first. Constant settings get none.</summary>
-    public List<Field> ChooseFields() =>
-    [
-        .. _fields.Keys.Where(field => _changing.Contains(field) || !_fields[field].IsSetting)
-            .OrderByDescending(_changing.Contains).Take(MaxFields)
-            .OrderBy(field => field.IsFile).ThenBy(_fields.IndexOf),
-    ];
-
-    public IEnumerable<(TimeSpan At, int Track, StageJson Value)> ListChanges(List<Node> machines)
+    public List<Field> ChooseFields()
     {
-        var fields = ChooseFields();
-        var states = _states[0].At > TimeSpan.Zero ? _states.Prepend(new(default, "", "absent", [])) : _states;
-        yield return (TimeSpan.Zero, StageRecording.RequestsTrack, StageJson.Of((StageJson.EmptyList, "")));
-        foreach (var (at, ends) in _cuts)
-            yield return (at, StageRecording.CutsTrack, StageJson.Of(machines.Select(ends.Contains)));
-        foreach (var (at, status, emphasis, values) in states)
+        var candidates = _fields.Keys.Where(field => _changingFields.Contains(field) || !_fields[field].IsSetting);
+        var chosenFields = candidates.OrderByDescending(_changingFields.Contains).Take(MaxFields);
+        return [.. chosenFields.OrderBy(field => field.IsFile).ThenBy(_fields.IndexOf)];
+    }
+
+    /// <summary>The changes on this machine's tracks, which are numbered from 0.</summary>
+    public IEnumerable<TrackChange> ListChanges(List<Node> machines)
+    {
+        var noRequests = StageJson.Of((StageJson.EmptyList, ""));
+        yield return new(TimeSpan.Zero, StageRecording.RequestsTrack, noRequests.Text);
+
+        foreach (var (at, unreachable) in _cutHistory)
         {
-            var shown = fields.Select(field => values.GetValueOrDefault(field));
-            var look = (status, emphasis, Hue.Gray, StageJson.EmptyList, shown);
-            yield return (at, StageRecording.LookTrack, StageJson.Of(look));
+            var isCutByMachine = machines.Select(unreachable.Contains);
+            yield return new(at, StageRecording.CutsTrack, StageJson.Of(isCutByMachine).Text);
+        }
+
+        var fields = ChooseFields();
+        var joinsLate = _states[0].At > TimeSpan.Zero;
+        var absentState = new State(TimeSpan.Zero, Status: "", Emphasis: "absent", Values: []);
+        var states = joinsLate ? _states.Prepend(absentState) : _states;
+        foreach (var state in states)
+        {
+            var values = fields.Select(field => state.Values.GetValueOrDefault(field));
+            var appearance = (state.Status, state.Emphasis, Hue.Gray, Rows: StageJson.EmptyList, values);
+            yield return new(state.At, StageRecording.AppearanceTrack, StageJson.Of(appearance).Text);
         }
     }
 
-    /// <summary>A field that starts as a duration, or a list of nodes, is configuration.</summary>
-    private bool IsSetting(string text, IReadOnlyList<string>? items) => items is null
-        ? text.Split(' ') is [not "0", "ms" or "s" or "min"]
-        : items.Count > 1 && items.All(item => run.Nodes.Any(other => other.Id.Name == item));
-
-    private string DescribeStatus() => node switch
+    /// <summary>Shows a collection's end, or its start if only that has been read.</summary>
+    private static StageJson WriteCollection(IReadOnlyList<string> items, int totalCount)
     {
-        { IsUp: false } => node.Halted is null ? "crashed" : "halted",
-        { IsPaused: true } => "paused",
-        _ => _call ?? (node.Id.Name.Contains(Role, StringComparison.OrdinalIgnoreCase) ? "" : Role),
-    };
+        var hasAllItems = items.Count == totalCount;
+        var shownItems = hasAllItems ? items.TakeLast(MaxItems) : items.Take(MaxItems);
+        return StageJson.Of((shownItems, totalCount, hasAllItems));
+    }
+
+    /// <summary>A field that starts as a duration, or a list of nodes, is configuration.</summary>
+    private bool IsSetting(string text, IReadOnlyList<string>? items) =>
+        items is null ? IsNonzeroDuration(text) : items.Count > 1 && items.All(IsNodeName);
+
+    private static bool IsNonzeroDuration(string text) =>
+        text.Split(' ') is [var amount, "ms" or "s" or "min"] && amount != "0";
+
+    private bool IsNodeName(string text) => run.Nodes.Any(other => other.Id.Name == text);
+
+    private string ChooseEmphasis(bool isLeader)
+    {
+        if (!node.IsUp) return "down";
+        if (node.IsPaused) return "paused";
+        return isLeader ? "leader" : "none";
+    }
+
+    private string DescribeStatus()
+    {
+        if (!node.IsUp) return node.Halted is null ? "crashed" : "halted";
+        if (node.IsPaused) return "paused";
+        if (_callStatus is not null) return _callStatus;
+
+        var isRoleInName = node.Id.Name.Contains(Role, StringComparison.OrdinalIgnoreCase);
+        return isRoleInName ? "" : Role;
+    }
 
     private void AddState(State state)
     {
         if (_states is [.., var last])
         {
-            var changed = state.Values.Keys.Union(last.Values.Keys)
+            var changedFields = state.Values.Keys.Union(last.Values.Keys)
                 .Where(field => state.Values.GetValueOrDefault(field) != last.Values.GetValueOrDefault(field)).ToList();
-            if (changed.Count == 0 && state.Status == last.Status) return;
-            foreach (var field in changed)
+            if (changedFields.Count == 0 && state.Status == last.Status) return;
+            foreach (var field in changedFields)
             {
                 _changesSinceFault[field] = _changesSinceFault.GetValueOrDefault(field) + 1;
-                if (_changesSinceFault[field] <= ChangesThatAreNews) LastNews = Now;
+                if (_changesSinceFault[field] <= MaxNotableChanges) LastNotableChange = Now;
             }
 
             if (last.At == Now) _states.RemoveAt(_states.Count - 1);

@@ -18,35 +18,41 @@ internal sealed class CheckMachines(Simulation run)
 
     public TimeSpan LastChange => _machines.Select(machine => machine.LastChange).DefaultIfEmpty().Max();
 
-    public TimeSpan LastNews => _machines.Select(machine => machine.LastNews).DefaultIfEmpty().Max();
+    public TimeSpan LastNotableChange => _machines.Select(machine => machine.LastNotableChange).DefaultIfEmpty().Max();
 
-    /// <param name="touched">The only node that has run; null if any may have.</param>
+    /// <param name="activeNode">The only node that has run; null if any may have.</param>
     /// <param name="hasFault">Whether a fault has just begun or ended.</param>
-    public void ReadState(Node? touched, bool hasFault)
+    public void ReadState(Node? activeNode, bool hasFault)
     {
-        var hasGrown = AdmitNodes();
+        var hasNewNodes = AddNewNodes();
         foreach (var machine in _machines)
         {
-            if (hasFault) machine.FollowFault(Nodes);
-            if (hasFault || hasGrown || touched is null || touched == machine.Node) machine.ReadState(hasFault);
+            if (hasFault) machine.OnFault(Nodes);
+            var mayHaveRun = activeNode is null || activeNode == machine.Node;
+            if (hasFault || hasNewNodes || mayHaveRun) machine.ReadState(ignoresLimit: hasFault);
         }
     }
 
     public void ShowCall(Operation call)
     {
-        AdmitNodes();
+        AddNewNodes();
         _machines.Find(machine => machine.Node.Id.Name == call.Client)?.ShowCall(call);
     }
 
-    public void Finish()
+    public void ReadFinalState()
     {
-        foreach (var machine in _machines) machine.ReadState(isNeeded: true);
+        foreach (var machine in _machines) machine.ReadState(ignoresLimit: true);
     }
 
-    public IEnumerable<(TimeSpan At, int Track, string Json)> ListChanges() =>
-        from machine in _machines.Index()
-        from change in machine.Item.ListChanges(Nodes)
-        select (change.At, StageRecording.TracksPerMachine * machine.Index + change.Track, change.Value.Text);
+    public IEnumerable<TrackChange> ListChanges()
+    {
+        foreach (var (index, machine) in _machines.Index())
+        {
+            var firstTrack = StageRecording.TracksPerMachine * index;
+            foreach (var change in machine.ListChanges(Nodes))
+                yield return change with { Track = firstTrack + change.Track };
+        }
+    }
 
     /// <summary>The data for <c>Views/processes-view.js</c>.</summary>
     public StageJson ToView() => StageJson.Object(
@@ -57,7 +63,8 @@ internal sealed class CheckMachines(Simulation run)
         ("omitted", run.Nodes.Count - Nodes.Count));
 
     /// <summary>A script may add a node at any time.</summary>
-    private bool AdmitNodes()
+    /// <returns>Whether there were new nodes.</returns>
+    private bool AddNewNodes()
     {
         if (Nodes.Count == Math.Min(run.Nodes.Count, MaxMachines)) return false;
         foreach (var node in run.Nodes.Take(MaxMachines).Skip(Nodes.Count))
@@ -73,16 +80,16 @@ internal sealed class CheckMachines(Simulation run)
     private IEnumerable<IEnumerable<CheckMachine>> ArrangeRows()
     {
         if (_machines.Count is <= 1 or > 2 * MaxInRow) return _machines.Chunk(MaxInRow);
-        var largest = _machines.GroupBy(machine => machine.Role).MaxBy(role => role.Count())!;
-        List<CheckMachine>[] choices =
+        var largestRole = _machines.GroupBy(machine => machine.Role).MaxBy(role => role.Count())!;
+        List<CheckMachine>[] topRowChoices =
         [
             _machines.FindAll(machine => machine.Shape == Shape.Person),
-            [.. _machines.Except(largest)],
+            [.. _machines.Except(largestRole)],
             _machines[..(_machines.Count / 2)],
         ];
-        var top = choices.First(row => Fits(row.Count) && Fits(_machines.Count - row.Count));
-        return [top, _machines.Except(top)];
+        var topRow = topRowChoices.First(row => FitsInRow(row.Count) && FitsInRow(_machines.Count - row.Count));
+        return [topRow, _machines.Except(topRow)];
 
-        static bool Fits(int count) => count is > 0 and <= MaxInRow;
+        static bool FitsInRow(int count) => count is > 0 and <= MaxInRow;
     }
 }

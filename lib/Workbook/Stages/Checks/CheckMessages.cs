@@ -10,20 +10,26 @@ namespace Workbook.Stages;
 /// </summary>
 internal sealed partial class CheckMessages
 {
-    private const int LabelsPerStream = 8;
-    private const int DotsInARow = 12;
+    private const int MaxLabelsPerStream = 8;
+    private const int MaxDotsInARow = 12;
     private const int ShownRetries = 2;
     private const int LabelsBeforeViolation = 3;
     private const int MaxUnderWay = 60;
     private const int MaxFlights = 800;
-    private const int LongestLabel = 28;
-    private const int LongestText = 100;
+    private const int MaxLabelLength = 28;
+    private const int MaxTextLength = 100;
 
     private readonly Simulation _run;
-    private readonly Dictionary<(Node From, Node To, Type Type), (string? Text, int Labels, int Dots)> _streams = [];
-    private readonly Dictionary<long, StageFlight> _underWay = [];
-    private readonly Dictionary<StageFlight, string> _texts = [];
+    private readonly Dictionary<(Node From, Node To, Type Type), MessageStream> _streams = [];
+    private readonly Dictionary<long, StageFlight> _underWayById = [];
+    private readonly Dictionary<StageFlight, string> _textByFlight = [];
     private readonly List<StageFlight> _retries = [];
+
+    /// <summary>The messages of one type from one sender to one receiver.</summary>
+    /// <param name="LastText">The text of the latest message.</param>
+    /// <param name="Labels">The number of messages that got a label.</param>
+    /// <param name="Dots">The number of messages since the last label.</param>
+    private readonly record struct MessageStream(string? LastText, int Labels, int Dots);
 
     public CheckMessages(Simulation run)
     {
@@ -34,17 +40,17 @@ internal sealed partial class CheckMessages
     public List<StageFlight> Flights { get; } = [];
 
     /// <summary>The time at which the picture first had no room for a message.</summary>
-    public TimeSpan? FloodBegins { get; private set; }
+    public TimeSpan? FloodStart { get; private set; }
 
     public void LandMessage(TraceRecord record)
     {
-        if (_underWay.Remove(record.MessageId, out var flight))
+        if (_underWayById.Remove(record.MessageId, out var flight))
             flight.End(record.Time, isLost: record.Kind == TraceKind.Dropped);
     }
 
-    public void FollowFlights()
+    public void UpdateFlights()
     {
-        foreach (var flight in _underWay.Values) flight.Follow(_run.Now);
+        foreach (var flight in _underWayById.Values) flight.UpdateHold(_run.Now);
     }
 
     /// <summary>After a fault, or a client's answer, the same message is news again.</summary>
@@ -57,47 +63,50 @@ internal sealed partial class CheckMessages
     }
 
     /// <summary>The message that breaks a property is often a repeat.</summary>
-    public void LabelLast()
+    public void LabelLastArrivals()
     {
-        var arrived = Flights.Where(flight => flight is { Ended: not null, IsLost: false }).OrderBy(GetLastTime);
-        foreach (var flight in arrived.TakeLast(LabelsBeforeViolation)) flight.Label = ShortenText(_texts[flight]);
+        var arrivals = Flights.Where(flight => flight is { EndedAt: not null, IsLost: false }).OrderBy(GetLastTime);
+        foreach (var flight in arrivals.TakeLast(LabelsBeforeViolation))
+            flight.Label = ShortenText(_textByFlight[flight]);
     }
 
-    public TimeSpan FindLastNews() => Flights.Where(flight => flight.Label != "")
+    public TimeSpan FindLastNotableTime() => Flights.Where(flight => flight.Label != "")
         .Concat(_retries).Select(GetLastTime).DefaultIfEmpty().Max();
 
     /// <summary>These sentences have room for more of a message than its label has.</summary>
     public IEnumerable<(TimeSpan At, string Text)> DescribeArrivals() =>
         from flight in Flights
-        where flight.Label != "" && flight.Ended is not null
+        where flight.Label != "" && flight.EndedAt is not null
         orderby GetLastTime(flight)
         let verb = flight.IsLost ? "never gets" : "gets"
         let message = flight.Delivery
-        select (GetLastTime(flight), $"{message.To.Id} {verb} {_texts[flight]} from {message.From.Id}.");
+        select (GetLastTime(flight), $"{message.To.Id} {verb} {_textByFlight[flight]} from {message.From.Id}.");
 
-    private static TimeSpan GetLastTime(StageFlight flight) => (flight.Ended ?? flight.Sent).SinceStart;
+    private static TimeSpan GetLastTime(StageFlight flight) => (flight.EndedAt ?? flight.SentAt).SinceStart;
 
     private void LaunchMessage(Delivery delivery)
     {
         if (delivery.From == delivery.To) return;
-        if (_underWay.Count == MaxUnderWay || Flights.Count == MaxFlights)
+        if (_underWayById.Count == MaxUnderWay || Flights.Count == MaxFlights)
         {
-            FloodBegins ??= _run.Now.SinceStart;
+            FloodStart ??= _run.Now.SinceStart;
             return;
         }
 
         var key = (delivery.From, delivery.To, delivery.Message.GetType());
-        var (last, labels, dots) = _streams.GetValueOrDefault(key);
-        if (labels == LabelsPerStream && dots >= DotsInARow) return;
+        var (lastText, labels, dots) = _streams.GetValueOrDefault(key);
+        if (labels == MaxLabelsPerStream && dots >= MaxDotsInARow) return;
+
         var text = DescribeMessage(delivery.Message);
-        var isNews = text != "" && text != last && labels < LabelsPerStream;
-        _streams[key] = isNews ? (text, labels + 1, 0) : (text, labels, dots + 1);
-        if (!isNews && dots >= DotsInARow) return;
-        var flight = new StageFlight(delivery, isNews ? ShortenText(text) : "", _run.Now);
+        var getsLabel = text != "" && text != lastText && labels < MaxLabelsPerStream;
+        _streams[key] = getsLabel ? new(text, labels + 1, Dots: 0) : new(text, labels, dots + 1);
+        if (!getsLabel && dots >= MaxDotsInARow) return;
+
+        var flight = new StageFlight(delivery, getsLabel ? ShortenText(text) : "", _run.Now);
         Flights.Add(flight);
-        _underWay[delivery.MessageId] = flight;
-        _texts[flight] = Words.Cut(text, LongestText);
-        if (!isNews && dots < ShownRetries) _retries.Add(flight);
+        _underWayById[delivery.MessageId] = flight;
+        _textByFlight[flight] = Words.Cut(text, MaxTextLength);
+        if (!getsLabel && dots < ShownRetries) _retries.Add(flight);
     }
 
     private string DescribeMessage(Message message)
@@ -114,8 +123,8 @@ internal sealed partial class CheckMessages
     }
 
     private static string ShortenText(string text) =>
-        text.Length <= LongestLabel ? text : Words.Cut(MemberName().Replace(text, ""), LongestLabel);
+        text.Length <= MaxLabelLength ? text : Words.Cut(MemberNamePattern().Replace(text, ""), MaxLabelLength);
 
     [GeneratedRegex(@"(?<=\(|, )[a-z]\w* ")]
-    private static partial Regex MemberName();
+    private static partial Regex MemberNamePattern();
 }

@@ -14,28 +14,30 @@ internal sealed class CheckRecording
     private readonly CheckMessages _messages;
     private readonly CheckNarration _narration;
     private readonly List<(TimeSpan At, string Text)> _lines;
-    private long _read;
+    private long _recordsRead;
 
     /// <param name="playback">A run that has not been played.</param>
     /// <param name="script">Its seed and moves.</param>
     /// <param name="isChosen">Whether the check chose this very run for its stage.</param>
-    /// <param name="found">The counterexample, if this run is known to repeat it.</param>
-    public CheckRecording(Playback playback, StageScript script, bool isChosen, ScenarioRun? found)
+    /// <param name="counterexample">The counterexample, if this run is known to repeat it.</param>
+    public CheckRecording(Playback playback, StageScript script, bool isChosen, ScenarioRun? counterexample)
     {
         Playback = playback;
         Script = script;
         _machines = new(Run);
         _messages = new(Run);
         _narration = new(playback, script);
-        playback.Changed += FollowEvent;
-        playback.Called += FollowCall;
+        playback.Changed += OnEvent;
+        playback.Called += OnCall;
+
         Result = playback.Play();
-        _machines.Finish();
+        _machines.ReadFinalState();
+
         // A check chooses a failing run only as its counterexample.
-        if (isChosen && Result.Violation is not null) found ??= Result;
-        Ending = CheckEnding.Of(playback, Result, found, hasMoves: script.Moves.Count > 0);
-        if (Ending.IsFinal) _messages.LabelLast();
-        _lines = _narration.ListLines(found is not null, _messages.FloodBegins);
+        if (isChosen && Result.Violation is not null) counterexample ??= Result;
+        Ending = CheckEnding.Of(playback, Result, counterexample, hasMoves: script.Moves.Count > 0);
+        if (Ending.IsFinal) _messages.LabelLastArrivals();
+        _lines = _narration.ListLines(isCounterexample: counterexample is not null, _messages.FloodStart);
         End = FindEnd();
         _lines.RemoveAll(line => line.At > End);
     }
@@ -52,7 +54,7 @@ internal sealed class CheckRecording
 
     public List<Node> Machines => _machines.Nodes;
 
-    public List<StageFlight> Flights => _messages.Flights.FindAll(flight => flight.Sent.SinceStart <= End
+    public List<StageFlight> Flights => _messages.Flights.FindAll(flight => flight.SentAt.SinceStart <= End
         && Machines.Contains(flight.Delivery.From) && Machines.Contains(flight.Delivery.To));
 
     private Simulation Run => Playback.Run;
@@ -68,6 +70,14 @@ internal sealed class CheckRecording
         var types = flights.Select(flight => flight.Delivery.Message.GetType()).Distinct().ToList();
         var changes = _machines.ListChanges().Where(change => change.At <= End).ToList();
         var values = changes.Select(change => change.Json).Distinct().ToList();
+        var flightRows = flights.Select(flight => flight.ToRow(
+            Machines,
+            labels.IndexOf(flight.Label),
+            hue: types.IndexOf(flight.Delivery.Message.GetType()),
+            toStageTime: time => time.SinceStart));
+        var isBroken = Ending.BlamesProtocol && Ending.IsFinal;
+        var onlyFrame = (Score: ViewTable.NoView, Picture: 0, Controls: ViewTable.NoView);
+
         return StageJson.Object(
             ("machines", Machines.Select(machine => machine.Id.Name)),
             ("shapes", _machines.Shapes),
@@ -77,9 +87,9 @@ internal sealed class CheckRecording
             ("from", TimeSpan.Zero),
             ("end", End),
             ("isOver", true),
-            ("broken", Ending.IsAccusation && Ending.IsFinal ? (Ending.Text, Result.Property ?? "") : null),
+            ("broken", isBroken ? (Ending.Text, Result.Property ?? "") : null),
             ("ending", (Ending.Kind, Ending.Headline, Ending.Text, Ending.IsFinal)),
-            ("lastMove", Script.Moves is [.., var last] ? last.Fault.At : TimeSpan.Zero),
+            ("lastMove", Script.LastMoveTime),
             ("death", null),
             ("lines", _lines),
             ("details", _messages.DescribeArrivals().Where(line => line.At <= End)),
@@ -89,13 +99,9 @@ internal sealed class CheckRecording
             ("values", values.Select(value => new StageJson(value))),
             ("changes", changes.Select(change => (change.At, change.Track, values.IndexOf(change.Json)))),
             ("views", new[] { _machines.ToView() }),
-            ("frames", new[] { (TimeSpan.Zero, (-1, 0, -1)) }),
+            ("frames", new[] { (TimeSpan.Zero, onlyFrame) }),
             ("labels", labels),
-            ("flights", flights.Select(flight => flight.ToRow(
-                Machines,
-                labels.IndexOf(flight.Label),
-                types.IndexOf(flight.Delivery.Message.GetType()),
-                time => time.SinceStart))));
+            ("flights", flightRows));
     }
 
     private TimeSpan FindEnd()
@@ -103,32 +109,32 @@ internal sealed class CheckRecording
         var now = Run.Now.SinceStart;
         if (Ending.IsFinal) return now;
         var isFinished = Ending.Kind == EndingKind.Finished;
-        TimeSpan[] news =
+        TimeSpan[] lastNotableTimes =
         [
-            _narration.LastNews,
-            _messages.FindLastNews(),
-            isFinished && Script.Moves.Count == 0 ? _machines.LastChange : _machines.LastNews,
+            _narration.LastLineTime,
+            _messages.FindLastNotableTime(),
+            isFinished && Script.Moves.Count == 0 ? _machines.LastChange : _machines.LastNotableChange,
         ];
-        return news.Max();
+        return lastNotableTimes.Max();
     }
 
-    private void FollowEvent(Node? touched)
+    private void OnEvent(Node? activeNode)
     {
         var hasFault = false;
-        foreach (var record in Run.Trace.Since(_read))
+        foreach (var record in Run.Trace.Since(_recordsRead))
         {
             hasFault |= record.Kind == TraceKind.Fault;
             if (record.Kind is TraceKind.Delivered or TraceKind.Dropped) _messages.LandMessage(record);
         }
 
-        _read = Run.Trace.Total;
-        _messages.FollowFlights();
+        _recordsRead = Run.Trace.Total;
+        _messages.UpdateFlights();
         if (hasFault) _messages.ForgetRepeats();
-        _machines.ReadState(touched, hasFault);
-        if (touched is null) _narration.FollowMoves();
+        _machines.ReadState(activeNode, hasFault);
+        if (activeNode is null) _narration.RecordLinkMoves();
     }
 
-    private void FollowCall(Operation call)
+    private void OnCall(Operation call)
     {
         _machines.ShowCall(call);
         if (call.Outcome != Outcome.Ok) return;

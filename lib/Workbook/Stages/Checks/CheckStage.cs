@@ -13,20 +13,22 @@ namespace Workbook.Stages;
 public sealed class CheckStage : IDisplay
 {
     private const string Title = "A run of the protocol";
+    private const string EmptyAtlasJson = """{"challenges":[]}""";
 
     private readonly Exploration _check;
     private readonly Schedule? _schedule;
     private readonly ScenarioRun? _counterexample;
     private readonly StageScript _script;
-    private readonly CheckRecording? _first;
+    private readonly CheckRecording? _firstRecording;
 
     internal CheckStage(Exploration check, string moves)
     {
         _check = check;
         _schedule = Playback.ChooseSchedule(check);
         _counterexample = check.Counterexample;
-        _script = StageScript.Read($"seed {_schedule?.Seed ?? 0}; {moves}");
-        if (_schedule is not null) _first = Record(_script);
+        var seed = _schedule?.Seed ?? 0;
+        _script = StageScript.Read($"seed {seed}; {moves}");
+        if (_schedule is not null) _firstRecording = Record(_script);
     }
 
     private CheckStage(Exploration check, Schedule schedule)
@@ -34,8 +36,8 @@ public sealed class CheckStage : IDisplay
         _check = check;
         _schedule = schedule;
         // This exploration may have found another counterexample than the longer one.
-        if (check.Counterexample is { } own && $"{Playback.ChooseSchedule(check)}" == $"{schedule}")
-            _counterexample = own;
+        if (check.Counterexample is { } counterexample && $"{Playback.ChooseSchedule(check)}" == $"{schedule}")
+            _counterexample = counterexample;
         _script = StageScript.Read($"seed {schedule.Seed}");
     }
 
@@ -45,15 +47,14 @@ public sealed class CheckStage : IDisplay
     /// Null, unless faults that the check allows break a property or the check itself. Then it is
     /// the stage's last sentence, with the clicks.
     /// </returns>
-    public string? Visit(ulong seed) => _first is null ? null : new CheckVisit(this, new Rng(seed)).Play(_first);
+    public string? Visit(ulong seed) =>
+        _firstRecording is null ? null : new CheckVisit(this, new Rng(seed)).Play(_firstRecording);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
-        var stage = _first is { Machines.Count: > 0 }
-            ? StageHtml.Of(Title, _first.ListSentences(), WriteJson(_first), """{"challenges":[]}""", [], false).Html
-            : "";
-        return new(CheckHtml.Write(_check, stage, _first?.Result, $"{_schedule}"), ToString());
+        var stage = _firstRecording is { Machines.Count: > 0 } ? WriteStage(_firstRecording) : "";
+        return new(CheckHtml.Write(_check, stage, _firstRecording?.Result, $"{_schedule}"), ToString());
     }
 
     /// <summary>The exploration's own text.</summary>
@@ -66,13 +67,14 @@ public sealed class CheckStage : IDisplay
     internal CheckRecording Record(StageScript script)
     {
         var isChosen = script.Moves.Count == 0 && script.Seed == _schedule!.Seed;
-        return new(Prepare(script, until: null), script, isChosen, isChosen ? _counterexample : null);
+        var playback = CreatePlayback(script, until: null);
+        return new(playback, script, isChosen, isChosen ? _counterexample : null);
     }
 
-    internal Replay Replay(StageScript script, TimeSpan until) => Prepare(script, until).Play().Replay();
+    internal Replay Replay(StageScript script, TimeSpan until) => CreatePlayback(script, until).Play().Replay();
 
     /// <summary>The chosen faults fit only the chosen seed. Another seed gets its own.</summary>
-    private Playback Prepare(StageScript script, TimeSpan? until)
+    private Playback CreatePlayback(StageScript script, TimeSpan? until)
     {
         List<PlannedFault> moves = [.. script.Moves.Select(move => move.Fault)];
         if (script.Without != "" || script.Inputs.Count > 0 || moves.Exists(move => move is PlannedOperation))
@@ -85,8 +87,17 @@ public sealed class CheckStage : IDisplay
         return new(_check, schedule with { Until = until }, moves);
     }
 
-    private string WriteJson(CheckRecording recording) => StageJson.Object(
-        ("type", ShownChecks.Shared.Add(this, recording.Playback.Script.Method.Module.Assembly)),
+    private string WriteStage(CheckRecording recording)
+    {
+        var sentences = recording.ListSentences();
+        var scriptAssembly = recording.Playback.Script.Method.Module.Assembly;
+        var stageName = ShownChecks.Shared.Add(this, scriptAssembly);
+        var json = WriteJson(stageName, recording);
+        return StageHtml.Of(Title, sentences, json, EmptyAtlasJson, challenges: [], isSmall: false).Html;
+    }
+
+    private string WriteJson(string stageName, CheckRecording recording) => StageJson.Object(
+        ("type", stageName),
         ("title", Title),
         ("invitation", CheckNarration.Invitation),
         ("pace", 10.Milliseconds()),
@@ -97,5 +108,5 @@ public sealed class CheckStage : IDisplay
         ("rules", StageJson.EmptyList),
         ("challenges", StageJson.EmptyList),
         ("scenarios", StageJson.EmptyList),
-        ("runs", new[] { (StagePage.Json(_script), recording.ToSegment()) })).Text;
+        ("runs", new[] { (StagePage.WriteScript(_script), recording.ToSegment()) })).Text;
 }

@@ -10,20 +10,22 @@ internal sealed class ShownChecks
 
     private const string Prefix = "Workbook.Stages.CheckStage@";
 
-    private readonly Lock _gate = new();
-    private readonly OrderedDictionary<string, CheckStage> _checks = [];
-    private long _added;
+    private readonly Lock _lock = new();
+
+    /// <summary>The least recently used check comes first.</summary>
+    private readonly OrderedDictionary<string, CheckStage> _checkByName = [];
+    private long _addedCount;
 
     public static ShownChecks Shared { get; } = new();
 
     /// <summary>The name ends in the compilation, as in <see cref="StageName"/>.</summary>
-    public string Add(CheckStage check, Assembly code)
+    public string Add(CheckStage check, Assembly scriptAssembly)
     {
-        using var held = _gate.EnterScope();
-        _added++;
-        var name = $"{Prefix}{_added}@{StageName.Compilation(code)}";
-        _checks.Add(name, check);
-        if (_checks.Count > Capacity) _checks.RemoveAt(0);
+        using var lockScope = _lock.EnterScope();
+        _addedCount++;
+        var name = $"{Prefix}{_addedCount}@{StageName.CompilationIdOf(scriptAssembly)}";
+        _checkByName.Add(name, check);
+        if (_checkByName.Count > Capacity) _checkByName.RemoveAt(0);
         return name;
     }
 
@@ -33,11 +35,14 @@ internal sealed class ShownChecks
     public CheckStage? Find(string name)
     {
         if (!name.StartsWith(Prefix, StringComparison.Ordinal)) return null;
-        if (name.Split(' ', 2) is [var bare, var schedule]) return Find(bare)?.WithSchedule(Schedule.Parse(schedule));
-        using var held = _gate.EnterScope();
-        if (!_checks.Remove(name, out var check))
+        if (name.Split(' ', 2) is [var stageName, var schedule])
+            return Find(stageName)?.WithSchedule(Schedule.Parse(schedule));
+
+        // Removing the check and adding it again marks it as the most recently used.
+        using var lockScope = _lock.EnterScope();
+        if (!_checkByName.Remove(name, out var check))
             throw new FormatException("This check is not loaded: run its cell again.");
-        _checks.Add(name, check);
+        _checkByName.Add(name, check);
         return check;
     }
 }

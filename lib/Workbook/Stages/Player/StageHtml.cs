@@ -8,28 +8,41 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class StageHtml
 {
-    private static readonly string Style = EmbeddedAssets.Engine.Style("kit.css", "wb-stage") + ColorFallbacks.AddTo(
-        "\n" + string.Concat(
-            CourseAssets.Files.EndingIn("-view.css").Prepend("stage.css").Select(CourseAssets.Files.Text)).TrimEnd());
+    private static readonly string Style = LoadStyle();
 
-    private static readonly string Cast = StageJson.Of(EmbeddedAssets.Engine.Text("cast.svg")).Text;
+    private static readonly string SymbolsJson = StageJson.Of(EmbeddedAssets.Engine.Text("cast.svg")).Text;
 
     public static MimeBundle Of(
-        string title, IReadOnlyList<string> lines, string json, string forAtlas, IEnumerable<string> challenges,
-        bool isSmall) => new($$"""
-        <style>{{Style}}</style>
-        <div class="wb-stage"{{(isSmall ? " data-small" : "")}}
-          role="group" aria-label="{{WebUtility.HtmlEncode(title)}}"
-          data-challenges="{{WebUtility.HtmlEncode(string.Join('\n', challenges))}}"
-          data-atlas="{{WebUtility.HtmlEncode(forAtlas)}}">
-        <ol>{{string.Concat(lines.Select(line => $"<li>{WebUtility.HtmlEncode(line)}</li>"))}}</ol>
-        <script type="application/json">{{json}}</script>
-        </div>
-        <script data-shared="">
-        window.workbookStages = (function () {
-        {{CourseAssets.Files.Script("Stages/Player/stage.js")}}return () => openStages({{Cast}});
-        })();
-        </script>
-        <script>workbookStages();</script>
-        """, string.Join('\n', lines));
+        string title, IReadOnlyList<string> lines, string json, string atlasJson, IEnumerable<string> challenges,
+        bool isSmall)
+    {
+        var smallAttribute = isSmall ? " data-small" : "";
+        var challengeLines = string.Join('\n', challenges);
+        var listItems = string.Concat(lines.Select(line => $"<li>{WebUtility.HtmlEncode(line)}</li>"));
+        var html = $$"""
+            <style>{{Style}}</style>
+            <div class="wb-stage"{{smallAttribute}}
+              role="group" aria-label="{{WebUtility.HtmlEncode(title)}}"
+              data-challenges="{{WebUtility.HtmlEncode(challengeLines)}}"
+              data-atlas="{{WebUtility.HtmlEncode(atlasJson)}}">
+            <ol>{{listItems}}</ol>
+            <script type="application/json">{{json}}</script>
+            </div>
+            <script data-shared="">
+            window.workbookStages = (function () {
+            {{CourseAssets.Files.Script("Stages/Player/stage.js")}}return () => openStages({{SymbolsJson}});
+            })();
+            </script>
+            <script>workbookStages();</script>
+            """;
+        return new(html, string.Join('\n', lines));
+    }
+
+    private static string LoadStyle()
+    {
+        var kitStyle = EmbeddedAssets.Engine.Style("kit.css", "wb-stage");
+        var files = CourseAssets.Files.EndingIn("-view.css").Prepend("stage.css");
+        var stageStyle = string.Concat(files.Select(CourseAssets.Files.Text)).TrimEnd();
+        return kitStyle + ColorFallbacks.AddTo("\n" + stageStyle);
+    }
 }

@@ -15,13 +15,13 @@ namespace Workbook.Draw;
 /// <param name="Text">The JSON. It has no <c>&lt;</c>, so it is safe inside a script.</param>
 internal sealed record StageJson(string Text)
 {
-    private static readonly ConcurrentDictionary<Type, (string Name, PropertyInfo Property)[]> Properties = new();
+    private static readonly ConcurrentDictionary<Type, (string Name, PropertyInfo Property)[]> PropertiesByType = [];
 
     public static StageJson EmptyList { get; } = new("[]");
 
-    public static StageJson Of(object? value) => new(Write(new StringBuilder(), value, null).ToString());
+    public static StageJson Of(object? value) => new(Write(new StringBuilder(), value, views: null).ToString());
 
-    public static StageJson Object(params (string Name, object? Value)[] members) => Object(members, null);
+    public static StageJson Object(params (string Name, object? Value)[] members) => Object(members, views: null);
 
     /// <param name="members">The names and values.</param>
     /// <param name="views">The table that takes the views among the values.</param>
@@ -29,15 +29,23 @@ internal sealed record StageJson(string Text)
     {
         var json = new StringBuilder("{", capacity: 128);
         foreach (var (name, value) in members)
-            Write(Quote(json.Length == 1 ? json : json.Append(','), name).Append(':'), value, views);
+        {
+            if (json.Length > 1) json.Append(',');
+            WriteString(json, name).Append(':');
+            Write(json, value, views);
+        }
+
         return new(json.Append('}').ToString());
     }
 
     /// <summary>The public properties that a record declares, in order and in camel case.</summary>
-    public static (string Name, object? Value)[] PropertiesOf(object record) => Array.ConvertAll(
-        Properties.GetOrAdd(record.GetType(), Declared), known => (known.Name, known.Property.GetValue(record)));
+    public static (string Name, object? Value)[] PropertiesOf(object record)
+    {
+        var members = PropertiesByType.GetOrAdd(record.GetType(), FindDeclaredProperties);
+        return Array.ConvertAll(members, member => (member.Name, member.Property.GetValue(record)));
+    }
 
-    private static (string Name, PropertyInfo Property)[] Declared(Type type) =>
+    private static (string Name, PropertyInfo Property)[] FindDeclaredProperties(Type type) =>
     [
         .. type.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
             .OrderBy(property => property.MetadataToken)
@@ -51,25 +59,38 @@ internal sealed record StageJson(string Text)
         double number when !double.IsFinite(number) => json.Append("null"),
         double number => json.Append(Math.Round(number, 4).ToString(CultureInfo.InvariantCulture)),
         TimeSpan time => json.Append(time.Ticks.ToString(CultureInfo.InvariantCulture)),
-        bool truth => json.Append(truth ? '1' : '0'),
-        StageJson written => json.Append(written.Text),
-        string text => Quote(json, text),
-        Hue hue => Quote(json, hue.Name ?? Hue.Gray.Name),
-        Enum choice => Quote(json, choice.ToString().ToLowerInvariant()),
-        StageView view => json.Append(CultureInfo.InvariantCulture, $"{{\"#\":{views!.Add(view)}}}"),
-        IViewTuple => List(json, PropertiesOf(value).Select(property => property.Value), views),
-        ITuple tuple => List(json, Enumerable.Range(0, tuple.Length).Select(place => tuple[place]), views),
-        _ => List(json, (IEnumerable)value, views),
+        bool flag => json.Append(flag ? '1' : '0'),
+        StageJson fragment => json.Append(fragment.Text),
+        string text => WriteString(json, text),
+        Hue hue => WriteString(json, hue.Name ?? Hue.Gray.Name),
+        Enum choice => WriteString(json, choice.ToString().ToLowerInvariant()),
+        StageView view => WriteReference(json, view, views!),
+        IViewTuple => WriteArray(json, PropertiesOf(value).Select(property => property.Value), views),
+        ITuple tuple => WriteArray(json, Enumerable.Range(0, tuple.Length).Select(index => tuple[index]), views),
+        _ => WriteArray(json, (IEnumerable)value, views),
     };
 
-    private static StringBuilder List(StringBuilder json, IEnumerable items, ViewTable? views)
+    /// <summary>Adds the view to the table, and writes its index: <c>{"#":3}</c>.</summary>
+    private static StringBuilder WriteReference(StringBuilder json, StageView view, ViewTable views)
     {
-        var start = json.Append('[').Length;
-        foreach (var item in items) Write(json.Length == start ? json : json.Append(','), item, views);
+        var index = views.Add(view);
+        return json.Append(CultureInfo.InvariantCulture, $"{{\"#\":{index}}}");
+    }
+
+    private static StringBuilder WriteArray(StringBuilder json, IEnumerable items, ViewTable? views)
+    {
+        json.Append('[');
+        var start = json.Length;
+        foreach (var item in items)
+        {
+            if (json.Length > start) json.Append(',');
+            Write(json, item, views);
+        }
+
         return json.Append(']');
     }
 
-    private static StringBuilder Quote(StringBuilder json, string text)
+    private static StringBuilder WriteString(StringBuilder json, string text)
     {
         json.Append('"');
         foreach (var letter in text)

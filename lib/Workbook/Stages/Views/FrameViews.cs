@@ -3,8 +3,11 @@ namespace Workbook.Draw;
 /// <summary>Views beside or below each other. Null members are left out.</summary>
 public sealed record StackView : StageView
 {
-    private StackView(bool isRow, IEnumerable<StageView?> members) =>
-        (IsRow, Members) = (isRow, [.. members.OfType<StageView>()]);
+    private StackView(bool isRow, IEnumerable<StageView?> members)
+    {
+        IsRow = isRow;
+        Members = [.. members.OfType<StageView>()];
+    }
 
     /// <summary>On a phone, a row becomes a column, and a column becomes a row.</summary>
     public bool TurnsOnPhone { get; init; }
@@ -28,10 +31,10 @@ public sealed record StackView : StageView
     private StageView[] Members { get; }
 
     /// <summary>Views from left to right.</summary>
-    public static StackView Row(params IEnumerable<StageView?> members) => new(true, members);
+    public static StackView Row(params IEnumerable<StageView?> members) => new(isRow: true, members);
 
     /// <summary>Views from top to bottom.</summary>
-    public static StackView Column(params IEnumerable<StageView?> members) => new(false, members);
+    public static StackView Column(params IEnumerable<StageView?> members) => new(isRow: false, members);
 }
 
 /// <summary>Room for the messages between two rows of machines. Only a phone needs it.</summary>

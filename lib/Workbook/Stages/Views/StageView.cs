@@ -57,7 +57,7 @@ internal interface IViewTuple;
 /// </summary>
 public readonly record struct Hue
 {
-    private const int DataColors = 6;
+    private const int DataColorCount = 6;
 
     private Hue(string name) => Name = name;
 
@@ -77,10 +77,21 @@ public readonly record struct Hue
     internal string Name { get; }
 
     /// <summary>A data color, gold or gray as <c>#rrggbb</c>, for a plot.</summary>
-    internal string Hex => this == Gold
-        ? "#d99e00"
-        : Palette.Color(int.TryParse(Name, out var number) ? number : DataColors);
+    internal string Hex
+    {
+        get
+        {
+            if (this == Gold) return "#d99e00";
+
+            // In the palette, gray follows the data colors.
+            var paletteIndex = int.TryParse(Name, out var number) ? number : DataColorCount;
+            return Palette.Color(paletteIndex);
+        }
+    }
 
     /// <summary>Blue, orange, violet, teal, pink and olive, from 0 on. Below 0 is gray.</summary>
-    public static implicit operator Hue(int number) => number < 0 ? Gray : new($"{number % DataColors}");
+    public static implicit operator Hue(int number) => number < 0 ? Gray : new($"{number % DataColorCount}");
+
+    /// <summary>The data color with this number; gray for null.</summary>
+    internal static Hue FromNumber(int? number) => number ?? Gray;
 }

@@ -32,7 +32,7 @@ public sealed class LinearizabilityToyTests
 
     [Fact]
     public void No_example_gives_a_challenge_away() => Assert.All(
-        new StagePage(new LinearizabilityToy()).Recordings, recording => Assert.Empty(recording.Run.Met));
+        new StagePage(new LinearizabilityToy()).Recordings, recording => Assert.Empty(recording.Run.MetChallenges));
 
     [Theory]
     [InlineData("Alice write 1 50-50, Bob read 1 60-60", "**One server", "Alice writes 1, Bob reads 1.")]

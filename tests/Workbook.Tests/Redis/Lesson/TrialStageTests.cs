@@ -34,7 +34,7 @@ public sealed class TrialStageTests
     {
         var real = Recording.Load(Repository.FullPath($"data/histories/{name}.txt"));
 
-        var simulated = (RedisTrial)Play(Steps[step]).Booted;
+        var simulated = (RedisTrial)Play(Steps[step]).BootedCluster;
 
         Assert.Equal(Calls(real.History), Calls(simulated.History));
         Assert.Equal(real.JudgeLinearizable().Verdict, simulated.LastCheck!.Verdict);

@@ -55,8 +55,8 @@ public sealed class CheckStageTests
         var name = ShownChecks.Shared.Add(Check(Losses).Play(), GetType().Assembly);
         var question = $"{name}\n50000\nseed 0; 1ms crash s1";
 
-        Assert.Contains("crashed", new LiveStages().Segment(question));
-        Assert.Contains("wb-replay", LiveStages.ReplayOf(question));
+        Assert.Contains("crashed", new LiveStages().PlaySegment(question));
+        Assert.Contains("wb-replay", LiveStages.DrawReplay(question));
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class CheckStageTests
         var schedule = Playback.ChooseSchedule(whole)!;
         var name = ShownChecks.Shared.Add(Check(Losses, runs: 1).Play(), GetType().Assembly);
 
-        var answer = new LiveStages().Segment($"{name} {schedule}\n0\nseed {schedule.Seed}; 1ms crash s1");
+        var answer = new LiveStages().PlaySegment($"{name} {schedule}\n0\nseed {schedule.Seed}; 1ms crash s1");
 
         Assert.Equal(Record(whole, "1ms crash s1").ToSegment().Text, answer);
     }

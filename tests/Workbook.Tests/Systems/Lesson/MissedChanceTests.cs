@@ -24,6 +24,6 @@ public sealed class MissedChanceTests
     {
         var run = StageRecording.Of(Scenarios.Stages[stage], StageScript.Read(script)).Run;
 
-        Assert.Contains(words, Assert.Single(run.Missed, missed => missed.Challenge == challenge).Why);
+        Assert.Contains(words, Assert.Single(run.MissedChances, missed => missed.Challenge == challenge).Why);
     }
 }

@@ -43,6 +43,6 @@ public sealed class ShortChanceTests
     private static List<string> Misses(StageRun run, int place)
     {
         run.PlayTo(run.End);
-        return [.. run.Missed.Where(miss => miss.Challenge == place).Select(miss => miss.Why)];
+        return [.. run.MissedChances.Where(miss => miss.Challenge == place).Select(miss => miss.Why)];
     }
 }

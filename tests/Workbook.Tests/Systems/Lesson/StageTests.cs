@@ -82,13 +82,13 @@ public sealed class StageTests
     {
         var guess = new Guess(question, choices.Split('|'), "Ann");
 
-        Assert.Contains(complaint, Assert.Throws<FormatException>(() => guess.Check(isFirstStep)).Message);
+        Assert.Contains(complaint, Assert.Throws<FormatException>(() => guess.Validate(isFirstStep)).Message);
     }
 
     [Fact]
     public void People_replace_only_whole_words_and_each_needs_a_name()
     {
-        Assert.Equal("Alice's abc1, c10, Bob.", new StagePeople("c1 Alice, c2 Bob").InText("c1's abc1, c10, c2."));
+        Assert.Equal("Alice's abc1, c10, Bob.", new StagePeople("c1 Alice, c2 Bob").InsertNames("c1's abc1, c10, c2."));
         Assert.Contains("“c2” is not", Assert.Throws<FormatException>(() => new StagePeople("c1 Alice, c2")).Message);
     }
 
@@ -120,14 +120,15 @@ public sealed class StageTests
     [Theory, MemberData(nameof(StagesWithMachines)), Slow]
     public void A_run_that_is_continued_is_the_same_as_one_that_is_repeated(string stage)
     {
-        var (script, live) = (StageRules.Opening(All[stage]).Run.Stage.Opening, new LiveStages());
-        var end = (long)JsonNode.Parse(live.Segment($"{All[stage]}\n0\n{script}"))!["end"]!;
+        var (script, live) = (StageRules.Opening(All[stage]).Run.Stage.OpeningScript, new LiveStages());
+        var end = (long)JsonNode.Parse(live.PlaySegment($"{All[stage]}\n0\n{script}"))!["end"]!;
         var question = $"{All[stage]}\n{end + 1}\n{script}";
 
-        var (continued, repeated) = (JsonNode.Parse(live.Segment(question))!, JsonNode.Parse(live.Segment(question))!);
+        var (continued, repeated) =
+            (JsonNode.Parse(live.PlaySegment(question))!, JsonNode.Parse(live.PlaySegment(question))!);
 
         Assert.All(["end", "lines", "flights"], part => Assert.Equal($"{continued[part]}", $"{repeated[part]}"));
-        Assert.Contains("wb-replay", LiveStages.ReplayOf(question));
+        Assert.Contains("wb-replay", LiveStages.DrawReplay(question));
     }
 
     [Fact]
@@ -187,9 +188,9 @@ public sealed class StageTests
     [Fact]
     public void A_question_can_neither_name_another_class_nor_run_for_ever()
     {
-        Assert.Throws<FormatException>(() => new LiveStages().Segment($"{typeof(RaftCluster)}\n0\nseed 1"));
+        Assert.Throws<FormatException>(() => new LiveStages().PlaySegment($"{typeof(RaftCluster)}\n0\nseed 1"));
         Assert.Contains(
-            "\"isOver\":1", new LiveStages().Segment($"{typeof(ElectionStage)}\n{1000.Hours().Ticks}\nseed 1"));
+            "\"isOver\":1", new LiveStages().PlaySegment($"{typeof(ElectionStage)}\n{1000.Hours().Ticks}\nseed 1"));
     }
 
     [Theory]
