@@ -69,7 +69,7 @@ public sealed partial class BuildItTests
             $"{built.Protocol}\n{check}.ClickAtRandom({(Combinations.AreAll ? 200 : 4)})",
             $"{built.Protocol.Replace(built.KeyLine, "")}\n{built.Check}",
             Judge(built.Skeleton, SeedCount().Replace(built.Check, "20")),
-            .. edits.Select(edit => Judge(edit.Edited, edit.Answer == Answer.Safe ? check : built.Check)),
+            .. edits.Select(edit => Judge(edit.EditedText, edit.Answer == Answer.Safe ? check : built.Check)),
         ]);
 
         Assert.All(run.Cells, cell => Assert.True(cell.Outcome == CellOutcome.Succeeded, cell.Text()));

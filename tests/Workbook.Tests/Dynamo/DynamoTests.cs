@@ -184,8 +184,8 @@ public sealed class DynamoTests
     [InlineData("c1: put x 1; get x; put x 3 / c2: put x 2; get x")]
     public void No_run_shows_an_outcome_that_the_model_forbids(string programs)
     {
-        var search = new LitmusSearch(new(LitmusSystem.Named("Dynamo"), LitmusTest.Parse(programs)));
-        var allowed = search.Conceivable.Where(outcome => outcome.Reason is null).Select(outcome => outcome.Text);
+        var search = new LitmusSearch(new(LitmusSystem.FromName("Dynamo"), LitmusTest.Parse(programs)));
+        var allowed = search.CandidateOutcomes.Where(outcome => outcome.Reason is null).Select(outcome => outcome.Text);
 
         Assert.Empty(Enumerable.Range(0, 150).Select(number => search.Play(number).Outcome).Except(allowed));
     }

@@ -31,7 +31,7 @@ public sealed class ForbiddenOutcomeTests
     [MemberData(nameof(Conditions))]
     public void No_run_of_a_classic_test_or_a_random_program_is_forbidden(string name, bool failures, bool wrongClocks)
     {
-        var system = LitmusSystem.Named(name);
+        var system = LitmusSystem.FromName(name);
         var hasTransactions = system.Verbs.Contains(LitmusVerb.Begin);
         var classics = (hasTransactions ? ClassicTest.WithTransactions : ClassicTest.All)
             .Select(test => (Test: LitmusTest.Parse(test.Programs), Runs: Seeds.Count(hasTransactions ? 5 : 12)));
@@ -50,7 +50,7 @@ public sealed class ForbiddenOutcomeTests
                 var number = FirstRun + runs++;
                 if (search.Play(number) is not { Outcome: { } text } run) continue;
                 answered++;
-                var listed = search.Conceivable.FirstOrDefault(outcome => outcome.Text == text);
+                var listed = search.CandidateOutcomes.FirstOrDefault(outcome => outcome.Text == text);
                 Assert.True(
                     (listed is null ? search.Model.WhyForbidden(test, run.Results) : listed.Reason) is null,
                     $"{search.Question}: run {number} of “{test}” shows “{text}”.");

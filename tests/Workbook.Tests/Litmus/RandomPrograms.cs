@@ -16,7 +16,7 @@ internal static class RandomPrograms
         var appends = verbs.Contains(LitmusVerb.Append) && random.Chance(0.5);
         var test = LitmusTest.Parse(string.Join(" / ", Enumerable.Range(1, count).Select(Program)));
         var outcomes = test.Steps.Where(step => step.HasResult)
-            .Aggregate(1, (product, get) => product * test.ValuesOf(get.Key).Count());
+            .Aggregate(1, (product, get) => product * test.ListPossibleValues(get.Key).Count());
         return outcomes is > 1 and <= 100 ? test : ForStore(random, verbs, mixesWrites);
 
         string Program(int number)
@@ -46,7 +46,8 @@ internal static class RandomPrograms
         string Changed(LitmusStep step)
         {
             var read = test.Keys.Where(key =>
-                test.LastRead(key, step, end => end.Verb == LitmusVerb.Abort ? "aborted" : "") is not null).ToList();
+                test.FindLastRead(key, step, end => end.Verb == LitmusVerb.Abort ? "aborted" : "") is not null)
+                    .ToList();
             if (read.Count == 0) return $"{(step.IsWrite ? step with { Value = random.Pick(["1", "2"]) } : step)}";
             var (one, other) = (random.Pick(read), random.Pick(read));
             var condition = random.Pick([$"{one}=0", $"{one}+{other}>0", $"{one}=1 or {other}=2"]);

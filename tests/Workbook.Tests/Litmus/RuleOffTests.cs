@@ -33,9 +33,9 @@ public sealed class RuleOffTests
     public void A_run_without_the_rule_shows_a_forbidden_outcome(
         string system, string rule, string programs, bool failures)
     {
-        var question = new LitmusQuestion(LitmusSystem.Named(system), LitmusTest.Parse(programs));
+        var question = new LitmusQuestion(LitmusSystem.FromName(system), LitmusTest.Parse(programs));
         var search = new LitmusSearch(question with { Without = rule, Failures = failures });
-        var allowed = search.Conceivable.Where(outcome => outcome.Reason is null).Select(outcome => outcome.Text);
+        var allowed = search.CandidateOutcomes.Where(outcome => outcome.Reason is null).Select(outcome => outcome.Text);
 
         Assert.Contains(
             Enumerable.Range(0, 1000).Select(number => search.Play(number).Outcome),
@@ -49,7 +49,7 @@ public sealed class RuleOffTests
 
         Assert.Equal(OutcomeVerdict.NotFound, list["c1 x=0"].Verdict);
         Assert.Equal("not found in 1 run", list.VerdictOn(list["c1 x=0"]));
-        Assert.DoesNotContain("forbid", $"{list} {LitmusSheet.Answer(list, 0).RowsHtml}".ToLowerInvariant());
+        Assert.DoesNotContain("forbid", $"{list} {LitmusSheet.ToAnswer(list, 0).RowsHtml}".ToLowerInvariant());
     });
 
     /// <summary>The head must answer early, and a server before the tail must be read.</summary>

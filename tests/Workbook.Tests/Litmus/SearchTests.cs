@@ -59,7 +59,7 @@ public sealed class SearchTests
     public void GFS_may_repeat_only_records_that_were_appended(string verb, string read, bool isAllowed)
     {
         var test = LitmusTest.Parse($"c1: {verb} x A; {verb} x B; get x; {verb} x C");
-        var model = new LitmusSearch(new(LitmusSystem.Named("GFS"), test) { Failures = true }).Model;
+        var model = new LitmusSearch(new(LitmusSystem.FromName("GFS"), test) { Failures = true }).Model;
 
         Assert.Equal(isAllowed, model.WhyForbidden(test, ["", "", read, ""]) is null);
     }
@@ -83,7 +83,7 @@ public sealed class SearchTests
     public void A_search_that_cannot_settle_stops_at_its_budget()
     {
         var list = WhatCanHappen.On("Spanner", "c1: put x 1; get x / c2: after c1; get x", "WoundWait");
-        Assert.InRange(list.Work, OutcomeList.Budget, 1.1 * OutcomeList.Budget);
+        Assert.InRange(list.Work, OutcomeList.EventBudget, 1.1 * OutcomeList.EventBudget);
         Assert.False(list.IsComplete);
         Assert.EndsWith("With a rule off, the model rules nothing out.", list.Summary, StringComparison.Ordinal);
     }

@@ -26,7 +26,7 @@ public sealed class StoreModelTests
                 if (plain is not null) done.Add(plain);
             }
 
-            return test.Describe(results);
+            return test.DescribeOutcome(results);
         }),
         computes: true);
 
@@ -43,9 +43,9 @@ public sealed class StoreModelTests
     [Fact]
     public void ZooKeepers_model_is_sequential_consistency_with_writes_in_real_time() => AssertSame(
         ConsistencyModel.LinearizableWrites,
-        test => ConsistencyModel.Eventual.Conceivable(test).Select(outcome => outcome.Single().Results)
+        test => ConsistencyModel.Eventual.ListCandidateOutcomes(test).Select(outcome => outcome.Single().Results)
             .Where(results => Flagged(test, results).IsSequentiallyConsistent().Verdict == Verdict.Yes)
-            .Select(test.Describe),
+            .Select(test.DescribeOutcome),
         [LitmusVerb.Sync]);
 
     [Fact, Slow]
@@ -72,7 +72,7 @@ public sealed class StoreModelTests
                 if (!writes.Exists(write => write.Program == step.Program)) values.Add("0");
                 return [.. from start in outcomes from value in step.HasResult ? values : [""]
                     select (string[])[.. start, value]];
-            })).Select(test.Describe),
+            })).Select(test.DescribeOutcome),
         []);
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed class StoreModelTests
             var random = new Rng((ulong)seed);
             var test = RandomPrograms.ForStore(random, verbs ?? Verbs, mixesWrites: true);
             if (computes) test = RandomPrograms.WithFormulas(random, test);
-            var verdicts = model.Conceivable(test)
+            var verdicts = model.ListCandidateOutcomes(test)
                 .ToLookup(outcome => model.WhyForbidden(outcome) is null, outcome => outcome.Key);
             var (allowed, expected) = (verdicts[true].ToHashSet(), oracle(test).ToHashSet());
             allowed.SymmetricExceptWith(expected);
@@ -109,7 +109,7 @@ public sealed class StoreModelTests
     /// Runs the steps one at a time on a single copy, in every order that is permitted.
     /// </summary>
     private static IEnumerable<string> Interleavings(LitmusTest test, Func<LitmusStep, LitmusStep, bool> mustPrecede) =>
-        Orders(test.Steps, mustPrecede).Select(order => test.Describe(
+        Orders(test.Steps, mustPrecede).Select(order => test.DescribeOutcome(
             [.. test.Steps.Select(step => ValueOf(step.Key, order.TakeWhile(other => other != step)))]));
 
     private static IEnumerable<LitmusStep[]> Orders(
@@ -127,7 +127,7 @@ public sealed class StoreModelTests
         LitmusTest test, LitmusStep[] left, LitmusStep[] versions, (LitmusStep Step, LitmusStep[] Known)[] done,
         string[] results)
     {
-        if (left is not [var next, .. var rest]) return [test.Describe(results)];
+        if (left is not [var next, .. var rest]) return [test.DescribeOutcome(results)];
         var known = done.LastOrDefault(other => other.Step.Program == next.Program).Known ?? [];
         if (next.IsWrite)
             return known.Except(versions.TakeWhile(other => other != next)).Any() ? [] : Knowing([.. known, next]);
@@ -146,7 +146,7 @@ public sealed class StoreModelTests
     private static IEnumerable<string> Lagging(
         LitmusTest test, LitmusStep[] log, LitmusStep[] ended, string[] results)
     {
-        if (ended.Length == test.Steps.Count) return [test.Describe(results)];
+        if (ended.Length == test.Steps.Count) return [test.DescribeOutcome(results)];
         var open = test.Steps.Except(ended).ToList();
         return open.Where(next => !open.Exists(other => test.Precedes(other, next))).SelectMany(next =>
         {

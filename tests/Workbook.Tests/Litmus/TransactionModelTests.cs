@@ -72,7 +72,7 @@ public sealed class TransactionModelTests
             // After “begin”, the model also allows an abort that only a bad read would cause.
             if (computes)
                 test = RandomPrograms.WithFormulas(random, LitmusTest.Parse($"{test}".Replace("begin", "try")));
-            var verdicts = model.Conceivable(test)
+            var verdicts = model.ListCandidateOutcomes(test)
                 .ToLookup(outcome => model.WhyForbidden(outcome) is null, outcome => outcome.Key);
             var conceivable = verdicts.SelectMany(group => group);
             var serial = SerialOutcomes(test, [.. test.Transactions], [], new string[test.Steps.Count], isStrict);
@@ -96,7 +96,7 @@ public sealed class TransactionModelTests
     private static IEnumerable<string> SerialOutcomes(
         LitmusTest test, List<LitmusTransaction> left, Dictionary<string, long> store, string[] results, bool isStrict)
     {
-        if (left.Count == 0) yield return test.Describe(results);
+        if (left.Count == 0) yield return test.DescribeOutcome(results);
         foreach (var next in left.Where(
             next => !isStrict || !left.Exists(other => test.Precedes(other.Last, next.Steps[0]))))
         {

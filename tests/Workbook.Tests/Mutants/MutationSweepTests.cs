@@ -34,7 +34,7 @@ public sealed class MutationSweepTests
     [Fact]
     public void Each_mutant_that_is_set_aside_exists_and_has_one_kind_and_reason()
     {
-        var rows = MutationSweep.Rows(LinesOf("set-aside.tsv")).ToList();
+        var rows = MutationSweep.ParseRows(LinesOf("set-aside.tsv")).ToList();
         var existing = Sweeps.SelectMany(
             sweep => sweep.Drawn(0), (sweep, edit) => (sweep.System, MutationSweep.IdOf(edit), edit.Name)).ToHashSet();
 
@@ -62,11 +62,11 @@ public sealed class MutationSweepTests
         Assert.Contains(mutant.Scenarios, scenario => scenario.IsHard || system == "Threads");
         Assert.All(mutant.Scenarios, scenario =>
         {
-            var (schedule, probe) = (Schedule.FromSeed(1), new Probe(switchedOn: null));
+            var (schedule, probe) = (Schedule.FromSeed(1), new Probe(mutantNumber: null));
             var run = mutant.Play(() => scenario.Play(schedule), probe);
             var original = mutant.PlayOriginal(scenario, schedule);
 
-            Assert.Null(probe.Stopped);
+            Assert.Null(probe.StopReason);
             Assert.False(probe.HasReachedEdit);
             Assert.Equal((original!.Run.Events, original.Violation), (run!.Run.Events, run.Violation));
         });

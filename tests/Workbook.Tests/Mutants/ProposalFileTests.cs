@@ -63,7 +63,7 @@ public sealed class ProposalFileTests
     {
         var file = Read("- Term < 3\n+ Term < Last<b>()");
 
-        Assert.Contains("Term &lt; <mark>Last&lt;b&gt;()</mark>)", CodeHtml.DiffOf(file.Proposals.Single()));
+        Assert.Contains("Term &lt; <mark>Last&lt;b&gt;()</mark>)", CodeHtml.WriteDiff(file.Proposals.Single()));
         Assert.Contains("&amp;&amp; Term &lt; <span class=\"cl-number\">3</span>", CodeHtml.Of(file.Excerpts.Single()));
     }
 

@@ -27,7 +27,7 @@ internal sealed class LiveTopics
         "segment" => _stages.PlaySegment(question),
         "replay" => LiveStages.DrawReplay(question),
         "outcomes" => _outcomes.Search(question),
-        "outcome run" => LiveOutcomes.Draw(question),
+        "outcome run" => LiveOutcomes.DrawRun(question),
         "failed run" => FailedRuns.Answer(question),
         _ => throw new FormatException("The library does not know this question: run the cell again."),
     };

@@ -6,17 +6,21 @@ namespace Workbook.Litmus;
 /// One conceivable way in which the programs run: which writes each get sees, and which
 /// transactions abort. All values and conditions follow from that. No model need allow it.
 /// </summary>
+/// <remarks>
+/// Work on memory models calls this a candidate execution. <see cref="ListCandidates"/> tries every
+/// combination of choices, and keeps those that agree with the programs' own conditions.
+/// </remarks>
 internal sealed class Execution
 {
     private const int MaxExecutions = 4096;
 
     /// <summary>The first letter of a record that stands for real time. No key has it.</summary>
-    private const char RealTime = '<';
+    private const char RealTimePrefix = '<';
 
     private readonly ConsistencyModel _model;
-    private readonly LitmusStep[]?[] _sources;
-    private readonly LitmusTransaction[] _aborted;
-    private readonly string?[] _reads;
+    private readonly LitmusStep[]?[] _sourcesByStep;
+    private readonly LitmusTransaction[] _abortedTransactions;
+    private readonly string?[] _readValues;
     private readonly bool[] _isVisited;
     private bool _isCircular;
 
@@ -28,10 +32,13 @@ internal sealed class Execution
     /// <param name="aborted">The transactions that abort.</param>
     private Execution(LitmusTest test, ConsistencyModel model, LitmusStep[]?[] sources, LitmusTransaction[] aborted)
     {
-        (Test, _model, _sources, _aborted) = (test, model, sources, aborted);
-        (_reads, _isVisited) = (new string?[sources.Length], new bool[sources.Length]);
-        Results =
-            [.. test.Steps.Select(step => test.Resolve(step, ResultOf) is null ? LitmusTest.Skipped : ResultOf(step))];
+        Test = test;
+        _model = model;
+        _sourcesByStep = sources;
+        _abortedTransactions = aborted;
+        _readValues = new string?[sources.Length];
+        _isVisited = new bool[sources.Length];
+        Results = [.. test.Steps.Select(step => ShouldSkip(step) ? LitmusTest.Skipped : ResultOf(step))];
     }
 
     public LitmusTest Test { get; }
@@ -40,44 +47,37 @@ internal sealed class Execution
     public string[] Results { get; }
 
     /// <summary>The steps that run.</summary>
-    public IReadOnlyList<LitmusStep> Steps => field ??=
-    [
-        .. Test.Steps.Where(step => !IsSkipped(step) && Test.TransactionOf(step)?.EndsBefore(step, Results) != true),
-    ];
+    public IReadOnlyList<LitmusStep> Steps => field ??= [.. Test.Steps.Where(IsExecuted)];
 
     /// <summary>The gets that run.</summary>
     public IEnumerable<LitmusStep> Gets => Steps.Where(step => step.HasResult);
 
     /// <summary>Whether the conditions agree with the choices that made this execution.</summary>
     private bool IsConsistent => !_isCircular
-        && Test.Steps.Where(step => step.HasResult)
-            .All(get => (_sources[get.Index] is null) == (Test.Resolve(get, ResultOf) is null))
+        && Test.Steps.Where(step => step.HasResult).All(IsSkipConsistent)
         && Gets.All(get => SeenBy(get).All(Steps.Contains) && SeesOwnPut(get))
-        && Test.Transactions.All(transaction =>
-            transaction.RollsBack || transaction.EndsBefore(transaction.Last, Results)
-                ? _aborted.Contains(transaction)
-                : transaction.IsTriedOnce || !_aborted.Contains(transaction));
+        && Test.Transactions.All(IsAbortConsistent);
 
     /// <exception cref="FormatException">There are too many, or a formula fails.</exception>
-    public static IEnumerable<Execution> All(LitmusTest test, ConsistencyModel model)
+    public static IEnumerable<Execution> ListCandidates(LitmusTest test, ConsistencyModel model)
     {
-        var readings = Choices(test.Steps.Select(step => SourcesFor(test, model, step)));
-        var endings = Choices(test.Transactions.Select(bool[] (transaction) =>
-            transaction.RollsBack ? [true] : transaction.MayAbort ? [false, true] : [false]));
-        if (readings.Count * endings.Count > MaxExecutions) throw TooMany();
-        return from ending in endings
-               let aborted = test.Transactions.Where((_, index) => ending[index]).ToArray()
-               from sources in readings
+        var readChoices = ListCombinations(test.Steps.Select(step => ListSourceChoices(test, model, step)));
+        var abortChoices = ListCombinations(test.Transactions.Select(ListAbortChoices));
+        if (readChoices.Count * abortChoices.Count > MaxExecutions) throw CreateTooManyError();
+
+        return from isAborted in abortChoices
+               let aborted = test.Transactions.Where((_, index) => isAborted[index]).ToArray()
+               from sources in readChoices
                let execution = new Execution(test, model, sources, aborted)
                where execution.IsConsistent
                select execution;
     }
 
-    public static FormatException TooMany() =>
+    public static FormatException CreateTooManyError() =>
         new("These programs have too many conceivable outcomes: remove a get or a write.");
 
     /// <summary>The writes that make a get's result; none for the initial value.</summary>
-    public LitmusStep[] SeenBy(LitmusStep get) => _sources[get.Index]!;
+    public LitmusStep[] SeenBy(LitmusStep get) => _sourcesByStep[get.Index]!;
 
     /// <summary>The writes of a key that run.</summary>
     public IEnumerable<LitmusStep> WritesOf(string key) => Steps.Where(step => step.IsWrite && step.Key == key);
@@ -87,18 +87,25 @@ internal sealed class Execution
     /// <summary>
     /// A get in a sentence: <c>c2's “get x” returns 1</c>. It may add who wrote that value.
     /// </summary>
-    public string Returns(LitmusStep get) =>
-        $"{get.Named} returns {(SeenBy(get) is [var write] ? UniqueValueOf(write) : Results[get.Index])}";
+    public string Returns(LitmusStep get)
+    {
+        var value = SeenBy(get) is [var write] ? UniqueValueOf(write) : Results[get.Index];
+        return $"{get.Named} returns {value}";
+    }
 
     /// <summary>A write's value, with its step if the value alone is ambiguous.</summary>
-    public string UniqueValueOf(LitmusStep write) =>
-        WritesOf(write.Key).Select(ValueOf).Append(LitmusTest.Initial).Count(ValueOf(write).Equals) == 1
-            ? ValueOf(write)
-            : $"{ValueOf(write)} (from step {write.Index - Test.StepsOf(write.Program).First().Index + 1} "
-                + $"of {write.Program})";
+    public string UniqueValueOf(LitmusStep write)
+    {
+        var value = ValueOf(write);
+        var valuesOfKey = WritesOf(write.Key).Select(ValueOf).Append(LitmusTest.Initial);
+        if (valuesOfKey.Count(other => other == value) == 1) return value;
+
+        var stepNumber = write.Index - Test.StepsOf(write.Program).First().Index + 1;
+        return $"{value} (from step {stepNumber} of {write.Program})";
+    }
 
     /// <summary>Whether this step of a cycle stands for real time.</summary>
-    public static bool IsRealTime(Precedence step) => step.Key.StartsWith(RealTime);
+    public static bool IsRealTime(Precedence step) => step.Key.StartsWith(RealTimePrefix);
 
     /// <summary>The transactions, as the checker takes them.</summary>
     /// <param name="withRealTime">
@@ -106,71 +113,130 @@ internal sealed class Execution
     /// order more pairs than the programs do. So each such pair gets a record of its own, which the
     /// first one writes and the second one reads.
     /// </param>
-    public TransactionHistory History(bool withRealTime) => new(Test.Transactions.Select(transaction =>
-        new RecordedTransaction(transaction.Name, transaction.Name, 0, 0)
+    public TransactionHistory ToHistory(bool withRealTime) =>
+        new(Test.Transactions.Select(transaction => RecordTransaction(transaction, withRealTime)));
+
+    private RecordedTransaction RecordTransaction(LitmusTransaction transaction, bool withRealTime)
+    {
+        var accesses = transaction.Accesses.Where(Steps.Contains).Select(ToOperation);
+        var realTimeOperations = withRealTime ? ListRealTimeOperations(transaction) : [];
+        var isAborted = _abortedTransactions.Contains(transaction);
+        const int unusedTime = 0;
+        return new(transaction.Name, transaction.Name, unusedTime, unusedTime)
         {
-            Outcome = _aborted.Contains(transaction) ? TransactionOutcome.Aborted : TransactionOutcome.Committed,
-            Operations =
-            [
-                .. transaction.Accesses.Where(Steps.Contains).Select(Recorded),
-                .. withRealTime ? Links(transaction) : [],
-            ],
-        }));
+            Outcome = isAborted ? TransactionOutcome.Aborted : TransactionOutcome.Committed,
+            Operations = [.. accesses, .. realTimeOperations],
+        };
+    }
+
+    /// <summary>The possible answers to the question whether a transaction aborts.</summary>
+    private static bool[] ListAbortChoices(LitmusTransaction transaction)
+    {
+        if (transaction.RollsBack) return [true];
+        return transaction.MayAbort ? [false, true] : [false];
+    }
 
     /// <summary>A get may see any writes but those that always begin after it.</summary>
-    private static LitmusStep[]?[] SourcesFor(LitmusTest test, ConsistencyModel model, LitmusStep step)
+    private static LitmusStep[]?[] ListSourceChoices(LitmusTest test, ConsistencyModel model, LitmusStep step)
     {
         if (!step.HasResult) return [null];
-        LitmusStep[]?[] sources =
-            [.. model.Sources(test, step.Key).Where(writes => !writes.Any(write => test.Precedes(step, write)))];
-        return step.Condition == "" ? sources : [null, .. sources];
+        var sources = model.Sources(test, step.Key)
+            .Where(writes => !writes.Any(write => test.Precedes(step, write)));
+        var mayBeSkipped = step.Condition != "";
+        return mayBeSkipped ? [null, .. sources] : [.. sources];
     }
 
     /// <summary>Every way to pick one item from each list.</summary>
-    private static List<T[]> Choices<T>(IEnumerable<T[]> lists) => lists.Aggregate((List<T[]>)[[]], (picks, items) =>
-        picks.Count * items.Length > MaxExecutions
-            ? throw TooMany()
-            : [.. from picked in picks from item in items select (T[])[.. picked, item]]);
+    private static List<T[]> ListCombinations<T>(IEnumerable<T[]> lists)
+    {
+        List<T[]> combinations = [[]];
+        foreach (var items in lists)
+        {
+            if (combinations.Count * items.Length > MaxExecutions) throw CreateTooManyError();
 
-    private bool IsSkipped(LitmusStep step) => Results[step.Index] == LitmusTest.Skipped;
+            var prefixes = combinations;
+            combinations = [];
+            foreach (var prefix in prefixes)
+            {
+                foreach (var item in items) combinations.Add([.. prefix, item]);
+            }
+        }
+
+        return combinations;
+    }
+
+    private bool ShouldSkip(LitmusStep step) => Test.Resolve(step, ResultOf) is null;
+
+    private bool IsExecuted(LitmusStep step)
+    {
+        if (Results[step.Index] == LitmusTest.Skipped) return false;
+        return Test.TransactionOf(step) is not { } transaction || !transaction.EndsBefore(step, Results);
+    }
+
+    private bool IsSkipConsistent(LitmusStep get)
+    {
+        var isSkipChosen = _sourcesByStep[get.Index] is null;
+        return isSkipChosen == ShouldSkip(get);
+    }
+
+    private bool IsAbortConsistent(LitmusTransaction transaction)
+    {
+        var isAbortChosen = _abortedTransactions.Contains(transaction);
+        var isAbortedByProgram = transaction.RollsBack || transaction.EndsBefore(transaction.Last, Results);
+        if (isAbortedByProgram) return isAbortChosen;
+        return transaction.IsTriedOnce || !isAbortChosen;
+    }
 
     /// <summary>A get sees the last put of its own transaction, if there is one.</summary>
-    private bool SeesOwnPut(LitmusStep get) => WritesOf(get.Key)
-        .LastOrDefault(put => put.Index < get.Index && Test.TransactionOf(put) == Test.TransactionOf(get))
-        is not { } own || SeenBy(get).Contains(own);
+    private bool SeesOwnPut(LitmusStep get)
+    {
+        var ownPut = WritesOf(get.Key)
+            .LastOrDefault(put => put.Index < get.Index && Test.TransactionOf(put) == Test.TransactionOf(get));
+        return ownPut is null || SeenBy(get).Contains(ownPut);
+    }
 
     private string ResultOf(LitmusStep step) => step.Verb switch
     {
-        LitmusVerb.Get => _reads[step.Index] ??= Read(step),
+        LitmusVerb.Get => _readValues[step.Index] ??= EvaluateGet(step),
         LitmusVerb.Abort => LitmusTransaction.Aborted,
-        LitmusVerb.Commit =>
-            _aborted.Contains(Test.TransactionOf(step)) ? LitmusTransaction.Aborted : LitmusTransaction.Committed,
+        LitmusVerb.Commit when _abortedTransactions.Contains(Test.TransactionOf(step)) => LitmusTransaction.Aborted,
+        LitmusVerb.Commit => LitmusTransaction.Committed,
         _ => "",
     };
 
-    private string Read(LitmusStep get)
+    private string EvaluateGet(LitmusStep get)
     {
         // A second visit means that the value depends on itself.
         _isCircular |= _isVisited[get.Index];
         _isVisited[get.Index] = true;
-        return _isCircular || _sources[get.Index] is not { } writes ? LitmusTest.Skipped
-            : writes is [] || writes.Any(write => Test.Resolve(write, ResultOf) is null) ? LitmusTest.Initial
-            : _model.Combine(writes.Select(ValueOf));
+
+        if (_isCircular || _sourcesByStep[get.Index] is not { } writes) return LitmusTest.Skipped;
+        if (writes is [] || writes.Any(ShouldSkip)) return LitmusTest.Initial;
+        return _model.Combine(writes.Select(ValueOf));
     }
 
-    private TransactionOperation Recorded(LitmusStep step) => step.IsWrite
-        ? new(TransactionFunction.Write, step.Key, ValueOf(step))
-        : new(TransactionFunction.Read, step.Key, Results[step.Index])
-        {
-            Writer = SeenBy(step) is [var put] ? Test.TransactionOf(put)!.Name : TransactionOperation.Initially,
-        };
+    private TransactionOperation ToOperation(LitmusStep step)
+    {
+        if (step.IsWrite) return new(TransactionFunction.Write, step.Key, ValueOf(step));
 
-    private IEnumerable<TransactionOperation> Links(LitmusTransaction transaction) =>
-        from first in Test.Transactions.Except(_aborted)
-        from second in Test.Transactions.Except(_aborted)
-        where (first == transaction || second == transaction) && Test.Precedes(first.Last, second.Steps[0])
-        select new TransactionOperation(
-            first == transaction ? TransactionFunction.Write : TransactionFunction.Read,
-            $"{RealTime}{first.Last.Index} {second.Last.Index}",
-            "1");
+        var writer = SeenBy(step) is [var put] ? Test.TransactionOf(put)!.Name : TransactionOperation.Initially;
+        return new(TransactionFunction.Read, step.Key, Results[step.Index]) { Writer = writer };
+    }
+
+    private IEnumerable<TransactionOperation> ListRealTimeOperations(LitmusTransaction transaction)
+    {
+        var committedTransactions = Test.Transactions.Except(_abortedTransactions).ToList();
+        foreach (var first in committedTransactions)
+        {
+            foreach (var second in committedTransactions)
+            {
+                if (first != transaction && second != transaction) continue;
+                if (!Test.Precedes(first.Last, second.Steps[0])) continue;
+
+                var function = first == transaction ? TransactionFunction.Write : TransactionFunction.Read;
+                var key = $"{RealTimePrefix}{first.Last.Index} {second.Last.Index}";
+                yield return new(function, key, "1");
+            }
+        }
+    }
 }

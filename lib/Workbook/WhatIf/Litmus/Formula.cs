@@ -10,16 +10,18 @@ namespace Workbook.Litmus;
 /// <param name="Operands">An operator's two operands; a leaf has none.</param>
 internal sealed partial record Formula(string Token, params Formula[] Operands)
 {
-    /// <summary>The values of a condition.</summary>
-    public const string True = "true", False = "false";
+    // The values of a condition.
+    public const string True = "true";
+    public const string False = "false";
 
-    private const int Longest = 60;
+    private const int MaxLength = 60;
 
-    private static readonly string[] Or = ["or", "||"], And = ["and", "&&"];
+    private static readonly string[] OrOperators = ["or", "||"];
+    private static readonly string[] AndOperators = ["and", "&&"];
     private static readonly string[] Comparisons = ["=", "==", "!=", "<", "<=", ">", ">="];
 
     /// <summary>The operators. A later level binds more tightly.</summary>
-    private static readonly string[][] Levels = [Or, And, Comparisons, ["+", "-"], ["*"]];
+    private static readonly string[][] PrecedenceLevels = [OrOperators, AndOperators, Comparisons, ["+", "-"], ["*"]];
 
     public bool IsComparison => Comparisons.Contains(Token);
 
@@ -30,44 +32,63 @@ internal sealed partial record Formula(string Token, params Formula[] Operands)
     public IEnumerable<string> Names =>
         Parts.Where(part => part.Operands is [] && Number(part.Token) is null).Select(part => part.Token);
 
-    private bool IsLogical => Operands is not [] && (Or.Contains(Token) || And.Contains(Token));
+    private bool IsLogical => Operands is not [] && (OrOperators.Contains(Token) || AndOperators.Contains(Token));
 
     private bool IsCondition => IsComparison || IsLogical;
 
+    /// <summary>A logical operator takes conditions, and every other one takes values.</summary>
+    private bool HasValidOperands => Operands.All(operand => operand.IsCondition == IsLogical);
+
+    /// <summary>
+    /// Parses by recursive descent: each level of precedence reads its operands at the next level.
+    /// </summary>
     /// <exception cref="FormatException">The text is not a formula of that kind.</exception>
     public static Formula Parse(string text, bool isCondition)
     {
-        if (text.Length > Longest)
-            throw new FormatException($"{LitmusParser.Quoted(text)} is too long: write at most {Longest} characters.");
-        var tokens = new Queue<string>(Tokens().Matches(text).Select(token => token.Value));
-        var whole = Read(0);
-        return tokens.Count == 0 && whole.IsCondition == isCondition
-            && whole.Parts.All(part => part.Operands.All(operand => operand.IsCondition == part.IsLogical))
-            ? whole
-            : throw Unreadable();
+        if (text.Length > MaxLength)
+            throw new FormatException($"{LitmusParser.Quote(text)} is too long: write at most {MaxLength} characters.");
 
-        Formula Read(int level)
+        var tokens = new Queue<string>(TokenPattern().Matches(text).Select(token => token.Value));
+        var root = ReadExpression(level: 0);
+        if (tokens.Count > 0 || root.IsCondition != isCondition) throw CreateSyntaxError();
+        if (!root.Parts.All(part => part.HasValidOperands)) throw CreateSyntaxError();
+        return root;
+
+        Formula ReadExpression(int level)
         {
-            if (level == Levels.Length) return Operand();
-            var formula = Read(level + 1);
-            while (tokens.TryPeek(out var next) && Levels[level].Contains(next))
-                formula = new(Next(), formula, Read(level + 1));
+            if (level == PrecedenceLevels.Length) return ReadOperand();
+            var formula = ReadExpression(level + 1);
+            while (tokens.TryPeek(out var next) && PrecedenceLevels[level].Contains(next))
+            {
+                var operatorToken = TakeToken();
+                var right = ReadExpression(level + 1);
+                formula = new(operatorToken, formula, right);
+            }
+
             return formula;
         }
 
-        Formula Operand() => Next() switch
+        Formula ReadOperand()
         {
-            "-" => new("-", new Formula("0"), Operand()),
-            "(" when Read(0) is var inner && Next() == ")" => inner,
-            var word when char.IsAsciiLetterOrDigit(word[0]) => new(LitmusParser.CheckWord(word)),
-            _ => throw Unreadable(),
-        };
+            var token = TakeToken();
+            if (token == "-") return new("-", new Formula("0"), ReadOperand());
+            if (char.IsAsciiLetterOrDigit(token[0])) return new(LitmusParser.CheckWord(token));
+            if (token != "(") throw CreateSyntaxError();
 
-        string Next() => tokens.TryDequeue(out var token) ? token : throw Unreadable();
+            var inner = ReadExpression(level: 0);
+            var closingToken = TakeToken();
+            return closingToken == ")" ? inner : throw CreateSyntaxError();
+        }
 
-        FormatException Unreadable() => new(LitmusParser.Quoted(text) + (isCondition
-            ? " is not a condition: write one like “x=1”, “x+y>=2” or “x!=0 and y<x”."
-            : " is not a value: write one like “1”, “A”, “x+y” or “2*x-1”."));
+        string TakeToken() => tokens.TryDequeue(out var token) ? token : throw CreateSyntaxError();
+
+        FormatException CreateSyntaxError()
+        {
+            var advice = isCondition
+                ? "is not a condition: write one like “x=1”, “x+y>=2” or “x!=0 and y<x”."
+                : "is not a value: write one like “1”, “A”, “x+y” or “2*x-1”.";
+            return new($"{LitmusParser.Quote(text)} {advice}");
+        }
     }
 
     /// <summary>The number that a value stands for; null for any other word.</summary>
@@ -76,42 +97,45 @@ internal sealed partial record Formula(string Token, params Formula[] Operands)
             ? number
             : null;
 
-    public static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+    public static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>The value; null if it needs a name that has none.</summary>
     /// <exception cref="FormatException">It computes with a word, or overflows.</exception>
     public string? Evaluate(Func<string, string?> valueOf)
     {
         if (Operands is []) return Number(Token) is null ? valueOf(Token) : Token;
+
         var left = Operands[0].Evaluate(valueOf);
-        if (And.Contains(Token) ? left != True : Or.Contains(Token) && left == True) return left;
+        if (AndOperators.Contains(Token) && left != True) return left;
+        if (OrOperators.Contains(Token) && left == True) return left;
+
         var right = Operands[1].Evaluate(valueOf);
         if (IsLogical) return right;
         if (left is null || right is null) return null;
         return Token switch
         {
-            "+" => Checked(Operand(left) + Operand(right)),
-            "-" => Checked(Operand(left) - Operand(right)),
-            "*" => Checked(Operand(left) * Operand(right)),
-            "<" => Truth(Operand(left) < Operand(right)),
-            "<=" => Truth(Operand(left) <= Operand(right)),
-            ">" => Truth(Operand(left) > Operand(right)),
-            ">=" => Truth(Operand(left) >= Operand(right)),
-            "!=" => Truth(left != right),
-            _ => Truth(left == right),
+            "+" => FormatResult(ToNumber(left) + ToNumber(right)),
+            "-" => FormatResult(ToNumber(left) - ToNumber(right)),
+            "*" => FormatResult(ToNumber(left) * ToNumber(right)),
+            "<" => FormatBool(ToNumber(left) < ToNumber(right)),
+            "<=" => FormatBool(ToNumber(left) <= ToNumber(right)),
+            ">" => FormatBool(ToNumber(left) > ToNumber(right)),
+            ">=" => FormatBool(ToNumber(left) >= ToNumber(right)),
+            "!=" => FormatBool(left != right),
+            _ => FormatBool(left == right),
         };
 
-        Int128 Operand(string value) => Number(value) ?? throw new FormatException(
-            $"“{Token}” needs numbers, but may get {LitmusParser.Quoted(value)}: "
+        Int128 ToNumber(string value) => Number(value) ?? throw new FormatException(
+            $"“{Token}” needs numbers, but may get {LitmusParser.Quote(value)}: "
             + "use numbers, and keys that hold numbers.");
 
-        static string Checked(Int128 number) => Int128.Abs(number) <= long.MaxValue
-            ? Text((long)number)
+        static string FormatResult(Int128 number) => Int128.Abs(number) <= long.MaxValue
+            ? FormatNumber((long)number)
             : throw new FormatException("A computed value is too large: write smaller numbers.");
 
-        static string Truth(bool holds) => holds ? True : False;
+        static string FormatBool(bool holds) => holds ? True : False;
     }
 
     [GeneratedRegex(@"[A-Za-z0-9]+|[=!<>]=|&&|\|\||\S")]
-    private static partial Regex Tokens();
+    private static partial Regex TokenPattern();
 }

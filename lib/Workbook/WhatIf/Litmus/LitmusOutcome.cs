@@ -27,8 +27,13 @@ public sealed class LitmusOutcome
     private readonly LitmusSearch _search;
     private SpaceTimeDiagram? _picture;
 
-    internal LitmusOutcome(LitmusSearch search, string text, string? reason, Witness? witness = null) =>
-        (_search, Text, Reason, Witness) = (search, text, reason, witness);
+    internal LitmusOutcome(LitmusSearch search, string text, string? reason, Witness? witness = null)
+    {
+        _search = search;
+        Text = text;
+        Reason = reason;
+        Witness = witness;
+    }
 
     /// <summary>
     /// The values that each program reads, in its order: <c>c1 y=0, c2 x=1 y=0</c>.
@@ -44,9 +49,17 @@ public sealed class LitmusOutcome
     public bool IsFound => Witness is not null;
 
     /// <summary>The verdict so far.</summary>
-    public OutcomeVerdict Verdict => IsFound
-        ? Reason is null ? OutcomeVerdict.Happens : OutcomeVerdict.ForbiddenButHappens
-        : Reason is not null && _search.Question.RulesOff is [] ? OutcomeVerdict.Forbidden : OutcomeVerdict.NotFound;
+    public OutcomeVerdict Verdict
+    {
+        get
+        {
+            var isAllowed = Reason is null;
+            if (IsFound) return isAllowed ? OutcomeVerdict.Happens : OutcomeVerdict.ForbiddenButHappens;
+
+            var hasRuleOff = _search.Question.RulesOff.Count > 0;
+            return isAllowed || hasRuleOff ? OutcomeVerdict.NotFound : OutcomeVerdict.Forbidden;
+        }
+    }
 
     /// <summary>The simplest of the runs that have shown it.</summary>
     internal Witness? Witness { get; }
@@ -56,8 +69,12 @@ public sealed class LitmusOutcome
     /// failures, slow links and pauses that the outcome does not need.
     /// </summary>
     /// <exception cref="InvalidOperationException">No run has shown the outcome.</exception>
-    public SpaceTimeDiagram SpaceTime() => _picture ??= LitmusPicture.Of(_search.Simplest(
-        Witness ?? throw new InvalidOperationException($"No run has shown “{Text}”: draw an outcome that happens.")));
+    public SpaceTimeDiagram SpaceTime()
+    {
+        if (Witness is null)
+            throw new InvalidOperationException($"No run has shown “{Text}”: draw an outcome that happens.");
+        return _picture ??= LitmusPicture.Of(_search.Shrink(Witness));
+    }
 
     /// <summary>The same as <see cref="Text"/>.</summary>
     public override string ToString() => Text;

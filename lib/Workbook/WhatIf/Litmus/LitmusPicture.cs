@@ -10,80 +10,107 @@ internal sealed partial class LitmusPicture
     private readonly LitmusRun _run;
     private readonly LitmusTest _test;
     private readonly List<string> _servers;
-    private readonly Dictionary<string, string> _programs;
+    private readonly Dictionary<string, string> _laneByMachine;
 
     private LitmusPicture(LitmusRun run)
     {
-        (_run, _test) = (run, run.Question.Test);
+        _run = run;
+        _test = run.Question.Test;
         _servers = [.. run.Cluster.Run.Nodes.Select(node => node.Id).Except(run.Cluster.Clients).Select(id => id.Name)];
-        _programs = _test.Programs.ToDictionary(program => run.MachineOf(program).Name, Lane);
+        _laneByMachine = _test.Programs.ToDictionary(program => run.MachineOf(program).Name, LaneOf);
     }
 
     public static SpaceTimeDiagram Of(LitmusRun run) => new LitmusPicture(run).Draw();
 
     private SpaceTimeDiagram Draw()
     {
-        var (simulation, shows) = (_run.Cluster.Run, _run.Cluster.Shows);
-        simulation.View = simulation.View with { Nodes = [.. _programs.Keys, .. _servers] };
-        var whole = simulation.SpaceTime(all: shows is not null, shows: shows);
-        var arrows = whole.Arrows.Where(arrow => arrow.Sent >= _run.Begins).Select(arrow =>
-            arrow with { From = Renamed(arrow.From), To = Renamed(arrow.To), Detail = Renamed(arrow.Detail) });
-        var marks = whole.Marks.Where(mark => mark.At >= _run.Begins).Select(mark => mark with
+        var simulation = _run.Cluster.Run;
+        var messageFilter = _run.Cluster.Shows;
+        simulation.View = simulation.View with { Nodes = [.. _laneByMachine.Keys, .. _servers] };
+        var fullDiagram = simulation.SpaceTime(all: messageFilter is not null, shows: messageFilter);
+        var arrows = fullDiagram.Arrows.Where(arrow => arrow.Sent >= _run.StartTime).Select(arrow => arrow with
         {
-            Node = mark.Node is null ? null : Renamed(mark.Node),
-            Label = Renamed(mark.Label),
-            Detail = Renamed(mark.Detail),
+            From = RenameClients(arrow.From),
+            To = RenameClients(arrow.To),
+            Detail = RenameClients(arrow.Detail),
         });
-        var stretches = whole.StateSpans.Select(stretch => stretch with { Nodes = [.. stretch.Nodes.Select(Renamed)] });
-
-        // The first program stands to the left of the servers, so that fewer arrows cross.
-        var lanes = _test.Programs.Select(Lane).ToList();
-        lanes.InsertRange((lanes.Count + 1) / 2, _servers);
-        return new SpaceTimeDiagram(
-            $"{_run.Question.System}: {_run.Outcome}", lanes, arrows, stretches, marks.Concat(Results()))
+        var marks = fullDiagram.Marks.Where(mark => mark.At >= _run.StartTime).Select(mark => mark with
         {
-            Begins = _run.Begins,
+            Node = mark.Node is null ? null : RenameClients(mark.Node),
+            Label = RenameClients(mark.Label),
+            Detail = RenameClients(mark.Detail),
+        });
+        var spans = fullDiagram.StateSpans.Select(span => span with { Nodes = [.. span.Nodes.Select(RenameClients)] });
+
+        // Half of the programs are left of the servers, so that fewer arrows cross.
+        var lanes = _test.Programs.Select(LaneOf).ToList();
+        lanes.InsertRange((lanes.Count + 1) / 2, _servers);
+        var title = $"{_run.Question.System}: {_run.Outcome}";
+        var diagram = new SpaceTimeDiagram(title, lanes, arrows, spans, marks.Concat(MarkResults()))
+        {
+            Begins = _run.StartTime,
             HidesIdle = true,
-            Note = string.Join(' ', Circumstances()),
-        }.Between(_run.Begins, simulation.Now.SinceStart + TimeSpan.FromTicks(1));
+            Note = string.Join(' ', DescribeCircumstances()),
+        };
+        return diagram.Between(_run.StartTime, simulation.Now.SinceStart + TimeSpan.FromTicks(1));
     }
 
-    private string Lane(string program) => _servers.Contains(program) ? $"client {program}" : program;
+    private string LaneOf(string program) => _servers.Contains(program) ? $"client {program}" : program;
 
-    private string Renamed(string text) =>
-        Word().Replace(text, word => _programs.GetValueOrDefault(word.Value, word.Value));
+    private string RenameClients(string text) =>
+        WordPattern().Replace(text, word => _laneByMachine.GetValueOrDefault(word.Value, word.Value));
 
-    private IEnumerable<Mark> Results() =>
-        from step in _test.Steps
-        // Some systems report all steps of a transaction at its end.
-        where step.Verb is not (LitmusVerb.Begin or LitmusVerb.Try)
-            || !_test.StepsOf(step.Program).Any(next => next.Index > step.Index && _run.EndOf(next) == _run.EndOf(step))
-        let result = _run.Results[step.Index]
-        where _test.TransactionOf(step)?.EndsBefore(step, _run.Results) != true
-        let done = _run.Resolved(step)
-        let label = done is null ? $"skips {step with { Condition = "" }}"
-            : step.Verb is LitmusVerb.Commit or LitmusVerb.Abort ? result
-            : _test.HasTransactions && result == LitmusTransaction.Aborted ? $"{done} fails"
-            : step.Verb is LitmusVerb.Begin or LitmusVerb.Try ? "begins"
-            : step.HasResult ? $"{done} → {result}"
-            : step.Verb == LitmusVerb.After ? $"{step.Key} has phoned"
-            : $"{done} is done"
-        select new Mark(Lane(step.Program), _run.EndOf(step), label, MarkKind.Change)
-        {
-            Accent = step.HasResult ? Accent.Strong : default,
-        };
-
-    /// <summary>The twists that the arrows do not show.</summary>
-    private IEnumerable<string> Circumstances()
+    private IEnumerable<Mark> MarkResults()
     {
-        if (_run.Cluster.Note() is { } note) yield return Renamed(note);
-        foreach (var reads in _run.Plan.Twists.OfType<EarlierRead>().GroupBy(read => read.Program, read => read.Key))
+        foreach (var step in _test.Steps)
+        {
+            if (IsLateBegin(step)) continue;
+            if (_test.TransactionOf(step)?.EndsBefore(step, _run.Results) == true) continue;
+
+            yield return new Mark(LaneOf(step.Program), _run.EndTimeOf(step), DescribeResult(step), MarkKind.Change)
+            {
+                Accent = step.HasResult ? Accent.Strong : default,
+            };
+        }
+    }
+
+    /// <summary>Some systems report all steps of a transaction at its end.</summary>
+    private bool IsLateBegin(LitmusStep step)
+    {
+        if (step.Verb is not (LitmusVerb.Begin or LitmusVerb.Try)) return false;
+        var laterSteps = _test.StepsOf(step.Program).Where(other => other.Index > step.Index);
+        return laterSteps.Any(other => _run.EndTimeOf(other) == _run.EndTimeOf(step));
+    }
+
+    private string DescribeResult(LitmusStep step)
+    {
+        if (_run.Resolve(step) is not { } request) return $"skips {step with { Condition = "" }}";
+
+        var result = _run.Results[step.Index];
+        if (step.Verb is LitmusVerb.Commit or LitmusVerb.Abort) return result;
+        if (_test.HasTransactions && result == LitmusTransaction.Aborted) return $"{request} fails";
+        return step.Verb switch
+        {
+            LitmusVerb.Begin or LitmusVerb.Try => "begins",
+            LitmusVerb.Get => $"{request} → {result}",
+            LitmusVerb.After => $"{step.Key} has phoned",
+            _ => $"{request} is done",
+        };
+    }
+
+    /// <summary>The perturbations that the arrows do not show.</summary>
+    private IEnumerable<string> DescribeCircumstances()
+    {
+        if (_run.Cluster.Note() is { } note) yield return RenameClients(note);
+        var keysByProgram = _run.Plan.Perturbations.OfType<EarlierRead>()
+            .GroupBy(read => read.Program, read => read.Key);
+        foreach (var reads in keysByProgram)
             yield return $"{reads.Key} has read {Words.List(reads)} before, which has filled a cache.";
-        var links = _run.Plan.Twists.OfType<SlowLink>()
-            .Select(link => $"from {Renamed(link.From.Name)} to {Renamed(link.To.Name)}").ToList();
+        var links = _run.Plan.Perturbations.OfType<SlowLink>()
+            .Select(link => $"from {RenameClients(link.From.Name)} to {RenameClients(link.To.Name)}").ToList();
         if (links.Count > 0) yield return $"Messages {Words.List(links)} are slow.";
     }
 
     [GeneratedRegex(@"\w+")]
-    private static partial Regex Word();
+    private static partial Regex WordPattern();
 }

@@ -26,11 +26,19 @@ public sealed record LitmusQuestion(LitmusSystem System, LitmusTest Test)
     /// <summary>
     /// The question in a few words: <c>COPS without DependOnGets, with failures</c>.
     /// </summary>
-    public override string ToString() =>
-        $"{System}{(RulesOff is [] ? "" : $" without {Words.List(RulesOff)}")}, {(Failures ? "with" : "no")} failures"
-        + (WrongClocks ? ", with wrong clocks" : "");
+    public override string ToString()
+    {
+        var rules = RulesOff is [] ? "" : $" without {Words.List(RulesOff)}";
+        var failures = Failures ? "with failures" : "no failures";
+        var clocks = WrongClocks ? ", with wrong clocks" : "";
+        return $"{System}{rules}, {failures}{clocks}";
+    }
 
     /// <summary>A record of rules in which only the rules of this question are off.</summary>
-    internal TRules Rules<TRules>() where TRules : class, new() =>
-        RulesOff.Aggregate(new TRules(), (rules, name) => RuleTable<TRules>.Without(name, rules) ?? rules);
+    internal TRules Rules<TRules>() where TRules : class, new()
+    {
+        var rules = new TRules();
+        foreach (var name in RulesOff) rules = RuleTable<TRules>.Without(name, rules) ?? rules;
+        return rules;
+    }
 }

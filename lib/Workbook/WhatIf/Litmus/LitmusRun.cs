@@ -14,11 +14,11 @@ internal sealed class LitmusRun
     private readonly LitmusTest _test;
     private readonly IReadOnlyList<NodeId> _machines;
     private readonly string[] _results;
-    private readonly TimeSpan?[] _ends;
-    private readonly List<LitmusStep> _waiting;
-    private readonly long _earlierMessages;
-    private int _ended;
-    private bool _isUnclear;
+    private readonly TimeSpan?[] _endTimes;
+    private readonly List<LitmusStep> _waitingSteps;
+    private readonly long _messagesBeforeStart;
+    private int _endedSteps;
+    private bool _hasUnclearResult;
 
     /// <summary>Boots the system, and runs the programs to their end.</summary>
     /// <exception cref="SimulationException">
@@ -26,27 +26,31 @@ internal sealed class LitmusRun
     /// </exception>
     public LitmusRun(LitmusQuestion question, RunPlan plan, Schedule schedule)
     {
-        (Question, Plan, _test) = (question, plan, question.Test);
-        (_results, _ends, _waiting) =
-            (new string[_test.Steps.Count], new TimeSpan?[_test.Steps.Count], [.. _test.Steps]);
+        Question = question;
+        Plan = plan;
+        _test = question.Test;
+        _results = new string[_test.Steps.Count];
+        _endTimes = new TimeSpan?[_test.Steps.Count];
+        _waitingSteps = [.. _test.Steps];
         Cluster = question.System.Boot(question, schedule);
-        _machines = plan.Twists.OfType<Placement>().FirstOrDefault()?.Machines ?? Cluster.Clients;
+        _machines = plan.Perturbations.OfType<Placement>().FirstOrDefault()?.Machines ?? Cluster.Clients;
 
         // A broken invariant would end the run before a client sees the harm.
         Run.ForgetInvariants();
         try
         {
-            Prepare();
-            (Begins, _earlierMessages) = (Run.Now.SinceStart, Run.Network.Sent);
+            PrepareCachesAndLinks();
+            StartTime = Run.Now.SinceStart;
+            _messagesBeforeStart = Run.Network.Sent;
             RunPrograms();
         }
         catch (SimulationException) when (question.RulesOff is not [])
         {
             // Without a rule, a server may fail an assertion. Its clients then get no answer.
-            _isUnclear = true;
+            _hasUnclearResult = true;
         }
 
-        Outcome = _isUnclear || _ended < _results.Length ? null : _test.Describe(_results);
+        Outcome = _hasUnclearResult || _endedSteps < _results.Length ? null : _test.DescribeOutcome(_results);
     }
 
     public LitmusQuestion Question { get; }
@@ -56,7 +60,7 @@ internal sealed class LitmusRun
     public LitmusCluster Cluster { get; }
 
     /// <summary>The time at which the programs begin, since the start of the simulation.</summary>
-    public TimeSpan Begins { get; }
+    public TimeSpan StartTime { get; }
 
     /// <summary>
     /// The outcome; null if a step got no clear answer. Such a write may still take effect at any
@@ -67,7 +71,7 @@ internal sealed class LitmusRun
     /// <summary>The result of each step, by its index.</summary>
     public IReadOnlyList<string> Results => _results;
 
-    public Witness Witness => new(Plan, Run.Network.Sent - _earlierMessages);
+    public Witness Witness => new(Plan, Run.Network.Sent - _messagesBeforeStart);
 
     /// <summary>
     /// The cost of this run, in simulated events. It is the same on every machine.
@@ -76,90 +80,102 @@ internal sealed class LitmusRun
 
     private Simulation Run => Cluster.Run;
 
-    public NodeId MachineOf(string program) => _machines[_test.Programs.TakeWhile(other => other != program).Count()];
+    public NodeId MachineOf(string program)
+    {
+        var programIndex = _test.Programs.TakeWhile(other => other != program).Count();
+        return _machines[programIndex];
+    }
 
     /// <summary>The time at which a step got its answer.</summary>
-    public TimeSpan EndOf(LitmusStep step) => _ends[step.Index]!.Value;
+    public TimeSpan EndTimeOf(LitmusStep step) => _endTimes[step.Index]!.Value;
 
     /// <summary>The step with its computed value; null if it is skipped.</summary>
-    public LitmusStep? Resolved(LitmusStep step) => _test.Resolve(step, earlier => _results[earlier.Index]);
+    public LitmusStep? Resolve(LitmusStep step) => _test.Resolve(step, earlier => _results[earlier.Index]);
 
-    private void Prepare()
+    private void PrepareCachesAndLinks()
     {
-        foreach (var read in Plan.Twists.OfType<EarlierRead>())
+        foreach (var read in Plan.Perturbations.OfType<EarlierRead>())
         {
-            var request = Ask(new(0, read.Program, LitmusVerb.Get, read.Key), _ => { });
+            var get = new LitmusStep(Index: 0, read.Program, LitmusVerb.Get, read.Key);
+            var request = SendRequest(get, onAnswer: _ => { });
             Run.RunUntil(() => !request.IsOpen, Question.System.Recovery);
         }
 
-        foreach (var link in Plan.Twists.OfType<SlowLink>())
+        foreach (var link in Plan.Perturbations.OfType<SlowLink>())
             Run.Network.SetDelay(link.From, link.To, Delay.Uniform(link.Delay / 2, link.Delay));
     }
 
     private void RunPrograms()
     {
         BeginReadySteps();
-        for (var before = -1; _ended > before && !IsOver();)
+        while (!IsOver())
         {
-            before = _ended;
+            var endedBefore = _endedSteps;
             Run.RunUntil(IsOver, TimeoutFactor * Question.System.Recovery);
+            if (_endedSteps == endedBefore) return;
         }
 
-        bool IsOver() => _isUnclear || _ended == _results.Length;
+        bool IsOver() => _hasUnclearResult || _endedSteps == _results.Length;
     }
 
     private void BeginReadySteps()
     {
-        while (!_isUnclear && _waiting.Find(IsReady) is { } step)
+        while (!_hasUnclearResult && _waitingSteps.Find(IsReady) is { } step)
         {
-            _waiting.Remove(step);
+            _waitingSteps.Remove(step);
             var pause = TimeSpan.Zero;
-            foreach (var twist in Plan.Twists)
+            foreach (var perturbation in Plan.Perturbations)
             {
-                if (twist is ThinkTime wait && wait.Step == step) pause = wait.Length;
-                if (twist is not Failure failure || failure.Outage.Step != step) continue;
-                After(failure.Outage.Delay, () => failure.Begin(Run));
-                After(failure.Outage.Delay + failure.Outage.Length, () => failure.End(Run));
+                if (perturbation is ThinkTime wait && wait.Step == step) pause = wait.Length;
+                if (perturbation is not Failure failure || failure.Outage.Step != step) continue;
+                RunAfter(failure.Outage.Delay, () => failure.Begin(Run));
+                RunAfter(failure.Outage.Delay + failure.Outage.Length, () => failure.End(Run));
             }
 
-            After(pause, () => Begin(step));
+            RunAfter(pause, () => BeginStep(step));
         }
     }
 
-    private void Begin(LitmusStep step)
+    private void BeginStep(LitmusStep step)
     {
         try
         {
-            if (step.Verb == LitmusVerb.After) End(step, "");
-            else if (Resolved(step) is { } request) Ask(request, result => End(step, result));
-            else End(step, LitmusTest.Skipped);
+            if (step.Verb == LitmusVerb.After) EndStep(step, result: "");
+            else if (Resolve(step) is { } request) SendRequest(request, result => EndStep(step, result));
+            else EndStep(step, LitmusTest.Skipped);
         }
         catch (FormatException)
         {
             // A get has returned a value that no list has, and the program can't compute with it.
-            End(step, null);
+            EndStep(step, result: null);
         }
     }
 
-    private bool IsReady(LitmusStep step) => Plan.Order is { } order
-        ? order[_ended] == step
-        : _test.Steps.All(other => _ends[other.Index] is not null || !_test.Precedes(other, step));
-
-    private void End(LitmusStep step, string? result)
+    private bool IsReady(LitmusStep step)
     {
-        _isUnclear |= result is null;
-        _results[step.Index] = step.Verb == LitmusVerb.Get && result == "" ? LitmusTest.Initial : result ?? "";
-        _ends[step.Index] = Run.Now.SinceStart;
-        _ended++;
+        if (Plan.Order is { } order) return order[_endedSteps] == step;
+        return !_test.Steps.Any(other => _test.Precedes(other, step) && !HasEnded(other));
+    }
+
+    private bool HasEnded(LitmusStep step) => _endTimes[step.Index] is not null;
+
+    private void EndStep(LitmusStep step, string? result)
+    {
+        _hasUnclearResult |= result is null;
+        if (step.Verb == LitmusVerb.Get && result == "") result = LitmusTest.Initial;
+        _results[step.Index] = result ?? "";
+        _endTimes[step.Index] = Run.Now.SinceStart;
+        _endedSteps++;
         BeginReadySteps();
     }
 
-    private void After(TimeSpan delay, Action action) => Run.At(Run.Now.SinceStart + delay, action);
+    private void RunAfter(TimeSpan delay, Action action) => Run.At(Run.Now.SinceStart + delay, action);
 
-    private ClientRequest Ask(LitmusStep step, Action<string?> answered) =>
+    private ClientRequest SendRequest(LitmusStep step, Action<string?> onAnswer) =>
         Run.Ask(new(MachineOf(step.Program), step.Key, async client =>
         {
-            answered(await Cluster.Do(client, step));
+            var result = await Cluster.RunStep(client, step);
+            onAnswer(result);
             return "";
         }));
 }

@@ -10,8 +10,10 @@ internal sealed record Witness(RunPlan Plan, long Messages)
     /// <summary>The run's number in its search, from 0.</summary>
     public int Number { get; init; }
 
-    private (int Failures, int SlowLinks, long Messages) Cost =>
-        (Plan.Twists.Count(twist => twist is Failure), Plan.Twists.Count(twist => twist is SlowLink), Messages);
+    private (int Failures, int SlowLinks, long Messages) Cost => (
+        Plan.Perturbations.OfType<Failure>().Count(),
+        Plan.Perturbations.OfType<SlowLink>().Count(),
+        Messages);
 
     public bool IsSimplerThan(Witness other) => Cost.CompareTo(other.Cost) < 0;
 }
@@ -22,24 +24,29 @@ internal sealed record Witness(RunPlan Plan, long Messages)
 /// </summary>
 internal sealed class LitmusSearch
 {
-    private const int OtherSeeds = 8;
+    private const int ExtraSeedCount = 8;
 
     private readonly List<IReadOnlyList<LitmusStep>> _serialOrders = [];
     private readonly Lazy<RandomPlans> _plans;
 
     public LitmusSearch(LitmusQuestion question)
     {
-        (Question, Model) = (question, question.System.Model(question));
-        _plans = new(() => new RandomPlans(question, question.System.Boot(question, Untraced(0))));
+        Question = question;
+        Model = question.System.Model(question);
+        _plans = new(() => new RandomPlans(question, question.System.Boot(question, CreateUntracedSchedule(seed: 0))));
+
         List<LitmusOutcome> outcomes = [];
-        foreach (var outcome in Model.Conceivable(question.Test))
+        foreach (var outcome in Model.ListCandidateOutcomes(question.Test))
         {
-            outcomes.Add(new(this, outcome.Key, Model.WhyForbidden(outcome)));
-            if (outcomes[^1].Reason is null)
-                _serialOrders.AddRange(outcome.Select(Model.SerialOrder).OfType<IReadOnlyList<LitmusStep>>().Take(1));
+            var reason = Model.WhyForbidden(outcome);
+            outcomes.Add(new(this, outcome.Key, reason));
+            if (reason is not null) continue;
+
+            var serialOrder = outcome.Select(Model.SerialOrder).FirstOrDefault(order => order is not null);
+            if (serialOrder is not null) _serialOrders.Add(serialOrder);
         }
 
-        Conceivable = outcomes;
+        CandidateOutcomes = outcomes;
     }
 
     public LitmusQuestion Question { get; }
@@ -47,30 +54,33 @@ internal sealed class LitmusSearch
     public ConsistencyModel Model { get; }
 
     /// <summary>The outcomes as the model judges them, before any run.</summary>
-    public IReadOnlyList<LitmusOutcome> Conceivable { get; }
+    public IReadOnlyList<LitmusOutcome> CandidateOutcomes { get; }
 
     /// <summary>Makes the run with that number, from 0.</summary>
     public LitmusRun Play(int number) =>
-        Play(number < _serialOrders.Count ? Serial(_serialOrders[number]) : _plans.Value.Draw(number));
+        Play(number < _serialOrders.Count ? PlanSerialRun(_serialOrders[number]) : _plans.Value.DrawPlan(number));
 
     /// <summary>
-    /// Removes every twist that the outcome does not need, and tries a few other seeds for a run
-    /// with fewer messages. The result has a trace.
+    /// Removes every perturbation that the outcome does not need, and tries a few other seeds for a
+    /// run with fewer messages. The result has a trace.
     /// </summary>
-    public LitmusRun Simplest(Witness witness)
+    public LitmusRun Shrink(Witness witness)
     {
         var best = Play(witness.Plan);
-        for (var before = int.MaxValue; best.Plan.Twists.Count < before;)
+        int countBefore;
+        do
         {
-            before = best.Plan.Twists.Count;
-            foreach (var twist in best.Plan.Twists)
+            countBefore = best.Plan.Perturbations.Count;
+            foreach (var perturbation in best.Plan.Perturbations)
             {
-                var run = Play(best.Plan with { Twists = [.. best.Plan.Twists.Where(other => other != twist)] });
+                var others = best.Plan.Perturbations.Where(other => other != perturbation);
+                var run = Play(best.Plan with { Perturbations = [.. others] });
                 if (run.Outcome == best.Outcome) best = run;
             }
         }
+        while (best.Plan.Perturbations.Count < countBefore);
 
-        for (var seed = 1UL; seed <= OtherSeeds; seed++)
+        for (var seed = 1UL; seed <= ExtraSeedCount; seed++)
         {
             var run = Play(best.Plan with { Seed = seed });
             if (run.Outcome == best.Outcome && run.Witness.IsSimplerThan(best.Witness)) best = run;
@@ -79,17 +89,20 @@ internal sealed class LitmusSearch
         return new LitmusRun(Question, best.Plan, Schedule.FromSeed(best.Plan.Seed));
     }
 
-    private static Schedule Untraced(ulong seed) => Schedule.FromSeed(seed) with { Trace = TraceLimit.Off };
+    private static Schedule CreateUntracedSchedule(ulong seed) =>
+        Schedule.FromSeed(seed) with { Trace = TraceLimit.Off };
 
-    private LitmusRun Play(RunPlan plan) => new(Question, plan, Untraced(plan.Seed));
+    private LitmusRun Play(RunPlan plan) => new(Question, plan, CreateUntracedSchedule(plan.Seed));
 
     /// <summary>Each write gets the time to reach every copy before the next step begins.</summary>
-    private RunPlan Serial(IReadOnlyList<LitmusStep> order) => new(0,
-    [
-        .. order.Zip(order.Skip(1)).Where(pair => pair.First.Verb != LitmusVerb.Get)
-            .Select(pair => new ThinkTime(pair.Second, Question.System.Spread)),
-    ])
+    private RunPlan PlanSerialRun(IReadOnlyList<LitmusStep> order)
     {
-        Order = order,
-    };
+        List<Perturbation> pauses = [];
+        foreach (var (step, nextStep) in order.Zip(order.Skip(1)))
+        {
+            if (step.Verb != LitmusVerb.Get) pauses.Add(new ThinkTime(nextStep, Question.System.Spread));
+        }
+
+        return new(Seed: 0, pauses) { Order = order };
+    }
 }

@@ -13,29 +13,28 @@ internal static class LitmusSheet
 
     public static OutcomeSheet Of(OutcomeList list)
     {
-        var (question, test) = (list.Question, list.Question.Test);
-        var programs = test.Programs.Select(name => (name, (IReadOnlyList<string>)[.. test.LinesOf(name)]));
-        return new(
-            new(question.System.Name, question.RulesOff, question.Failures, question.WrongClocks, [.. programs]),
-            Answer(list, MaxPictures),
-            [.. LitmusSystem.All.Select(Choice)]);
+        var question = list.Question;
+        var test = question.Test;
+        var programs = test.Programs.Select(name => (name, LinesOf(test, name)));
+        var formQuestion = new OutcomeQuestion(
+            question.System.Name, question.RulesOff, question.Failures, question.WrongClocks, [.. programs]);
+        var systemOptions = LitmusSystem.All.Select(ToSystemOption);
+        return new(formQuestion, ToAnswer(list, MaxPictures), [.. systemOptions]);
     }
 
     /// <param name="list">The outcomes.</param>
-    /// <param name="pictures">The most runs to draw now.</param>
-    public static OutcomeAnswer Answer(OutcomeList list, int pictures)
+    /// <param name="maxPictures">The most runs to draw now.</param>
+    public static OutcomeAnswer ToAnswer(OutcomeList list, int maxPictures)
     {
-        var drawn = list.Outcomes.Where(outcome => outcome.IsFound).Take(pictures).ToList();
-        return new(
-            [.. list.Outcomes.Select(outcome => Row(list, outcome, drawn.Contains(outcome)))],
-            list.Runs == 0 ? "No run has been made yet." : list.Summary,
-            $"Model: {list.Model}. {list.ModelMeaning}\n{string.Join(' ', list.Notes)}",
-            list.Runs,
-            list.IsSettled,
-            LiveOutcomes.Progress(list));
+        var drawnOutcomes = list.Outcomes.Where(outcome => outcome.IsFound).Take(maxPictures).ToList();
+        var rows = list.Outcomes.Select(outcome => ToRow(list, outcome, drawnOutcomes.Contains(outcome))).ToList();
+        var summary = list.Runs == 0 ? "No run has been made yet." : list.Summary;
+        var notes = string.Join(' ', list.Notes);
+        var model = $"Model: {list.Model}. {list.ModelMeaning}\n{notes}";
+        return new(rows, summary, model, list.Runs, list.IsSettled, LiveOutcomes.FormatProgress(list));
     }
 
-    public static OutcomeRow Row(OutcomeList list, LitmusOutcome outcome, bool isDrawn)
+    public static OutcomeRow ToRow(OutcomeList list, LitmusOutcome outcome, bool isDrawn)
     {
         var mark = outcome.Verdict switch
         {
@@ -44,24 +43,27 @@ internal static class LitmusSheet
             OutcomeVerdict.NotFound => OutcomeMark.Undecided,
             _ => OutcomeMark.Forbidden,
         };
-        return new(outcome.Text, mark, $"{Words.Capital(list.VerdictOn(outcome))}.", list.ReasonFor(outcome) ?? "")
+        var headline = $"{Words.Capital(list.VerdictOn(outcome))}.";
+        return new(outcome.Text, mark, headline, list.ReasonFor(outcome) ?? "")
         {
             Run = outcome.Witness?.Number.ToString(CultureInfo.InvariantCulture) ?? "",
             Picture = isDrawn && outcome.IsFound ? outcome.SpaceTime() : null,
         };
     }
 
-    private static OutcomeSystem Choice(LitmusSystem system) => new(
-        system.Name,
-        [.. system.Rules.Select(rule => (rule, Words.Capital(Words.Spaced(rule))))],
-        system.HasClocks,
+    private static OutcomeSystem ToSystemOption(LitmusSystem system)
+    {
+        var rules = system.Rules.Select(rule => (Name: rule, Words: Words.Capital(Words.Spaced(rule))));
+        List<(string Example, string Hint)> steps =
         [
-            .. system.Verbs.Select(verb => (LitmusParser.ExampleOf(verb), Hint(verb))),
+            .. system.Verbs.Select(verb => (LitmusParser.ExampleOf(verb), HintFor(verb))),
             ("put z x+y", ""),
             ("if x=1 put y 1", "both use values that the client has read"),
-        ]);
+        ];
+        return new(system.Name, [.. rules], system.HasClocks, steps);
+    }
 
-    private static string Hint(LitmusVerb verb) => verb switch
+    private static string HintFor(LitmusVerb verb) => verb switch
     {
         LitmusVerb.After => "waits until c1 has ended",
         LitmusVerb.Begin => "retries after an abort",
@@ -69,6 +71,6 @@ internal static class LitmusSheet
         _ => "",
     };
 
-    private static IEnumerable<string> LinesOf(this LitmusTest test, string program) =>
-        test.StepsOf(program).Select(step => step.ToString());
+    private static IReadOnlyList<string> LinesOf(LitmusTest test, string program) =>
+        [.. test.StepsOf(program).Select(step => step.ToString())];
 }

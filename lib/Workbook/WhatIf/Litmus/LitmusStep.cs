@@ -60,8 +60,11 @@ public sealed record LitmusStep(int Index, string Program, LitmusVerb Verb, stri
     internal string Named => $"{Program}'s “{this}”";
 
     /// <summary>The step as a program writes it: <c>put x 1</c>.</summary>
-    public override string ToString() =>
-        (Condition == "" ? "" : $"if {Condition} ") + $"{Word(Verb)} {Key} {Value}".TrimEnd();
+    public override string ToString()
+    {
+        var action = $"{KeywordOf(Verb)} {Key} {Value}".TrimEnd();
+        return Condition == "" ? action : $"if {Condition} {action}";
+    }
 
-    internal static string Word(LitmusVerb verb) => verb.ToString().ToLowerInvariant();
+    internal static string KeywordOf(LitmusVerb verb) => verb.ToString().ToLowerInvariant();
 }

@@ -12,7 +12,7 @@ public abstract class LitmusSystem
     /// The adapters are named, because shared code may not use a system. A search through all types
     /// would make a browser load every package.
     /// </summary>
-    private static readonly string[] Adapters =
+    private static readonly string[] AdapterTypeNames =
     [
         "Workbook.KeyValue.KeyValueLitmus",
         "Workbook.ChainReplication.ChainLitmus",
@@ -34,7 +34,7 @@ public abstract class LitmusSystem
     /// <summary>The systems. The stores with the strongest models come first.</summary>
     public static IReadOnlyList<LitmusSystem> All { get; } =
     [
-        .. Adapters.Select(name => typeof(LitmusSystem).Assembly.GetType(name, throwOnError: true)!)
+        .. AdapterTypeNames.Select(name => typeof(LitmusSystem).Assembly.GetType(name, throwOnError: true)!)
             .Select(type => (LitmusSystem)Activator.CreateInstance(type)!),
     ];
 
@@ -69,10 +69,10 @@ public abstract class LitmusSystem
 
     /// <summary>The system of that name, in upper or lower case.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
-    public static LitmusSystem Named(string name) =>
+    public static LitmusSystem FromName(string name) =>
         All.FirstOrDefault(system => system.Name.Equals(name.Trim(), StringComparison.OrdinalIgnoreCase))
         ?? throw new ArgumentException(
-            $"There is no system {LitmusParser.Quoted(name)}: "
+            $"There is no system {LitmusParser.Quote(name)}: "
             + $"the systems are {string.Join(", ", All)}.");
 
     /// <summary>The system's name.</summary>
@@ -95,20 +95,21 @@ public abstract class LitmusSystem
     internal virtual void Check(LitmusTest test)
     {
         if (test.Steps.FirstOrDefault(step => !Verbs.Contains(step.Verb)) is not { } step) return;
-        throw new FormatException(
-            $"{Name} has no “{LitmusStep.Word(step.Verb)}”: its steps are {Words.List(Verbs.Select(LitmusStep.Word))}.");
+        var keywords = Words.List(Verbs.Select(LitmusStep.KeywordOf));
+        throw new FormatException($"{Name} has no “{LitmusStep.KeywordOf(step.Verb)}”: its steps are {keywords}.");
     }
 
     /// <summary>Does a step on a client of the engine's key/value stores.</summary>
     private protected static async Task<string?> OnStore(Process process, LitmusStep step)
     {
         var client = (StoreClient)process;
-        var reply = await (step.Verb switch
+        var request = step.Verb switch
         {
             LitmusVerb.Put => client.Put(step.Key, step.Value),
             LitmusVerb.Append => client.Append(step.Key, step.Value),
             _ => client.Get(step.Key),
-        });
+        };
+        var reply = await request;
         return reply.Err == Err.Maybe ? null : reply.Value ?? "";
     }
 }
@@ -117,7 +118,7 @@ public abstract class LitmusSystem
 /// <param name="Run">Its simulation.</param>
 /// <param name="Clients">The machines that may run a program; at least one per program.</param>
 /// <param name="Servers">The machines that may be slow, crash, or be cut off.</param>
-/// <param name="Do">
+/// <param name="RunStep">
 /// Does a step other than <c>after</c> on a client. It returns a get's value, which is empty for a
 /// key that nobody has written. Null means that the client does not know what happened. The step's
 /// value is already computed, and a skipped step is left out.
@@ -126,7 +127,7 @@ internal sealed record LitmusCluster(
     Simulation Run,
     IReadOnlyList<NodeId> Clients,
     IReadOnlyList<NodeId> Servers,
-    Func<Process, LitmusStep, Task<string?>> Do)
+    Func<Process, LitmusStep, Task<string?>> RunStep)
 {
     /// <summary>Whether a read leaves something in a cache that later reads use.</summary>
     public bool HasCaches { get; init; }

@@ -11,7 +11,7 @@ namespace Workbook.Litmus;
 public sealed class LitmusTable : IDisplay
 {
     /// <summary>A cell's search looks for its outcome after each such number of runs.</summary>
-    private const int Slice = 10;
+    private const int RunsPerBatch = 10;
 
     private readonly IReadOnlyList<ClassicTest> _tests;
     private readonly List<Cell[]> _rows;
@@ -20,20 +20,28 @@ public sealed class LitmusTable : IDisplay
     {
         if (runs < 0) throw new ArgumentException($"A cell cannot have {runs} runs: give 0 or more.");
         _tests = transactions ? ClassicTest.WithTransactions : ClassicTest.All;
-        List<(LitmusQuestion Question, string Anomaly)> cells =
-        [
-            .. from wrongClocks in (bool[])[false, true]
-               from system in LitmusSystem.All
-               where system.Verbs.Contains(LitmusVerb.Begin) == transactions
-               where system.HasClocks || !wrongClocks
-               from test in _tests
-               let question = new LitmusQuestion(system, LitmusTest.Parse(test.Programs))
-               select (question with { Failures = failures, WrongClocks = wrongClocks }, test.Anomaly),
-        ];
+        List<(LitmusQuestion Question, string Anomaly)> cells = [];
+        var systems = LitmusSystem.All.Where(system => system.Verbs.Contains(LitmusVerb.Begin) == transactions);
+        foreach (var system in systems) AddRow(system, wrongClocks: false);
+        foreach (var system in systems.Where(system => system.HasClocks)) AddRow(system, wrongClocks: true);
 
         // A few rare anomalies take nearly all the time, so their searches run side by side.
-        var searched = Explore.Measure(cells.Count, at => Cell.Of(cells[at].Question, cells[at].Anomaly, runs));
-        _rows = [.. searched.Chunk(_tests.Count)];
+        var results = Explore.Measure(
+            cells.Count, index => Cell.Of(cells[index].Question, cells[index].Anomaly, runs));
+        _rows = [.. results.Chunk(_tests.Count)];
+
+        void AddRow(LitmusSystem system, bool wrongClocks)
+        {
+            foreach (var test in _tests)
+            {
+                var question = new LitmusQuestion(system, LitmusTest.Parse(test.Programs))
+                {
+                    Failures = failures,
+                    WrongClocks = wrongClocks,
+                };
+                cells.Add((question, test.Anomaly));
+            }
+        }
     }
 
     /// <summary>The stores without transactions against <see cref="ClassicTest.All"/>.</summary>
@@ -42,32 +50,38 @@ public sealed class LitmusTable : IDisplay
     /// </param>
     /// <param name="runs">The most runs for one cell; 0 or more.</param>
     /// <exception cref="ArgumentException">The number is negative.</exception>
-    public static LitmusTable OfStores(bool failures = false, int runs = 2000) => new(false, failures, runs);
+    public static LitmusTable OfStores(bool failures = false, int runs = 2000) =>
+        new(transactions: false, failures, runs);
 
     /// <summary>
     /// The systems with transactions against <see cref="ClassicTest.WithTransactions"/>. A system
     /// that uses clocks has a second row, in which they are wrong.
     /// </summary>
     /// <inheritdoc cref="OfStores"/>
-    public static LitmusTable OfTransactions(bool failures = false, int runs = 2000) => new(true, failures, runs);
+    public static LitmusTable OfTransactions(bool failures = false, int runs = 2000) =>
+        new(transactions: true, failures, runs);
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => Grid(isDrawn: true).ToMimeBundle();
+    public MimeBundle ToMimeBundle() => ToGrid(isDrawn: true).ToMimeBundle();
 
     /// <summary>The table as text.</summary>
-    public override string ToString() => Grid(isDrawn: false).ToString();
+    public override string ToString() => ToGrid(isDrawn: false).ToString();
 
-    private OutcomeGrid Grid(bool isDrawn) => new(
-        [.. _tests.Select(test => (test.Name, test.Programs.Replace(" / ", "\n"), test.Meaning))],
-        [
-            .. from row in _rows
-               let first = row[0].List
-               select new OutcomeGridRow(
-                   first.Question.System.Name + (first.Question.WrongClocks ? ", wrong clocks" : ""),
-                   Words.Capital(first.Model),
-                   string.Join(' ', row.SelectMany(cell => cell.Notes).Distinct()),
-                   [.. row.Select(cell => cell.Rows(isDrawn))]),
-        ]);
+    private OutcomeGrid ToGrid(bool isDrawn)
+    {
+        var columns = _tests.Select(test => (test.Name, test.Programs.Replace(" / ", "\n"), test.Meaning));
+        var rows = _rows.Select(row => ToGridRow(row, isDrawn));
+        return new([.. columns], [.. rows]);
+    }
+
+    private static OutcomeGridRow ToGridRow(Cell[] row, bool isDrawn)
+    {
+        var question = row[0].List.Question;
+        var title = question.System.Name + (question.WrongClocks ? ", wrong clocks" : "");
+        var model = Words.Capital(row[0].List.Model);
+        var notes = string.Join(' ', row.SelectMany(cell => cell.Notes).Distinct());
+        return new(title, model, notes, [.. row.Select(cell => cell.ToRows(isDrawn))]);
+    }
 
     /// <param name="List">The search.</param>
     /// <param name="Anomaly">The outcome that the test looks for.</param>
@@ -79,18 +93,25 @@ public sealed class LitmusTable : IDisplay
         public static Cell Of(LitmusQuestion question, string anomaly, int runs)
         {
             var list = WhatCanHappen.Begin(question);
-            var wanted = Nearest(list.Outcomes.Where(outcome => outcome.Reason is null), anomaly)!.Text;
-            while (!list[wanted].IsFound && list.Runs < runs) list = list.Search(Math.Min(Slice, runs - list.Runs));
+            var target = FindNearest(list.Outcomes.Where(outcome => outcome.Reason is null), anomaly)!.Text;
+            while (!list[target].IsFound && list.Runs < runs)
+                list = list.Search(Math.Min(RunsPerBatch, runs - list.Runs));
             return new(list, list[anomaly]);
         }
 
-        public (OutcomeRow Anomaly, OutcomeRow? Instead) Rows(bool isDrawn) => (
-            LitmusSheet.Row(List, Anomaly, isDrawn),
-            !Anomaly.IsFound && Nearest(List.Outcomes.Where(outcome => outcome.IsFound), Anomaly.Text) is { } other
-                ? LitmusSheet.Row(List, other, isDrawn)
-                : null);
+        public (OutcomeRow Anomaly, OutcomeRow? Instead) ToRows(bool isDrawn)
+        {
+            var anomalyRow = LitmusSheet.ToRow(List, Anomaly, isDrawn);
+            if (Anomaly.IsFound) return (anomalyRow, null);
 
-        private static LitmusOutcome? Nearest(IEnumerable<LitmusOutcome> outcomes, string anomaly) => outcomes.MinBy(
-            outcome => outcome.Text.Split(' ').Zip(anomaly.Split(' ')).Count(pair => pair.First != pair.Second));
+            var nearest = FindNearest(List.Outcomes.Where(outcome => outcome.IsFound), Anomaly.Text);
+            return (anomalyRow, nearest is null ? null : LitmusSheet.ToRow(List, nearest, isDrawn));
+        }
+
+        private static LitmusOutcome? FindNearest(IEnumerable<LitmusOutcome> outcomes, string anomaly) =>
+            outcomes.MinBy(outcome => CountDifferentWords(outcome.Text, anomaly));
+
+        private static int CountDifferentWords(string left, string right) =>
+            left.Split(' ').Zip(right.Split(' ')).Count(pair => pair.First != pair.Second);
     }
 }

@@ -15,8 +15,11 @@ public sealed class LitmusTest
     /// <summary>A get that returns several versions shows them as <c>1|2</c>.</summary>
     internal const char SiblingSeparator = '|';
 
+    /// <summary>By the indexes of two steps. The relation is transitively closed.</summary>
     private readonly bool[,] _precedes;
-    private readonly Formula?[] _conditions, _values;
+
+    private readonly Formula?[] _conditions;
+    private readonly Formula?[] _values;
 
     /// <param name="steps">The steps, program by program.</param>
     internal LitmusTest(IReadOnlyList<LitmusStep> steps)
@@ -25,16 +28,16 @@ public sealed class LitmusTest
         Programs = [.. steps.Select(step => step.Program).Distinct()];
         Keys = [.. steps.Where(step => step.IsWrite || step.Verb == LitmusVerb.Get)
             .Select(step => step.Key).Distinct()];
-        Transactions = LitmusTransaction.In(steps);
+        Transactions = LitmusTransaction.FromSteps(steps);
         _conditions =
             [.. steps.Select(step => step.Condition == "" ? null : Formula.Parse(step.Condition, isCondition: true))];
         _values = [.. steps.Select(step => step.IsWrite ? Formula.Parse(step.Value, isCondition: false) : null)];
         _precedes = new bool[steps.Count, steps.Count];
         foreach (var step in steps) AddPredecessors(step, step);
 
-        void AddPredecessors(LitmusStep step, LitmusStep of)
+        void AddPredecessors(LitmusStep step, LitmusStep via)
         {
-            foreach (var earlier in AwaitedBy(of).Where(earlier => !Precedes(earlier, step)))
+            foreach (var earlier in ListAwaitedSteps(via).Where(earlier => !Precedes(earlier, step)))
             {
                 _precedes[earlier.Index, step.Index] = true;
                 AddPredecessors(step, earlier);
@@ -74,7 +77,7 @@ public sealed class LitmusTest
 
     /// <summary>The programs on one line, as <see cref="Parse"/> reads them.</summary>
     public override string ToString() =>
-        string.Join(" / ", Programs.Select(program => $"{program}: {string.Join("; ", StepsOf(program))}"));
+        string.Join(" / ", Programs.Select(program => $"{program}: " + string.Join("; ", StepsOf(program))));
 
     internal IEnumerable<LitmusStep> StepsOf(string program) => Steps.Where(step => step.Program == program);
 
@@ -88,23 +91,39 @@ public sealed class LitmusTest
 
     /// <summary>An outcome in words: <c>c1 y=0, c2 x=1 y=0</c>.</summary>
     /// <param name="results">The result of each step, by its index.</param>
-    internal string Describe(IReadOnlyList<string> results) => string.Join(", ", Steps
-        .Select(step => (step.Program, Text: TransactionOf(step)?.Shown(step, results)))
-        .Where(part => part.Text is not null)
-        .GroupBy(part => part.Program, part => part.Text)
-        .Select(program => $"{program.Key} {string.Join(' ', program)}"));
+    internal string DescribeOutcome(IReadOnlyList<string> results)
+    {
+        List<string> parts = [];
+        foreach (var program in Programs)
+        {
+            var words = StepsOf(program)
+                .Select(step => TransactionOf(step)?.DescribeResult(step, results))
+                .OfType<string>().ToList();
+            if (words.Count > 0) parts.Add($"{program} {string.Join(' ', words)}");
+        }
+
+        return string.Join(", ", parts);
+    }
 
     /// <summary>
     /// Every value that a key can hold, as the writes that make it: at most one put, and then
     /// appends in any order. The first is the initial value.
     /// </summary>
-    internal IEnumerable<LitmusStep[]> ValuesOf(string key)
+    internal IEnumerable<LitmusStep[]> ListPossibleValues(string key)
     {
         var writes = WritesOf(key).ToLookup(write => write.Verb);
-        return writes[LitmusVerb.Put].Select(put => new[] { put }).Prepend([]).SelectMany(Extended);
+        LitmusStep[] initialValue = [];
+        var putValues = writes[LitmusVerb.Put].Select(put => new[] { put });
+        return putValues.Prepend(initialValue).SelectMany(ExtendByAppends);
 
-        IEnumerable<LitmusStep[]> Extended(LitmusStep[] value) =>
-            writes[LitmusVerb.Append].Except(value).SelectMany(append => Extended([.. value, append])).Prepend(value);
+        IEnumerable<LitmusStep[]> ExtendByAppends(LitmusStep[] value)
+        {
+            yield return value;
+            foreach (var append in writes[LitmusVerb.Append].Except(value))
+            {
+                foreach (var longerValue in ExtendByAppends([.. value, append])) yield return longerValue;
+            }
+        }
     }
 
     internal IEnumerable<Formula> FormulasOf(LitmusStep step) =>
@@ -116,11 +135,13 @@ public sealed class LitmusTest
     /// </summary>
     /// <param name="resultOf">The result of an earlier step of the same program.</param>
     /// <exception cref="FormatException">A formula computes with a word, or overflows.</exception>
-    internal LitmusStep? Resolve(LitmusStep step, Func<LitmusStep, string> resultOf) =>
-        (_conditions[step.Index] is not { } condition || Evaluate(condition, step, resultOf) == Formula.True)
-        && ValueOf(step, resultOf) is { } value
-            ? step with { Condition = "", Value = value }
-            : null;
+    internal LitmusStep? Resolve(LitmusStep step, Func<LitmusStep, string> resultOf)
+    {
+        if (_conditions[step.Index] is { } condition && Evaluate(condition, step, resultOf) != Formula.True)
+            return null;
+        if (ValueOf(step, resultOf) is not { } value) return null;
+        return step with { Condition = "", Value = value };
+    }
 
     /// <summary>The value that a step would write, whatever its condition says.</summary>
     internal string? ValueOf(LitmusStep step, Func<LitmusStep, string> resultOf) =>
@@ -130,18 +151,32 @@ public sealed class LitmusTest
     /// The last value of a key that a program has read before a step; null if there is none. A
     /// program forgets the reads of a transaction that has aborted. Of siblings, it takes the last.
     /// </summary>
-    internal string? LastRead(string key, LitmusStep step, Func<LitmusStep, string> resultOf) => (
-        from get in StepsOf(step.Program).Reverse()
-        where get.HasResult && get.Key == key && get.Index < step.Index
-        let end = TransactionOf(get)!.Last
-        where end == get || resultOf(end.Index < step.Index ? end : get) != LitmusTransaction.Aborted
-        where resultOf(get) != Skipped
-        select resultOf(get).Split(SiblingSeparator)[^1]).FirstOrDefault();
+    internal string? FindLastRead(string key, LitmusStep step, Func<LitmusStep, string> resultOf)
+    {
+        var earlierGets = StepsOf(step.Program).Where(get => get.HasResult && get.Key == key && get.Index < step.Index);
+        foreach (var get in earlierGets.Reverse())
+        {
+            if (IsAborted(get) || resultOf(get) == Skipped) continue;
+            return resultOf(get).Split(SiblingSeparator)[^1];
+        }
+
+        return null;
+
+        bool IsAborted(LitmusStep get)
+        {
+            var transactionEnd = TransactionOf(get)!.Last;
+            if (transactionEnd == get) return false;
+
+            // While the transaction is open, only the get's own result can show an abort.
+            var hasEnded = transactionEnd.Index < step.Index;
+            return resultOf(hasEnded ? transactionEnd : get) == LitmusTransaction.Aborted;
+        }
+    }
 
     private string? Evaluate(Formula formula, LitmusStep step, Func<LitmusStep, string> resultOf) =>
-        formula.Evaluate(name => Keys.Contains(name) ? LastRead(name, step, resultOf) : name);
+        formula.Evaluate(name => Keys.Contains(name) ? FindLastRead(name, step, resultOf) : name);
 
-    private IEnumerable<LitmusStep> AwaitedBy(LitmusStep step) => Steps.Where(other =>
+    private IEnumerable<LitmusStep> ListAwaitedSteps(LitmusStep step) => Steps.Where(other =>
         (other.Program == step.Program && other.Index < step.Index)
         || (step.Verb == LitmusVerb.After && other.Program == step.Key));
 }

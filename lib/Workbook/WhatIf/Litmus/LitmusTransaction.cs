@@ -7,8 +7,9 @@ namespace Workbook.Litmus;
 /// <param name="name">Its name in a sentence: <c>c1</c>, or <c>c1's transaction 2</c>.</param>
 internal sealed class LitmusTransaction(string name, IReadOnlyList<LitmusStep> steps)
 {
-    /// <summary>The results of a transaction's last step.</summary>
-    public const string Committed = "committed", Aborted = "aborted";
+    // The results of a transaction's last step.
+    public const string Committed = "committed";
+    public const string Aborted = "aborted";
 
     private const string Example = "begin; get x; put x x+1; commit";
 
@@ -32,20 +33,27 @@ internal sealed class LitmusTransaction(string name, IReadOnlyList<LitmusStep> s
 
     /// <summary>Splits the programs into transactions.</summary>
     /// <exception cref="FormatException">A transaction is not well formed.</exception>
-    public static List<LitmusTransaction> In(IReadOnlyList<LitmusStep> steps) =>
-    [
-        .. from program in steps.GroupBy(step => step.Program)
-           let parts = Split(program)
-           from part in parts.Index()
-           select new LitmusTransaction(
-               parts.Count == 1 ? program.Key : $"{program.Key}'s transaction {part.Index + 1}", part.Item),
-    ];
+    public static List<LitmusTransaction> FromSteps(IReadOnlyList<LitmusStep> steps)
+    {
+        List<LitmusTransaction> transactions = [];
+        foreach (var program in steps.GroupBy(step => step.Program))
+        {
+            var parts = Split(program);
+            foreach (var (index, part) in parts.Index())
+            {
+                var name = parts.Count == 1 ? program.Key : $"{program.Key}'s transaction {index + 1}";
+                transactions.Add(new(name, part));
+            }
+        }
+
+        return transactions;
+    }
 
     /// <summary>
     /// A step's part of an outcome; null if it has none. The gets of an aborted transaction are
     /// left out, because serializability says nothing about them.
     /// </summary>
-    public string? Shown(LitmusStep step, IReadOnlyList<string> results) => step.Verb switch
+    public string? DescribeResult(LitmusStep step, IReadOnlyList<string> results) => step.Verb switch
     {
         LitmusVerb.Get when !IsAborted(results) && results[step.Index] != LitmusTest.Skipped =>
             $"{step.Key}={results[step.Index]}",
@@ -64,23 +72,27 @@ internal sealed class LitmusTransaction(string name, IReadOnlyList<LitmusStep> s
     private static List<List<LitmusStep>> Split(IEnumerable<LitmusStep> program)
     {
         List<List<LitmusStep>> parts = [];
-        LitmusStep? open = null;
+        LitmusStep? beginStep = null;
         foreach (var step in program)
         {
-            var begins = step.Verb is LitmusVerb.Begin or LitmusVerb.Try;
+            var isBegin = step.Verb is LitmusVerb.Begin or LitmusVerb.Try;
             var mayEnd = step.Verb is LitmusVerb.Commit or LitmusVerb.Abort;
-            var ends = mayEnd && step.Condition == "";
-            if (open is null && mayEnd)
+            var isEnd = mayEnd && step.Condition == "";
+            if (beginStep is null && mayEnd)
                 throw new FormatException($"{step.Named} ends no transaction: write one like “{Example}”.");
-            if (open is not null && !mayEnd && step.Verb is not (LitmusVerb.Get or LitmusVerb.Put))
+            if (beginStep is not null && !mayEnd && step.Verb is not (LitmusVerb.Get or LitmusVerb.Put))
                 throw new FormatException($"{step.Named} cannot be inside a transaction: write “commit” before it.");
-            if (ends && parts[^1].Count == 1)
+            if (isEnd && parts[^1].Count == 1)
                 throw new FormatException($"{step.Named} ends an empty transaction: add a get or a put before it.");
-            if (open is not null) parts[^1].Add(step);
+
+            if (beginStep is not null) parts[^1].Add(step);
             else if (step.Verb != LitmusVerb.After) parts.Add([step]);
-            open = begins ? step : ends ? null : open;
+
+            if (isBegin) beginStep = step;
+            if (isEnd) beginStep = null;
         }
 
-        return open is null ? parts : throw new FormatException($"{open.Named} has no end: add “commit” or “abort”.");
+        if (beginStep is null) return parts;
+        throw new FormatException($"{beginStep.Named} has no end: add “commit” or “abort”.");
     }
 }

@@ -13,9 +13,9 @@ namespace Workbook.Litmus;
 /// </remarks>
 internal sealed class LiveOutcomes
 {
-    private const string NoQuestion = "This is no question about outcomes: load the page again.";
+    private const string BadQuestionMessage = "This is no question about outcomes: load the page again.";
 
-    private (string Question, OutcomeList List)? _last;
+    private (string Question, OutcomeList List)? _lastSearch;
 
     /// <summary>The rows after some more runs, as JSON.</summary>
     /// <param name="text">
@@ -24,56 +24,66 @@ internal sealed class LiveOutcomes
     /// <exception cref="FormatException">The programs cannot be read or run.</exception>
     public string Search(string text)
     {
-        if (text.Split('\n', 3) is not [var runs, var progress, var question]) throw new FormatException(NoQuestion);
-        var list = _last is { } last && last.Question == question && Progress(last.List) == progress
+        if (text.Split('\n', 3) is not [var runs, var progress, var question])
+            throw new FormatException(BadQuestionMessage);
+        var list = _lastSearch is { } last && last.Question == question && FormatProgress(last.List) == progress
             ? last.List
-            : Resume(Begin(question), progress);
-        list = list.Search(Number(runs));
-        _last = (question, list);
-        return LitmusSheet.Answer(list, pictures: 0).ToJson(withRows: true).Text;
+            : Resume(BeginSearch(question), progress);
+        list = list.Search(ParseNumber(runs));
+        _lastSearch = (question, list);
+        return LitmusSheet.ToAnswer(list, maxPictures: 0).ToJson(withRows: true).Text;
     }
 
     /// <summary>The simplest form of one run, drawn, as HTML.</summary>
     /// <param name="text">The run's number, and a question.</param>
     /// <inheritdoc cref="Search"/>
-    public static string Draw(string text) =>
-        text.Split('\n', 2) is [var run, var question]
-        && Begin(question).Resume(0, 0, [Number(run)]).Outcomes.FirstOrDefault(outcome => outcome.IsFound) is { } found
-            ? found.SpaceTime().ToMimeBundle().Html
-            : throw new FormatException(NoQuestion);
+    public static string DrawRun(string text)
+    {
+        if (text.Split('\n', 2) is not [var run, var question]) throw new FormatException(BadQuestionMessage);
+
+        var list = BeginSearch(question).Resume(runs: 0, unanswered: 0, witnesses: [ParseNumber(run)]);
+        var foundOutcome = list.Outcomes.FirstOrDefault(outcome => outcome.IsFound)
+            ?? throw new FormatException(BadQuestionMessage);
+        return foundOutcome.SpaceTime().ToMimeBundle().Html;
+    }
 
     /// <summary>All runs, the unanswered ones, and then the number of each outcome's run.</summary>
-    public static string Progress(OutcomeList list) => string.Join(' ', (int[])
-        [list.Runs, list.Unanswered, .. list.Outcomes.Where(one => one.IsFound).Select(one => one.Witness!.Number)]);
+    public static string FormatProgress(OutcomeList list)
+    {
+        var witnesses = list.Outcomes.Where(outcome => outcome.IsFound).Select(outcome => outcome.Witness!.Number);
+        int[] numbers = [list.Runs, list.Unanswered, .. witnesses];
+        return string.Join(' ', numbers);
+    }
 
     private static OutcomeList Resume(OutcomeList list, string progress) =>
-        progress.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Number).ToArray() switch
+        progress.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(ParseNumber).ToArray() switch
         {
             [] => list,
             [var runs, var unanswered, .. var witnesses] => list.Resume(runs, unanswered, witnesses),
-            _ => throw new FormatException(NoQuestion),
+            _ => throw new FormatException(BadQuestionMessage),
         };
 
-    private static OutcomeList Begin(string question)
+    private static OutcomeList BeginSearch(string question)
     {
-        if (question.Split('\n', 5) is not [var name, var rules, var failures, var clocks, var programs]
-            || LitmusSystem.All.FirstOrDefault(system => system.Name == name) is not { } system
-            || (rules != "" && rules.Split(',').Except(system.Rules).Any())
-            || (clocks == "1" && !system.HasClocks))
-        {
-            throw new FormatException(NoQuestion);
-        }
+        if (question.Split('\n', 5) is not [var name, var rules, var failures, var clocks, var programs])
+            throw new FormatException(BadQuestionMessage);
+
+        var system = LitmusSystem.All.FirstOrDefault(system => system.Name == name)
+            ?? throw new FormatException(BadQuestionMessage);
+        var hasUnknownRule = rules != "" && rules.Split(',').Except(system.Rules).Any();
+        var hasWrongClocks = clocks == "1";
+        if (hasUnknownRule || (hasWrongClocks && !system.HasClocks)) throw new FormatException(BadQuestionMessage);
 
         return WhatCanHappen.Begin(new(system, LitmusTest.Parse(programs))
         {
             Without = rules,
             Failures = failures == "1",
-            WrongClocks = clocks == "1",
+            WrongClocks = hasWrongClocks,
         });
     }
 
-    private static int Number(string text) =>
+    private static int ParseNumber(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new FormatException(NoQuestion);
+            : throw new FormatException(BadQuestionMessage);
 }

@@ -30,12 +30,18 @@ internal enum Ordering
 /// </remarks>
 internal sealed class OrderCheck
 {
+    /// <summary>A step has two numbered moments: its effect, and its end.</summary>
+    private const int MomentsPerStep = 2;
+
     private readonly Execution _execution;
     private readonly Ordering _ordering;
     private readonly List<Fact> _facts;
 
-    /// <summary>For each moment, the set of the moments that must come later, as bits.</summary>
-    private readonly ulong[] _later;
+    /// <summary>
+    /// For each moment, the set of the moments that must come later, as bits. It is always the
+    /// transitive closure of the facts.
+    /// </summary>
+    private readonly ulong[] _successors;
 
     /// <summary>
     /// One moment comes before another. The sentence is made only when it is needed.
@@ -46,13 +52,23 @@ internal sealed class OrderCheck
     /// A write that a get's result does not show. Either a put that the get saw has overwritten it,
     /// or it comes after the get.
     /// </summary>
-    private sealed record Unseen(LitmusStep Write, LitmusStep Get, LitmusStep[] Seen);
+    private sealed record UnseenWrite(LitmusStep Write, LitmusStep Get, LitmusStep[] SeenWrites);
 
-    private OrderCheck(Execution execution, Ordering ordering) =>
-        (_execution, _ordering, _facts, _later) = (execution, ordering, [], new ulong[2 * execution.Test.Steps.Count]);
+    private OrderCheck(Execution execution, Ordering ordering)
+    {
+        _execution = execution;
+        _ordering = ordering;
+        _facts = [];
+        _successors = new ulong[MomentsPerStep * execution.Test.Steps.Count];
+    }
 
-    private OrderCheck(OrderCheck other) => (_execution, _ordering, _facts, _later) =
-        (other._execution, other._ordering, [.. other._facts], [.. other._later]);
+    private OrderCheck(OrderCheck other)
+    {
+        _execution = other._execution;
+        _ordering = other._ordering;
+        _facts = [.. other._facts];
+        _successors = [.. other._successors];
+    }
 
     private LitmusTest Test => _execution.Test;
 
@@ -61,48 +77,56 @@ internal sealed class OrderCheck
     /// <summary>An order that explains the outcome, or else the reason why none does.</summary>
     public static (IReadOnlyList<LitmusStep>? Order, string? Reason) Of(Execution execution, Ordering ordering)
     {
-        var (check, unseen) = (new OrderCheck(execution, ordering), new List<Unseen>());
-        check.AddPrograms();
+        var check = new OrderCheck(execution, ordering);
+        var unseenWrites = new List<UnseenWrite>();
+        check.AddProgramOrder();
         foreach (var get in execution.Gets)
         {
-            var seen = execution.SeenBy(get);
-            check.AddSeen(get, seen);
-            if (ordering != Ordering.AnyOldValue)
-                unseen.AddRange(execution.WritesOf(get.Key).Except(seen).Select(write => new Unseen(write, get, seen)));
+            var seenWrites = execution.SeenBy(get);
+            check.AddSeenWrites(get, seenWrites);
+            if (ordering == Ordering.AnyOldValue) continue;
+            foreach (var write in execution.WritesOf(get.Key).Except(seenWrites))
+                unseenWrites.Add(new(write, get, seenWrites));
         }
 
-        return check.Place(unseen) is { } solved ? (solved.Order(), null) : (null, check.Reason());
+        var solution = check.PlaceWrites(unseenWrites);
+        return solution is null ? (null, check.ExplainFailure()) : (solution.SortSteps(), null);
     }
 
     /// <summary>The moment at which a step takes effect.</summary>
-    private static int Effect(LitmusStep step) => 2 * step.Index;
+    private static int EffectOf(LitmusStep step) => MomentsPerStep * step.Index;
 
     /// <summary>The moment from which no get can miss the step.</summary>
-    private int End(LitmusStep step) => Effect(step) + (_ordering == Ordering.GradualWrites && step.IsWrite ? 1 : 0);
+    private int EndOf(LitmusStep step)
+    {
+        var isGradual = _ordering == Ordering.GradualWrites && step.IsWrite;
+        return isGradual ? EffectOf(step) + 1 : EffectOf(step);
+    }
 
-    private bool IsBefore(int first, int second) => (_later[first] >> second & 1) == 1;
+    private bool IsBefore(int first, int second) => (_successors[first] & (1UL << second)) != 0;
 
-    private void Add(int first, int second, Func<string> sentence)
+    private void AddFact(int first, int second, Func<string> sentence)
     {
         _facts.Add(new(first, second, sentence));
-        var later = _later[second] | 1UL << second;
-        for (var moment = 0; moment < _later.Length; moment++)
+        var successors = _successors[second] | (1UL << second);
+        for (var moment = 0; moment < _successors.Length; moment++)
         {
-            if (moment == first || IsBefore(moment, first)) _later[moment] |= later;
+            if (moment == first || IsBefore(moment, first)) _successors[moment] |= successors;
         }
     }
 
-    private void AddPrograms()
+    private void AddProgramOrder()
     {
         foreach (var first in Test.Steps)
         {
-            if (End(first) != Effect(first)) Add(Effect(first), End(first), () => "");
+            if (EndOf(first) != EffectOf(first)) AddFact(EffectOf(first), EndOf(first), () => "");
             foreach (var second in Test.Steps.Where(second => Test.Precedes(first, second)))
             {
                 if (first.Program == second.Program)
-                    Add(End(first), Effect(second), () => $"{first.Named} comes before its “{second}”.");
+                    AddFact(EndOf(first), EffectOf(second), () => $"{first.Named} comes before its “{second}”.");
                 else if (_ordering != Ordering.StaleReads || GoesToLeader(second))
-                    Add(End(first), Effect(second), () => $"{first.Named} is over before {second.Named} begins.");
+                    AddFact(EndOf(first), EffectOf(second),
+                        () => $"{first.Named} is over before {second.Named} begins.");
             }
         }
 
@@ -110,14 +134,15 @@ internal sealed class OrderCheck
             (step.IsWrite || step.Verb == LitmusVerb.Sync) && _execution.Steps.Contains(step);
     }
 
-    private void AddSeen(LitmusStep get, LitmusStep[] seen)
+    private void AddSeenWrites(LitmusStep get, LitmusStep[] seenWrites)
     {
-        string Returns() => _execution.Returns(get);
-        foreach (var write in seen)
-            Add(Effect(write), Effect(get), () => $"{Returns()}, so it comes after {write.Named}.");
+        string DescribeGet() => _execution.Returns(get);
+        foreach (var write in seenWrites)
+            AddFact(EffectOf(write), EffectOf(get), () => $"{DescribeGet()}, so it comes after {write.Named}.");
         if (_ordering == Ordering.AnyOldValue) return;
-        foreach (var (first, second) in seen.Zip(seen.Skip(1)))
-            Add(Effect(first), Effect(second), () => $"{Returns()}, so {first.Named} comes before {second.Named}.");
+        foreach (var (first, second) in seenWrites.Zip(seenWrites.Skip(1)))
+            AddFact(EffectOf(first), EffectOf(second),
+                () => $"{DescribeGet()}, so {first.Named} comes before {second.Named}.");
     }
 
     /// <summary>
@@ -125,80 +150,93 @@ internal sealed class OrderCheck
     /// both places for the next one.
     /// </summary>
     /// <returns>The facts with every write placed; null if each way ends in a cycle.</returns>
-    private OrderCheck? Place(List<Unseen> open)
+    private OrderCheck? PlaceWrites(List<UnseenWrite> unplacedWrites)
     {
-        while (!HasCycle && (open.Find(CannotBeOverwritten) ?? open.Find(CannotBeLater)) is { } forced)
+        while (!HasCycle)
         {
-            if (CannotBeOverwritten(forced)) AddLater(forced);
-            else AddOverwritten(forced);
-            open.Remove(forced);
+            var forcedWrite = unplacedWrites.Find(CannotBeOverwritten) ?? unplacedWrites.Find(CannotBeLater);
+            if (forcedWrite is null) break;
+
+            if (CannotBeOverwritten(forcedWrite)) PlaceAfterGet(forcedWrite);
+            else PlaceBeforeSeenPut(forcedWrite);
+            unplacedWrites.Remove(forcedWrite);
         }
 
         if (HasCycle) return null;
-        if (open.Count == 0) return this;
-        return new OrderCheck(this).AddLater(open[0]).Place(open[1..])
-            ?? new OrderCheck(this).AddOverwritten(open[0]).Place(open[1..]);
+        if (unplacedWrites.Count == 0) return this;
+        return new OrderCheck(this).PlaceAfterGet(unplacedWrites[0]).PlaceWrites(unplacedWrites[1..])
+            ?? new OrderCheck(this).PlaceBeforeSeenPut(unplacedWrites[0]).PlaceWrites(unplacedWrites[1..]);
     }
 
-    private bool CannotBeOverwritten(Unseen unseen) =>
-        unseen.Seen is not [{ Verb: LitmusVerb.Put } put, ..] || IsBefore(Effect(put), Effect(unseen.Write));
-
-    private bool CannotBeLater(Unseen unseen) =>
-        IsBefore(End(unseen.Write), Effect(unseen.Get)) || IsBefore(Effect(unseen.Write), Effect(unseen.Seen[^1]));
-
-    private OrderCheck AddLater(Unseen unseen)
+    private bool CannotBeOverwritten(UnseenWrite unseen)
     {
-        var (write, get, seen) = unseen;
-        var end = End(write) == Effect(write) ? "" : "the end of ";
-        var newer = seen is [{ Verb: LitmusVerb.Put } put, ..] ? $", which follows “{put}”" : "";
-        Add(Effect(get), End(write),
-            () => $"{_execution.Returns(get)}, so it comes before {end}{write.Named}{newer}.");
-        if (seen is [.., var last])
-            Add(Effect(last), Effect(write),
+        if (unseen.SeenWrites is not [{ Verb: LitmusVerb.Put } put, ..]) return true;
+        return IsBefore(EffectOf(put), EffectOf(unseen.Write));
+    }
+
+    private bool CannotBeLater(UnseenWrite unseen) =>
+        IsBefore(EndOf(unseen.Write), EffectOf(unseen.Get))
+        || IsBefore(EffectOf(unseen.Write), EffectOf(unseen.SeenWrites[^1]));
+
+    private OrderCheck PlaceAfterGet(UnseenWrite unseen)
+    {
+        var (write, get, seenWrites) = unseen;
+        var prefix = EndOf(write) == EffectOf(write) ? "" : "the end of ";
+        var suffix = seenWrites is [{ Verb: LitmusVerb.Put } put, ..] ? $", which follows “{put}”" : "";
+        AddFact(EffectOf(get), EndOf(write),
+            () => $"{_execution.Returns(get)}, so it comes before {prefix}{write.Named}{suffix}.");
+        if (seenWrites is [.., var last])
+            AddFact(EffectOf(last), EffectOf(write),
                 () => $"{_execution.Returns(get)}, so {last.Named} comes before {write.Named}.");
         return this;
     }
 
-    private OrderCheck AddOverwritten(Unseen unseen)
+    private OrderCheck PlaceBeforeSeenPut(UnseenWrite unseen)
     {
-        var (write, get, seen) = unseen;
-        Add(Effect(write), Effect(seen[0]),
-            () => $"{_execution.Returns(get)} after {write.Named}, so {seen[0].Named} is the later write.");
+        var (write, get, seenWrites) = unseen;
+        AddFact(EffectOf(write), EffectOf(seenWrites[0]),
+            () => $"{_execution.Returns(get)} after {write.Named}, so {seenWrites[0].Named} is the later write.");
         return this;
     }
 
     /// <summary>The steps in an order that keeps all facts, and earlier programs first.</summary>
-    private List<LitmusStep> Order()
+    private List<LitmusStep> SortSteps()
     {
-        var (order, left) = (new List<LitmusStep>(), Test.Steps.ToList());
-        while (left.Find(step => !left.Exists(other => IsBefore(Effect(other), Effect(step)))) is { } next)
+        var order = new List<LitmusStep>();
+        var remainingSteps = Test.Steps.ToList();
+        while (remainingSteps.Find(IsReady) is { } next)
         {
             order.Add(next);
-            left.Remove(next);
+            remainingSteps.Remove(next);
         }
 
         return order;
+
+        bool IsReady(LitmusStep step) => !remainingSteps.Exists(other => IsBefore(EffectOf(other), EffectOf(step)));
     }
 
-    private string Reason()
+    private string ExplainFailure()
     {
         if (!HasCycle) return "Every order of the writes contradicts the result of some get.";
-        var cycle = Enumerable.Range(0, _later.Length).Where(moment => IsBefore(moment, moment))
-            .Select(ShortestCycle).MinBy(facts => facts.Count)!;
+        var cycle = Enumerable.Range(0, _successors.Length).Where(moment => IsBefore(moment, moment))
+            .Select(FindShortestCycle).MinBy(facts => facts.Count)!;
         var sentences = cycle.Select(fact => fact.Sentence()).Where(sentence => sentence.Length > 0);
         return $"{string.Join(' ', sentences)} No order of the steps fits all of this.";
     }
 
-    private List<Fact> ShortestCycle(int start)
+    /// <summary>Searches breadth first, from a moment that lies on a cycle.</summary>
+    private List<Fact> FindShortestCycle(int start)
     {
-        var (paths, reached) = (new Queue<List<Fact>>([[]]), new HashSet<int>());
+        var paths = new Queue<List<Fact>>([[]]);
+        var visitedMoments = new HashSet<int>();
         while (true)
         {
             var path = paths.Dequeue();
-            foreach (var fact in _facts.Where(fact => fact.First == (path is [.., var last] ? last.Second : start)))
+            var pathEnd = path is [.., var last] ? last.Second : start;
+            foreach (var fact in _facts.Where(fact => fact.First == pathEnd))
             {
                 if (fact.Second == start) return [.. path, fact];
-                if (reached.Add(fact.Second)) paths.Enqueue([.. path, fact]);
+                if (visitedMoments.Add(fact.Second)) paths.Enqueue([.. path, fact]);
             }
         }
     }

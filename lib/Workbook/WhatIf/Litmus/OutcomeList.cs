@@ -13,17 +13,26 @@ public sealed class OutcomeList : IDisplay
     /// <summary>
     /// The events that a search may simulate: a second or two, or 15 in a browser.
     /// </summary>
-    internal const long Budget = 400_000;
+    internal const long EventBudget = 400_000;
+
+    private const int ReasonWidth = 84;
 
     private readonly LitmusSearch _search;
     private readonly List<LitmusOutcome> _outcomes;
 
-    internal OutcomeList(LitmusSearch search) => (_search, _outcomes) = (search, [.. search.Conceivable]);
+    internal OutcomeList(LitmusSearch search)
+    {
+        _search = search;
+        _outcomes = [.. search.CandidateOutcomes];
+    }
 
     private OutcomeList(OutcomeList earlier)
     {
-        (_search, _outcomes) = (earlier._search, [.. earlier._outcomes]);
-        (Runs, Unanswered, Work) = (earlier.Runs, earlier.Unanswered, earlier.Work);
+        _search = earlier._search;
+        _outcomes = [.. earlier._outcomes];
+        Runs = earlier.Runs;
+        Unanswered = earlier.Unanswered;
+        Work = earlier.Work;
     }
 
     /// <summary>The system, the programs and the conditions.</summary>
@@ -53,7 +62,7 @@ public sealed class OutcomeList : IDisplay
     /// Whether the outcomes that happen are known to be all. That needs every rule, because the
     /// model does not hold without them.
     /// </summary>
-    public bool IsComplete => ModelApplies && !Has(OutcomeVerdict.NotFound) && !MayGrow;
+    public bool IsComplete => ModelApplies && !HasVerdict(OutcomeVerdict.NotFound) && !MayGrow;
 
     /// <summary>
     /// Whether a search has nothing left to find: every allowed outcome has happened, and with a
@@ -66,18 +75,21 @@ public sealed class OutcomeList : IDisplay
     {
         get
         {
-            var (runs, open) = (Words.Count(Runs, "run"), _outcomes.Count(Is(OutcomeVerdict.NotFound)));
+            var runs = Words.Count(Runs, "run");
             if (IsComplete)
                 return $"The list is complete after {runs}: every outcome that the model allows has happened.";
-            var broken = _outcomes.Count(Is(OutcomeVerdict.ForbiddenButHappens));
-            var (missing, more) = (Words.Count(open, "outcome"),
-                MayGrow ? " More runs may add outcomes in which an append takes effect several times." : "");
-            if (broken > 0)
+
+            var missingCount = CountOutcomes(OutcomeVerdict.NotFound);
+            var violationCount = CountOutcomes(OutcomeVerdict.ForbiddenButHappens);
+            var missing = Words.Count(missingCount, "outcome");
+            var growthNote =
+                MayGrow ? " More runs may add outcomes in which an append takes effect several times." : "";
+            if (violationCount > 0)
                 return $"The system breaks its model, {Model}: {runs} showed "
-                    + $"{Words.Count(broken, "outcome")} that it does not allow.{more}";
-            if (open == 0) return $"Every outcome in the list has happened after {runs}.{more}";
+                    + $"{Words.Count(violationCount, "outcome")} that it does not allow.{growthNote}";
+            if (missingCount == 0) return $"Every outcome in the list has happened after {runs}.{growthNote}";
             return ModelApplies
-                ? $"The list is open: the model allows {missing} that {runs} did not show.{more}"
+                ? $"The list is open: the model allows {missing} that {runs} did not show.{growthNote}"
                 : $"The list is open: {runs} did not show {missing}. With a rule off, the model rules nothing out.";
         }
     }
@@ -102,7 +114,7 @@ public sealed class OutcomeList : IDisplay
     /// <summary>The cost of the runs so far, in simulated events.</summary>
     internal long Work { get; private set; }
 
-    private bool ModelApplies => Question.RulesOff is [] && !Has(OutcomeVerdict.ForbiddenButHappens);
+    private bool ModelApplies => Question.RulesOff is [] && !HasVerdict(OutcomeVerdict.ForbiddenButHappens);
 
     /// <summary>Whether a repeated append could still add an outcome.</summary>
     private bool MayGrow => Question.Test.HasAppends && (_search.Model.RepeatsAppends || !ModelApplies);
@@ -111,7 +123,7 @@ public sealed class OutcomeList : IDisplay
     /// <exception cref="ArgumentException">The list has no such outcome.</exception>
     public LitmusOutcome this[string text] => _outcomes.Find(outcome => outcome.Text == text)
         ?? throw new ArgumentException(
-            $"There is no outcome {LitmusParser.Quoted(text)}: write one like “{_outcomes[0]}”.");
+            $"There is no outcome {LitmusParser.Quote(text)}: write one like “{_outcomes[0]}”.");
 
     /// <summary>
     /// Goes on with the next runs, and stops early once <see cref="IsSettled"/> holds. Several
@@ -126,9 +138,10 @@ public sealed class OutcomeList : IDisplay
     {
         if (runs < 0) throw new ArgumentException($"A search cannot make {runs} runs: give 0 or more.");
         var list = new OutcomeList(this);
-        while (!list.IsSettled && (runs is null ? list.Work - Work < Budget : list.Runs - Runs < runs))
-            list.Add(_search.Play(list.Runs));
+        while (!list.IsSettled && HasBudgetLeft()) list.AddRun(_search.Play(list.Runs));
         return list;
+
+        bool HasBudgetLeft() => runs is null ? list.Work - Work < EventBudget : list.Runs - Runs < runs;
     }
 
     /// <summary>
@@ -137,7 +150,8 @@ public sealed class OutcomeList : IDisplay
     public string VerdictOn(LitmusOutcome outcome) => outcome.Verdict switch
     {
         OutcomeVerdict.Happens => "happens",
-        OutcomeVerdict.NotFound => $"{(ModelApplies ? "allowed, but " : "")}not found in {Words.Count(Runs, "run")}",
+        OutcomeVerdict.NotFound when ModelApplies => $"allowed, but not found in {Words.Count(Runs, "run")}",
+        OutcomeVerdict.NotFound => $"not found in {Words.Count(Runs, "run")}",
         OutcomeVerdict.Forbidden => "forbidden",
         _ => "happens, and breaks the model",
     };
@@ -155,7 +169,8 @@ public sealed class OutcomeList : IDisplay
         foreach (var outcome in _outcomes)
         {
             lines.Add($"{outcome.Text.PadRight(width)}  {VerdictOn(outcome)}");
-            if (ReasonFor(outcome) is { } reason) lines.AddRange(Words.Wrap(reason, 84).Select(line => $"    {line}"));
+            if (ReasonFor(outcome) is { } reason)
+                lines.AddRange(Words.Wrap(reason, ReasonWidth).Select(line => $"    {line}"));
         }
 
         return string.Join('\n', [.. lines, Summary, $"Model: {Model}.", .. Notes]);
@@ -173,18 +188,19 @@ public sealed class OutcomeList : IDisplay
         foreach (var number in witnesses)
         {
             list.Runs = number;
-            list.Add(_search.Play(number));
+            list.AddRun(_search.Play(number));
         }
 
-        (list.Runs, list.Unanswered) = (runs, unanswered);
+        list.Runs = runs;
+        list.Unanswered = unanswered;
         return list;
     }
 
-    private static Func<LitmusOutcome, bool> Is(OutcomeVerdict verdict) => outcome => outcome.Verdict == verdict;
+    private int CountOutcomes(OutcomeVerdict verdict) => _outcomes.Count(outcome => outcome.Verdict == verdict);
 
-    private bool Has(OutcomeVerdict verdict) => _outcomes.Any(Is(verdict));
+    private bool HasVerdict(OutcomeVerdict verdict) => _outcomes.Exists(outcome => outcome.Verdict == verdict);
 
-    private void Add(LitmusRun run)
+    private void AddRun(LitmusRun run)
     {
         Runs++;
         Work += run.Work;
@@ -195,10 +211,10 @@ public sealed class OutcomeList : IDisplay
         }
 
         var witness = run.Witness with { Number = Runs - 1 };
-        var place = _outcomes.FindIndex(outcome => outcome.Text == text);
-        if (place < 0)
+        var index = _outcomes.FindIndex(outcome => outcome.Text == text);
+        if (index < 0)
             _outcomes.Add(new(_search, text, _search.Model.WhyForbidden(Question.Test, run.Results), witness));
-        else if (_outcomes[place].Witness is not { } known || witness.IsSimplerThan(known))
-            _outcomes[place] = new(_search, text, _outcomes[place].Reason, witness);
+        else if (_outcomes[index].Witness is not { } oldWitness || witness.IsSimplerThan(oldWitness))
+            _outcomes[index] = new(_search, text, _outcomes[index].Reason, witness);
     }
 }

@@ -4,8 +4,8 @@ namespace Workbook.Litmus;
 
 /// <summary>All choices that make one run of a litmus test.</summary>
 /// <param name="Seed">The seed of the simulation.</param>
-/// <param name="Twists">The ways in which the run differs from a plain one.</param>
-internal sealed record RunPlan(ulong Seed, IReadOnlyList<Twist> Twists)
+/// <param name="Perturbations">The ways in which the run differs from a plain one.</param>
+internal sealed record RunPlan(ulong Seed, IReadOnlyList<Perturbation> Perturbations)
 {
     /// <summary>
     /// The steps run one at a time in this order; null lets all programs run at once.
@@ -16,19 +16,19 @@ internal sealed record RunPlan(ulong Seed, IReadOnlyList<Twist> Twists)
 /// <summary>
 /// One way in which a run differs from a plain one. A plan works without any of them.
 /// </summary>
-internal abstract record Twist;
+internal abstract record Perturbation;
 
 /// <summary>The programs run on these machines, and not on the first ones.</summary>
-internal sealed record Placement(IReadOnlyList<NodeId> Machines) : Twist;
+internal sealed record Placement(IReadOnlyList<NodeId> Machines) : Perturbation;
 
 /// <summary>A program's machine has read a key before the test, which fills its caches.</summary>
-internal sealed record EarlierRead(string Program, string Key) : Twist;
+internal sealed record EarlierRead(string Program, string Key) : Perturbation;
 
 /// <summary>A link is slow in one direction for the whole run.</summary>
-internal sealed record SlowLink(NodeId From, NodeId To, TimeSpan Delay) : Twist;
+internal sealed record SlowLink(NodeId From, NodeId To, TimeSpan Delay) : Perturbation;
 
 /// <summary>A program waits before a step.</summary>
-internal sealed record ThinkTime(LitmusStep Step, TimeSpan Length) : Twist;
+internal sealed record ThinkTime(LitmusStep Step, TimeSpan Length) : Perturbation;
 
 /// <summary>When a failure happens.</summary>
 /// <param name="Step">The step whose turn starts the clock, before its pause.</param>
@@ -37,7 +37,7 @@ internal sealed record ThinkTime(LitmusStep Step, TimeSpan Length) : Twist;
 internal sealed record Outage(LitmusStep Step, TimeSpan Delay, TimeSpan Length);
 
 /// <summary>Something fails for a while.</summary>
-internal abstract record Failure(Outage Outage) : Twist
+internal abstract record Failure(Outage Outage) : Perturbation
 {
     public abstract void Begin(Simulation run);
 

@@ -19,31 +19,38 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
     public override IReadOnlyList<LitmusStep>? SerialOrder(Execution execution)
     {
         var test = execution.Test;
-        if (test.Transactions.Any(tried => !tried.RollsBack && tried.IsAborted(execution.Results))) return null;
-        var serial = execution.History(withRealTime: true).IsSerializable();
-        if (serial.Verdict != Verdict.Yes) return null;
+        if (test.Transactions.Any(transaction => !transaction.RollsBack && transaction.IsAborted(execution.Results)))
+            return null;
+        var result = execution.ToHistory(withRealTime: true).IsSerializable();
+        if (result.Verdict != Verdict.Yes) return null;
 
         // The checker's order lacks the waits, and the transactions that roll back.
-        var committed = serial.Order.SelectMany(done => test.Transactions.First(one => one.Name == done.Name).Steps);
-        return [.. committed.Concat(test.Steps).SelectMany(WithEarlierSteps).Distinct()];
+        var committedSteps = result.Order.SelectMany(transaction => FindSteps(transaction.Name));
+        return [.. committedSteps.Concat(test.Steps).SelectMany(WithEarlierSteps).Distinct()];
+
+        IEnumerable<LitmusStep> FindSteps(string transactionName) =>
+            test.Transactions.First(transaction => transaction.Name == transactionName).Steps;
+
+        int CountPredecessors(LitmusStep step) => test.Steps.Count(other => test.Precedes(other, step));
 
         IEnumerable<LitmusStep> WithEarlierSteps(LitmusStep step) =>
-            test.Steps.Where(earlier => test.Precedes(earlier, step))
-                .OrderBy(earlier => test.Steps.Count(other => test.Precedes(other, earlier)))
-                .Append(step);
+            test.Steps.Where(earlier => test.Precedes(earlier, step)).OrderBy(CountPredecessors).Append(step);
     }
 
     public override string? Objection(Execution execution)
     {
-        var seen = execution.History(withRealTime: false).IsSerializable();
-        if (seen.Verdict == Verdict.No) return $"{seen.Headline} ({seen.Anomaly}). {seen.Reason}";
+        var result = execution.ToHistory(withRealTime: false).IsSerializable();
+        if (result.Verdict == Verdict.No) return $"{result.Headline} ({result.Anomaly}). {result.Reason}";
         if (!isStrict) return null;
-        seen = execution.History(withRealTime: true).IsSerializable();
-        if (seen.Verdict != Verdict.No) return null;
-        var sentences = seen.Cycle.Select(step => Execution.IsRealTime(step)
+
+        result = execution.ToHistory(withRealTime: true).IsSerializable();
+        if (result.Verdict != Verdict.No) return null;
+
+        var sentences = result.Cycle.Select(step => Execution.IsRealTime(step)
             ? $"{step.First.Name} is over before {step.Second.Name} begins."
             : step.Reason);
-        var headline = seen.Cycle.Count == 2 && seen.Cycle.Any(step => step.Kind == PrecedenceKind.ReadWrite)
+        var isStaleRead = result.Cycle.Count == 2 && result.Cycle.Any(step => step.Kind == PrecedenceKind.ReadWrite);
+        var headline = isStaleRead
             ? "A transaction misses a write that was already done (stale read)."
             : "No serial order agrees with real time.";
         return string.Join(' ', sentences.Prepend(headline));

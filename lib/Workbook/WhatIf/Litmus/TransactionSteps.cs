@@ -16,32 +16,42 @@ internal sealed class TransactionSteps(TransactionSystem system, LitmusTest test
         [.. test.Steps.Select(_ => new TaskCompletionSource<LitmusStep?>())];
     private readonly TaskCompletionSource<string>[] _answers =
         [.. test.Steps.Select(_ => new TaskCompletionSource<string>())];
-    private readonly Dictionary<LitmusTransaction, Task<string?>> _running = [];
+    private readonly Dictionary<LitmusTransaction, Task<string?>> _taskByTransaction = [];
 
-    /// <inheritdoc cref="LitmusCluster.Do"/>
+    /// <inheritdoc cref="LitmusCluster.RunStep"/>
     public async Task<string?> Do(Process client, LitmusStep step)
     {
-        var (transaction, answer) = (test.TransactionOf(step)!, _answers[step.Index].Task);
-        for (var index = transaction.Steps[0].Index; index <= step.Index; index++)
-            _turns[index].TrySetResult(index == step.Index ? step : null);
-        if (!_running.TryGetValue(transaction, out var running))
-            _running[transaction] = running = Run(client, transaction);
-        await Task.WhenAny((Task)answer, running);
-        return answer.IsCompleted ? await answer : await running;
+        var transaction = test.TransactionOf(step)!;
+        var answer = _answers[step.Index].Task;
+
+        // An earlier step that has not had its turn by now was skipped.
+        for (var index = transaction.Steps[0].Index; index < step.Index; index++) _turns[index].TrySetResult(null);
+        _turns[step.Index].TrySetResult(step);
+
+        if (!_taskByTransaction.TryGetValue(transaction, out var transactionTask))
+        {
+            transactionTask = RunTransaction(client, transaction);
+            _taskByTransaction[transaction] = transactionTask;
+        }
+
+        await Task.WhenAny((Task)answer, transactionTask);
+        return answer.IsCompleted ? await answer : await transactionTask;
     }
 
     /// <returns>
     /// The result of all steps that have none yet; null if the run has no outcome.
     /// </returns>
-    private async Task<string?> Run(Process client, LitmusTransaction transaction)
+    private async Task<string?> RunTransaction(Process client, LitmusTransaction transaction)
     {
-        var (attempts, last) = (0, "");
+        var attempts = 0;
+        var lastResult = "";
         try
         {
-            for (var left = transaction.IsTriedOnce ? 1 : MaxAttempts; left > 0; left--)
+            for (var attemptsLeft = transaction.IsTriedOnce ? 1 : MaxAttempts; attemptsLeft > 0; attemptsLeft--)
             {
-                if (await system.Transact(client, transaction, Code) is not { } isCommitted) return null;
-                if (isCommitted) return last;
+                var isCommitted = await system.Transact(client, transaction, RunBody);
+                if (isCommitted is null) return null;
+                if (isCommitted.Value) return lastResult;
             }
 
             return transaction.IsTriedOnce ? LitmusTransaction.Aborted : null;
@@ -51,28 +61,30 @@ internal sealed class TransactionSteps(TransactionSystem system, LitmusTest test
             return stop.Result;
         }
 
-        async Task Code(Records records)
+        async Task RunBody(Records records)
         {
             // Some clients retry by themselves.
-            if (attempts++ > 0 && transaction.IsTriedOnce) throw new StopException(LitmusTransaction.Aborted);
-            last = await Attempt(transaction, records);
+            attempts++;
+            if (attempts > 1 && transaction.IsTriedOnce) throw new StopException(LitmusTransaction.Aborted);
+            lastResult = await RunAttempt(transaction, records);
         }
     }
 
     /// <returns>
     /// The result of the last step, which counts only if the transaction commits.
     /// </returns>
-    private async Task<string> Attempt(LitmusTransaction transaction, Records records)
+    private async Task<string> RunAttempt(LitmusTransaction transaction, Records records)
     {
         var result = "";
         foreach (var step in transaction.Steps)
         {
-            if (await _turns[step.Index].Task is not { Value: var value }) continue;
+            var resolvedStep = await _turns[step.Index].Task;
+            if (resolvedStep is null) continue;
             if (step.Verb == LitmusVerb.Abort) throw new StopException(LitmusTransaction.Aborted);
-            if (step.IsWrite) await records.Put(step.Key, Formula.Number(value)!.Value);
+            if (step.IsWrite) await records.Put(step.Key, Formula.Number(resolvedStep.Value)!.Value);
             result = step.Verb switch
             {
-                LitmusVerb.Get => Formula.Text(await records.Get(step.Key)),
+                LitmusVerb.Get => Formula.FormatNumber(await records.Get(step.Key)),
                 LitmusVerb.Commit => LitmusTransaction.Committed,
                 _ => "",
             };
@@ -81,7 +93,8 @@ internal sealed class TransactionSteps(TransactionSystem system, LitmusTest test
             // A retry cannot take back an answer. Another run will have the new value from the
             // start.
             var answer = _answers[step.Index];
-            if (!answer.TrySetResult(result) && await answer.Task != result) throw new StopException(null);
+            var isFirstAnswer = answer.TrySetResult(result);
+            if (!isFirstAnswer && await answer.Task != result) throw new StopException(result: null);
         }
 
         return result;

@@ -19,7 +19,7 @@ internal abstract class TransactionSystem : LitmusSystem
         foreach (var put in test.Steps.Where(step => step.IsWrite))
         {
             var value = test.ValueOf(put, _ => LitmusTest.Initial)!;
-            if (Formula.Number(value) is not { } number || Formula.Text(number) != value)
+            if (Formula.Number(value) is not { } number || Formula.FormatNumber(number) != value)
                 throw new FormatException(
                     $"{put.Named} writes neither a plain number nor a key, but {Name} stores only numbers: "
                     + $"write “put {put.Key} 1”.");

@@ -24,13 +24,16 @@ public static class WhatCanHappen
         string? without = null,
         bool failures = false,
         int? runs = null,
-        bool wrongClocks = false) =>
-        Begin(new(LitmusSystem.Named(system), LitmusTest.Parse(programs))
+        bool wrongClocks = false)
+    {
+        var question = new LitmusQuestion(LitmusSystem.FromName(system), LitmusTest.Parse(programs))
         {
             Without = without,
             Failures = failures,
             WrongClocks = wrongClocks,
-        }).Search(runs);
+        };
+        return Begin(question).Search(runs);
+    }
 
     /// <summary>
     /// Judges every conceivable outcome by the model, and makes no run yet.
@@ -43,7 +46,7 @@ public static class WhatCanHappen
         var system = question.System;
         if (question.RulesOff.Except(system.Rules).FirstOrDefault() is { } rule)
             throw new ArgumentException(
-                $"{system} has no rule {LitmusParser.Quoted(rule)}: "
+                $"{system} has no rule {LitmusParser.Quote(rule)}: "
                 + $"its rules are {string.Join(", ", system.Rules)}.");
         if (question.WrongClocks && !system.HasClocks)
             throw new ArgumentException($"{system} takes no timestamps from clocks: ask Spanner about wrong clocks.");

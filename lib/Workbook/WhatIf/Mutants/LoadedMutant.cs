@@ -13,7 +13,7 @@ internal sealed class LoadedMutant
 {
     // All mutants have one name, so each needs a context of its own.
     private readonly AssemblyLoadContext _context = new MutantContext();
-    private readonly Dictionary<string, SystemScenario> _originals;
+    private readonly Dictionary<string, SystemScenario> _originalByName;
     private readonly Assembly _assembly;
 
     public LoadedMutant(byte[] image, bool isProbed)
@@ -21,8 +21,9 @@ internal sealed class LoadedMutant
         IsProbed = isProbed;
         _assembly = _context.LoadFromStream(new MemoryStream(image));
         var types = _assembly.GetExportedTypes();
-        _originals = SystemScenario.In([.. types.Select(OriginalOf).OfType<Type>()]).ToDictionary(one => one.Name);
-        Scenarios = SystemScenario.In(types).FindAll(scenario => _originals.ContainsKey(scenario.Name));
+        var originalTypes = types.Select(OriginalOf).OfType<Type>().ToList();
+        _originalByName = SystemScenario.FindAll(originalTypes).ToDictionary(scenario => scenario.Name);
+        Scenarios = SystemScenario.FindAll(types).FindAll(scenario => _originalByName.ContainsKey(scenario.Name));
 
         static Type? OriginalOf(Type type) =>
             typeof(Mutant).Assembly.GetType(type.FullName!.Replace(MutantCompiler.Namespace, "Workbook"));
@@ -40,27 +41,32 @@ internal sealed class LoadedMutant
     {
         // Journals then read their lines as the mutant's records. Elsewhere they never do.
         using var scope = _context.EnterContextualReflection();
-        return probe.Watch(() => Try(play));
+        return probe.Watch(() => TryPlay(play));
     }
 
     /// <summary>Plays the reader's script that was compiled with this mutant.</summary>
     public ScriptComparison PlayScript()
     {
-        var original = ScriptOutcome.Of(Script(isEdited: false), isProbed: false);
+        var original = ScriptOutcome.Of(LoadScript(isEdited: false), isProbed: false);
         using var scope = _context.EnterContextualReflection();
-        return new(original, ScriptOutcome.Of(Script(isEdited: true), IsProbed));
+        return new(original, ScriptOutcome.Of(LoadScript(isEdited: true), IsProbed));
 
-        Func<object?> Script(bool isEdited) => _assembly.GetTypes()
-            .Single(type => type.Name == ScriptSource.ClassName
-                && type.FullName!.StartsWith(MutantCompiler.Namespace, StringComparison.Ordinal) == isEdited)
-            .GetMethod(ScriptSource.MethodName)!.CreateDelegate<Func<object?>>();
+        Func<object?> LoadScript(bool isEdited)
+        {
+            var scriptClass = _assembly.GetTypes()
+                .Single(type => type.Name == ScriptSource.ClassName && IsInMutant(type) == isEdited);
+            return scriptClass.GetMethod(ScriptSource.MethodName)!.CreateDelegate<Func<object?>>();
+        }
+
+        static bool IsInMutant(Type type) =>
+            type.FullName!.StartsWith(MutantCompiler.Namespace, StringComparison.Ordinal);
     }
 
     /// <summary>Plays the same run without the edit.</summary>
     public ScenarioRun? PlayOriginal(SystemScenario scenario, Schedule schedule) =>
-        Try(() => _originals[scenario.Name].Play(schedule));
+        TryPlay(() => _originalByName[scenario.Name].Play(schedule));
 
-    private static ScenarioRun? Try(Func<ScenarioRun> play)
+    private static ScenarioRun? TryPlay(Func<ScenarioRun> play)
     {
         try
         {

@@ -23,9 +23,9 @@ public sealed class Mutant
 
     internal static readonly Lazy<MutantCompiler> Compiler = new(() => new(typeof(Mutant).Assembly));
 
-    private readonly Func<string?, CompiledMutant> _compile;
-    private readonly Lazy<CompiledMutant> _compiled;
-    private readonly Lazy<LoadedMutant> _loaded;
+    private readonly Func<string?, CompiledMutant> _compileWithScript;
+    private readonly Lazy<CompiledMutant> _compilation;
+    private readonly Lazy<LoadedMutant> _loadedMutant;
 
     /// <param name="file">A file of <see cref="SystemSources"/>.</param>
     /// <param name="text">Its whole text after the edit.</param>
@@ -34,9 +34,9 @@ public sealed class Mutant
     {
         File = file;
         string[] systems = [.. SystemsFor(SystemSources.SystemOf(file)).Union(above)];
-        _compile = script => Compiler.Value.Compile(file, text, systems, script);
-        _compiled = new(() => _compile(null));
-        _loaded = new(() => new LoadedMutant(_compiled.Value.Image!, _compiled.Value.IsProbed));
+        _compileWithScript = script => Compiler.Value.Compile(file, text, systems, script);
+        _compilation = new(() => _compileWithScript(null));
+        _loadedMutant = new(() => new LoadedMutant(_compilation.Value.Image!, _compilation.Value.IsProbed));
     }
 
     /// <summary>The edited file, under <c>lib/Workbook/Systems</c>.</summary>
@@ -58,11 +58,13 @@ public sealed class Mutant
     public static Mutant Of(string file, string old, string @new, params string[] above)
     {
         file = file.Replace('\\', '/');
-        var text = SystemSources.Read(file) ?? throw new ArgumentException(NoSuchFile(file));
-        if (above.Except(SystemSources.Systems).FirstOrDefault() is { } unknown)
-            throw new ArgumentException($"There is no system {unknown}; name a folder of lib/Workbook/Systems.");
+        var text = SystemSources.Read(file) ?? throw new ArgumentException(DescribeMissingFile(file));
+        if (above.Except(SystemSources.Systems).FirstOrDefault() is { } unknownSystem)
+            throw new ArgumentException($"There is no system {unknownSystem}; name a folder of lib/Workbook/Systems.");
         if (old.Length == 0) throw new ArgumentException("The old text is empty; copy the text that you change.");
-        (old, @new) = (old.ReplaceLineEndings("\n"), @new.ReplaceLineEndings("\n"));
+
+        old = old.ReplaceLineEndings("\n");
+        @new = @new.ReplaceLineEndings("\n");
         if (old == @new) throw new ArgumentException("The new text is the same as the old one; change something.");
         return text.Split(old) switch
         {
@@ -82,10 +84,15 @@ public sealed class Mutant
     /// runs are quick.
     /// </param>
     /// <exception cref="ArgumentOutOfRangeException">The number is negative.</exception>
-    public MutantVerdict Judge(int? runs = null) => (_compiled.Value.Image is null
-        ? Refused(_compiled.Value)
-        : new MutantSearch(_loaded.Value, SystemSources.SystemOf(File)).Verdict())
-        .KeepLooking(runs ?? (QuickSystems.Contains(SystemSources.SystemOf(File)) ? 5 * DefaultRuns : DefaultRuns));
+    public MutantVerdict Judge(int? runs = null)
+    {
+        var system = SystemSources.SystemOf(File);
+        var usualRuns = QuickSystems.Contains(system) ? 5 * DefaultRuns : DefaultRuns;
+        var verdictBeforeRuns = _compilation.Value.Image is null
+            ? ReportErrors(_compilation.Value)
+            : new MutantSearch(_loadedMutant.Value, system).ToVerdict();
+        return verdictBeforeRuns.KeepLooking(runs ?? usualRuns);
+    }
 
     /// <summary>Plays your own script twice: without the edit, and with it.</summary>
     /// <param name="script">
@@ -97,9 +104,9 @@ public sealed class Mutant
     public ScriptComparison Play(string script)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(script);
-        var compiled = _compile(script);
-        return new LoadedMutant(
-            compiled.Image ?? throw new ArgumentException(Refused(compiled).Reason), compiled.IsProbed).PlayScript();
+        var compiled = _compileWithScript(script);
+        if (compiled.Image is null) throw new ArgumentException(ReportErrors(compiled).Reason);
+        return new LoadedMutant(compiled.Image, compiled.IsProbed).PlayScript();
     }
 
     /// <summary>A system, and those above it whose clients see harm that its own don't.</summary>
@@ -111,14 +118,18 @@ public sealed class Mutant
     };
 
     /// <summary>The verdict on an edit that does not compile.</summary>
-    internal static MutantVerdict Refused(CompiledMutant compiled) => new(Judgment.DoesNotCompile)
+    internal static MutantVerdict ReportErrors(CompiledMutant compiled) => new(Judgment.DoesNotCompile)
     {
         Errors = [.. compiled.Errors.Select(error => new EditError(error.File, error.Line, error.Message))],
     };
 
-    private static string NoSuchFile(string file) =>
-        SystemSources.Paths.FirstOrDefault(path =>
-            path.EndsWith($"/{file.Split('/')[^1]}", StringComparison.OrdinalIgnoreCase)) is { } near
-            ? $"There is no file {file}; write {near}."
+    private static string DescribeMissingFile(string file)
+    {
+        var fileName = file.Split('/')[^1];
+        var similarPath = SystemSources.Paths
+            .FirstOrDefault(path => path.EndsWith($"/{fileName}", StringComparison.OrdinalIgnoreCase));
+        return similarPath is not null
+            ? $"There is no file {file}; write {similarPath}."
             : $"There is no file {file}; name one under lib/Workbook/Systems, such as Raft/RaftLog.cs.";
+    }
 }

@@ -8,11 +8,11 @@ namespace Workbook.Mutants;
 /// not fail there, because some scenarios show what a design can't prevent.
 /// </summary>
 /// <param name="system">The edited system.</param>
-/// <param name="switchedOn">
+/// <param name="mutantNumber">
 /// The number of a mechanical mutant in the assembly. Any harm ends its search. It is null for a
 /// reader's edit, whose search looks on for worse harm.
 /// </param>
-internal sealed class MutantSearch(LoadedMutant mutant, string system, int? switchedOn = null)
+internal sealed class MutantSearch(LoadedMutant mutant, string system, int? mutantNumber = null)
 {
     /// <summary>The further seeds in which the same failure is sought.</summary>
     private const int FurtherSeeds = 8;
@@ -29,156 +29,206 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? swit
     private const int MaxFloods = 3;
 
     private readonly ScenarioQueue _queue = new(mutant.Scenarios, system);
-    private readonly Dictionary<(SystemScenario, string?), bool> _failsByChance = [];
+    private readonly Dictionary<(SystemScenario Scenario, string? Property), bool> _failsByChance = [];
     private int _runs;
-    private int _reached;
-    private int _spoiled;
+    private int _runsReachingEdit;
+    private int _inconclusiveRuns;
     private string? _falseAssertion;
-    private Finding? _worst;
+    private Finding? _worstFinding;
 
-    public bool IsOver => _queue.Next is null || (_worst is { Kind: var kind }
-        && (switchedOn is not null || kind < Judgment.Stuck
-            || (kind == Judgment.Stuck && _queue.Floods >= MaxFloods)));
+    public bool IsOver
+    {
+        get
+        {
+            if (_queue.Next is null) return true;
+            if (_worstFinding is null) return false;
+            if (mutantNumber is not null) return true;
+
+            var isWorseThanStuck = _worstFinding.Kind < Judgment.Stuck;
+            return isWorseThanStuck || (_worstFinding.Kind == Judgment.Stuck && _queue.Floods >= MaxFloods);
+        }
+    }
 
     public MutantVerdict Play(int runs)
     {
-        for (var run = 0; run < runs && !IsOver; run++) Play(_queue.Next!);
-        return Verdict();
+        for (var run = 0; run < runs && !IsOver; run++) PlayOneRun(_queue.Next!);
+        return ToVerdict();
     }
 
-    public MutantVerdict Verdict() =>
-        new(_worst?.Kind ?? (_reached == 0 ? Judgment.NotReached
-            : _reached == _spoiled ? Judgment.Inconclusive
-            : Judgment.NoCounterexample))
+    public MutantVerdict ToVerdict() =>
+        new(ChooseJudgment())
         {
             Runs = _runs,
-            Reached = _reached,
+            Reached = _runsReachingEdit,
             IsProbed = mutant.IsProbed,
-            Spoiled = _spoiled,
+            Spoiled = _inconclusiveRuns,
             FalseAssertion = _falseAssertion,
-            Scenario = _worst?.Scenario.Name,
-            Seed = _worst?.Schedule.Seed,
-            FirstFailure = _worst?.Sentence,
-            Smallest = _worst?.Smallest,
+            Scenario = _worstFinding?.Scenario.Name,
+            Seed = _worstFinding?.Schedule.Seed,
+            FirstFailure = _worstFinding?.Sentence,
+            ShrunkRun = _worstFinding?.ShrunkRun,
             Search = IsOver ? null : this,
         };
 
-    private void Play(ScenarioQueue.Account account)
+    private Judgment ChooseJudgment()
     {
-        var (scenario, schedule, probe) = (account.Scenario, Untraced(account.Seed), new Probe(switchedOn));
+        if (_worstFinding is not null) return _worstFinding.Kind;
+        if (_runsReachingEdit == 0) return Judgment.NotReached;
+        return _runsReachingEdit == _inconclusiveRuns ? Judgment.Inconclusive : Judgment.NoCounterexample;
+    }
+
+    private void PlayOneRun(ScenarioQueue.Account account)
+    {
+        var scenario = account.Scenario;
+        var schedule = CreateUntracedSchedule(account.Seed);
+        var probe = new Probe(mutantNumber);
         var run = mutant.Play(() => scenario.Play(schedule), probe);
-        var kind = probe.Stopped is null ? MutantVerdict.KindOf(run) : Judgment.Endless;
+        var kind = probe.StopReason is null ? MutantVerdict.KindOf(run) : Judgment.Endless;
         var isReached = probe.HasReachedEdit || !mutant.IsProbed;
-        account.Charge(probe, isReached && kind != Judgment.Inconclusive ? run?.Run.Events : null);
+        var hasTestedEdit = isReached && kind != Judgment.Inconclusive;
+        account.Charge(probe, hasTestedEdit ? run?.Run.Events : null);
         _runs++;
         if (!isReached) return;
 
-        var isWorse = kind < Judgment.NoCounterexample && IsWorse(kind, run);
-        if ((_reached++ == 0 || (isWorse && _worst is null)) && !Repeats(scenario, schedule, run, probe))
+        // The first run that reaches the edit, and the first failure, are played twice.
+        _runsReachingEdit++;
+        var hasFailed = kind < Judgment.NoCounterexample;
+        var isWorse = hasFailed && IsWorse(kind, run);
+        var needsSecondRun = _runsReachingEdit == 1 || (isWorse && _worstFinding is null);
+        if (needsSecondRun && !IsRepeatable(scenario, schedule, run, probe))
         {
-            Keep(Judgment.NotDeterministic, "The same seed gave two different runs. "
+            KeepIfWorse(Judgment.NotDeterministic, "The same seed gave two different runs. "
                 + "Use the process's own Random and Now, and keep no state in static fields.");
             return;
         }
 
-        if (kind == Judgment.Inconclusive) _spoiled++;
-        if (!isWorse && (_falseAssertion is not null || probe.FalseAssertion is null)) return;
-        if (mutant.PlayOriginal(scenario, schedule) is not { Violation: null } original) return;
+        if (kind == Judgment.Inconclusive) _inconclusiveRuns++;
+        var isFirstFalseAssertion = _falseAssertion is null && probe.FalseAssertion is not null;
+        if (!isWorse && !isFirstFalseAssertion) return;
+
+        var original = mutant.PlayOriginal(scenario, schedule);
+        if (original is null || original.Violation is not null) return;
         _falseAssertion ??= probe.FalseAssertion?.Message;
         if (!isWorse) return;
 
-        if (probe.IsOutOfMessages) KeepFlood(probe.Flooded, original.Run);
-        else if (probe.Stopped is { } why) Keep(Judgment.Endless, why);
+        if (probe.IsOutOfMessages) JudgeFlood(probe.FloodedRun, original.Run);
+        else if (probe.StopReason is { } why) KeepIfWorse(Judgment.Endless, why);
         else if (FailsByChance(scenario, run!)) return;
-        else if (kind == Judgment.Stuck) KeepLate(run!);
-        else Keep(kind, run!.Violation!, run);
+        else if (kind == Judgment.Stuck) JudgeLateRun(run!);
+        else KeepIfWorse(kind, run!.Violation!, run);
 
-        void KeepFlood(Simulation? stopped, Simulation usual)
+        void JudgeFlood(Simulation? floodedRun, Simulation originalRun)
         {
-            if (stopped is null || stopped.Events < 2 * usual.Events)
-                _spoiled++;
-            else if (EventRate(stopped) > FloodFactor * EventRate(usual))
-                Keep(Judgment.Stuck, "The machines flood the network, and the work never ends.");
-            else if (stopped.Now.Ticks > 2 * usual.Now.Ticks)
-                Keep(Judgment.Stuck, "The machines keep talking, but the work never ends.");
+            if (floodedRun is null || floodedRun.Events < 2 * originalRun.Events)
+                _inconclusiveRuns++;
+            else if (EventRateOf(floodedRun) > FloodFactor * EventRateOf(originalRun))
+                KeepIfWorse(Judgment.Stuck, "The machines flood the network, and the work never ends.");
+            else if (floodedRun.Now.Ticks > 2 * originalRun.Now.Ticks)
+                KeepIfWorse(Judgment.Stuck, "The machines keep talking, but the work never ends.");
             else
-                Keep(Judgment.Slower, "The machines send so many messages that the run had to be stopped.");
+                KeepIfWorse(Judgment.Slower, "The machines send so many messages that the run had to be stopped.");
         }
 
         // A scenario's deadlines fit the original's timeouts, and an edit may have longer ones.
-        void KeepLate(ScenarioRun late)
+        void JudgeLateRun(ScenarioRun lateRun)
         {
-            var watcher = new Probe(switchedOn);
-            var longer = mutant.Play(() => scenario.Play(schedule with { DeadlineFactor = DeadlineFactor }), watcher);
-            var outcome = watcher.Stopped is null ? MutantVerdict.KindOf(longer) : Judgment.Stuck;
-            if (outcome == Judgment.Stuck) Keep(outcome, late.Violation!, late);
-            else if (outcome == Judgment.Inconclusive) _spoiled++;
-            else if (longer!.Violation is { } other) Keep(outcome, other, longer);
-            else Keep(Judgment.Slower, $"The work gets done, but misses a deadline. At that time: {late.Harm}");
+            var secondProbe = new Probe(mutantNumber);
+            var relaxedSchedule = schedule with { DeadlineFactor = DeadlineFactor };
+            var longerRun = mutant.Play(() => scenario.Play(relaxedSchedule), secondProbe);
+            var outcome = secondProbe.StopReason is null ? MutantVerdict.KindOf(longerRun) : Judgment.Stuck;
+            const string lateMessage = "The work gets done, but misses a deadline.";
+            if (outcome == Judgment.Stuck) KeepIfWorse(outcome, lateRun.Violation!, lateRun);
+            else if (outcome == Judgment.Inconclusive) _inconclusiveRuns++;
+            else if (longerRun!.Violation is { } violation) KeepIfWorse(outcome, violation, longerRun);
+            else KeepIfWorse(Judgment.Slower, $"{lateMessage} At that time: {lateRun.Harm}");
         }
 
-        void Keep(Judgment harm, string sentence, ScenarioRun? failing = null)
+        void KeepIfWorse(Judgment harm, string sentence, ScenarioRun? failingRun = null)
         {
-            if (!IsWorse(harm, failing)) return;
-            Lazy<ScenarioRun>? smallest = failing is null ? null : new(() => Shrunk(scenario, failing));
-            _worst = new(harm, sentence, scenario, schedule, failing?.Run.Events ?? long.MaxValue, smallest);
+            if (!IsWorse(harm, failingRun)) return;
+            Lazy<ScenarioRun>? smallest = failingRun is null ? null : new(() => Shrink(scenario, failingRun));
+            _worstFinding = new(harm, sentence, scenario, schedule, failingRun?.Run.Events ?? long.MaxValue, smallest);
         }
     }
 
     /// <summary>Of two runs with the same harm, the shorter one has the clearer story.</summary>
-    private bool IsWorse(Judgment kind, ScenarioRun? run) =>
-        _worst is not { } worst || (kind, run?.Run.Events ?? long.MaxValue).CompareTo((worst.Kind, worst.Events)) < 0;
+    private bool IsWorse(Judgment kind, ScenarioRun? run)
+    {
+        if (_worstFinding is null) return true;
+        if (kind != _worstFinding.Kind) return kind < _worstFinding.Kind;
+        return run is not null && run.Run.Events < _worstFinding.Events;
+    }
 
     /// <summary>
     /// Whether the original breaks the same property with other seeds, as when an attacker needs
     /// luck. An edit then only changes which seeds are the lucky ones.
     /// </summary>
-    private bool FailsByChance(SystemScenario scenario, ScenarioRun failing)
+    private bool FailsByChance(SystemScenario scenario, ScenarioRun failingRun)
     {
-        if (scenario.IsHard || failing.Property is null) return false;
-        var key = (scenario, failing.Property);
-        return _failsByChance.TryGetValue(key, out var fails) ? fails : _failsByChance[key] =
-            SchedulesAfter(failing).Any(other => mutant.PlayOriginal(scenario, other)?.Property == failing.Property);
+        if (scenario.IsHard || failingRun.Property is null) return false;
+        var key = (scenario, failingRun.Property);
+        if (_failsByChance.TryGetValue(key, out var fails)) return fails;
+
+        fails = ListNextSchedules(failingRun)
+            .Any(schedule => mutant.PlayOriginal(scenario, schedule)?.Property == failingRun.Property);
+        _failsByChance[key] = fails;
+        return fails;
     }
 
-    private static Schedule Untraced(ulong seed) => Schedule.FromSeed(seed) with { Trace = TraceLimit.Off };
+    private static Schedule CreateUntracedSchedule(ulong seed) =>
+        Schedule.FromSeed(seed) with { Trace = TraceLimit.Off };
 
-    private static IEnumerable<Schedule> SchedulesAfter(ScenarioRun run) =>
-        Enumerable.Range(1, FurtherSeeds).Select(step => Untraced(run.Run.Seed + (ulong)step));
+    private static IEnumerable<Schedule> ListNextSchedules(ScenarioRun run) =>
+        Enumerable.Range(1, FurtherSeeds).Select(step => CreateUntracedSchedule(run.Run.Seed + (ulong)step));
 
-    private static double EventRate(Simulation run) => (double)run.Events / (run.Now.Ticks + 1);
+    private static double EventRateOf(Simulation run) => (double)run.Events / (run.Now.Ticks + 1);
 
-    private bool Repeats(SystemScenario scenario, Schedule schedule, ScenarioRun? run, Probe probe) =>
-        probe.Stopped is not null
-        || mutant.Play(() => scenario.Play(schedule), new Probe(switchedOn))?.Run.Course == run?.Run.Course;
+    private bool IsRepeatable(SystemScenario scenario, Schedule schedule, ScenarioRun? run, Probe probe)
+    {
+        if (probe.StopReason is not null) return true;
+        var secondRun = mutant.Play(() => scenario.Play(schedule), new Probe(mutantNumber));
+        return secondRun?.Run.Course == run?.Run.Course;
+    }
 
     /// <summary>
     /// Shrinks the shortest of the runs near this one that break the same property.
     /// </summary>
-    private ScenarioRun Shrunk(SystemScenario scenario, ScenarioRun failing)
+    private ScenarioRun Shrink(SystemScenario scenario, ScenarioRun failingRun)
     {
-        var further = SchedulesAfter(failing)
-            .Select(schedule => (Schedule: schedule, Run: Again(() => scenario.Play(schedule))))
-            .Where(other => other.Run.Violation is not null && other.Run.Property == failing.Property
-                && mutant.PlayOriginal(scenario, other.Schedule) is { Violation: null });
-        var smallest = Shrinking.Best([Watched(failing), .. further.Select(other => other.Run)], out _);
-        return smallest.Violation is null ? Watched(failing) : smallest;
-
-        // A smaller run that spoils the script, never ends, or does other harm is of no use.
-        ScenarioRun Again(Func<ScenarioRun> play)
+        List<ScenarioRun> candidates = [WithProbedReplays(failingRun)];
+        foreach (var schedule in ListNextSchedules(failingRun))
         {
-            var probe = new Probe(switchedOn);
-            return mutant.Play(play, probe) is { } run && probe.Stopped is null
-                && (run.Violation is null || MutantVerdict.KindOf(run) == MutantVerdict.KindOf(failing))
-                ? Watched(run)
-                : new ScenarioRun(null, new Simulation(seed: 0));
+            var run = PlayWithProbe(() => scenario.Play(schedule));
+            if (run.Violation is null || run.Property != failingRun.Property) continue;
+            if (mutant.PlayOriginal(scenario, schedule) is { Violation: null }) candidates.Add(run);
         }
 
-        ScenarioRun Watched(ScenarioRun run) => run with
+        var smallest = Shrinking.Best(candidates, out _);
+        return smallest.Violation is null ? WithProbedReplays(failingRun) : smallest;
+
+        // A smaller run that spoils the script, never ends, or does other harm is of no use.
+        ScenarioRun PlayWithProbe(Func<ScenarioRun> play)
         {
-            WithSchedule = schedule => Again(() => (run.WithSchedule ?? scenario.Play)(schedule)),
-            WithFaults = run.WithFaults is { } with ? faults => Again(() => with(faults)) : null,
-        };
+            var probe = new Probe(mutantNumber);
+            var run = mutant.Play(play, probe);
+            if (run is null || probe.StopReason is not null || DoesOtherHarm(run))
+                return new ScenarioRun(null, new Simulation(seed: 0));
+            return WithProbedReplays(run);
+        }
+
+        bool DoesOtherHarm(ScenarioRun run) =>
+            run.Violation is not null && MutantVerdict.KindOf(run) != MutantVerdict.KindOf(failingRun);
+
+        ScenarioRun WithProbedReplays(ScenarioRun run)
+        {
+            var playSchedule = run.WithSchedule ?? scenario.Play;
+            var playFaults = run.WithFaults;
+            return run with
+            {
+                WithSchedule = schedule => PlayWithProbe(() => playSchedule(schedule)),
+                WithFaults = playFaults is null ? null : faults => PlayWithProbe(() => playFaults(faults)),
+            };
+        }
     }
 
     private sealed record Finding(
@@ -187,5 +237,5 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? swit
         SystemScenario Scenario,
         Schedule Schedule,
         long Events,
-        Lazy<ScenarioRun>? Smallest);
+        Lazy<ScenarioRun>? ShrunkRun);
 }

@@ -54,7 +54,7 @@ public sealed record EditError(string File, int Line, string Message)
 [TypeFormatterSource]
 public sealed class MutantVerdict : IDisplay
 {
-    private const string Unprobed = "The edit is not inside one method, so it may never have run. ";
+    private const string UnprobedNote = "The edit is not inside one method, so it may never have run. ";
 
     internal MutantVerdict(Judgment kind) => Kind = kind;
 
@@ -78,7 +78,7 @@ public sealed class MutantVerdict : IDisplay
     /// The failing run, shrunk at the first use; null if there is none to show. Call
     /// <see cref="ScenarioRun.Story"/> or <see cref="ScenarioRun.SpaceTime"/> on it.
     /// </summary>
-    public ScenarioRun? Counterexample => Smallest?.Value;
+    public ScenarioRun? Counterexample => ShrunkRun?.Value;
 
     /// <summary>
     /// The first assertion that was false; null if none was. It decides nothing, because a safe
@@ -100,26 +100,34 @@ public sealed class MutantVerdict : IDisplay
         Judgment.Slower => "Slower",
         Judgment.Inconclusive => "No verdict",
         Judgment.Crashes => "A machine stops with an error",
-        Judgment.NoCounterexample => $"No counterexample in {Count(Runs)}",
+        Judgment.NoCounterexample => $"No counterexample in {FormatRuns(Runs)}",
         _ => "No run reached your edit",
     };
 
     /// <summary>The sentences under the headline. They may need the counterexample.</summary>
-    public string Reason => Kind switch
+    public string Reason => Explanation + Notes;
+
+    private string Explanation => Kind switch
     {
         Judgment.DoesNotCompile => string.Join('\n', Errors),
-        Judgment.NoCounterexample => (IsProbed ? $"{Count(Reached)} reached the edit. " : Unprobed)
-            + (Spoiled == 0 ? "" : $"In {Count(Spoiled)}, the scenario could not follow its script. ")
-            + "That is no proof: the bad run may be one that nobody has tried.",
-        Judgment.NotReached => $"The edited code never ran in {Count(Runs)}, so nothing has tested it.",
-        Judgment.Inconclusive => $"{Count(Reached)} reached the edit, but no scenario could follow its script.",
+        Judgment.NoCounterexample => DescribeCoverage(),
+        Judgment.NotReached => $"The edited code never ran in {FormatRuns(Runs)}, so nothing has tested it.",
+        Judgment.Inconclusive => $"{FormatRuns(Reached)} reached the edit, but no scenario could follow its script.",
         _ => Counterexample?.Violation ?? FirstFailure!,
-    } + Notes;
+    };
 
     /// <summary>Further lines about the search, each after a line break.</summary>
-    internal string Notes =>
-        (Kind == Judgment.Slower ? $"\nWe found nothing unsafe or stuck in {Count(Runs)}, but that is no proof." : "")
-        + (FalseAssertion is null ? "" : NoteOn(FalseAssertion));
+    internal string Notes
+    {
+        get
+        {
+            var notes = "";
+            if (Kind == Judgment.Slower)
+                notes += $"\nWe found nothing unsafe or stuck in {FormatRuns(Runs)}, but that is no proof.";
+            if (FalseAssertion is not null) notes += DescribeFalseAssertion(FalseAssertion);
+            return notes;
+        }
+    }
 
     /// <inheritdoc cref="LoadedMutant.IsProbed"/>
     internal bool IsProbed { get; init; }
@@ -133,22 +141,32 @@ public sealed class MutantVerdict : IDisplay
     /// <summary>The failure as it was found, which needs no shrinking.</summary>
     internal string? FirstFailure { get; init; }
 
-    internal Lazy<ScenarioRun>? Smallest { get; init; }
+    internal Lazy<ScenarioRun>? ShrunkRun { get; init; }
 
     internal MutantSearch? Search { get; init; }
 
     /// <summary>Goes on where the search has stopped, unless the verdict is final.</summary>
     /// <param name="runs">The maximum number of further runs; 0 or more.</param>
     /// <exception cref="ArgumentOutOfRangeException">The number is negative.</exception>
-    public MutantVerdict KeepLooking(int runs = Mutant.DefaultRuns) => runs < 0
-        ? throw new ArgumentOutOfRangeException(nameof(runs), runs, "Give a number of runs that is 0 or more.")
-        : Search?.Play(runs) ?? this;
+    public MutantVerdict KeepLooking(int runs = Mutant.DefaultRuns)
+    {
+        if (runs < 0)
+            throw new ArgumentOutOfRangeException(nameof(runs), runs, "Give a number of runs that is 0 or more.");
+        return Search?.Play(runs) ?? this;
+    }
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => Counterexample is { } run
-        ? MimeBundle.Below(
-            new Story($"{Headline}, found in {Count(Runs)}", []) { Subtitle = Notes.Trim() }, run.Story())
-        : new MimeBundle(new Story(Headline, []).ToMimeBundle().Html + MimeBundle.Text(Reason).Html, ToString());
+    public MimeBundle ToMimeBundle()
+    {
+        if (Counterexample is { } run)
+        {
+            var heading = new Story($"{Headline}, found in {FormatRuns(Runs)}", []) { Subtitle = Notes.Trim() };
+            return MimeBundle.Below(heading, run.Story());
+        }
+
+        var headlineHtml = new Story(Headline, []).ToMimeBundle().Html;
+        return new MimeBundle(headlineHtml + MimeBundle.Text(Reason).Html, ToString());
+    }
 
     public override string ToString() => $"{Headline}. {Reason}";
 
@@ -163,8 +181,16 @@ public sealed class MutantVerdict : IDisplay
         _ => Judgment.Unsafe,
     };
 
-    internal static string NoteOn(string assertion) => $"\n{assertion} The run went on, because the properties decide.";
+    internal static string DescribeFalseAssertion(string assertion) =>
+        $"\n{assertion} The run went on, because the properties decide.";
 
-    private static string Count(int runs) =>
-        string.Create(CultureInfo.InvariantCulture, $"{runs:N0} {(runs == 1 ? "run" : "runs")}");
+    private string DescribeCoverage()
+    {
+        var text = IsProbed ? $"{FormatRuns(Reached)} reached the edit. " : UnprobedNote;
+        if (Spoiled > 0) text += $"In {FormatRuns(Spoiled)}, the scenario could not follow its script. ";
+        return text + "That is no proof: the bad run may be one that nobody has tried.";
+    }
+
+    private static string FormatRuns(int runs) =>
+        runs == 1 ? "1 run" : string.Create(CultureInfo.InvariantCulture, $"{runs:N0} runs");
 }

@@ -22,17 +22,24 @@ internal sealed record SweptMutant(string Id, SourceEdit Mutation, MutantVerdict
 internal sealed record MutationSweep(string System, int Runs, string[] Files)
 {
     /// <summary>Reads <c>data/mutants/protocols.tsv</c>.</summary>
-    public static List<MutationSweep> Parse(IEnumerable<string> lines) =>
-        [.. Rows(lines).Select(row => new MutationSweep(row[0], int.Parse(row[1], null), row[2].Split(' ')))];
+    public static List<MutationSweep> Parse(IEnumerable<string> lines) => [.. ParseRows(lines).Select(FromRow)];
 
     /// <summary>
     /// Reads <c>data/mutants/set-aside.tsv</c>: the reason for each mutant, by its id.
     /// </summary>
-    public static ILookup<string, string> ParseSetAside(IEnumerable<string> lines) =>
-        Rows(lines).ToLookup(row => row[1], row => string.Join(": ", row[3..]));
+    public static ILookup<string, string> ParseSetAside(IEnumerable<string> lines)
+    {
+        const int idColumn = 1;
+        const int firstReasonColumn = 3;
+        return ParseRows(lines).ToLookup(row => row[idColumn], row => string.Join(": ", row[firstReasonColumn..]));
+    }
 
-    public static string IdOf(SourceEdit mutation) =>
-        $"{StableHash.Of($"{mutation.File} {mutation.Name}") >> 40:x6}";
+    public static string IdOf(SourceEdit mutation)
+    {
+        var hash = StableHash.Of($"{mutation.File} {mutation.Name}");
+        var top24Bits = hash >> 40;
+        return $"{top24Bits:x6}";
+    }
 
     /// <summary>
     /// All mutations, in the seed's order. A hash gives each its place, so a change in the protocol
@@ -52,16 +59,27 @@ internal sealed record MutationSweep(string System, int Runs, string[] Files)
     {
         var compiled = Mutant.Compiler.Value.Compile(mutations, Mutant.SystemsFor(System));
         if (compiled.Image is null && mutations.Count > 1)
-            return [.. Compile(mutations[..(mutations.Count / 2)]), .. Compile(mutations[(mutations.Count / 2)..])];
-        var loaded = compiled.Image is null ? null : new LoadedMutant(compiled.Image, compiled.IsProbed);
-        return [.. mutations.Select(Judge)];
+        {
+            var half = mutations.Count / 2;
+            return [.. Compile(mutations[..half]), .. Compile(mutations[half..])];
+        }
 
-        Func<SweptMutant> Judge(SourceEdit mutation, int number) => () => new(
-            IdOf(mutation), mutation,
-            loaded is null ? Mutant.Refused(compiled) : new MutantSearch(loaded, System, number).Play(Runs));
+        var loaded = compiled.Image is null ? null : new LoadedMutant(compiled.Image, compiled.IsProbed);
+        return [.. mutations.Select(CreateJudge)];
+
+        Func<SweptMutant> CreateJudge(SourceEdit mutation, int number) => () =>
+        {
+            var verdict = loaded is null
+                ? Mutant.ReportErrors(compiled)
+                : new MutantSearch(loaded, System, number).Play(Runs);
+            return new(IdOf(mutation), mutation, verdict);
+        };
     }
 
     /// <summary>The rows of a table, without its heading.</summary>
-    public static IEnumerable<string[]> Rows(IEnumerable<string> lines) =>
+    public static IEnumerable<string[]> ParseRows(IEnumerable<string> lines) =>
         lines.Skip(1).Where(line => line.Length > 0).Select(line => line.TrimEnd().Split('\t'));
+
+    private static MutationSweep FromRow(string[] row) =>
+        new(System: row[0], Runs: int.Parse(row[1], provider: null), Files: row[2].Split(' '));
 }

@@ -27,25 +27,27 @@ public sealed record ScriptOutcome(string Text, Judgment? Kind = null, ScenarioR
 
     internal static ScriptOutcome Of(Func<object?> script, bool isProbed)
     {
-        var probe = new Probe(switchedOn: null);
-        var outcome = probe.Watch(() => Try(script));
+        var probe = new Probe(mutantNumber: null);
+        var outcome = probe.Watch(() => RunScript(script));
         if (probe.IsOutOfMessages)
-            outcome = Failed(Judgment.Inconclusive, "The script sends too many messages to judge: make it shorter.");
-        else if (probe.Stopped is { } why) outcome = Failed(Judgment.Endless, why);
-        var note = probe.FalseAssertion is { } assertion ? MutantVerdict.NoteOn(assertion.Message)
-            : isProbed && !probe.HasReachedEdit ? "\nThe script never reached your edit."
-            : "";
+            outcome = FromFailure(
+                Judgment.Inconclusive, "The script sends too many messages to judge: make it shorter.");
+        else if (probe.StopReason is { } why) outcome = FromFailure(Judgment.Endless, why);
+
+        var note = "";
+        if (probe.FalseAssertion is { } assertion) note = MutantVerdict.DescribeFalseAssertion(assertion.Message);
+        else if (isProbed && !probe.HasReachedEdit) note = "\nThe script never reached your edit.";
         return outcome with { Text = outcome.Text + note };
     }
 
-    private static ScriptOutcome Try(Func<object?> script)
+    private static ScriptOutcome RunScript(Func<object?> script)
     {
         try
         {
             return script() switch
             {
-                ScenarioRun run => Judged(run),
-                ICluster cluster => Judged(cluster),
+                ScenarioRun run => Judge(run),
+                ICluster cluster => Judge(cluster),
                 null => new("The script has no result. End it with a cluster or a value, without a semicolon."),
                 System.Collections.IEnumerable items and not string => new(string.Join(", ", items.Cast<object>())),
                 var value => new($"{value}"),
@@ -53,11 +55,11 @@ public sealed record ScriptOutcome(string Text, Judgment? Kind = null, ScenarioR
         }
         catch (SimulationException failure) when (failure.Run is not null)
         {
-            return Judged(ScenarioRun.Of(failure));
+            return Judge(ScenarioRun.Of(failure));
         }
         catch (Exception error)
         {
-            return Failed(Judgment.Inconclusive, $"The script can't be followed. {error.Message}");
+            return FromFailure(Judgment.Inconclusive, $"The script can't be followed. {error.Message}");
         }
     }
 
@@ -65,19 +67,22 @@ public sealed record ScriptOutcome(string Text, Judgment? Kind = null, ScenarioR
     /// Some harm shows only after all faults are healed. Only safety counts then, because a
     /// script's own rules and timeouts may keep the cluster from going on.
     /// </summary>
-    private static ScriptOutcome Judged(ICluster cluster)
+    private static ScriptOutcome Judge(ICluster cluster)
     {
-        var now = Judged(cluster.Verdict());
-        if (now.Kind != Judgment.NoCounterexample) return now;
-        return Judged(HardScenario.End(cluster)) is { Kind: Judgment.Unsafe } later ? later : now;
+        var outcome = Judge(cluster.Verdict());
+        if (outcome.Kind != Judgment.NoCounterexample) return outcome;
+        var outcomeAfterHealing = Judge(HardScenario.End(cluster));
+        return outcomeAfterHealing.Kind == Judgment.Unsafe ? outcomeAfterHealing : outcome;
     }
 
-    private static ScriptOutcome Judged(ScenarioRun run) =>
-        run.Violation is { } violation ? Failed(MutantVerdict.KindOf(run), violation, run)
-        : run.SometimesReached.Contains(ScenarioRun.CheckerGaveUp)
-            ? Failed(Judgment.Inconclusive, "The checker gave up.", run)
-        : new("The checks found nothing unsafe, but they don't cover every harm.", Judgment.NoCounterexample, run);
+    private static ScriptOutcome Judge(ScenarioRun run)
+    {
+        if (run.Violation is { } violation) return FromFailure(MutantVerdict.KindOf(run), violation, run);
+        if (run.SometimesReached.Contains(ScenarioRun.CheckerGaveUp))
+            return FromFailure(Judgment.Inconclusive, "The checker gave up.", run);
+        return new("The checks found nothing unsafe, but they don't cover every harm.", Judgment.NoCounterexample, run);
+    }
 
-    private static ScriptOutcome Failed(Judgment kind, string why, ScenarioRun? run = null) =>
+    private static ScriptOutcome FromFailure(Judgment kind, string why, ScenarioRun? run = null) =>
         new($"{new MutantVerdict(kind).Headline}. {why}", kind, run);
 }

@@ -18,30 +18,47 @@ internal sealed record SystemScenario(string Name, Type Owner, Func<Schedule, Sc
     /// Finds every public function that needs only a schedule. It adds those scenarios of the rule
     /// tables that need more arguments, and gives them their rules' names.
     /// </summary>
-    public static List<SystemScenario> In(IReadOnlyList<Type> types)
+    public static List<SystemScenario> FindAll(IReadOnlyList<Type> types)
     {
-        List<SystemScenario> all = [.. types.SelectMany(type => type.GetMethods(PublicStatic))
-            .Where(method => method.ReturnType == typeof(ScenarioRun)
-                && method.GetParameters() is [var first, .. var others]
-                && first.ParameterType == typeof(Schedule)
-                && others.All(other => other.HasDefaultValue))
-            .Select(method => new SystemScenario(
-                $"{method.DeclaringType!.Name}.{method.Name}", method.DeclaringType, WithDefaults(method)))];
-        all.AddRange([.. types.SelectMany(type => type.GetProperties(PublicStatic))
-            .Where(property => property.PropertyType.IsAssignableTo(typeof(IRuleTable)))
-            .SelectMany(property => ((IRuleTable)property.GetValue(null)!).Scenarios
-                .Select(rule => (rule.Name, rule.Text, rule.Scenario, Owner: property.DeclaringType!)))
-            .DistinctBy(rule => rule.Text)
-            .Where(rule => !all.Exists(known => rule.Text == known.Name))
-            .Select(rule => new SystemScenario(
-                $"the scenario of {rule.Name}", rule.Owner, seed => rule.Scenario(seed, true)))]);
-        return [.. all.DistinctBy(scenario => scenario.Name).OrderBy(one => one.Name, StringComparer.Ordinal)];
+        List<SystemScenario> scenarios = [];
+        foreach (var method in types.SelectMany(type => type.GetMethods(PublicStatic)).Where(IsScenario))
+        {
+            var owner = method.DeclaringType!;
+            scenarios.Add(new($"{owner.Name}.{method.Name}", owner, WithDefaults(method)));
+        }
+
+        // A rule table knows the code that names each scenario, such as "RaftScenarios.Hard".
+        var knownCode = scenarios.Select(scenario => scenario.Name).ToHashSet();
+        foreach (var property in types.SelectMany(type => type.GetProperties(PublicStatic)))
+        {
+            if (!property.PropertyType.IsAssignableTo(typeof(IRuleTable))) continue;
+
+            var table = (IRuleTable)property.GetValue(null)!;
+            foreach (var (rule, play, code) in table.Scenarios)
+            {
+                var isNew = knownCode.Add(code);
+                if (!isNew) continue;
+
+                const bool allRulesOn = true;
+                var name = $"the scenario of {rule}";
+                scenarios.Add(new(name, property.DeclaringType!, schedule => play(schedule, allRulesOn)));
+            }
+        }
+
+        var distinctScenarios = scenarios.DistinctBy(scenario => scenario.Name);
+        return [.. distinctScenarios.OrderBy(scenario => scenario.Name, StringComparer.Ordinal)];
     }
+
+    private static bool IsScenario(MethodInfo method) =>
+        method.ReturnType == typeof(ScenarioRun)
+        && method.GetParameters() is [var first, .. var others]
+        && first.ParameterType == typeof(Schedule)
+        && others.All(other => other.HasDefaultValue);
 
     private static Func<Schedule, ScenarioRun> WithDefaults(MethodInfo method)
     {
         object?[] defaults = [.. method.GetParameters().Skip(1).Select(parameter => parameter.DefaultValue)];
-        return schedule =>
-            (ScenarioRun)method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [schedule, .. defaults], null)!;
+        return schedule => (ScenarioRun)method.Invoke(
+            obj: null, BindingFlags.DoNotWrapExceptions, binder: null, [schedule, .. defaults], culture: null)!;
     }
 }

@@ -26,15 +26,13 @@ internal sealed record OutcomeGrid(
 {
     public MimeBundle ToMimeBundle()
     {
-        var heads = Tests.Select(test => $"<span role=\"columnheader\">{HtmlEncode(test.Name)}</span>");
-        var groups = Rows.GroupBy(row => row.Model).Select(model =>
-            $"<div role=\"rowgroup\"><div role=\"row\" class=\"oc-model\">{Across(HtmlEncode(model.Key))}</div>"
-            + $"{string.Concat(model.Select(Html))}</div>");
+        var headings = Tests.Select(test => $"<span role=\"columnheader\">{HtmlEncode(test.Name)}</span>");
+        var groups = Rows.GroupBy(row => row.Model).Select(WriteModelGroup);
         return new(MimeBundle.WithStylesOnce($$"""
             <style>{{OutcomeSheet.Style}}</style><style>{{CourseAssets.Files.Text("outcome-grid.css")}}</style>
             <div class="wb-outcomes oc-grid" role="table" aria-label="Systems and litmus tests"
               style="--tests:{{Tests.Count}}">
-            <div role="row" class="oc-heads"><span role="columnheader">System</span>{{string.Concat(heads)}}</div>
+            <div role="row" class="oc-heads"><span role="columnheader">System</span>{{string.Concat(headings)}}</div>
             {{string.Join('\n', groups)}}
             </div>
             <script>
@@ -44,34 +42,55 @@ internal sealed record OutcomeGrid(
             """), ToString());
     }
 
-    public override string ToString() => Table.Of("Systems and litmus tests", Rows, [
-        ("system", row => row.System),
-        .. Tests.Select((test, column) =>
-            (test.Name, (Func<OutcomeGridRow, object?>)(row => Word(row.Cells[column].Anomaly)))),
-    ]).ToText();
+    public override string ToString()
+    {
+        List<(string Heading, Func<OutcomeGridRow, object?> GetValue)> columns = [("system", row => row.System)];
+        foreach (var (index, test) in Tests.Index())
+            columns.Add((test.Name, row => DescribeMark(row.Cells[index].Anomaly)));
+        return Table.Of("Systems and litmus tests", Rows, [.. columns]).ToText();
+    }
 
-    private static string Word(OutcomeRow cell) => cell.Mark switch
+    private static string DescribeMark(OutcomeRow cell) => cell.Mark switch
     {
         OutcomeMark.Forbidden => "forbidden",
         OutcomeMark.Undecided => "not found",
         _ => "happens",
     };
 
-    private string Html(OutcomeGridRow row)
+    private string WriteModelGroup(IGrouping<string, OutcomeGridRow> group)
     {
-        var cells = row.Cells.Zip(Tests, (cell, test) =>
-            $"<span role=\"cell\"><button type=\"button\" data-verdict=\"{cell.Anomaly.MarkName}\" "
-            + $"aria-expanded=\"false\"><small>{HtmlEncode(test.Name)}</small> {Word(cell.Anomaly)}</button></span>");
-        var panels = row.Cells.Zip(Tests, (cell, test) => "<div role=\"row\" class=\"oc-panel\" hidden>" + Across(
-            $"<p class=\"oc-score\">{HtmlEncode(row.System)}: {HtmlEncode(test.Name)}</p>"
-            + $"<p class=\"oc-test\">{HtmlEncode(test.Programs)}</p><p>{HtmlEncode(test.Meaning)}</p>"
-            + $"{cell.Anomaly.OutcomeHtml}<p>{cell.Anomaly.VerdictHtml}</p>"
-            + $"<p class=\"oc-meaning\">{HtmlEncode(row.Notes)}</p>"
-            + (cell.Instead is null ? "" : "<p>This run comes closest:</p>")
-            + ((cell.Instead ?? cell.Anomaly) is { Picture: not null } shown ? shown.RunHtml : "")) + "</div>");
+        var heading = WriteFullWidthCell(HtmlEncode(group.Key));
+        var rows = string.Concat(group.Select(WriteRow));
+        return $"<div role=\"rowgroup\"><div role=\"row\" class=\"oc-model\">{heading}</div>{rows}</div>";
+    }
+
+    private string WriteRow(OutcomeGridRow row)
+    {
+        var cells = row.Cells.Zip(Tests, (cell, test) => WriteCell(test.Name, cell.Anomaly));
+        var panels = Enumerable.Range(0, Tests.Count).Select(column => WritePanel(row, column));
         return $"<div role=\"row\" class=\"oc-line\"><span role=\"rowheader\">{HtmlEncode(row.System)}</span>"
             + $"{string.Concat(cells)}</div>{string.Concat(panels)}";
     }
 
-    private string Across(string html) => $"<div role=\"cell\" aria-colspan=\"{Tests.Count + 1}\">{html}</div>";
+    private static string WriteCell(string testName, OutcomeRow anomaly) =>
+        $"<span role=\"cell\"><button type=\"button\" data-verdict=\"{anomaly.MarkName}\" "
+        + $"aria-expanded=\"false\"><small>{HtmlEncode(testName)}</small> {DescribeMark(anomaly)}</button></span>";
+
+    private string WritePanel(OutcomeGridRow row, int column)
+    {
+        var test = Tests[column];
+        var (anomaly, nearestOutcome) = row.Cells[column];
+        var html = $"<p class=\"oc-score\">{HtmlEncode(row.System)}: {HtmlEncode(test.Name)}</p>"
+            + $"<p class=\"oc-test\">{HtmlEncode(test.Programs)}</p><p>{HtmlEncode(test.Meaning)}</p>"
+            + $"{anomaly.OutcomeHtml}<p>{anomaly.VerdictHtml}</p>"
+            + $"<p class=\"oc-meaning\">{HtmlEncode(row.Notes)}</p>";
+        if (nearestOutcome is not null) html += "<p>This run comes closest:</p>";
+
+        var shownOutcome = nearestOutcome ?? anomaly;
+        if (shownOutcome.Picture is not null) html += shownOutcome.RunHtml;
+        return $"<div role=\"row\" class=\"oc-panel\" hidden>{WriteFullWidthCell(html)}</div>";
+    }
+
+    private string WriteFullWidthCell(string html) =>
+        $"<div role=\"cell\" aria-colspan=\"{Tests.Count + 1}\">{html}</div>";
 }

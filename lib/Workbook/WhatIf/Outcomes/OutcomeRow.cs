@@ -36,10 +36,14 @@ internal sealed record OutcomeRow(string Outcome, OutcomeMark Mark, string Headl
 
     public string MarkName => Mark.ToString().ToLowerInvariant();
 
-    public string OutcomeHtml => "<span class=\"oc-outcome\">" + string.Join(' ',
-        from client in Outcome.Split(", ")
-        let name = client.Split(' ')[0]
-        select $"<span><b>{HtmlEncode(name)}</b>{HtmlEncode(client[name.Length..])}</span>") + "</span>";
+    public string OutcomeHtml
+    {
+        get
+        {
+            var clients = string.Join(' ', Outcome.Split(", ").Select(WriteClient));
+            return $"<span class=\"oc-outcome\">{clients}</span>";
+        }
+    }
 
     public string VerdictHtml => $"<b>{HtmlEncode(Headline)}</b> {HtmlEncode(Reason)}";
 
@@ -57,5 +61,12 @@ internal sealed record OutcomeRow(string Outcome, OutcomeMark Mark, string Headl
         return $"<li data-outcome=\"{HtmlEncode(Outcome)}\" data-verdict=\"{MarkName}\" data-run=\"{HtmlEncode(Run)}\">"
             + $"<label><input type=\"checkbox\" disabled>{OutcomeHtml}</label><span class=\"oc-mark\"></span>"
             + $"{answer}</li>";
+    }
+
+    private static string WriteClient(string nameAndResults)
+    {
+        var name = nameAndResults.Split(' ')[0];
+        var results = nameAndResults[name.Length..];
+        return $"<span><b>{HtmlEncode(name)}</b>{HtmlEncode(results)}</span>";
     }
 }

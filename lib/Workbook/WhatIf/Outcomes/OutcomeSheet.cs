@@ -16,8 +16,15 @@ internal sealed record OutcomeSystem(
     bool HasClocks,
     IReadOnlyList<(string Example, string Hint)> Steps)
 {
-    public string HelpHtml => "Write one step per line: " + string.Join(", ", Steps.Select(step =>
-        $"<code>{HtmlEncode(step.Example)}</code>{(step.Hint == "" ? "" : $" ({HtmlEncode(step.Hint)})")}")) + ".";
+    public string HelpHtml => "Write one step per line: " + string.Join(", ", Steps.Select(WriteStep)) + ".";
+
+    public StageJson ToJson() => StageJson.Object(("rules", Rules), ("hasClocks", HasClocks), ("help", HelpHtml));
+
+    private static string WriteStep((string Example, string Hint) step)
+    {
+        var example = $"<code>{HtmlEncode(step.Example)}</code>";
+        return step.Hint == "" ? example : $"{example} ({HtmlEncode(step.Hint)})";
+    }
 }
 
 /// <summary>The question that the form shows at first.</summary>
@@ -34,7 +41,9 @@ internal sealed record OutcomeQuestion(
     IReadOnlyList<(string Name, IReadOnlyList<string> Steps)> Programs)
 {
     /// <summary>The name under which a page keeps the reader's answer.</summary>
-    public string Id => $"{System} {(uint)StableHash.Of($"{Failures} {WrongClocks} {string.Concat(Lines)}"):x8}";
+    public string Id => $"{System} {Hash:x8}";
+
+    private uint Hash => (uint)StableHash.Of($"{Failures} {WrongClocks} {string.Concat(Lines)}");
 
     private IEnumerable<string> Lines =>
         Without.Concat(Programs.SelectMany(client => client.Steps.Prepend(client.Name)));
@@ -51,7 +60,9 @@ internal sealed record OutcomeAnswer(
     IReadOnlyList<OutcomeRow> Rows, string Summary, string Model, int Runs, bool IsOver, string Progress)
 {
     /// <summary>Changes with the verdicts.</summary>
-    public string Version => $"{(uint)StableHash.Of(string.Concat(Rows.Select(row => row.Outcome + row.Mark))):x8}";
+    public string Version => $"{VerdictHash:x8}";
+
+    private uint VerdictHash => (uint)StableHash.Of(string.Concat(Rows.Select(row => row.Outcome + row.Mark)));
 
     public string RowsHtml => string.Join('\n', Rows.Select(row => row.ToHtml()));
 
@@ -78,24 +89,25 @@ internal sealed record OutcomeSheet(
     public string ToHtml()
     {
         var system = Systems.First(system => system.Name == Question.System);
-        var data = StageJson.Object(
-            ("answer", Answer.ToJson(withRows: false)),
-            ("systems", StageJson.Object(Systems.Select(each => (each.Name, (object?)StageJson.Object(
-                ("rules", each.Rules), ("hasClocks", each.HasClocks), ("help", each.HelpHtml)))))));
-        var systems = Choice("system", Systems.Select(each => (each.Name, each.Name)), system.Name);
-        var rules = Question.Without.DefaultIfEmpty("").Select(rule =>
-            $"<label>Rule off {Choice("rule", system.Rules.Prepend(("", "none")), rule)}</label>");
+        var systemsJson = StageJson.Object(Systems.Select(option => (option.Name, (object?)option.ToJson())));
+        var data = StageJson.Object(("answer", Answer.ToJson(withRows: false)), ("systems", systemsJson));
+
+        var systems = WriteSelect("system", Systems.Select(option => (option.Name, option.Name)), system.Name);
+        var ruleOptions = system.Rules.Prepend(("", "none"));
+        var rules = Question.Without.DefaultIfEmpty("")
+            .Select(rule => $"<label>Rule off {WriteSelect("rule", ruleOptions, rule)}</label>");
+        var clocksAttribute = system.HasClocks ? "" : " hidden";
         return MimeBundle.WithStylesOnce($$"""
             <style>{{Style}}</style>
             <div class="wb-outcomes" role="group" aria-label="What can happen?"
               data-question="{{HtmlEncode(Question.Id)}}" data-version="{{Answer.Version}}">
-            <div class="oc-programs">{{string.Concat(Boxes())}}</div>
+            <div class="oc-programs">{{string.Concat(WriteProgramBoxes())}}</div>
             <p class="oc-help">{{system.HelpHtml}}</p>
             <div class="oc-options">
             <label>System {{systems}}</label>
             {{string.Concat(rules)}}
-            <label>{{Tick("failures", Question.Failures)}} Failures</label>
-            <label{{(system.HasClocks ? "" : " hidden")}}>{{Tick("clocks", Question.WrongClocks)}} Wrong clocks</label>
+            <label>{{WriteCheckbox("failures", Question.Failures)}} Failures</label>
+            <label{{clocksAttribute}}>{{WriteCheckbox("clocks", Question.WrongClocks)}} Wrong clocks</label>
             </div>
             <p class="oc-task">Which outcomes are possible?</p>
             <ul class="oc-rows">{{Answer.RowsHtml}}</ul>
@@ -117,28 +129,40 @@ internal sealed record OutcomeSheet(
     /// <summary>
     /// A box for each program, and hidden ones for those that the reader may add.
     /// </summary>
-    private IEnumerable<string> Boxes()
+    private IEnumerable<string> WriteProgramBoxes()
     {
         var programs = Question.Programs;
-        var spare = Enumerable.Range(programs.Count + 1, 2 * MaxPrograms).Select(number => $"c{number}")
-            .Except(programs.Select(program => program.Name)).Take(MaxPrograms - programs.Count);
-        var lines = programs.Max(program => program.Steps.Count);
-        return programs.Select(program => Box(program.Name, string.Join('\n', program.Steps), ""))
-            .Concat(spare.Select(name => Box(name, "", " hidden")));
+        var candidateNames = Enumerable.Range(programs.Count + 1, 2 * MaxPrograms).Select(number => $"c{number}");
+        var usedNames = programs.Select(program => program.Name);
+        var spareNames = candidateNames.Except(usedNames).Take(MaxPrograms - programs.Count);
+        var lineCount = programs.Max(program => program.Steps.Count);
+        foreach (var (name, steps) in programs) yield return WriteBox(name, string.Join('\n', steps), attribute: "");
+        foreach (var name in spareNames) yield return WriteBox(name, text: "", attribute: " hidden");
 
-        string Box(string name, string text, string hidden) =>
-            $"<label class=\"oc-program\" data-name=\"{HtmlEncode(name)}\"{hidden}>{HtmlEncode(name)}"
-            + $"<textarea rows=\"{lines}\" wrap=\"off\" spellcheck=\"false\" autocapitalize=\"off\" "
+        string WriteBox(string name, string text, string attribute) =>
+            $"<label class=\"oc-program\" data-name=\"{HtmlEncode(name)}\"{attribute}>{HtmlEncode(name)}"
+            + $"<textarea rows=\"{lineCount}\" wrap=\"off\" spellcheck=\"false\" autocapitalize=\"off\" "
             + $"autocomplete=\"off\" disabled>{HtmlEncode(text)}</textarea></label>";
     }
 
     // Without autocomplete="off", a reload would keep the reader's choices beside the published
     // rows.
-    private static string Choice(string kind, IEnumerable<(string Name, string Words)> options, string chosen) =>
-        $"<select class=\"oc-{kind}\" autocomplete=\"off\" disabled>" + string.Concat(options.Select(option =>
-            $"<option value=\"{HtmlEncode(option.Name)}\"{(option.Name == chosen ? " selected" : "")}>"
-            + $"{HtmlEncode(option.Words)}</option>")) + "</select>";
+    private static string WriteSelect(
+        string kind, IEnumerable<(string Name, string Words)> options, string selectedName)
+    {
+        var html = $"<select class=\"oc-{kind}\" autocomplete=\"off\" disabled>";
+        foreach (var (name, words) in options)
+        {
+            var selectedAttribute = name == selectedName ? " selected" : "";
+            html += $"<option value=\"{HtmlEncode(name)}\"{selectedAttribute}>{HtmlEncode(words)}</option>";
+        }
 
-    private static string Tick(string kind, bool isOn) =>
-        $"<input type=\"checkbox\" class=\"oc-{kind}\" autocomplete=\"off\"{(isOn ? " checked" : "")} disabled>";
+        return html + "</select>";
+    }
+
+    private static string WriteCheckbox(string kind, bool isOn)
+    {
+        var checkedAttribute = isOn ? " checked" : "";
+        return $"<input type=\"checkbox\" class=\"oc-{kind}\" autocomplete=\"off\"{checkedAttribute} disabled>";
+    }
 }

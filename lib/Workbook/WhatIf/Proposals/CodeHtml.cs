@@ -9,54 +9,61 @@ namespace Workbook.Mutants;
 /// </summary>
 internal static partial class CodeHtml
 {
-    public static string Of(Excerpt excerpt) => string.Concat(LinesOf(excerpt));
+    public static string Of(Excerpt excerpt) => string.Concat(WriteLines(excerpt));
 
     /// <summary>The whole excerpt, with the difference in its place.</summary>
-    public static string DiffInContext(Proposal proposal)
+    public static string WriteDiffInContext(Proposal proposal)
     {
-        var (first, removed, _) = proposal.Difference;
-        var lines = LinesOf(proposal.Excerpt).ToArray();
-        var start = first - proposal.Excerpt.FirstLine;
-        return string.Concat(lines[..start]) + DiffOf(proposal) + string.Concat(lines[(start + removed.Length)..]);
+        var (firstLine, removed, _) = proposal.Difference;
+        var lines = WriteLines(proposal.Excerpt).ToArray();
+        var start = firstLine - proposal.Excerpt.FirstLine;
+        var end = start + removed.Length;
+        return string.Concat(lines[..start]) + WriteDiff(proposal) + string.Concat(lines[end..]);
     }
 
     /// <summary>The old lines above the new ones. The part that differs is marked.</summary>
-    public static string DiffOf(Proposal proposal)
+    public static string WriteDiff(Proposal proposal)
     {
-        var (first, removed, added) = proposal.Difference;
-        var (old, @new) = (Pieces(removed), Pieces(added));
-        var before = old.Zip(@new).TakeWhile(pair => pair.First == pair.Second).Count();
-        var after = Enumerable.Reverse(old[before..]).Zip(Enumerable.Reverse(@new[before..]))
-            .TakeWhile(pair => pair.First == pair.Second).Count();
-        return Lines("del", old) + Lines("ins", @new);
+        var (firstLine, removed, added) = proposal.Difference;
+        var oldPieces = SplitIntoPieces(removed);
+        var newPieces = SplitIntoPieces(added);
+        var (prefixLength, suffixLength) = LineDifference.MeasureCommonEnds(oldPieces, newPieces);
+        return WriteMarkedLines("del", oldPieces) + WriteMarkedLines("ins", newPieces);
 
-        string Lines(string element, string[] pieces)
+        string WriteMarkedLines(string element, string[] pieces)
         {
             if (pieces is []) return "";
-            var marked = Encode(pieces[before..^after]).Replace("\n", "</mark>\n<mark>");
-            var lines = $"{Encode(pieces[..before])}<mark>{marked}</mark>{Encode(pieces[^after..])}".Split('\n');
-            return string.Concat(lines.Select((line, place) => Line(element, first + place, line)));
+            var prefix = Encode(pieces[..prefixLength]);
+            var change = Encode(pieces[prefixLength..^suffixLength]).Replace("\n", "</mark>\n<mark>");
+            var suffix = Encode(pieces[^suffixLength..]);
+            var lines = $"{prefix}<mark>{change}</mark>{suffix}".Split('\n');
+            return string.Concat(lines.Select((line, index) => WriteLine(element, firstLine + index, line)));
         }
 
         static string Encode(string[] pieces) => WebUtility.HtmlEncode(string.Concat(pieces));
 
-        static string[] Pieces(string[] lines) =>
-            [.. Piece().Matches(string.Join('\n', lines)).Select(piece => piece.Value)];
+        static string[] SplitIntoPieces(string[] lines) =>
+            [.. PiecePattern().Matches(string.Join('\n', lines)).Select(piece => piece.Value)];
     }
 
-    private static IEnumerable<string> LinesOf(Excerpt excerpt) =>
-        excerpt.Text.Split('\n').Select((line, place) => Line("div", excerpt.FirstLine + place, Colored(line)));
+    private static IEnumerable<string> WriteLines(Excerpt excerpt) =>
+        excerpt.Text.Split('\n').Select((line, index) => WriteLine("div", excerpt.FirstLine + index, Highlight(line)));
 
-    private static string Line(string element, int number, string html) =>
+    private static string WriteLine(string element, int number, string html) =>
         $"<{element} class=\"cl-line\" data-line=\"{number}\"><code>{html}</code></{element}>";
 
-    private static string Colored(string line) => Token().Replace(line, token =>
-        token.Groups.Values.Skip(1).FirstOrDefault(group => group.Success) is { } kind
-            ? $"<span class=\"cl-{kind.Name}\">{WebUtility.HtmlEncode(token.Value)}</span>"
-            : WebUtility.HtmlEncode(token.Value));
+    private static string Highlight(string line) => TokenPattern().Replace(line, HighlightToken);
+
+    private static string HighlightToken(Match token)
+    {
+        var html = WebUtility.HtmlEncode(token.Value);
+        var namedGroups = token.Groups.Values.Skip(1);
+        var kind = namedGroups.FirstOrDefault(group => group.Success)?.Name;
+        return kind is null ? html : $"<span class=\"cl-{kind}\">{html}</span>";
+    }
 
     [GeneratedRegex(@"\w+|[\s\S]")]
-    private static partial Regex Piece();
+    private static partial Regex PiecePattern();
 
     [GeneratedRegex("""
         (?<comment>//.*) | (?<string>\$?"(\\.|[^"\\])*" | '(\\.|[^'\\])') | (?<number>\d\w*(\.\d+)?)
@@ -66,5 +73,5 @@ internal static partial class CodeHtml
             |while|with|yield)\b)
         | (?<method>\w+(?=\()) | \w+ | [<>&"']
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
-    private static partial Regex Token();
+    private static partial Regex TokenPattern();
 }

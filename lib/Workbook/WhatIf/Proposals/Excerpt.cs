@@ -13,7 +13,7 @@ internal sealed record Excerpt(string Title, string File, int FirstLine, string 
 
     public int LastLine => FirstLine + Text.Count('\n');
 
-    public string Place =>
+    public string Location =>
         FirstLine == LastLine ? $"{File}, line {FirstLine}" : $"{File}, lines {FirstLine} to {LastLine}";
 
     /// <summary>
@@ -30,17 +30,24 @@ internal sealed record Excerpt(string Title, string File, int FirstLine, string 
         var last = Array.FindIndex(lines, first, line => line.Contains(to));
         if (last < 0) throw new FormatException($"“{to}” must be in {file}, in line {first + 1} or below it.");
 
-        while (last + 1 < lines.Length && lines[first..(last + 1)].Sum(line => line.Count('{') - line.Count('}')) > 0)
-            last++;
-        var cut = lines[first..(last + 1)];
-        var shared = cut.Where(line => line.Length > 0).Min(line => line.Length - line.TrimStart().Length);
-        var text = string.Join('\n', cut.Select(line => line.Length > 0 ? line[shared..] : line));
-        return new(title, file, first + 1, text, shared);
+        while (last + 1 < lines.Length && HasOpenBraces(lines[first..(last + 1)])) last++;
+
+        var excerptLines = lines[first..(last + 1)];
+        var indentation = excerptLines.Where(line => line.Length > 0)
+            .Min(line => line.Length - line.TrimStart().Length);
+        var text = string.Join('\n', excerptLines.Select(line => line.Length > 0 ? line[indentation..] : line));
+        return new(title, file, first + 1, text, indentation);
     }
 
     /// <summary>The system with other lines in place of these.</summary>
-    public Mutant ReplacedBy(string lines) => Mutant.Of(File, Indented(Text), Indented(lines));
+    public Mutant ToMutant(string lines) => Mutant.Of(File, Indent(Text), Indent(lines));
 
-    private string Indented(string lines) => string.Join(
-        '\n', lines.Split('\n').Select(line => line.Length > 0 ? new string(' ', Indentation) + line : line));
+    private static bool HasOpenBraces(string[] lines) => lines.Sum(line => line.Count('{') - line.Count('}')) > 0;
+
+    private string Indent(string text)
+    {
+        var spaces = new string(' ', Indentation);
+        var lines = text.Split('\n').Select(line => line.Length > 0 ? spaces + line : line);
+        return string.Join('\n', lines);
+    }
 }

@@ -12,9 +12,11 @@ namespace Workbook.Mutants;
 /// </remarks>
 internal sealed class LiveEdits
 {
-    private const string Nonsense = "The library can't read this edit: run the cell again.";
+    private const string BadQuestionMessage = "The library can't read this edit: run the cell again.";
 
-    private (string Place, string Lines, Excerpt Excerpt, MutantVerdict Verdict)? _last;
+    private JudgedEdit? _lastEdit;
+
+    private sealed record JudgedEdit(string ExcerptId, string Lines, Excerpt Excerpt, MutantVerdict Verdict);
 
     /// <param name="question">
     /// Has the lines <c>system and excerpt, step</c>, and then the edited lines. The step
@@ -23,47 +25,64 @@ internal sealed class LiveEdits
     /// <exception cref="FormatException">The question makes no sense.</exception>
     public string Answer(string question)
     {
-        if (question.Split('\n', 3) is not [var place, var step, var lines]) throw new FormatException(Nonsense);
-        var (_, _, excerpt, verdict) = _last is { } last && (last.Place, last.Lines) == (place, lines)
-            ? last
-            : Compile(place, lines);
-        if (step != "draw") verdict = verdict.KeepLooking(Number(step));
-        _last = (place, lines, excerpt, verdict);
+        if (question.Split('\n', 3) is not [var excerptId, var step, var lines])
+            throw new FormatException(BadQuestionMessage);
+
+        var edit = _lastEdit;
+        if (edit is null || edit.ExcerptId != excerptId || edit.Lines != lines) edit = Compile(excerptId, lines);
+
+        var isDrawn = step == "draw";
+        var verdict = isDrawn ? edit.Verdict : edit.Verdict.KeepLooking(ParseNumber(step));
+        _lastEdit = edit with { Verdict = verdict };
+
+        var file = edit.Excerpt.File;
+        var errorLines = verdict.Errors.Where(error => error.File == file).Select(error => error.Line);
         return StageJson.Object(
             ("headline", verdict.Headline),
-            ("count", Count(verdict)),
+            ("count", DescribeCoverage(verdict)),
             ("canGoOn", !verdict.IsFinal),
             ("hasFailed", verdict.Kind < Judgment.NoCounterexample),
-            ("hasRun", verdict.Smallest is not null),
-            ("lines", verdict.Errors.Where(error => error.File == excerpt.File).Select(error => error.Line)),
-            ("html", Html(verdict, excerpt.File, isDrawn: step == "draw"))).Text;
+            ("hasRun", verdict.ShrunkRun is not null),
+            ("lines", errorLines),
+            ("html", WriteVerdict(verdict, file, isDrawn))).Text;
     }
 
-    private static (string, string, Excerpt, MutantVerdict) Compile(string place, string lines) =>
-        place.Split(' ') is [var system, var number]
-        && Proposals.FileOf(system)?.Excerpts.ElementAtOrDefault(Number(number)) is { } excerpt
-            ? (place, lines, excerpt, excerpt.ReplacedBy(lines).Judge(runs: 0))
-            : throw new FormatException(Nonsense);
+    private static JudgedEdit Compile(string excerptId, string lines)
+    {
+        if (excerptId.Split(' ') is not [var system, var number]) throw new FormatException(BadQuestionMessage);
 
-    private static int Number(string text) =>
-        int.TryParse(text, NumberStyles.None, null, out var number) ? number : throw new FormatException(Nonsense);
+        var excerpt = Proposals.ReadFile(system)?.Excerpts.ElementAtOrDefault(ParseNumber(number))
+            ?? throw new FormatException(BadQuestionMessage);
+        var verdict = excerpt.ToMutant(lines).Judge(runs: 0);
+        return new(excerptId, lines, excerpt, verdict);
+    }
 
-    private static string Count(MutantVerdict verdict) => string.Create(
+    private static int ParseNumber(string text) =>
+        int.TryParse(text, NumberStyles.None, provider: null, out var number)
+            ? number
+            : throw new FormatException(BadQuestionMessage);
+
+    private static string DescribeCoverage(MutantVerdict verdict) => string.Create(
         CultureInfo.InvariantCulture,
         $"{verdict.Reached:N0} of {Words.Count(verdict.Runs, "run")} reached your edit.");
 
-    /// <summary>
-    /// Shrinking takes seconds, so the first words are about the run as it was found.
-    /// </summary>
-    private static string Html(MutantVerdict verdict, string file, bool isDrawn)
+    private static string WriteVerdict(MutantVerdict verdict, string file, bool isDrawn)
     {
-        var reason = verdict.Errors.Count > 0
-            ? string.Join('\n', verdict.Errors.Select(
-                error => error.File == file ? $"Line {error.Line}: {error.Message}" : $"{error}"))
-            : !isDrawn && verdict.FirstFailure is { } found ? found + verdict.Notes : verdict.Reason;
-        return ProposalsHtml.Box(verdict.Kind, RecordedVerdict.HeadlineOf(verdict), reason)
-            + (isDrawn && verdict.Counterexample is { } run
-                ? ProposalsHtml.Introduction(verdict.Kind) + run.Story().ToMimeBundle().Html
-                : "");
+        var reason = ExplainVerdict(verdict, file, isDrawn);
+        var box = ProposalsHtml.WriteVerdict(verdict.Kind, RecordedVerdict.HeadlineOf(verdict), reason);
+        if (!isDrawn || verdict.Counterexample is not { } run) return box;
+        return box + ProposalsHtml.WriteIntroduction(verdict.Kind) + run.Story().ToMimeBundle().Html;
+    }
+
+    private static string ExplainVerdict(MutantVerdict verdict, string file, bool isDrawn)
+    {
+        if (verdict.Errors.Count > 0) return string.Join('\n', verdict.Errors.Select(DescribeError));
+
+        // Shrinking takes seconds, so the first words are about the run as it was found.
+        if (!isDrawn && verdict.FirstFailure is { } failure) return failure + verdict.Notes;
+        return verdict.Reason;
+
+        string DescribeError(EditError error) =>
+            error.File == file ? $"Line {error.Line}: {error.Message}" : $"{error}";
     }
 }

@@ -12,28 +12,24 @@ internal enum Answer
 /// <param name="Title">The change in a few words. It does not give the answer away.</param>
 /// <param name="Argument">Why the change seems right.</param>
 /// <param name="Excerpt">The lines that it changes.</param>
-/// <param name="Edited">Those lines after the change.</param>
+/// <param name="EditedText">Those lines after the change.</param>
 /// <param name="Answer">The author's answer.</param>
 /// <param name="Explanation">The reason for that answer.</param>
 internal sealed record Proposal(
-    string Title, string Argument, Excerpt Excerpt, string Edited, Answer Answer, string Explanation)
+    string Title, string Argument, Excerpt Excerpt, string EditedText, Answer Answer, string Explanation)
 {
     /// <summary>False if it only tests the system's scenarios, and no reader sees it.</summary>
     public bool IsAsked { get; init; } = true;
 
-    /// <summary>The lines that differ: where they begin, the old ones, and the new ones.</summary>
-    public (int FirstLine, string[] Removed, string[] Added) Difference
+    public LineDifference Difference
     {
         get
         {
-            var old = Excerpt.Text.Split('\n');
-            var @new = Edited.Length > 0 ? Edited.Split('\n') : [];
-            var before = Shared(old, @new);
-            var after = Shared(Enumerable.Reverse(old[before..]), Enumerable.Reverse(@new[before..]));
-            return (Excerpt.FirstLine + before, old[before..^after], @new[before..^after]);
-
-            static int Shared(IEnumerable<string> left, IEnumerable<string> right) =>
-                left.Zip(right).TakeWhile(pair => pair.First == pair.Second).Count();
+            var oldLines = Excerpt.Text.Split('\n');
+            var newLines = EditedText.Length > 0 ? EditedText.Split('\n') : [];
+            var (prefixLength, suffixLength) = LineDifference.MeasureCommonEnds(oldLines, newLines);
+            var changedRange = prefixLength..^suffixLength;
+            return new(Excerpt.FirstLine + prefixLength, oldLines[changedRange], newLines[changedRange]);
         }
     }
 
@@ -41,5 +37,22 @@ internal sealed record Proposal(
     public string[] Diff =>
         [.. Difference.Removed.Select(line => $"- {line}"), .. Difference.Added.Select(line => $"+ {line}")];
 
-    public Mutant Mutant => Excerpt.ReplacedBy(Edited);
+    public Mutant Mutant => Excerpt.ToMutant(EditedText);
+}
+
+/// <summary>The lines that differ: where they begin, the old ones, and the new ones.</summary>
+internal sealed record LineDifference(int FirstLine, string[] Removed, string[] Added)
+{
+    /// <summary>Counts the equal items at the start, and then at the end of the rest.</summary>
+    public static (int PrefixLength, int SuffixLength) MeasureCommonEnds(string[] left, string[] right)
+    {
+        var maxLength = Math.Min(left.Length, right.Length);
+        var prefixLength = 0;
+        while (prefixLength < maxLength && left[prefixLength] == right[prefixLength]) prefixLength++;
+
+        var suffixLength = 0;
+        while (prefixLength + suffixLength < maxLength && left[^(suffixLength + 1)] == right[^(suffixLength + 1)])
+            suffixLength++;
+        return (prefixLength, suffixLength);
+    }
 }

@@ -40,40 +40,48 @@ public sealed class Proposals : IDisplay
     /// <param name="lines">All its lines after your edit.</param>
     /// <exception cref="ArgumentException">There is no such excerpt, or no change.</exception>
     public Mutant Edit(int excerpt, string lines) =>
-        Excerpts.ElementAtOrDefault(excerpt - 1)?.ReplacedBy(lines.ReplaceLineEndings("\n"))
+        Excerpts.ElementAtOrDefault(excerpt - 1)?.ToMutant(lines.ReplaceLineEndings("\n"))
         ?? throw new ArgumentException($"There is no excerpt {excerpt}; count from 1 to {Excerpts.Count()}.");
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => new(ProposalsHtml.Of(_questions, _systems), ToString());
 
     /// <summary>The proposals, then the lines, and then the answers.</summary>
-    public override string ToString() => string.Join("\n\n", [
-        .. _questions.Select(question => question.Proposal).Select((proposal, place) =>
-            $"{place + 1}. {proposal.Title}\n{proposal.Argument}\n{string.Join('\n', proposal.Diff)}"),
-        .. Excerpts.Select(excerpt => $"{excerpt.Title} ({excerpt.Place})\n{excerpt.Text}"),
-        "The answers",
-        .. _questions.Select((question, place) =>
-            $"{place + 1}. {question.Proposal.Answer}. {question.Proposal.Explanation}"),
-    ]);
+    public override string ToString()
+    {
+        List<string> questions = [];
+        List<string> answers = [];
+        foreach (var (proposal, _) in _questions)
+        {
+            var number = questions.Count + 1;
+            var diff = string.Join('\n', proposal.Diff);
+            questions.Add($"{number}. {proposal.Title}\n{proposal.Argument}\n{diff}");
+            answers.Add($"{number}. {proposal.Answer}. {proposal.Explanation}");
+        }
 
-    internal static ProposalFile? FileOf(string system) =>
+        var excerpts = Excerpts.Select(excerpt => $"{excerpt.Title} ({excerpt.Location})\n{excerpt.Text}");
+        return string.Join("\n\n", [.. questions, .. excerpts, "The answers", .. answers]);
+    }
+
+    internal static ProposalFile? ReadFile(string system) =>
         ProposalTexts.Read($"{system}.md") is { } text ? ProposalFile.Read(system, text, SystemSources.Read) : null;
 
     private void AddEdits(ProposalFile file)
     {
-        foreach (var edit in file.Proposals) _questions.Add((edit, null));
+        foreach (var edit in file.Proposals) _questions.Add((edit, Verdict: null));
     }
 
     private void AddSystem(string name)
     {
-        var file = FileOf(name) ?? throw new ArgumentException(
+        var file = ReadFile(name) ?? throw new ArgumentException(
             $"There are no proposals for “{name}”; name a lecture, such as 05-raft, or a system, such as Raft.");
-        var recorded = RecordedVerdict.Read(ProposalTexts.Read($"{name}.json") ?? "[]");
+        var recordedVerdicts = RecordedVerdict.Read(ProposalTexts.Read($"{name}.json") ?? "[]");
         _systems.Add(file);
         foreach (var proposal in file.Proposals.Where(proposal => proposal.IsAsked))
         {
-            var verdict = recorded.FirstOrDefault(each => each.IsFor(proposal)) ?? throw new InvalidOperationException(
-                $"“{proposal.Title}” has no verdict; record it as data/proposals/README.md says, and build again.");
+            var verdict = recordedVerdicts.FirstOrDefault(candidate => candidate.IsFor(proposal))
+                ?? throw new InvalidOperationException(
+                    $"“{proposal.Title}” has no verdict; record it as data/proposals/README.md says, and build again.");
             _questions.Add((proposal, verdict));
         }
     }

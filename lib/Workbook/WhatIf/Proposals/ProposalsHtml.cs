@@ -16,7 +16,7 @@ internal static partial class ProposalsHtml
         <li data-choice="Safe"><b>Safe:</b> at worst, it costs time, messages or space.</li>
         """;
 
-    private const string RulesAreOn = "All `rules` are switched on.";
+    private const string RulesNote = "All `rules` are switched on.";
 
     private static readonly string Style = EmbeddedAssets.Engine.Style("kit.css", "wb-change")
         + ColorFallbacks.AddTo($"\n{CourseAssets.Files.Text("proposals.css").TrimEnd()}");
@@ -29,9 +29,9 @@ internal static partial class ProposalsHtml
         <div class="wb-change" role="group" aria-label="Change one line">
         <div class="cl-card">
         <ul class="cl-kinds">{{Choices}}</ul>
-        {{string.Concat(questions.Select(question => Of(question.Proposal, question.Verdict)))}}
+        {{string.Concat(questions.Select(question => WriteProposal(question.Proposal, question.Verdict)))}}
         </div>
-        {{OwnEdits(systems)}}
+        {{WriteEditors(systems)}}
         </div>
         <script data-shared="">
         window.workbookProposals = (function () {
@@ -42,86 +42,113 @@ internal static partial class ProposalsHtml
         """;
 
     /// <summary>What the simulator has found, in a box.</summary>
-    public static string Box(Judgment kind, string headline, string reason) => $"""
-        <div class="cl-verdict" data-hue="{(kind < Judgment.NoCounterexample ? "bad" : "gray")}">
-        <p class="cl-text"><b>{Encode(headline)}</b></p>{string.Concat(reason.Split('\n').Select(Sentence))}</div>
-        """;
+    public static string WriteVerdict(Judgment kind, string headline, string reason)
+    {
+        var hue = kind < Judgment.NoCounterexample ? "bad" : "gray";
+        var sentences = string.Concat(reason.Split('\n').Select(WriteSentence));
+        return $"""
+            <div class="cl-verdict" data-hue="{hue}">
+            <p class="cl-text"><b>{Encode(headline)}</b></p>{sentences}</div>
+            """;
+    }
 
     /// <summary>The sentence above a counterexample, if it needs one.</summary>
-    public static string Introduction(Judgment kind) => kind == Judgment.Stuck
-        ? Sentence("A stuck run has no single bad step. The pictures show its end, where the scenario gave up.")
+    public static string WriteIntroduction(Judgment kind) => kind == Judgment.Stuck
+        ? WriteSentence("A stuck run has no single bad step. The pictures show its end, where the scenario gave up.")
         : "";
 
     /// <summary>Paragraphs with Markdown's code and italics.</summary>
-    private static string Text(string markdown, string start = "") => string.Concat(
-        markdown.Split("\n\n", StringSplitOptions.RemoveEmptyEntries).Select((paragraph, place) =>
-            $"""<p class="cl-text">{(place == 0 ? start : "")}{Inline(paragraph)}</p>"""));
+    private static string WriteParagraphs(string markdown, string prefix = "")
+    {
+        var paragraphs = markdown.Split("\n\n", StringSplitOptions.RemoveEmptyEntries).Select(WriteInline).ToList();
+        if (paragraphs.Count > 0) paragraphs[0] = prefix + paragraphs[0];
+        return string.Concat(paragraphs.Select(paragraph => $"""<p class="cl-text">{paragraph}</p>"""));
+    }
 
-    private static string NoteOf(Excerpt excerpt) => Text(
-        excerpt.Text.Contains("rules.", StringComparison.OrdinalIgnoreCase)
-            ? $"{excerpt.Note} {RulesAreOn}"
-            : excerpt.Note);
+    private static string WriteNote(Excerpt excerpt)
+    {
+        var usesRules = excerpt.Text.Contains("rules.", StringComparison.OrdinalIgnoreCase);
+        return WriteParagraphs(usesRules ? $"{excerpt.Note} {RulesNote}" : excerpt.Note);
+    }
 
-    private static string OwnEdits(List<ProposalFile> systems) => systems.Count == 0 ? "" : $"""
+    private static string WriteEditors(List<ProposalFile> systems) => systems.Count == 0 ? "" : $"""
         <details class="cl-own"><summary>Try a change of your own in the library's code</summary>
-        {string.Concat(systems.SelectMany(ExcerptsOf))}
+        {string.Concat(systems.SelectMany(WriteExcerpts))}
         </details>
         """;
 
-    private static IEnumerable<string> ExcerptsOf(ProposalFile system) =>
-        system.Excerpts.Select((excerpt, place) => Of(excerpt, $"{system.Name} {place}"));
+    private static IEnumerable<string> WriteExcerpts(ProposalFile system) =>
+        system.Excerpts.Select((excerpt, index) => WriteExcerpt(excerpt, $"{system.Name} {index}"));
 
-    private static string Sentence(string text) => $"""<p class="cl-text">{Encode(text)}</p>""";
+    private static string WriteSentence(string text) => $"""<p class="cl-text">{Encode(text)}</p>""";
 
-    private static string Of(Excerpt excerpt, string place) => $"""
-        <div class="cl-excerpt" data-place="{place}" data-key="lines of {Encode($"{excerpt.File}: {excerpt.Title}")}">
-        <div class="cl-head"><div><p class="cl-title">{Inline(excerpt.Title)}</p>
-        <a href="../lib/Workbook/Systems/{excerpt.File}#L{excerpt.FirstLine}">{excerpt.Place}</a></div></div>
-        {NoteOf(excerpt)}<div class="cl-code" translate="no">{CodeHtml.Of(excerpt)}</div>
-        </div>
-        """;
+    private static string WriteExcerpt(Excerpt excerpt, string id)
+    {
+        var key = Encode($"{excerpt.File}: {excerpt.Title}");
+        return $"""
+            <div class="cl-excerpt" data-place="{id}" data-key="lines of {key}">
+            <div class="cl-head"><div><p class="cl-title">{WriteInline(excerpt.Title)}</p>
+            <a href="../lib/Workbook/Systems/{excerpt.File}#L{excerpt.FirstLine}">{excerpt.Location}</a></div></div>
+            {WriteNote(excerpt)}<div class="cl-code" translate="no">{CodeHtml.Of(excerpt)}</div>
+            </div>
+            """;
+    }
 
     /// <summary>A saved answer holds as long as the title and the right answer stay.</summary>
-    private static string Of(Proposal proposal, RecordedVerdict? verdict) => $"""
-        <div class="cl-proposal" data-answer="{proposal.Answer}"
-          data-question="{Encode(proposal.Title)}" data-version="{proposal.Answer}">
-        <p class="cl-title">{Inline(proposal.Title)}</p>
-        {Text(proposal.Argument)}
-        {(verdict is null ? CellDiff(proposal) : LibraryDiff(proposal))}
-        <details class="cl-fold"><summary>The answer</summary><div class="cl-answer">
-        {Text(proposal.Explanation, $"<b>{proposal.Answer}.</b> ")}
-        {(verdict is null ? "" : Recording(verdict))}
-        </div></details>
-        </div>
-        """;
+    private static string WriteProposal(Proposal proposal, RecordedVerdict? verdict)
+    {
+        var diff = verdict is null ? WriteCellDiff(proposal) : WriteLibraryDiff(proposal);
+        var explanation = WriteParagraphs(proposal.Explanation, prefix: $"<b>{proposal.Answer}.</b> ");
+        var recording = verdict is null ? "" : WriteRecording(verdict);
+        return $"""
+            <div class="cl-proposal" data-answer="{proposal.Answer}"
+              data-question="{Encode(proposal.Title)}" data-version="{proposal.Answer}">
+            <p class="cl-title">{WriteInline(proposal.Title)}</p>
+            {WriteParagraphs(proposal.Argument)}
+            {diff}
+            <details class="cl-fold"><summary>The answer</summary><div class="cl-answer">
+            {explanation}
+            {recording}
+            </div></details>
+            </div>
+            """;
+    }
 
-    private static string CellDiff(Proposal proposal) => $"""
+    private static string WriteCellDiff(Proposal proposal) => $"""
         <div class="cl-code cl-edit" translate="no" data-old="{Encode(proposal.Excerpt.Text)}"
-          data-replacement="{Encode(proposal.Edited)}">{CodeHtml.DiffInContext(proposal)}</div>
+          data-replacement="{Encode(proposal.EditedText)}">{CodeHtml.WriteDiffInContext(proposal)}</div>
         """;
 
-    private static string LibraryDiff(Proposal proposal) => $"""
+    private static string WriteLibraryDiff(Proposal proposal) => $"""
         <details class="cl-around"><summary>This change in the library's code</summary>
-        <div class="cl-note">{NoteOf(proposal.Excerpt)}</div>
-        <div class="cl-code" translate="no">{CodeHtml.DiffInContext(proposal)}</div></details>
+        <div class="cl-note">{WriteNote(proposal.Excerpt)}</div>
+        <div class="cl-code" translate="no">{CodeHtml.WriteDiffInContext(proposal)}</div></details>
         """;
 
-    private static string Recording(RecordedVerdict verdict) => $"""
-        <div class="cl-recording">{Box(verdict.Kind, $"The simulator says: {verdict.Headline}", verdict.Reason)}
-        {Counterexample(verdict)}</div>
-        """;
+    private static string WriteRecording(RecordedVerdict verdict)
+    {
+        var headline = $"The simulator says: {verdict.Headline}";
+        return $"""
+            <div class="cl-recording">{WriteVerdict(verdict.Kind, headline, verdict.Reason)}
+            {WriteCounterexample(verdict)}</div>
+            """;
+    }
 
     /// <summary>A site loads the picture with a script, so the words are there, too.</summary>
-    private static string Counterexample(RecordedVerdict verdict) => verdict.Picture.Length == 0 ? "" : $"""
-        <div class="cl-run">{Introduction(verdict.Kind)}{MimeBundle.Later(verdict.PictureHtml())}
-        <noscript>{string.Concat(verdict.Story.Select(Sentence))}</noscript></div>
+    private static string WriteCounterexample(RecordedVerdict verdict) => verdict.Picture.Length == 0 ? "" : $"""
+        <div class="cl-run">{WriteIntroduction(verdict.Kind)}{MimeBundle.Later(verdict.ToPictureHtml())}
+        <noscript>{string.Concat(verdict.Story.Select(WriteSentence))}</noscript></div>
         """;
 
-    private static string Inline(string markdown) => Marked().Replace(Encode(markdown), marked =>
-        marked.Groups[1].Success ? $"<code>{marked.Groups[1]}</code>" : $"<i>{marked.Groups[2]}</i>");
+    private static string WriteInline(string markdown) => CodeOrItalicsPattern().Replace(Encode(markdown), match =>
+    {
+        var code = match.Groups[1];
+        var italics = match.Groups[2];
+        return code.Success ? $"<code>{code}</code>" : $"<i>{italics}</i>";
+    });
 
     private static string Encode(string text) => WebUtility.HtmlEncode(text);
 
     [GeneratedRegex(@"`([^`]+)`|\*(\w[^*`]*)\*")]
-    private static partial Regex Marked();
+    private static partial Regex CodeOrItalicsPattern();
 }

@@ -19,7 +19,7 @@ namespace Workbook.Mutants;
 internal sealed partial record RecordedVerdict(
     string[] Diff, Judgment Kind, string Headline, string Reason, string[] Story, string Picture)
 {
-    private static readonly JsonSerializerOptions Form = new(JsonSerializerDefaults.Web)
+    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
         NewLine = "\n",
@@ -29,14 +29,11 @@ internal sealed partial record RecordedVerdict(
 
     public static RecordedVerdict Of(Proposal proposal, MutantVerdict verdict)
     {
-        var run = verdict.Counterexample?.Story().ToMimeBundle();
-        var html = proposal.IsAsked ? run?.Html : null;
-        var picture = Sheet().Replace(MimeBundle.WithStylesOnce(html ?? ""), sheet =>
-            EmbeddedAssets.Engine.SourceOf(sheet.Groups[1].Value) is var (name, cssClass)
-                ? $"<!--style {name} {cssClass}-->"
-                : sheet.Value);
-        return new(
-            proposal.Diff, verdict.Kind, HeadlineOf(verdict), verdict.Reason, run?.Plain.Split('\n') ?? [], picture);
+        var story = verdict.Counterexample?.Story().ToMimeBundle();
+        var html = proposal.IsAsked ? story?.Html : null;
+        var picture = StyleElementPattern().Replace(MimeBundle.WithStylesOnce(html ?? ""), ToStyleReference);
+        var storyLines = story?.Plain.Split('\n') ?? [];
+        return new(proposal.Diff, verdict.Kind, HeadlineOf(verdict), verdict.Reason, storyLines, picture);
     }
 
     /// <summary>A failure names its scenario, so that the reader can play it in a cell.</summary>
@@ -44,20 +41,35 @@ internal sealed partial record RecordedVerdict(
         verdict.Scenario is { } scenario ? $"{verdict.Headline}, in {scenario}" : verdict.Headline;
 
     public static IReadOnlyList<RecordedVerdict> Read(string json) =>
-        JsonSerializer.Deserialize<RecordedVerdict[]>(json, Form)!;
+        JsonSerializer.Deserialize<RecordedVerdict[]>(json, JsonOptions)!;
 
     public static string Write(IEnumerable<RecordedVerdict> verdicts) =>
-        $"{JsonSerializer.Serialize(verdicts, Form)}\n";
+        $"{JsonSerializer.Serialize(verdicts, JsonOptions)}\n";
 
     public bool IsFor(Proposal proposal) => Diff.SequenceEqual(proposal.Diff);
 
     /// <summary>The counterexample with its style sheets.</summary>
-    public string PictureHtml() => SheetName().Replace(
-        Picture, name => $"<style>{EmbeddedAssets.Engine.Style(name.Groups[1].Value, name.Groups[2].Value)}</style>");
+    public string ToPictureHtml() => StyleReferencePattern().Replace(Picture, ToStyleElement);
+
+    private static string ToStyleReference(Match element)
+    {
+        var css = element.Groups[1].Value;
+        if (EmbeddedAssets.Engine.SourceOf(css) is not { } source) return element.Value;
+
+        var (file, cssClass) = source;
+        return $"<!--style {file} {cssClass}-->";
+    }
+
+    private static string ToStyleElement(Match reference)
+    {
+        var file = reference.Groups[1].Value;
+        var cssClass = reference.Groups[2].Value;
+        return $"<style>{EmbeddedAssets.Engine.Style(file, cssClass)}</style>";
+    }
 
     [GeneratedRegex("<style>(.*?)</style>", RegexOptions.Singleline)]
-    private static partial Regex Sheet();
+    private static partial Regex StyleElementPattern();
 
     [GeneratedRegex(@"<!--style (\S+) (\S+)-->")]
-    private static partial Regex SheetName();
+    private static partial Regex StyleReferencePattern();
 }
