@@ -18,6 +18,6 @@ public sealed class FalseSizeTests
 
         net.RunFor(50.Hours());
 
-        Assert.Contains(words, net.Owner.Found?.What, StringComparison.Ordinal);
+        Assert.Contains(words, net.Owner.Complaint?.What, StringComparison.Ordinal);
     }
 }

@@ -21,7 +21,7 @@ public sealed class TransparencyFaultTests
     {
         var net = Fooled(LogAttack.None).Crash("log").RunFor(48.Hours()).Restart("log");
 
-        Assert.Null(net.Ask("browser", "look at the log").RunFor(10.Minutes()).Browser.Found);
+        Assert.Null(net.Ask("browser", "look at the log").RunFor(10.Minutes()).Browser.Complaint);
     }
 
     [Theory, InlineData(LogAttack.OtherPromise), InlineData(LogAttack.LatePromise)]
@@ -30,7 +30,7 @@ public sealed class TransparencyFaultTests
 
     [Theory, InlineData(LogAttack.Backdated), InlineData(LogAttack.Postdated), InlineData(LogAttack.NeverMerged)]
     public void A_cheating_log_is_caught_although_the_browser_has_crashed(LogAttack attack) =>
-        Assert.True(Fooled(attack).Crash("browser").Restart("browser").RunFor(120.Hours()).Browser.Found?.IsLie);
+        Assert.True(Fooled(attack).Crash("browser").Restart("browser").RunFor(120.Hours()).Browser.Complaint?.IsLie);
 
     [Fact]
     public void A_forgery_that_stays_hidden_breaks_safety_and_not_liveness()
@@ -39,7 +39,7 @@ public sealed class TransparencyFaultTests
 
         var broken = net.Play(fooled => fooled.Quiesce()).Broken;
 
-        Assert.Equal(TransparencyProperties.Detected, broken?.Property);
+        Assert.Equal(TransparencyProperties.ForgeryDetection, broken?.Property);
         Assert.False(broken?.IsLiveness);
     }
 
@@ -51,7 +51,7 @@ public sealed class TransparencyFaultTests
 
         net.Run["log"].Disk.Write("journal", []);
 
-        Assert.Equal(TransparencyProperties.MergedInTime, net.Play(_ => net.Restart("log")).Broken?.Property);
+        Assert.Equal(TransparencyProperties.TimelyMerge, net.Play(_ => net.Restart("log")).Broken?.Property);
     }
 
     private static TransparencyCluster Fooled(LogAttack attack, TransparencyRules? rules = null) =>

@@ -36,14 +36,14 @@ public sealed class LiarTests
     [InlineData("Sundr/LogClient.cs", "TextOf(entry.Path, entry.Contents)", "TextOf(entry.Path, null)")]
     [InlineData("CertificateTransparency/Messages.cs", "{Certificate.Name} {Certificate.Key}", "{Certificate.Name}")]
     [InlineData("CertificateTransparency/Messages.cs", "{Certificate.Name} {Certificate.Key}", "{Certificate.Key}")]
-    [InlineData("CertificateTransparency/Browser.cs", "if (isIn)", "if (reply.Path is not null)")]
-    [InlineData("CertificateTransparency/Browser.cs", "if (isIn)", "if (isIn || reply.Path is [])")]
+    [InlineData("CertificateTransparency/Browser.cs", "if (isIncluded)", "if (reply.Path is not null)")]
+    [InlineData("CertificateTransparency/Browser.cs", "if (isIncluded)", "if (isIncluded || reply.Path is [])")]
     [InlineData("CertificateTransparency/Browser.cs",
         "entry.Certificate == hello.Certificate", "entry.Certificate.Name == hello.Certificate.Name")]
     [InlineData("CertificateTransparency/LogWatcher.cs",
-        "if (wrong is null)", "if (wrong is null || proof is [_, ..])")]
+        "if (proofError is null)", "if (proofError is null || proof is [_, ..])")]
     [InlineData("CertificateTransparency/LogWatcher.cs",
-        "if (wrong is null)", "if (wrong is null || (proof is [] && small.Count < large.Count))")]
+        "if (proofError is null)", "if (proofError is null || (proof is [] && small.Count < large.Count))")]
     [InlineData("Bitcoin/Chain/BlockChain.cs", "Transactions[0].TotalOut", "Transactions[0].Outputs[0].Amount")]
     [InlineData("Bitcoin/Chain/SpendCheck.cs", "verdicts.Index()", "verdicts.Take(1).Index()")]
     [InlineData("Bitcoin/Formats/BitcoinTransaction.cs", "!spent.Add(previous)", "false")]

@@ -11,6 +11,8 @@ namespace Workbook.CertificateTransparency;
 public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hours(), rules)
 {
     private readonly TransparencyRules _rules = rules;
+
+    /// <summary>The promise that the browser relies on, until the log has kept it.</summary>
     private Promise? _promise;
 
     /// <summary>Whether the browser has accepted the forged certificate.</summary>
@@ -20,7 +22,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
     /// <returns>A description of what the user sees.</returns>
     public async Task<string> Open(string name)
     {
-        var hello = await Ask<ServerHello>(TransparencyLog.Thief, new Hello(name));
+        var hello = await CallUntilAnswered<ServerHello>(TransparencyLog.Thief, new Hello(name));
 
         // The signature is valid and the name matches. Before Certificate Transparency, browsers
         // checked nothing else.
@@ -30,7 +32,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
             return "refused: no log knows the certificate";
         }
 
-        Notes.Append([hello]);
+        Journal.Append([hello]);
         Trust(hello);
         Note("sees a green lock");
         return $"a green lock, and the page is {hello.Certificate.Key}'s";
@@ -39,22 +41,23 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
     /// <inheritdoc/>
     protected override void Start()
     {
-        if (Notes.Read().OfType<ServerHello>().LastOrDefault() is { } hello) Trust(hello);
+        if (Journal.Read().OfType<ServerHello>().LastOrDefault() is { } hello) Trust(hello);
         base.Start();
     }
 
     /// <inheritdoc/>
-    protected override async Task Examine(TreeHead head)
+    protected override async Task ExamineHead(TreeHead head)
     {
         if (!_rules.AuditPromises || _promise is not { Entry: var entry }) return;
+
         var leaf = HashTree.Leaf(entry.ToBytes());
-        var reply = await Ask<GetProofByHashReply>(Log, new GetProofByHash(leaf, head.Count));
-        var isIn = reply.Path is { } path
+        var reply = await CallUntilAnswered<GetProofByHashReply>(Log, new GetProofByHash(leaf, head.Count));
+        var isIncluded = reply.Path is { } path
             && HashTree.CheckPath((ulong)reply.Index, (ulong)head.Count, leaf, path, head.Root) is null;
-        if (isIn)
+        if (isIncluded)
             _promise = null;
-        else if (head.Signed > entry.Promised + TransparencyLog.MergeWithin)
-            Raise(new PromiseBroken());
+        else if (head.Signed > entry.Promised + TransparencyLog.MaxMergeDelay)
+            RaiseAlarm(new PromiseBroken());
     }
 
     /// <summary>
@@ -70,6 +73,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
     {
         // §5.2: the browser trusts only certificates that a log has promised to publish.
         if (_rules == TransparencyRules.All) Assert(hello.Promise is not null);
-        (IsFooled, _promise) = (true, hello.Promise);
+        IsFooled = true;
+        _promise = hello.Promise;
     }
 }

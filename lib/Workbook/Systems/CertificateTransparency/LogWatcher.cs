@@ -10,7 +10,7 @@ namespace Workbook.CertificateTransparency;
 /// </summary>
 public abstract class Party : Process
 {
-    private protected Task<T> Ask<T>(NodeId node, Message request)
+    private protected Task<T> CallUntilAnswered<T>(NodeId node, Message request)
         where T : Message => CallWithRetry<T>(node, request, 1.Minutes());
 }
 
@@ -18,51 +18,54 @@ public abstract class Party : Process
 /// Watches a log: it fetches the tree head regularly, and reports contradictions. It persists the
 /// heads that it has seen, because otherwise the log could lie to it after each crash.
 /// </summary>
-/// <param name="friend">The watcher with which it compares tree heads.</param>
-/// <param name="every">The time between two checks.</param>
+/// <param name="peer">The watcher with which it compares tree heads.</param>
+/// <param name="checkInterval">The time between two checks.</param>
 /// <param name="rules">The rules in force.</param>
-public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRules rules) : Party
+public abstract class LogWatcher(NodeId peer, TimeSpan checkInterval, TransparencyRules rules) : Party
 {
     internal static readonly NodeId Log = "log";
 
     private readonly List<TreeHead> _heads = [];
-    private Task _looking = Task.CompletedTask;
+    private Task _lastCheck = Task.CompletedTask;
 
     /// <summary>The first problem that the watcher found, or null if there is none.</summary>
-    public Complaint? Found { get; private set; }
+    public Complaint? Complaint { get; private set; }
 
     /// <summary>The last tree head that the log showed to this watcher.</summary>
     protected TreeHead? Head => _heads.LastOrDefault();
 
     /// <summary>The records that must survive a crash.</summary>
-    private protected Journal<Message> Notes => new(Disk);
+    private protected Journal<Message> Journal => new(Disk);
 
     /// <summary>Checks the log now. The watcher also does this regularly by itself.</summary>
     /// <returns>The result, in a few words.</returns>
     public async Task<string> CheckLog()
     {
         // Checks run one at a time, because each compares its tree head with the previous one.
-        var (before, isOver) = (_looking, new TaskCompletionSource());
-        _looking = isOver.Task;
-        await before;
-        await LookNow();
-        isOver.SetResult();
-        return Found?.What ?? $"{Head!.Count} in the log, and nothing is wrong";
+        var previousCheck = _lastCheck;
+        var completion = new TaskCompletionSource();
+        _lastCheck = completion.Task;
+
+        await previousCheck;
+        await CheckLatestHead();
+        completion.SetResult();
+        return Complaint?.What ?? $"{Head!.Count} in the log, and nothing is wrong";
     }
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        var notes = Notes.Read();
-        Found = notes.OfType<Complaint>().FirstOrDefault();
-        _heads.AddRange(notes.OfType<Gossip>().Select(gossip => gossip.Head));
+        var records = Journal.Read();
+        Complaint = records.OfType<Complaint>().FirstOrDefault();
+        _heads.AddRange(records.OfType<Gossip>().Select(gossip => gossip.Head));
+
         Spawn(async () =>
         {
-            await Sleep(Random.Next(TimeSpan.Zero, every));
+            await Sleep(Random.Next(TimeSpan.Zero, checkInterval));
             while (true)
             {
                 await CheckLog();
-                await Sleep(every);
+                await Sleep(checkInterval);
             }
         });
     }
@@ -70,60 +73,65 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is not Gossip gossip || !rules.Gossip || Head is not { } own) return;
-        Spawn(() => Compare(gossip.Head, own));
+        if (message is not Gossip gossip || !rules.Gossip || Head is not { } ownHead) return;
+        Spawn(() => CompareHeads(gossip.Head, ownHead));
 
         // A log may backdate an old tree by up to a day. Only an earlier head then gives it away.
-        foreach (var earlier in _heads) CompareDates(gossip.Head, earlier);
+        foreach (var earlierHead in _heads) CompareDates(gossip.Head, earlierHead);
     }
 
     /// <summary>Examines a tree head that the watcher has just fetched.</summary>
-    protected abstract Task Examine(TreeHead head);
+    protected abstract Task ExamineHead(TreeHead head);
 
     /// <summary>Records a problem, unless the watcher has already found one.</summary>
-    private protected void Raise(AlarmRaised alarm)
+    private protected void RaiseAlarm(AlarmRaised alarm)
     {
-        if (Found is not null) return;
+        if (Complaint is not null) return;
         Note(alarm);
-        Notes.Append([Found = alarm.Complaint]);
+        Complaint = alarm.Complaint;
+        Journal.Append([Complaint]);
     }
 
     /// <summary>Raises the alarm about a signed tree, and says what is wrong with it.</summary>
-    private protected void Refute(string how) => Raise(new TreeRefuted(how));
+    private protected void RefuteTree(string reason) => RaiseAlarm(new TreeRefuted(reason));
 
-    private async Task LookNow()
+    private async Task CheckLatestHead()
     {
         // The head's age counts up to the question, because a slow reply is not the log's fault.
-        var asked = Now.SinceStart;
-        var head = (await Ask<GetTreeHeadReply>(Log, new GetTreeHead())).Head;
-        var isOld = asked - head.Signed > TransparencyLog.MergeWithin;
-        if (isOld && rules.RefuseStaleTreeHeads) Refute("The log shows a tree that is older than a day.");
-        if (head.Signed > Now.SinceStart) Refute("The log shows a tree with a date in the future.");
-        if (rules.CheckConsistency && Head is not null) await Compare(Head, head);
+        var requestTime = Now.SinceStart;
+        var reply = await CallUntilAnswered<GetTreeHeadReply>(Log, new GetTreeHead());
+        var head = reply.Head;
+        var isOld = requestTime - head.Signed > TransparencyLog.MaxMergeDelay;
+        if (isOld && rules.RefuseStaleTreeHeads) RefuteTree("The log shows a tree that is older than a day.");
+        if (head.Signed > Now.SinceStart) RefuteTree("The log shows a tree with a date in the future.");
+        if (rules.CheckConsistency && Head is not null) await CompareHeads(Head, head);
         _heads.Add(head);
-        Notes.Append([new Gossip(head)]);
-        await Examine(head);
-        Send(friend, new Gossip(head));
+        Journal.Append([new Gossip(head)]);
+        await ExamineHead(head);
+        Send(peer, new Gossip(head));
     }
 
     /// <summary>
     /// Checks that the later of two signed trees extends the earlier one. If it does not, the two
     /// signatures prove to anybody that the log cheats.
     /// </summary>
-    private async Task Compare(TreeHead first, TreeHead second)
+    private async Task CompareHeads(TreeHead first, TreeHead second)
     {
         var (small, large) = first.Count <= second.Count ? (first, second) : (second, first);
         CompareDates(small, large);
-        if (small.Count < 0) Refute("The log has signed a tree with a negative size.");
+        if (small.Count < 0) RefuteTree("The log has signed a tree with a negative size.");
         if (small.Count <= 0) return;
+
+        var request = new GetConsistency(small.Count, large.Count);
         var proof = small.Count == large.Count
             ? []
-            : (await Ask<GetConsistencyReply>(Log, new GetConsistency(small.Count, large.Count))).Proof;
-        var wrong = proof is null
+            : (await CallUntilAnswered<GetConsistencyReply>(Log, request)).Proof;
+        var proofError = proof is null
             ? "it gives no proof"
             : HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
-        if (wrong is null) return;
-        Refute(small.Count == large.Count
+        if (proofError is null) return;
+
+        RefuteTree(small.Count == large.Count
             ? "The log has signed two different trees of the same size."
             : "The log fails to prove that one of its signed trees extends the other.");
     }
@@ -131,6 +139,6 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     private void CompareDates(TreeHead small, TreeHead large)
     {
         if (rules.RefuseSmallerTrees && small.Count < large.Count && small.Signed > large.Signed)
-            Refute($"The log had {large.Count} entries, but later signed a tree with only {small.Count}.");
+            RefuteTree($"The log had {large.Count} entries, but later signed a tree with only {small.Count}.");
     }
 }

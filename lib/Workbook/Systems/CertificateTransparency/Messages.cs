@@ -21,24 +21,32 @@ public sealed record Certificate(string Name, string Key)
 public sealed record LogEntry(TimeSpan Promised, Certificate Certificate)
 {
     /// <summary>The bytes that are hashed.</summary>
-    public byte[] ToBytes() => Leaf(Promised, Encoding.UTF8.GetBytes($"{Certificate.Name} {Certificate.Key}"));
+    public byte[] ToBytes() => EncodeLeaf(Promised, Encoding.UTF8.GetBytes($"{Certificate.Name} {Certificate.Key}"));
 
     /// <summary>
     /// The bytes that a log hashes for a certificate (<c>MerkleTreeLeaf</c>, §3.4): version, type,
     /// time in ms, type of entry, length, certificate, and no extensions.
     /// </summary>
-    /// <param name="promised">The time of the log's promise, measured from 1970.</param>
+    /// <param name="promiseTime">The time of the log's promise, measured from 1970.</param>
     /// <param name="certificate">The certificate in DER encoding, smaller than 16 MB.</param>
-    public static byte[] Leaf(TimeSpan promised, ReadOnlySpan<byte> certificate)
+    public static byte[] EncodeLeaf(TimeSpan promiseTime, ReadOnlySpan<byte> certificate)
     {
         if (certificate.Length >= 1 << 24)
             throw new ArgumentException(
                 $"A log takes certificates below 16 MB; this one has {certificate.Length:N0} bytes.");
-        var bytes = new byte[1 + 1 + 8 + 2 + 3 + certificate.Length + 2];
-        BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(2), (ulong)promised.TotalMilliseconds);
-        bytes[12] = (byte)(certificate.Length >> 16);
-        BinaryPrimitives.WriteUInt16BigEndian(bytes.AsSpan(13), (ushort)certificate.Length);
-        certificate.CopyTo(bytes.AsSpan(15));
+
+        // The version, both types and the length of the extensions are all 0.
+        const int TimeOffset = 2;
+        const int LengthOffset = 12;
+        const int CertificateOffset = 15;
+        const int ExtensionsSize = 2;
+        var bytes = new byte[CertificateOffset + certificate.Length + ExtensionsSize];
+        BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(TimeOffset), (ulong)promiseTime.TotalMilliseconds);
+
+        // The certificate's length has three bytes.
+        bytes[LengthOffset] = (byte)(certificate.Length >> 16);
+        BinaryPrimitives.WriteUInt16BigEndian(bytes.AsSpan(LengthOffset + 1), (ushort)certificate.Length);
+        certificate.CopyTo(bytes.AsSpan(CertificateOffset));
         return bytes;
     }
 }
@@ -47,6 +55,9 @@ public sealed record LogEntry(TimeSpan Promised, Certificate Certificate)
 /// A signed tree head (STH, §3.5). It is evidence against the log if the log shows a conflicting
 /// tree to somebody else.
 /// </summary>
+/// <param name="Count">The number of entries in the tree.</param>
+/// <param name="Root">The tree's root hash.</param>
+/// <param name="Signed">The time of the signature, according to the log.</param>
 public sealed record TreeHead(long Count, TreeHash Root, TimeSpan Signed);
 
 /// <summary>Submits a certificate. The log replies at once with a promise.</summary>

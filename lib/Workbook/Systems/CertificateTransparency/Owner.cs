@@ -13,30 +13,32 @@ public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Ho
     private readonly HashTree _tree = new();
 
     /// <summary>Submits a genuine certificate for the owner's name to the log.</summary>
-    public Task<Promise> Certify() =>
-        Ask<Promise>(Log, new AddChain(new Certificate(TransparencyLog.Victim, TransparencyLog.Victim)));
+    public Task<Promise> SubmitCertificate() =>
+        CallUntilAnswered<Promise>(Log, new AddChain(new Certificate(TransparencyLog.Victim, TransparencyLog.Victim)));
 
     /// <inheritdoc/>
-    protected override async Task Examine(TreeHead head)
+    protected override async Task ExamineHead(TreeHead head)
     {
         if (head.Count <= _tree.Count) return;
-        foreach (var entry in (await Ask<GetEntriesReply>(Log, new GetEntries(_tree.Count, head.Count - 1))).Entries)
+
+        var reply = await CallUntilAnswered<GetEntriesReply>(Log, new GetEntries(_tree.Count, head.Count - 1));
+        foreach (var entry in reply.Entries)
         {
             _tree.Add(entry.ToBytes());
             if (_rules.WatchNames
                 && entry.Certificate.Name == TransparencyLog.Victim
                 && entry.Certificate.Key != TransparencyLog.Victim)
             {
-                Raise(new ForgeryFound(TransparencyLog.Victim));
+                RaiseAlarm(new ForgeryFound(TransparencyLog.Victim));
             }
         }
 
         if (_rules.RebuildRoot && _tree.Root != head.Root)
-            Refute("The log's entries do not hash to its signed root.");
+            RefuteTree("The log's entries do not hash to its signed root.");
         if (_rules.RebuildRoot && _tree.Count != head.Count)
-            Refute("The log's entries do not add up to its signed size.");
+            RefuteTree("The log's entries do not add up to its signed size.");
 
         // §5.3: the owner has read every entry under the signed root, or has raised the alarm.
-        if (_rules == TransparencyRules.All) Assert(Found is not null || _tree.Count == head.Count);
+        if (_rules == TransparencyRules.All) Assert(Complaint is not null || _tree.Count == head.Count);
     }
 }

@@ -59,23 +59,27 @@ public sealed class TransparencyLog(LogAttack attack) : Process
     /// The maximum merge delay (MMD): the log must add a certificate to its tree within this time
     /// after its promise.
     /// </summary>
-    public static readonly TimeSpan MergeWithin = 24.Hours();
+    public static readonly TimeSpan MaxMergeDelay = 24.Hours();
 
     /// <summary>The time between two merges of promised entries into the tree.</summary>
-    public static readonly TimeSpan MergeEvery = 1.Hours();
+    public static readonly TimeSpan MergeInterval = 1.Hours();
 
-    /// <summary>The name under attack, and the attacker.</summary>
-    internal const string Victim = "shop.example", Thief = "M";
+    /// <summary>The name under attack.</summary>
+    internal const string Victim = "shop.example";
 
-    private static readonly TimeSpan StaysFor = 10.Hours(), Year = TimeSpan.FromDays(365);
+    internal const string Thief = "M";
 
-    private static readonly Certificate Harmless = new("decoy.example", "decoy.example");
+    /// <summary>The time after which <see cref="LogAttack.TakenOut"/> deletes a forgery.</summary>
+    private static readonly TimeSpan ForgeryLifetime = 10.Hours();
+    private static readonly TimeSpan Year = TimeSpan.FromDays(365);
 
-    private readonly Dictionary<Certificate, LogEntry> _promised = [];
-    private readonly List<LogEntry> _waiting = [];
+    private static readonly Certificate Decoy = new("decoy.example", "decoy.example");
+
+    private readonly Dictionary<Certificate, LogEntry> _promiseByCertificate = [];
+    private readonly List<LogEntry> _pendingEntries = [];
     private readonly List<LogEntry> _entries = [];
-    private readonly List<LogEntry> _forVictim = [];
-    private TreeHead? _frozen;
+    private readonly List<LogEntry> _browserEntries = [];
+    private TreeHead? _headBeforeForgery;
     private bool _hasTwoTrees;
     private bool _isHonest;
 
@@ -85,21 +89,21 @@ public sealed class TransparencyLog(LogAttack attack) : Process
     public IReadOnlyList<LogEntry> Entries => _entries;
 
     /// <summary>The entries that it has promised, and not merged yet.</summary>
-    internal IReadOnlyList<LogEntry> Waiting => _waiting;
+    internal IReadOnlyList<LogEntry> PendingEntries => _pendingEntries;
 
     /// <summary>Whether it has ever promised to add the forgery.</summary>
-    internal bool KnowsForgery => _promised.Values.Any(IsForged);
+    internal bool KnowsForgery => _promiseByCertificate.Values.Any(IsForged);
 
     /// <summary>
     /// Merges all promised entries into the tree. The log also does this by itself every hour.
     /// </summary>
-    public void Merge() => Keep(new Merged(Now.SinceStart));
+    public void Merge() => PersistAndApply(new Merged(Now.SinceStart));
 
     /// <summary>Merges, and hides the forgery from the owner or from everybody.</summary>
-    internal void Hide(bool fromEverybody)
+    internal void HideForgery(bool fromEverybody)
     {
         Merge();
-        Keep(new ForgeryHidden(fromEverybody));
+        PersistAndApply(new ForgeryHidden(fromEverybody));
     }
 
     /// <summary>The tree over some entries.</summary>
@@ -113,42 +117,46 @@ public sealed class TransparencyLog(LogAttack attack) : Process
     /// <inheritdoc/>
     protected override void Start()
     {
-        (_hasTwoTrees, _isHonest) = (attack == LogAttack.TwoTrees, attack is LogAttack.None or LogAttack.NotLogged);
+        _hasTwoTrees = attack == LogAttack.TwoTrees;
+        _isHonest = attack is LogAttack.None or LogAttack.NotLogged;
         foreach (var message in new Journal<Message>(Disk).Read()) Apply(message);
 
         // A log that was down must catch up before it signs a tree, or it breaks its promises.
-        if (_waiting.Exists(entry => Now.SinceStart - entry.Promised > MergeEvery)) Merge();
-        After(MergeEvery, MergeAgain);
+        if (_pendingEntries.Exists(entry => Now.SinceStart - entry.Promised > MergeInterval)) Merge();
+        After(MergeInterval, MergePeriodically);
     }
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        var entries = Shown(from);
+        var entries = EntriesFor(from);
         switch (message)
         {
             case AddChain add:
                 // A client that retries after a lost reply gets the same promise.
                 var date = attack == LogAttack.LatePromise ? Now.SinceStart + Year : Now.SinceStart;
-                if (!_promised.ContainsKey(add.Certificate)) Keep(new Promise(new LogEntry(date, add.Certificate)));
-                from.Reply(new Promise(_promised[add.Certificate]));
+                if (!_promiseByCertificate.ContainsKey(add.Certificate))
+                    PersistAndApply(new Promise(new LogEntry(date, add.Certificate)));
+                from.Reply(new Promise(_promiseByCertificate[add.Certificate]));
                 break;
             case GetTreeHead:
-                from.Reply(new GetTreeHeadReply(Head(from, entries)));
+                from.Reply(new GetTreeHeadReply(SignTreeHead(from, entries)));
                 break;
-            case GetConsistency get when get.First >= 1 && get.First <= get.Second:
-                from.Reply(new GetConsistencyReply(get.Second <= entries.Count
-                    ? TreeOf(entries).Proof(get.First, get.Second)
-                    : null));
+            case GetConsistency request when request.First >= 1 && request.First <= request.Second:
+                var proof = request.Second <= entries.Count
+                    ? TreeOf(entries).Proof(request.First, request.Second)
+                    : null;
+                from.Reply(new GetConsistencyReply(proof));
                 break;
-            case GetProofByHash get:
-                var index = entries.FindIndex(entry => HashTree.Leaf(entry.ToBytes()) == get.Leaf);
-                var isIn = index >= 0 && index < get.Count && get.Count <= entries.Count;
-                from.Reply(new GetProofByHashReply(index, isIn ? TreeOf(entries).Path(index, get.Count) : null));
+            case GetProofByHash request:
+                var index = entries.FindIndex(entry => HashTree.Leaf(entry.ToBytes()) == request.Leaf);
+                var isIncluded = index >= 0 && index < request.Count && request.Count <= entries.Count;
+                var path = isIncluded ? TreeOf(entries).Path(index, request.Count) : null;
+                from.Reply(new GetProofByHashReply(index, path));
                 break;
-            case GetEntries get:
-                var told = entries.Skip((int)get.Start).Take((int)(get.End - get.Start + 1));
-                from.Reply(new GetEntriesReply([.. told.Select(Disguised)]));
+            case GetEntries request:
+                var requestedEntries = entries.Skip((int)request.Start).Take((int)(request.End - request.Start + 1));
+                from.Reply(new GetEntriesReply([.. requestedEntries.Select(DisguiseForgery)]));
                 break;
         }
     }
@@ -156,38 +164,47 @@ public sealed class TransparencyLog(LogAttack attack) : Process
     internal static bool IsForged(LogEntry entry) => entry.Certificate is { Name: Victim, Key: Thief };
 
     /// <summary>The entries that it shows to a machine.</summary>
-    internal List<LogEntry> Shown(NodeId to) => _hasTwoTrees && to == "browser" ? _forVictim : _entries;
+    internal List<LogEntry> EntriesFor(NodeId client) =>
+        _hasTwoTrees && client == "browser" ? _browserEntries : _entries;
 
     /// <summary>
     /// The entries that a machine gets if it downloads the tree that it is shown.
     /// </summary>
-    internal List<LogEntry> Listed(NodeId to) =>
-        [.. Shown(to).Take((int)Head(to, Shown(to)).Count).Select(entry => to == "owner" ? Disguised(entry) : entry)];
+    internal List<LogEntry> PreviewDownload(NodeId client)
+    {
+        var entries = EntriesFor(client);
+        var signedEntries = entries.Take((int)SignTreeHead(client, entries).Count);
+        return client == "owner" ? [.. signedEntries.Select(DisguiseForgery)] : [.. signedEntries];
+    }
 
-    private LogEntry Disguised(LogEntry entry) =>
-        attack == LogAttack.OtherEntries && IsForged(entry) ? entry with { Certificate = Harmless } : entry;
+    private LogEntry DisguiseForgery(LogEntry entry) =>
+        attack == LogAttack.OtherEntries && IsForged(entry) ? entry with { Certificate = Decoy } : entry;
 
-    private TreeHead Head(NodeId to, List<LogEntry> entries)
+    private TreeHead SignTreeHead(NodeId client, List<LogEntry> entries)
     {
         var head = new TreeHead(entries.Count, TreeOf(entries).Root, Now.SinceStart);
-        if (_frozen is null) return head;
-        return (attack, to == "owner") switch
+        if (_headBeforeForgery is null) return head;
+
+        var isForOwner = client == "owner";
+        var now = Now.SinceStart;
+        return attack switch
         {
-            (LogAttack.Yesterday, true) => _frozen,
-            (LogAttack.SignedAnew or LogAttack.Postdated, true) => _frozen with { Signed = Now.SinceStart },
-            (LogAttack.Backdated, true) => _frozen with { Signed = Now.SinceStart - (MergeWithin - MergeEvery) },
-            (LogAttack.Postdated, false) => head with { Signed = Now.SinceStart + Year },
+            LogAttack.Yesterday when isForOwner => _headBeforeForgery,
+            LogAttack.SignedAnew or LogAttack.Postdated when isForOwner => _headBeforeForgery with { Signed = now },
+            LogAttack.Backdated when isForOwner =>
+                _headBeforeForgery with { Signed = now - (MaxMergeDelay - MergeInterval) },
+            LogAttack.Postdated => head with { Signed = now + Year },
             _ => head,
         };
     }
 
-    private void MergeAgain()
+    private void MergePeriodically()
     {
         Merge();
-        After(MergeEvery, MergeAgain);
+        After(MergeInterval, MergePeriodically);
     }
 
-    private void Keep(Message message)
+    private void PersistAndApply(Message message)
     {
         new Journal<Message>(Disk).Append([message]);
         Apply(message);
@@ -195,35 +212,47 @@ public sealed class TransparencyLog(LogAttack attack) : Process
 
     private void Apply(Message message)
     {
-        if (message is Merged merged) TakeIn(merged.At);
-        if (message is ForgeryHidden hidden) TakeOut(hidden.IsFromEverybody);
-        if (message is not Promise { Entry: var entry }) return;
-        _promised[entry.Certificate] = entry;
-        _waiting.Add(entry);
+        switch (message)
+        {
+            case Merged merged:
+                AppendPendingEntries(merged.At);
+                break;
+            case ForgeryHidden hidden:
+                RemoveForgery(hidden.IsFromEverybody);
+                break;
+            case Promise { Entry: var entry }:
+                _promiseByCertificate[entry.Certificate] = entry;
+                _pendingEntries.Add(entry);
+                break;
+        }
     }
 
-    private void TakeOut(bool forEverybody)
+    private void RemoveForgery(bool forEverybody)
     {
         _entries.RemoveAll(IsForged);
-        if (forEverybody) _forVictim.RemoveAll(IsForged);
-        (_hasTwoTrees, _isHonest) = (!forEverybody, false);
+        if (forEverybody) _browserEntries.RemoveAll(IsForged);
+        _hasTwoTrees = !forEverybody;
+        _isHonest = false;
     }
 
-    private void TakeIn(TimeSpan now)
+    private void AppendPendingEntries(TimeSpan now)
     {
         if (attack == LogAttack.TakenOut)
-            _entries.RemoveAll(entry => IsForged(entry) && now - entry.Promised > StaysFor);
-        if (_waiting.Exists(IsForged)) _frozen = new TreeHead(_entries.Count, TreeOf(_entries).Root, now);
-        foreach (var entry in _waiting)
+            _entries.RemoveAll(entry => IsForged(entry) && now - entry.Promised > ForgeryLifetime);
+        if (_pendingEntries.Exists(IsForged))
+            _headBeforeForgery = new TreeHead(_entries.Count, TreeOf(_entries).Root, now);
+
+        var omitsForgery = attack is LogAttack.NeverMerged or LogAttack.LatePromise;
+        foreach (var entry in _pendingEntries)
         {
-            if (attack is LogAttack.NeverMerged or LogAttack.LatePromise && IsForged(entry)) continue;
-            _forVictim.Add(entry);
+            if (omitsForgery && IsForged(entry)) continue;
+            _browserEntries.Add(entry);
             if (!_hasTwoTrees || !IsForged(entry)) _entries.Add(entry);
         }
 
-        _waiting.Clear();
+        _pendingEntries.Clear();
 
         // §3: after a merge, an honest log's tree has one entry for each promise ever made.
-        if (_isHonest) Assert(_entries.Count == _promised.Count);
+        if (_isHonest) Assert(_entries.Count == _promiseByCertificate.Count);
     }
 }

@@ -9,12 +9,14 @@ public sealed class TransparencyLessonTests
     {
         var log = new SmallLog("d0", "d1", "d2", "d3", "d4", "d5", "d6");
         Assert.Equal([3, 3, 2], new[] { 3, 4, 6 }
-            .Select(index => log.Path(index).Boxes.Count(box => box.Accent == Workbook.Draw.Accent.Strong)));
+            .Select(index => log.DrawInclusionProof(index).Boxes
+                .Count(box => box.Accent == Workbook.Draw.Accent.Strong)));
         Assert.Equal([4, 1, 3], new[] { 3, 4, 6 }
-            .Select(from => log.Proof(from).Boxes.Count(box => box.Accent == Workbook.Draw.Accent.Strong)));
+            .Select(from => log.DrawConsistencyProof(from).Boxes
+                .Count(box => box.Accent == Workbook.Draw.Accent.Strong)));
         Assert.Equal(
             [10, 20, 30],
-            new[] { 1_000, 1_000_000, 1_000_000_000 }.Select(entries => TransparencyFigures.LongestPath(entries)));
+            new[] { 1_000, 1_000_000, 1_000_000_000 }.Select(entries => TransparencyFigures.LongestPathFor(entries)));
         Assert.Throws<ArgumentException>(() => new SmallLog());
     }
 

@@ -12,7 +12,7 @@ namespace Workbook.CertificateTransparency;
 /// <param name="entries">At least three entries.</param>
 internal sealed class MerkleTreePicture(string name, LogEntry[] entries)
 {
-    public const int Pink = 4;
+    public const int FakeHue = 4;
 
     /// <summary>An inclusion proof for the fake. Its hashes light up, with the path.</summary>
     public IReadOnlyList<TreeHash> Proof { get; init; } = [];
@@ -21,90 +21,107 @@ internal sealed class MerkleTreePicture(string name, LogEntry[] entries)
     public bool IsFakeRinged { get; init; }
 
     /// <summary>The number of tiles at the bottom.</summary>
-    public int Width => Whole.Parts.Sum(half => half.Parts.Length);
+    public int Width => WholeTree.Parts.Sum(half => half.Parts.Length);
 
-    private Subtree Whole => new(0, entries.Length);
+    private Subtree WholeTree => new(0, entries.Length);
 
     /// <summary>The first digits of a hash.</summary>
-    public static string Text(TreeHash hash) => $"#{hash.ToString()[..3]}";
+    public static string FormatHash(TreeHash hash) => $"#{hash.ToString()[..3]}";
 
     /// <summary>An entry as a leaf.</summary>
-    public static TileView Leaf(LogEntry entry) => TransparencyLog.IsForged(entry)
-        ? new("fake") { Hue = Pink }
+    public static TileView DrawLeaf(LogEntry entry) => TransparencyLog.IsForged(entry)
+        ? new("fake") { Hue = FakeHue }
         : new(entry.Certificate.Name.Split('.')[0]) { Hue = 0 };
 
-    /// <param name="beside">A tile that is not in the tree, and stands beside its leaves.</param>
-    public StageView Draw(TileView? beside = null)
+    /// <param name="extraTile">A tile that is not in the tree. It goes beside the leaves.</param>
+    public StageView Draw(TileView? extraTile = null)
     {
-        var halves = Whole.Parts;
-        var links = halves.Where(half => half.Count > 1).Prepend(Whole)
-            .SelectMany(parent => parent.Parts.Select(child => Link(parent, child)));
-        var leaves = halves.SelectMany(half => half.Parts).Select(part => Bottom(part) with { Key = KeyOf(part) });
-        return StackView.Column(
-        [
-            Level([Inner(Whole)], beside is null ? null : Gap(1)),
-            Gap(0.5),
-            Level(halves.Select(half => half.Count > 1 ? Inner(half) : Gap(1)), beside is null ? null : Gap(1)),
-            Gap(0.5),
-            Level(leaves, beside),
-            .. links,
-        ]) with
-        {
-            Weight = 1,
-        };
+        var halves = WholeTree.Parts;
+        var innerNodes = halves.Where(half => half.Count > 1).Prepend(WholeTree);
+        var links = innerNodes.SelectMany(parent => parent.Parts.Select(child => DrawLink(parent, child)));
+        var middleTiles = halves.Select(half => half.Count > 1 ? DrawInnerNode(half) : CreateGap(1));
+        var bottomTiles = halves.SelectMany(half => half.Parts)
+            .Select(part => DrawBottomNode(part) with { Key = KeyOf(part) });
+        var gapAboveExtraTile = extraTile is null ? null : CreateGap(1);
 
-        static StackView Level(IEnumerable<StageView> nodes, StageView? end) =>
+        var tree = StackView.Column(
+        [
+            DrawLevel([DrawInnerNode(WholeTree)], gapAboveExtraTile),
+            CreateGap(0.5),
+            DrawLevel(middleTiles, gapAboveExtraTile),
+            CreateGap(0.5),
+            DrawLevel(bottomTiles, extraTile),
+            .. links,
+        ]);
+        return tree with { Weight = 1 };
+
+        static StackView DrawLevel(IEnumerable<StageView> nodes, StageView? end) =>
             StackView.Row([.. nodes, end]) with { Weight = 1 };
     }
 
-    private static StackView Gap(double weight) => StackView.Row() with { Weight = weight };
+    private static StackView CreateGap(double weight) => StackView.Row() with { Weight = weight };
 
     /// <summary>The key spans the whole subtree, so that links leave it downwards.</summary>
-    private StackView Inner(Subtree node)
+    private StackView DrawInnerNode(Subtree node)
     {
-        var width = node == Whole ? Width : node.Parts.Length;
-        var tile = Lit(node, new(Text(HashOf(node))) { Note = node == Whole ? "root" : null, Hue = Hue.Gray });
-        return StackView.Row(Gap((width - 1) / 2.0), tile with { Weight = 1 }, Gap((width - 1) / 2.0)) with
+        var width = node == WholeTree ? Width : node.Parts.Length;
+        var note = node == WholeTree ? "root" : null;
+        var hashTile = new TileView(FormatHash(HashOf(node))) { Note = note, Hue = Hue.Gray };
+        var tile = HighlightProof(node, hashTile) with { Weight = 1 };
+        var margin = (width - 1) / 2.0;
+        return StackView.Row(CreateGap(margin), tile, CreateGap(margin)) with
         {
             Key = KeyOf(node),
             Weight = width,
         };
     }
 
-    private TileView Bottom(Subtree node)
+    private TileView DrawBottomNode(Subtree node)
     {
-        var tile = node.Count == 1 ? Leaf(entries[node.Start])
-            : HasFake(node) ? new($"fake+{node.Count - 1}") { Hue = Pink } : new($"{node.Count} more") { Hue = 0 };
-        return Lit(node, tile with { Note = Text(HashOf(node)), IsRinged = IsFakeRinged && HasFake(node) });
+        var tile = DrawEntries(node) with { Note = FormatHash(HashOf(node)), IsRinged = IsFakeRinged && HasFake(node) };
+        return HighlightProof(node, tile);
     }
 
-    private TileView Lit(Subtree node, TileView tile) =>
-        IsOnPath(node) ? tile with { Finality = Finality.Final, Hue = Pink }
-        : IsInProof(node) ? tile with { Finality = Finality.Final, Hue = Hue.Gold, Note = "proof" } : tile;
-
-    private LinkView Link(Subtree parent, Subtree child) => new(KeyOf(parent), KeyOf(child))
+    private TileView DrawEntries(Subtree node)
     {
-        Hue = IsOnPath(child) ? Pink : IsInProof(child) ? Hue.Gold : Hue.Gray,
-        Width = IsOnPath(child) || IsInProof(child) ? 4 : 1.5,
-    };
+        if (node.Count == 1) return DrawLeaf(entries[node.Start]);
+        if (HasFake(node)) return new($"fake+{node.Count - 1}") { Hue = FakeHue };
+        return new($"{node.Count} more") { Hue = 0 };
+    }
+
+    private TileView HighlightProof(Subtree node, TileView tile)
+    {
+        if (IsOnPath(node)) return tile with { Finality = Finality.Final, Hue = FakeHue };
+        if (IsInProof(node)) return tile with { Finality = Finality.Final, Hue = Hue.Gold, Note = "proof" };
+        return tile;
+    }
+
+    private LinkView DrawLink(Subtree parent, Subtree child)
+    {
+        var link = new LinkView(KeyOf(parent), KeyOf(child));
+        if (IsOnPath(child)) return link with { Hue = FakeHue, Width = 4 };
+        if (IsInProof(child)) return link with { Hue = Hue.Gold, Width = 4 };
+        return link with { Hue = Hue.Gray, Width = 1.5 };
+    }
 
     private bool IsOnPath(Subtree node) => Proof.Count > 0 && HasFake(node);
 
     private bool IsInProof(Subtree node) => Proof.Count > 0 && Proof.Contains(HashOf(node));
 
-    private bool HasFake(Subtree node) => Below(node).Any(TransparencyLog.IsForged);
+    private bool HasFake(Subtree node) => EntriesOf(node).Any(TransparencyLog.IsForged);
 
-    private TreeHash HashOf(Subtree node) => TransparencyLog.TreeOf(Below(node)).Root;
+    private TreeHash HashOf(Subtree node) => TransparencyLog.TreeOf(EntriesOf(node)).Root;
 
-    private IEnumerable<LogEntry> Below(Subtree node) => entries.Skip(node.Start).Take(node.Count);
+    private IEnumerable<LogEntry> EntriesOf(Subtree node) => entries.Skip(node.Start).Take(node.Count);
 
     private string KeyOf(Subtree node) => $"{name} {node.Start}+{node.Count}";
 
     private readonly record struct Subtree(int Start, int Count)
     {
         /// <summary>§2.1: the left part has the largest power of two. A leaf stays whole.</summary>
-        public Subtree[] Parts => Count == 1 ? [this] : [new(Start, Left), new(Start + Left, Count - Left)];
+        public Subtree[] Parts =>
+            Count == 1 ? [this] : [new(Start, LeftCount), new(Start + LeftCount, Count - LeftCount)];
 
-        private int Left => 1 << BitOperations.Log2((uint)Count - 1);
+        private int LeftCount => 1 << BitOperations.Log2((uint)Count - 1);
     }
 }

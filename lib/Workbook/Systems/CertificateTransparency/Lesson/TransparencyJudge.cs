@@ -9,22 +9,27 @@ namespace Workbook.CertificateTransparency;
 /// </summary>
 internal sealed class TransparencyJudge
 {
-    private readonly TransparencyCluster _web;
-    private readonly string _without;
+    private readonly TransparencyCluster _cluster;
+    private readonly string _disabledRule;
 
     /// <summary>The entries behind each root hash that the log has signed.</summary>
-    private readonly Dictionary<TreeHash, LogEntry[]> _trees = [];
-    private readonly Dictionary<NodeId, TreeHash> _seen = [];
-    private bool _hasOwnerReadFork, _isSubmitted;
+    private readonly Dictionary<TreeHash, LogEntry[]> _entriesByRoot = [];
+    private readonly Dictionary<NodeId, TreeHash> _lastRootByWatcher = [];
+    private bool _hasOwnerReadFork;
+    private bool _isFakeSubmitted;
 
     /// <summary>Begins when both watchers have seen the log's current tree.</summary>
-    /// <param name="web">The stage's cluster.</param>
-    /// <param name="without">The rule that is off; empty when all are on.</param>
-    public TransparencyJudge(TransparencyCluster web, string without)
+    /// <param name="cluster">The stage's cluster.</param>
+    /// <param name="disabledRule">The rule that is off; empty when all are on.</param>
+    public TransparencyJudge(TransparencyCluster cluster, string disabledRule)
     {
-        (_web, _without) = (web, without);
-        var root = _seen["browser"] = _seen["owner"] = TransparencyLog.TreeOf(web.Log.Entries).Root;
-        _trees[root] = [.. web.Log.Entries];
+        _cluster = cluster;
+        _disabledRule = disabledRule;
+
+        var root = TransparencyLog.TreeOf(cluster.Log.Entries).Root;
+        _lastRootByWatcher["owner"] = root;
+        _lastRootByWatcher["browser"] = root;
+        _entriesByRoot[root] = [.. cluster.Log.Entries];
     }
 
     public bool HasThiefPromise { get; private set; }
@@ -43,17 +48,25 @@ internal sealed class TransparencyJudge
     public TreeHash? ErasedRoot { get; private set; }
 
     /// <summary>The size of the last tree that the log has signed for the browser.</summary>
-    public int LastShownToBrowser { get; private set; }
+    public int LastTreeSizeForBrowser { get; private set; }
 
     /// <summary>Whether the owner has read the fake, and said nothing.</summary>
-    public bool IsOverlooked => _without == nameof(TransparencyRules.WatchNames) && SeesFake("owner");
+    public bool IsOverlooked => _disabledRule == nameof(TransparencyRules.WatchNames) && HasFakeInLastTree("owner");
 
     /// <summary>
     /// Whether the fake has got past a check that should have exposed it. A cut link only delays
     /// gossip, so it does not count.
     /// </summary>
-    public bool IsHidden => !IsFakeFound && !IsLogCaught && ((IsFooled && !_isSubmitted) || IsErasureUnnoticed
-        || IsOverlooked || (IsForkUnnoticed && _without == nameof(TransparencyRules.Gossip)));
+    public bool IsHidden
+    {
+        get
+        {
+            if (IsFakeFound || IsLogCaught) return false;
+            if (IsFooled && !_isFakeSubmitted) return true;
+            if (IsErasureUnnoticed || IsOverlooked) return true;
+            return IsForkUnnoticed && IsGossipOff;
+        }
+    }
 
     public bool IsForkUnnoticed { get; private set; }
 
@@ -61,45 +74,64 @@ internal sealed class TransparencyJudge
 
     /// <summary>Whether the log shows the browser more entries than the owner.</summary>
     public bool IsForked =>
-        _web.Run["log"].Process is TransparencyLog log && log.Shown("browser").Count > log.Entries.Count;
+        _cluster.Run["log"].Process is TransparencyLog log && log.EntriesFor("browser").Count > log.Entries.Count;
+
+    private bool IsGossipOff => _disabledRule == nameof(TransparencyRules.Gossip);
 
     /// <summary>The tree that a watcher saw in its last complete check.</summary>
-    public (int Count, TreeHash Root) SeenBy(NodeId watcher) => (_trees[_seen[watcher]].Length, _seen[watcher]);
+    public (int Count, TreeHash Root) LastTreeOf(NodeId watcher)
+    {
+        var root = _lastRootByWatcher[watcher];
+        return (_entriesByRoot[root].Length, root);
+    }
 
     /// <summary>Follows one event of the run.</summary>
-    public void Watch(TraceRecord record)
+    public void ObserveEvent(TraceRecord record)
     {
         IsFakeFound |= record.Event is ForgeryFound;
         IsLogCaught |= record.Event is AlarmRaised { Complaint.IsLie: true };
+
         switch (record.Kind, record.Message)
         {
             case (TraceKind.Sent, Promise promise):
-                _isSubmitted |= TransparencyLog.IsForged(promise.Entry);
+                _isFakeSubmitted |= TransparencyLog.IsForged(promise.Entry);
                 break;
             case (TraceKind.Delivered, Promise):
                 HasThiefPromise |= record.Node == "M";
                 break;
-            case (TraceKind.Delivered, ServerHello) when !IsFooled && _web.Browser.IsFooled:
-                (IsFooled, IsFooledWithoutLog) = (true, !_web.Run[LogWatcher.Log].IsUp);
+            case (TraceKind.Delivered, ServerHello) when !IsFooled && _cluster.Browser.IsFooled:
+                IsFooled = true;
+                IsFooledWithoutLog = !_cluster.Run[LogWatcher.Log].IsUp;
                 break;
             case (TraceKind.Sent, GetTreeHeadReply reply):
-                _trees[reply.Head.Root] = [.. _web.Log.Shown(record.Peer)];
-                if (record.Peer == "browser") LastShownToBrowser = (int)reply.Head.Count;
+                _entriesByRoot[reply.Head.Root] = [.. _cluster.Log.EntriesFor(record.Peer)];
+                if (record.Peer == "browser") LastTreeSizeForBrowser = (int)reply.Head.Count;
                 _hasOwnerReadFork |= record.Peer == "owner" && IsForked;
                 break;
             case (TraceKind.Sent, Gossip gossip):
-                var (hadFake, before) = (SeesFake("browser"), _seen["browser"]);
-                _seen[record.Node] = gossip.Head.Root;
-                if (!hadFake || SeesFake("browser")) break;
-                ErasedRoot = before;
-                IsErasureUnnoticed |= _web.Browser.Found is null;
+                RecordCompletedCheck(record.Node, gossip.Head.Root);
                 break;
-            case (_, Gossip) when record.Kind == TraceKind.Dropped || _without == nameof(TransparencyRules.Gossip):
-                IsForkUnnoticed |= _hasOwnerReadFork && SeesFake("browser")
-                    && _web.Watchers.Count(watcher => watcher.Found is null) == 2;
+            case (_, Gossip) when record.Kind == TraceKind.Dropped || IsGossipOff:
+                IsForkUnnoticed |= _hasOwnerReadFork && HasFakeInLastTree("browser") && AreBothWatchersUnaware();
                 break;
         }
     }
 
-    private bool SeesFake(NodeId watcher) => _trees[_seen[watcher]].Any(TransparencyLog.IsForged);
+    private void RecordCompletedCheck(NodeId watcher, TreeHash root)
+    {
+        var hadFake = HasFakeInLastTree("browser");
+        var previousRoot = _lastRootByWatcher["browser"];
+        _lastRootByWatcher[watcher] = root;
+
+        if (hadFake && !HasFakeInLastTree("browser"))
+        {
+            ErasedRoot = previousRoot;
+            IsErasureUnnoticed |= _cluster.Browser.Complaint is null;
+        }
+    }
+
+    private bool AreBothWatchersUnaware() => _cluster.Watchers.Count(watcher => watcher.Complaint is null) == 2;
+
+    private bool HasFakeInLastTree(NodeId watcher) =>
+        _entriesByRoot[_lastRootByWatcher[watcher]].Any(TransparencyLog.IsForged);
 }

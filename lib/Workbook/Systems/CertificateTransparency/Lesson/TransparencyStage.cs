@@ -8,7 +8,7 @@ namespace Workbook.CertificateTransparency;
 /// <summary>The lecture's stage: the reader plays a thief, and a log that cheats (§5).</summary>
 public sealed class TransparencyStage() : SystemStage<TransparencyCluster, TransparencyRules>(TransparencyRules.Table)
 {
-    private readonly HashSet<string> _explained = [];
+    private bool _hasExplainedConsistency;
     private TransparencyJudge _judge = null!;
     private TransparencyStagePicture _picture = null!;
 
@@ -22,9 +22,17 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
     protected internal override IEnumerable<StageScenario> Scenarios => TransparencyStageScenarios.All;
 
-    protected internal override Scoreboard Score => Broken is not null ? new(Broken.Property.Definition, false) : new(
-        "A fake can't stay hidden.", !_judge.IsHidden, (_judge.IsFooled ? "1" : "0", "fooled"),
-        _judge.IsFakeFound || _judge.IsLogCaught ? ("1", "alarm") : ("0", "alarms"));
+    protected internal override Scoreboard Score
+    {
+        get
+        {
+            if (Broken is not null) return new(Broken.Property.Definition, Holds: false);
+
+            var victims = (_judge.IsFooled ? "1" : "0", "fooled");
+            var alarms = _judge.IsFakeFound || _judge.IsLogCaught ? ("1", "alarm") : ("0", "alarms");
+            return new("A fake can't stay hidden.", Holds: !_judge.IsHidden, victims, alarms);
+        }
+    }
 
     protected internal override StageView Picture => _picture.Draw();
 
@@ -45,13 +53,13 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        new("browser", "visit shop", _ => Quietly(Cluster.Browser.Open(TransparencyLog.Victim))),
-        new("browser", "check log", _ => Quietly(Cluster.Browser.CheckLog())),
-        new("owner", "check log", _ => Quietly(Cluster.Owner.CheckLog())),
-        new("M", "submit fake", thief => Quietly(((ThiefServer)thief).Forge())),
-        LogButton("publish", Publish),
-        LogButton("erase fake", log => Hide(log, fromEverybody: true)),
-        LogButton("fork", log => Hide(log, fromEverybody: false)),
+        new("browser", "visit shop", _ => DiscardAnswer(Cluster.Browser.Open(TransparencyLog.Victim))),
+        new("browser", "check log", _ => DiscardAnswer(Cluster.Browser.CheckLog())),
+        new("owner", "check log", _ => DiscardAnswer(Cluster.Owner.CheckLog())),
+        new("M", "submit fake", thief => DiscardAnswer(((ThiefServer)thief).ForgeCertificate())),
+        CreateLogButton("publish", PublishEntries),
+        CreateLogButton("erase fake", log => HideFake(log, fromEverybody: true)),
+        CreateLogButton("fork", log => HideFake(log, fromEverybody: false)),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -113,13 +121,16 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
     /// <summary>The log starts with three honest entries, which both watchers know.</summary>
     protected override TransparencyCluster Boot(Schedule schedule, TransparencyRules rules)
     {
-        var web = new TransparencyCluster(schedule, rules: rules);
-        web.Run.Network.Options = new() { Delay = Delay.Constant(100.Milliseconds()) };
-        web.Ask("owner", "log a certificate").RunFor(5.Hours() + 11.Minutes()).Ask("log", "take entries in");
-        web.Ask("owner", "read the log").Ask("browser", "look at the log").RunFor(1.Seconds());
-        _judge = new(web, Without);
-        _picture = new(web, _judge);
-        return web;
+        var cluster = new TransparencyCluster(schedule, rules: rules);
+        cluster.Run.Network.Options = new() { Delay = Delay.Constant(100.Milliseconds()) };
+
+        // The other sites submit their second certificate after five hours and ten minutes.
+        cluster.Ask("owner", "log a certificate").RunFor(5.Hours() + 11.Minutes()).Ask("log", "take entries in");
+        cluster.Ask("owner", "read the log").Ask("browser", "look at the log").RunFor(1.Seconds());
+
+        _judge = new(cluster, Without);
+        _picture = new(cluster, _judge);
+        return cluster;
     }
 
     protected internal override string NameOfRule(string rule) => rule switch
@@ -136,7 +147,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
         TransparencyLog => _judge.IsForked ? new("keeps two trees", Emphasis.Alarm) : new("is public"),
-        LogWatcher watcher => Status(watcher),
+        LogWatcher watcher => DescribeWatcher(watcher),
         _ => new(_judge.HasThiefPromise ? "has a promise" : "is a thief", Emphasis.Alarm),
     };
 
@@ -147,26 +158,34 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         Hello => "are you the shop?",
         ServerHello hello => hello.Promise is null ? "certificate" : "certificate + promise",
         GetTreeHead => "your root?",
-        GetTreeHeadReply reply => $"{reply.Head.Count} entries, {Text(reply.Head.Root)}",
-        GetConsistency get => $"does {get.Second} extend {get.First}?",
+        GetTreeHeadReply reply => $"{reply.Head.Count} entries, {FormatHash(reply.Head.Root)}",
+        GetConsistency request => $"does {request.Second} extend {request.First}?",
         GetConsistencyReply reply => reply.Proof is null ? "no proof" : "proof",
         GetProofByHash => "is it listed?",
         GetProofByHashReply reply => reply.Path is null ? "no" : "proof",
         GetEntries => "what is new?",
         GetEntriesReply reply => reply.Entries.Any(TransparencyLog.IsForged) ? "the fake" : "entries",
-        Gossip gossip => $"I saw {Text(gossip.Head.Root)}",
+        Gossip gossip => $"I saw {FormatHash(gossip.Head.Root)}",
         _ => "",
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _judge.Watch(record);
-        _picture.Follow(record);
+        _judge.ObserveEvent(record);
+        _picture.ObserveEvent(record);
+
+        if (record is { Kind: TraceKind.Sent, Message: GetConsistency } && !_hasExplainedConsistency)
+        {
+            _hasExplainedConsistency = true;
+            return $"The root stands for the whole log. The {record.Node} now has two roots, "
+                + "and wants proof that the larger tree extends the smaller.";
+        }
+
         var watcher = Cluster.Watchers.FirstOrDefault(candidate => candidate.Self == record.Node);
         return (record.Kind, record.Message) switch
         {
             (TraceKind.Note, _) when record.Node == "log" => record.Text,
-            (TraceKind.Note, _) when record.Event is AlarmRaised alarm => Alarm(record.Node, alarm),
+            (TraceKind.Note, _) when record.Event is AlarmRaised alarm => DescribeAlarm(record.Node, alarm),
             (TraceKind.Delivered, Promise) when record.Node == "M" =>
                 "The log can't tell a fake from a real certificate. It signs a promise to publish it within a day.",
             (TraceKind.Delivered, ServerHello { Promise: not null }) =>
@@ -174,19 +193,16 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
             (TraceKind.Delivered, ServerHello) => Without == nameof(TransparencyRules.RequirePromise)
                 ? "The signature is good, so the browser trusts M. It does not demand a promise from a log."
                 : "The certificate comes without a log's promise, so the browser refuses it.",
-            (TraceKind.Sent, GetConsistency) when _explained.Add(nameof(GetConsistency)) =>
-                $"The root stands for the whole log. The {record.Node} now has two roots, "
-                    + "and wants proof that the larger tree extends the smaller.",
             (TraceKind.Sent, GetProofByHashReply reply) => reply.Path is null
                 ? "The browser's certificate is not in that tree. The log has a day to keep its promise."
                 : "The log proves with a few hashes that the browser's certificate is listed: an inclusion proof.",
-            (TraceKind.Sent, Gossip) when watcher is { Found: null } =>
+            (TraceKind.Sent, Gossip) when watcher is { Complaint: null } =>
                 $"The {record.Node} notices nothing wrong. It tells the {record.Peer} its root: this is gossip.",
             _ => null,
         };
     }
 
-    private static string Alarm(NodeId watcher, AlarmRaised alarm) => alarm switch
+    private static string DescribeAlarm(NodeId watcher, AlarmRaised alarm) => alarm switch
     {
         ForgeryFound => "The owner finds a certificate that it never asked for, and can have it revoked. "
             + "The log did not prevent the attack, but exposed it.",
@@ -195,40 +211,42 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
             + "and can't prove that the later one only adds to the earlier.",
     };
 
-    private static MachineAppearance Status(LogWatcher watcher) => watcher switch
+    private static MachineAppearance DescribeWatcher(LogWatcher watcher) => watcher switch
     {
-        { Found: { } found } => new(found.IsLie ? "caught a lie" : "found it", Emphasis.Active, 3),
+        { Complaint: { } complaint } => new(complaint.IsLie ? "caught a lie" : "found it", Emphasis.Active, Hue: 3),
         Browser { IsFooled: true } => new("trusts M", Emphasis.Alarm),
         _ => new(watcher is Browser ? "of Alice" : "of the shop"),
     };
 
     /// <summary>The stage explains the outcome, so the button shows no answer.</summary>
-    private static async Task<string> Quietly(Task work)
+    private static async Task<string> DiscardAnswer(Task work)
     {
         await work;
         return "";
     }
 
-    private static string Publish(TransparencyLog log)
+    private static string PublishEntries(TransparencyLog log)
     {
-        if (log.Waiting.Count == 0) return "The log has nothing new to publish.";
+        if (log.PendingEntries.Count == 0) return "The log has nothing new to publish.";
         log.Merge();
         return "The log appends what it has promised. Anybody can read it.";
     }
 
-    private string Hide(TransparencyLog log, bool fromEverybody)
+    private string HideFake(TransparencyLog log, bool fromEverybody)
     {
-        if (!log.Shown("browser").Concat(log.Waiting).Any(TransparencyLog.IsForged))
-            return "The log has no fake to hide.";
-        Cluster.Hide(fromEverybody);
+        var hasFake = log.EntriesFor("browser").Concat(log.PendingEntries).Any(TransparencyLog.IsForged);
+        if (!hasFake) return "The log has no fake to hide.";
+
+        Cluster.HideForgery(fromEverybody);
         return fromEverybody
             ? "The log cheats: it erases the fake, and tells nobody."
             : "The log cheats: the browser will get a tree with the fake, and the owner one without. This is a fork.";
     }
 
-    private ClientOperation LogButton(string name, Func<TransparencyLog, string> act) => new("log", name, log =>
+    private ClientOperation CreateLogButton(string name, Func<TransparencyLog, string> act) => new("log", name, log =>
     {
-        Run.Record(TraceKind.Note, log.Self, act((TransparencyLog)log));
+        var caption = act((TransparencyLog)log);
+        Run.Record(TraceKind.Note, log.Self, caption);
         return Task.FromResult("");
     });
 }

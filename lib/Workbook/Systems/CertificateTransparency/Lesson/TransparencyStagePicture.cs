@@ -11,107 +11,128 @@ namespace Workbook.CertificateTransparency;
 /// </summary>
 internal sealed class TransparencyStagePicture
 {
-    private readonly TransparencyCluster _web;
+    private readonly TransparencyCluster _cluster;
     private readonly TransparencyJudge _judge;
 
     /// <summary>A crashed log keeps its disk, so its trees stay here.</summary>
-    private (LogEntry[] Public, LogEntry[] ForBrowser, LogEntry[] Waiting) _log;
+    private LogSnapshot _log;
+
+    /// <summary>The last inclusion proof, and the size of the tree that it is for.</summary>
     private (long Count, IReadOnlyList<TreeHash> Hashes) _proof = (0, []);
     private TileView? _certificate;
     private bool _hadFake;
 
-    /// <param name="web">The stage's cluster, whose log is up.</param>
+    /// <param name="cluster">The stage's cluster, whose log is up.</param>
     /// <param name="judge">The judge, which must get each record first.</param>
-    public TransparencyStagePicture(TransparencyCluster web, TransparencyJudge judge)
+    public TransparencyStagePicture(TransparencyCluster cluster, TransparencyJudge judge)
     {
-        (_web, _judge) = (web, judge);
-        LookAtLog();
+        _cluster = cluster;
+        _judge = judge;
+        SnapshotLog();
     }
 
     private bool IsForked => _log.ForBrowser.Length > _log.Public.Length;
 
     private bool HasFake => _log.ForBrowser.Concat(_log.Waiting).Any(TransparencyLog.IsForged);
 
-    public void Follow(TraceRecord record)
+    public void ObserveEvent(TraceRecord record)
     {
-        LookAtLog();
+        SnapshotLog();
         if (record is { Kind: TraceKind.Sent, Message: GetProofByHashReply { Path: { } path } })
-            _proof = (_judge.LastShownToBrowser, path);
+            _proof = (_judge.LastTreeSizeForBrowser, path);
+
         if (record is not { Kind: TraceKind.Delivered, Message: ServerHello }) return;
         _certificate = _judge.IsFooled
-            ? new("fake", Finality.Final) { Note = "trusted", Hue = Pink }
+            ? new("fake", Finality.Final) { Note = "trusted", Hue = FakeHue }
             : new("fake") { Note = "refused", Hue = Hue.Gray };
     }
 
     public StageView Draw()
     {
         var machines = StackView.Column(
-            StackView.Row(Small("browser", Side.Above), Small("owner", Side.Above)),
-            StackView.Row(Small("M", Side.Below), Small("log", Side.Below)));
-        var data = StackView.Column(StackView.Row(OfBrowser(), OfOwner()), Trees() with { Weight = 1 });
+            StackView.Row(DrawMachine("browser", Side.Above), DrawMachine("owner", Side.Above)),
+            StackView.Row(DrawMachine("M", Side.Below), DrawMachine("log", Side.Below)));
+        var watcherPanels = StackView.Row(DrawBrowserPanel(), DrawOwnerPanel());
+        var data = StackView.Column(watcherPanels, DrawTrees() with { Weight = 1 });
         return StackView.Row(machines with { Weight = 1 }, data with { Weight = 2 }) with { TurnsOnPhone = true };
     }
 
-    private static MachineView Small(string name, Side words) => new(name, words) { Size = 44, IsQuiet = true };
+    private static MachineView DrawMachine(string name, Side labelSide) =>
+        new(name, labelSide) { Size = 44, IsQuiet = true };
 
-    private void LookAtLog()
+    private void SnapshotLog()
     {
-        if (_web.Run[LogWatcher.Log].Process is not TransparencyLog log) return;
-        _log = ([.. log.Entries], [.. log.Shown("browser")], [.. log.Waiting]);
+        if (_cluster.Run[LogWatcher.Log].Process is not TransparencyLog log) return;
+        _log = new([.. log.Entries], [.. log.EntriesFor("browser")], [.. log.PendingEntries]);
         _hadFake |= HasFake;
     }
 
-    private PanelView OfBrowser()
+    private PanelView DrawBrowserPanel()
     {
-        var earlier = _judge.ErasedRoot is not { } erased ? null
-            : new TileView(Text(erased)) { Note = "before", Hue = Pink, IsRinged = _judge.IsHidden };
-        var certificate = _certificate is null ? null : _certificate with
-        {
-            Key = "certificate",
-            From = "M",
-            IsRinged = _judge.IsHidden && _judge.IsFooled && earlier is null && !IsForked,
-        };
-        return new("The browser has", StackView.Row(earlier, Root("browser"), certificate));
+        var earlierRoot = _judge.ErasedRoot is { } erasedRoot
+            ? new TileView(FormatHash(erasedRoot)) { Note = "before", Hue = FakeHue, IsRinged = _judge.IsHidden }
+            : null;
+        return new("The browser has", StackView.Row(earlierRoot, DrawRoot("browser"), DrawCertificate()));
     }
 
-    private PanelView OfOwner() => new("The owner has", StackView.Row(
-        Root("owner"),
-        _judge.IsFakeFound ? new TileView("fake", Finality.Final) { Note = "found", Hue = Pink } : null));
+    private TileView? DrawCertificate()
+    {
+        if (_certificate is null) return null;
+
+        var hasLogCheated = _judge.ErasedRoot is not null || IsForked;
+        var isRinged = _judge.IsHidden && _judge.IsFooled && !hasLogCheated;
+        return _certificate with { Key = "certificate", From = "M", IsRinged = isRinged };
+    }
+
+    private PanelView DrawOwnerPanel() => new("The owner has", StackView.Row(
+        DrawRoot("owner"),
+        _judge.IsFakeFound ? new TileView("fake", Finality.Final) { Note = "found", Hue = FakeHue } : null));
 
     /// <summary>The signed root that a watcher got last. It is red once a lie is proven.</summary>
-    private TileView Root(NodeId watcher)
+    private TileView DrawRoot(NodeId watcher)
     {
-        var (count, root) = _judge.SeenBy(watcher);
-        return new(Text(root))
+        var (count, root) = _judge.LastTreeOf(watcher);
+        var hasOverlookedFake = _judge.IsOverlooked && watcher == "owner";
+        return new(FormatHash(root))
         {
             Note = _judge.ErasedRoot is null ? $"{count} entries" : "now",
             Hue = _judge.IsLogCaught ? Hue.Bad : Hue.Gray,
-            IsRinged = _judge.IsHidden && (IsForked || (_judge.IsOverlooked && watcher == "owner")),
+            IsRinged = _judge.IsHidden && (IsForked || hasOverlookedFake),
         };
     }
 
-    private StageView Trees()
+    private StageView DrawTrees()
     {
-        var isLit = HasFake && _proof.Count == _log.ForBrowser.Length;
+        var showsProof = HasFake && _proof.Count == _log.ForBrowser.Length;
         MerkleTreePicture tree = new("tree", _log.ForBrowser)
         {
-            Proof = isLit ? _proof.Hashes : [],
+            Proof = showsProof ? _proof.Hashes : [],
             IsFakeRinged = _judge.IsHidden && _judge.IsOverlooked,
         };
-        if (!IsForked) return new PanelView("The log's tree", tree.Draw(Outsider()));
-        MerkleTreePicture other = new("other tree", _log.Public);
+        if (!IsForked) return new PanelView("The log's tree", tree.Draw(DrawEntryOutsideTree()));
+
+        MerkleTreePicture ownerTree = new("other tree", _log.Public);
         return StackView.Row(
             new PanelView("For the browser", tree.Draw()) { Weight = tree.Width },
-            new PanelView("For the owner", other.Draw()) { Weight = other.Width });
+            new PanelView("For the owner", ownerTree.Draw()) { Weight = ownerTree.Width });
     }
 
     /// <summary>An entry that is promised, or the fake where the tree should have it.</summary>
-    private TileView? Outsider()
+    private TileView? DrawEntryOutsideTree()
     {
         if (!HasFake && (_hadFake || _judge.IsFooled))
-            return new("fake", Finality.Lost) { Hue = Pink, IsRinged = _judge.IsHidden };
-        return _log.Waiting.OrderBy(TransparencyLog.IsForged).LastOrDefault() is { } entry
-            ? Leaf(entry) with { Finality = Finality.Tentative, Note = "promised", Key = "promised", From = "log" }
-            : null;
+            return new("fake", Finality.Lost) { Hue = FakeHue, IsRinged = _judge.IsHidden };
+
+        var entry = _log.Waiting.LastOrDefault(TransparencyLog.IsForged) ?? _log.Waiting.LastOrDefault();
+        if (entry is null) return null;
+        return DrawLeaf(entry) with
+        {
+            Finality = Finality.Tentative,
+            Note = "promised",
+            Key = "promised",
+            From = "log",
+        };
     }
+
+    private readonly record struct LogSnapshot(LogEntry[] Public, LogEntry[] ForBrowser, LogEntry[] Waiting);
 }

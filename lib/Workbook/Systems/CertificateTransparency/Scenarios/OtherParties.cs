@@ -12,26 +12,31 @@ internal sealed class ThiefServer(LogAttack attack) : Party
     private Journal<Promise> Promises => new(Disk);
 
     /// <summary>Gets the forged certificate, with a log's promise.</summary>
-    public async Task<string> Forge()
+    public async Task<string> ForgeCertificate()
     {
         if (attack == LogAttack.NotLogged) return "signed, and no log knows of it";
+
         var name = attack == LogAttack.OtherPromise ? "thief.example" : TransparencyLog.Victim;
-        Promises.Append([await Ask<Promise>(LogWatcher.Log, new AddChain(new(name, TransparencyLog.Thief)))]);
+        var certificate = new Certificate(name, TransparencyLog.Thief);
+        var promise = await CallUntilAnswered<Promise>(LogWatcher.Log, new AddChain(certificate));
+        Promises.Append([promise]);
         return "signed, and the log promises to take it in";
     }
 
     protected override void Receive(Message message, Sender from)
     {
-        if (message is Hello hello)
-            from.Reply(
-                new ServerHello(new Certificate(hello.Name, TransparencyLog.Thief), Promises.Read().LastOrDefault()));
+        if (message is not Hello hello) return;
+
+        var forgery = new Certificate(hello.Name, TransparencyLog.Thief);
+        from.Reply(new ServerHello(forgery, Promises.Read().LastOrDefault()));
     }
 }
 
 /// <summary>Other sites that submit certificates, so that the tree keeps growing.</summary>
 internal sealed class OtherSites : Party
 {
-    public Task<Promise> Submit(Certificate certificate) => Ask<Promise>(LogWatcher.Log, new AddChain(certificate));
+    public Task<Promise> Submit(Certificate certificate) =>
+        CallUntilAnswered<Promise>(LogWatcher.Log, new AddChain(certificate));
 
     protected override void Start() => Spawn(async () =>
     {

@@ -19,9 +19,9 @@ namespace Workbook.CertificateTransparency;
 public sealed class TransparencyCluster : Cluster<TransparencyCluster>
 {
     /// <summary>A merge, an old head and the owner's next look may each take a day.</summary>
-    private static readonly TimeSpan FoundWithin = 5 * TransparencyLog.MergeWithin;
+    private static readonly TimeSpan DetectionDeadline = 5 * TransparencyLog.MaxMergeDelay;
 
-    private readonly List<LogEntry> _promised = [];
+    private readonly List<LogEntry> _promisedEntries = [];
     private bool _isHonest;
 
     /// <summary>Boots everybody at virtual time 0.</summary>
@@ -41,20 +41,22 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
             Label = LabelOf,
             IsFatal = record => record is { Kind: TraceKind.Delivered, Message: ServerHello },
         };
+
         Run.Add("log", () => new TransparencyLog(attack));
         Run.Add("browser", () => new Browser(rules));
         Run.Add("owner", () => new Owner(rules));
         Run.Add(TransparencyLog.Thief, () => new ThiefServer(attack));
         Run.Add("others", () => new OtherSites());
+
         Run.Operations =
         [
-            new(TransparencyLog.Thief, "forge a certificate", process => ((ThiefServer)process).Forge()),
-            new("owner", "log a certificate", Certify),
+            new(TransparencyLog.Thief, "forge a certificate", process => ((ThiefServer)process).ForgeCertificate()),
+            new("owner", "log a certificate", SubmitOwnCertificate),
             new("owner", "read the log", process => ((Owner)process).CheckLog()) { IsRead = true },
-            new("browser", $"open {TransparencyLog.Victim}", process => ((Browser)process)
-                .Open(TransparencyLog.Victim)),
+            new("browser", $"open {TransparencyLog.Victim}",
+                process => ((Browser)process).Open(TransparencyLog.Victim)),
             new("browser", "look at the log", process => ((Browser)process).CheckLog()) { IsRead = true },
-            new("log", "take entries in", process => Merge((TransparencyLog)process)),
+            new("log", "take entries in", process => MergeEntries((TransparencyLog)process)),
         ];
     }
 
@@ -78,64 +80,78 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     {
         base.Quiesce();
         if (Run.IsTruncated) return this;
-        RunFor(TransparencyLog.MergeEvery + 1.Minutes());
+        RunFor(TransparencyLog.MergeInterval + 1.Minutes());
         if (!Run.IsTruncated) Run.Judge(FindBrokenPromise(Log.Entries));
 
         // The design promises an alarm by a deadline, so a later one is a failure of safety.
-        if (Browser.IsFooled && !Run.RunUntil(IsAlarmRaised, FoundWithin) && !Run.IsTruncated)
-            Run.Judge(TransparencyProperties.Detected, "Five days after the faults, nobody has raised the alarm");
+        if (Browser.IsFooled)
+        {
+            var isDetected = Run.RunUntil(IsAlarmRaised, DetectionDeadline);
+            if (!isDetected && !Run.IsTruncated)
+                Run.Judge(
+                    TransparencyProperties.ForgeryDetection,
+                    "Five days after the faults, nobody has raised the alarm");
+        }
+
         return base.Quiesce();
 
-        bool IsAlarmRaised() => Watchers.Any(watcher => watcher.Found is not null);
+        bool IsAlarmRaised() => Watchers.Any(watcher => watcher.Complaint is not null);
     }
 
     /// <summary>The log's size, and any problem that the browser or the owner has found.</summary>
-    public override string ToString() =>
-        string.Join("\n", (string[])[Run[LogWatcher.Log].IsUp ? $"log: {Log.Entries.Count} entries" : "log: down",
-            .. Watchers.Select(watcher => $"{watcher.Self}: {watcher.Found?.What ?? "nothing is wrong"}")]);
+    public override string ToString()
+    {
+        List<string> lines = [Run[LogWatcher.Log].IsUp ? $"log: {Log.Entries.Count} entries" : "log: down"];
+        foreach (var watcher in Watchers)
+        {
+            var status = watcher.Complaint?.What ?? "nothing is wrong";
+            lines.Add($"{watcher.Self}: {status}");
+        }
+
+        return string.Join("\n", lines);
+    }
 
     /// <summary>
     /// The first entries and the size of the log, as each watcher would get them.
     /// </summary>
-    internal StripDiagram Views() => new("What each would see if it asked now", Watchers.Select(watcher =>
-    {
-        const int most = 3;
-        var entries = Log.Listed(watcher.Self);
-        var cells = entries.Take(most).Select((entry, at) => TransparencyLog.IsForged(entry)
-            ? new StripCell(at, at + 1, "forged shop", Accent: Accent.Culprit)
-            : new(at, at + 1, entry.Certificate.Name.Split('.')[0]));
-        var rest = entries.Count > most ? $"{entries.Count - most} more" : "end of log";
-        return new Strip(
-            watcher.Self.Name, [.. cells, new(Math.Min(most, entries.Count), most + 1, rest, Accent: Accent.Pale)]);
-    }))
+    internal StripDiagram DrawViews() => new("What each would see if it asked now", Watchers.Select(DrawView))
     {
         Note = Browser.IsFooled ? "The browser trusts the forged certificate." : "",
     };
 
     /// <summary>Makes the log hide the forgery from the owner, or from everybody.</summary>
-    internal void Hide(bool fromEverybody)
+    internal void HideForgery(bool fromEverybody)
     {
         _isHonest = false;
-        Log.Hide(fromEverybody);
+        Log.HideForgery(fromEverybody);
     }
 
     /// <inheritdoc/>
     protected override TimeSpan LivenessTimeout => 30.Minutes();
 
     /// <summary>Reports an accusation against an honest log before any other violation.</summary>
-    protected override ScenarioRun WithFinalChecks(ScenarioRun played)
+    protected override ScenarioRun WithFinalChecks(ScenarioRun result)
     {
         // Any forgery stays hidden if the shrinker drops the gossip, so it may remove only faults.
-        if (played.Broken?.Property == TransparencyProperties.Detected) played = played with { IsSafety = false };
-        if (HasAlteredReply) return played;
-        if (played.Violation is null && Run[LogWatcher.Log].IsUp)
-            played = played.WithViolation(FindBrokenPromise(Log.Entries.Concat(Log.Waiting)));
-        if (Run[LogWatcher.Log].IsUp && !Log.KnowsForgery && Run["owner"].Process is Owner { Found.IsLie: false })
-            return played.WithViolation(new(TransparencyProperties.OnlyForgeries, "The log has never seen a forgery."));
-        if (!_isHonest || Watchers.FirstOrDefault(watcher => watcher.Found is { IsLie: true }) is not { } wrong)
-            return played;
-        return played.WithViolation(
-            new(TransparencyProperties.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));
+        if (result.Broken?.Property == TransparencyProperties.ForgeryDetection)
+            result = result with { IsSafety = false };
+        if (HasAlteredReply) return result;
+
+        if (Run[LogWatcher.Log].IsUp)
+        {
+            if (result.Violation is null)
+                result = result.WithViolation(FindBrokenPromise(Log.Entries.Concat(Log.PendingEntries)));
+
+            var isForgeryReported = Run["owner"].Process is Owner { Complaint.IsLie: false };
+            if (isForgeryReported && !Log.KnowsForgery)
+                return result.WithViolation(
+                    new(TransparencyProperties.NoFalseReport, "The log has never seen a forgery."));
+        }
+
+        var accuser = Watchers.FirstOrDefault(watcher => watcher.Complaint is { IsLie: true });
+        if (!_isHonest || accuser is null) return result;
+        return result.WithViolation(
+            new(TransparencyProperties.NoFalseAlarm, $"The {accuser.Self} says: {accuser.Complaint!.What}"));
     }
 
     /// <summary>The browser and the owner, as far as they are up.</summary>
@@ -145,22 +161,43 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     internal async Task<string> Submit(OtherSites sites, Certificate certificate)
     {
         var promise = await sites.Submit(certificate);
-        _promised.Add(promise.Entry with { Certificate = certificate });
+        _promisedEntries.Add(promise.Entry with { Certificate = certificate });
         return "the log promises to take it in";
     }
 
-    private Violation? FindBrokenPromise(IEnumerable<LogEntry> kept) =>
-        _isHonest && !HasAlteredReply && _promised.Except(kept).FirstOrDefault() is { } lost
-            ? new(TransparencyProperties.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log.")
-            : null;
-
-    private async Task<string> Certify(Process owner)
+    private Strip DrawView(LogWatcher watcher)
     {
-        _promised.Add((await ((Owner)owner).Certify()).Entry);
+        const int MaxCells = 3;
+        var entries = Log.PreviewDownload(watcher.Self);
+        var cells = entries.Take(MaxCells).Select(DrawEntry).ToList();
+
+        var endLabel = entries.Count > MaxCells ? $"{entries.Count - MaxCells} more" : "end of log";
+        var endCell = new StripCell(cells.Count, MaxCells + 1, endLabel, Accent: Accent.Pale);
+        return new Strip(watcher.Self.Name, [.. cells, endCell]);
+    }
+
+    private static StripCell DrawEntry(LogEntry entry, int index) => TransparencyLog.IsForged(entry)
+        ? new(index, index + 1, "forged shop", Accent: Accent.Culprit)
+        : new(index, index + 1, entry.Certificate.Name.Split('.')[0]);
+
+    private Violation? FindBrokenPromise(IEnumerable<LogEntry> storedEntries)
+    {
+        if (!_isHonest || HasAlteredReply) return null;
+
+        var lostEntry = _promisedEntries.Except(storedEntries).FirstOrDefault();
+        if (lostEntry is null) return null;
+        return new(
+            TransparencyProperties.TimelyMerge, $"The entry for {lostEntry.Certificate.Name} is not in the log.");
+    }
+
+    private async Task<string> SubmitOwnCertificate(Process owner)
+    {
+        var promise = await ((Owner)owner).SubmitCertificate();
+        _promisedEntries.Add(promise.Entry);
         return "the log promises to take it in";
     }
 
-    private static Task<string> Merge(TransparencyLog log)
+    private static Task<string> MergeEntries(TransparencyLog log)
     {
         log.Merge();
         return Task.FromResult($"{log.Entries.Count} in the log");
@@ -172,11 +209,11 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         Promise => "I promise",
         GetTreeHead => "your tree?",
         GetTreeHeadReply reply => $"{reply.Head.Count} entries, {reply.Head.Root}",
-        GetConsistency get => $"from {get.First} to {get.Second}?",
+        GetConsistency request => $"from {request.First} to {request.Second}?",
         GetConsistencyReply reply => reply.Proof is null ? "no proof" : "proof",
         GetProofByHash => "is it in?",
         GetProofByHashReply reply => reply.Path is null ? "no" : "yes",
-        GetEntries get => $"entries {get.Start} to {get.End}?",
+        GetEntries request => $"entries {request.Start} to {request.End}?",
         GetEntriesReply reply => $"{reply.Entries.Count} entries",
         Gossip gossip => $"{gossip.Head.Root}?",
         Hello hello => $"{hello.Name}?",

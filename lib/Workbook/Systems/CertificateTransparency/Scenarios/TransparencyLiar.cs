@@ -12,51 +12,88 @@ internal sealed class TransparencyLiar
 {
     private readonly Rng _random;
     private readonly Tamperer _tamperer;
-    private readonly double _needless;
+    private readonly double _needlessLieChance;
     private readonly bool _sendsEmptyPaths;
-    private readonly HashSet<(long Count, TreeHash Root)> _trees = [];
+    private readonly HashSet<(long Count, TreeHash Root)> _signedTrees = [];
 
     /// <summary>A false proof that has worked once will work again.</summary>
-    private readonly Dictionary<Type, Message> _proofs = [];
+    private readonly Dictionary<Type, Message> _falseProofByType = [];
 
     public TransparencyLiar(Rng random)
     {
-        (_random, _tamperer, _needless) = (random, new(random), random.Pick([0, 0, 0, 0.1]));
+        _random = random;
+        _tamperer = new(random);
+        _needlessLieChance = random.Pick([0, 0, 0, 0.1]);
         _sendsEmptyPaths = random.Fork("paths").Chance(0.4);
     }
 
-    public void Attack(TransparencyCluster net) =>
-        _tamperer.Intercept(net.Run, [LogWatcher.Log, TransparencyLog.Thief], (_, request, reply) =>
+    public void Attack(TransparencyCluster cluster) =>
+        _tamperer.Intercept(cluster.Run, [LogWatcher.Log, TransparencyLog.Thief], (_, request, reply) =>
         {
-            if (reply is GetTreeHeadReply(var head)) _trees.Add((head.Count, head.Root));
-            var lie = Lie(request, reply);
-            net.HasAlteredReply |= lie is not null;
+            if (reply is GetTreeHeadReply(var head)) _signedTrees.Add((head.Count, head.Root));
+            var lie = ChooseLie(request, reply);
+            cluster.HasAlteredReply |= lie is not null;
             return lie;
         });
 
-    private Message? Lie(Message request, Message reply) => reply switch
+    private Message? ChooseLie(Message request, Message reply) => reply switch
     {
-        // The thief has the key of no other certificate.
-        ServerHello hello => hello.Promise?.Entry.Certificate == hello.Certificate ? null
-            : _tamperer.Alter(hello, lie => lie.Certificate == hello.Certificate),
-        GetEntriesReply real when real.Entries.Any(TransparencyLog.IsForged) =>
-            _tamperer.Alter(real, lie => Hides(lie) && RootOf(lie) == RootOf(real), attempts: 100)
-            ?? _tamperer.Alter(real, Hides),
-        GetProofByHashReply { Path: null } none =>
-            _sendsEmptyPaths ? none with { Path = [] } : Repeated(none, lie => lie.Path is not null),
-        GetConsistencyReply real when Fails((GetConsistency)request, real) =>
-            _random.Chance(0.3) ? new GetConsistencyReply([]) : Repeated(real, _ => true),
-        _ => _random.Chance(_needless) ? _tamperer.Alter(reply) : null,
+        ServerHello hello => ForgePromise(hello),
+        GetEntriesReply entries when entries.Entries.Any(TransparencyLog.IsForged) => HideForgery(entries),
+        GetProofByHashReply { Path: null } denial => ForgeInclusionProof(denial),
+        GetConsistencyReply proof when IsProofInvalid((GetConsistency)request, proof) => ForgeConsistencyProof(proof),
+        _ => _random.Chance(_needlessLieChance) ? _tamperer.Alter(reply) : null,
     };
 
-    private static bool Hides(GetEntriesReply reply) => !reply.Entries.Any(TransparencyLog.IsForged);
+    private ServerHello? ForgePromise(ServerHello hello)
+    {
+        var hasValidPromise = hello.Promise?.Entry.Certificate == hello.Certificate;
+        if (hasValidPromise) return null;
+
+        // The thief has the key of no other certificate.
+        return _tamperer.Alter(hello, lie => lie.Certificate == hello.Certificate);
+    }
+
+    private GetEntriesReply? HideForgery(GetEntriesReply reply)
+    {
+        var lieWithSameRoot = _tamperer.Alter(
+            reply, lie => IsFreeOfForgery(lie) && RootOf(lie) == RootOf(reply), attempts: 100);
+        return lieWithSameRoot ?? _tamperer.Alter(reply, IsFreeOfForgery);
+    }
+
+    private Message ForgeInclusionProof(GetProofByHashReply reply) =>
+        _sendsEmptyPaths ? reply with { Path = [] } : ReuseOrForgeProof(reply, lie => lie.Path is not null);
+
+    private Message ForgeConsistencyProof(GetConsistencyReply reply) =>
+        _random.Chance(0.3) ? new GetConsistencyReply([]) : ReuseOrForgeProof(reply, isUseful: _ => true);
+
+    private static bool IsFreeOfForgery(GetEntriesReply reply) => !reply.Entries.Any(TransparencyLog.IsForged);
 
     private static TreeHash RootOf(GetEntriesReply reply) => TransparencyLog.TreeOf(reply.Entries).Root;
 
-    private Message Repeated<T>(T real, Func<T, bool> helps) where T : Message =>
-        _proofs[typeof(T)] = _proofs.GetValueOrDefault(typeof(T)) ?? _tamperer.Alter(real, helps) ?? real;
+    private Message ReuseOrForgeProof<T>(T reply, Func<T, bool> isUseful) where T : Message
+    {
+        if (_falseProofByType.TryGetValue(typeof(T), out var earlierProof)) return earlierProof;
 
-    private bool Fails(GetConsistency asked, GetConsistencyReply reply) => reply.Proof is not { } proof
-        || _trees.Any(small => small.Count == asked.First && _trees.Any(large => large.Count == asked.Second
-            && HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof) != null));
+        var proof = _tamperer.Alter(reply, isUseful) ?? reply;
+        _falseProofByType[typeof(T)] = proof;
+        return proof;
+    }
+
+    /// <summary>Whether the proof fails for any two signed trees of the requested sizes.</summary>
+    private bool IsProofInvalid(GetConsistency request, GetConsistencyReply reply)
+    {
+        if (reply.Proof is not { } proof) return true;
+
+        foreach (var small in _signedTrees.Where(tree => tree.Count == request.First))
+        {
+            foreach (var large in _signedTrees.Where(tree => tree.Count == request.Second))
+            {
+                var error = HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
+                if (error is not null) return true;
+            }
+        }
+
+        return false;
+    }
 }

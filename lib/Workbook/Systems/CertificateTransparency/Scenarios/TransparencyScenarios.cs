@@ -15,44 +15,44 @@ public static class TransparencyScenarios
     /// <param name="schedule">The seed or schedule of the run.</param>
     /// <param name="rules">The rules in force. The default is all of them.</param>
     public static ScenarioRun Honest(Schedule schedule, TransparencyRules? rules = null) =>
-        Play(schedule, rules, LogAttack.None);
+        PlayAttack(schedule, rules, LogAttack.None);
 
     /// <summary>The authority does not submit the certificate to any log.</summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun NotLogged(Schedule schedule, TransparencyRules? rules = null) =>
-        Play(schedule, rules, LogAttack.NotLogged);
+        PlayAttack(schedule, rules, LogAttack.NotLogged);
 
     /// <summary>The log promises, and never adds the certificate.</summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun NeverMerged(Schedule schedule, TransparencyRules? rules = null) =>
-        Play(schedule, rules, LogAttack.NeverMerged);
+        PlayAttack(schedule, rules, LogAttack.NeverMerged);
 
     /// <summary>The log adds the forgery, and deletes it ten hours later.</summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun TakenOut(Schedule schedule, TransparencyRules? rules = null) =>
-        Play(schedule, rules, LogAttack.TakenOut);
+        PlayAttack(schedule, rules, LogAttack.TakenOut);
 
     /// <summary>The log tells the owner that the entry is for another site.</summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun OtherEntries(Schedule schedule, TransparencyRules? rules = null) =>
-        Play(schedule, rules, LogAttack.OtherEntries);
+        PlayAttack(schedule, rules, LogAttack.OtherEntries);
 
     /// <summary>The log shows one tree to the victim, and another one to the owner.</summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun TwoTrees(Schedule schedule, TransparencyRules? rules = null) =>
-        Play(schedule, rules, LogAttack.TwoTrees);
+        PlayAttack(schedule, rules, LogAttack.TwoTrees);
 
     /// <summary>The log keeps showing the owner yesterday's tree.</summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun Yesterday(Schedule schedule, TransparencyRules? rules = null) =>
-        Play(schedule, rules, LogAttack.Yesterday);
+        PlayAttack(schedule, rules, LogAttack.Yesterday);
 
     /// <summary>
     /// The log keeps showing the owner yesterday's tree, with a new signature each time.
     /// </summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun SignedAnew(Schedule schedule, TransparencyRules? rules = null) =>
-        Play(schedule, rules, LogAttack.SignedAnew);
+        PlayAttack(schedule, rules, LogAttack.SignedAnew);
 
     /// <summary>
     /// The log is honest, but the watchers are unlucky. The owner starts two checks at once, the
@@ -60,26 +60,35 @@ public static class TransparencyScenarios
     /// </summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun BadTiming(Schedule schedule, TransparencyRules? rules = null) =>
-        new TransparencyCluster(schedule, LogAttack.None, rules).Play(net =>
+        new TransparencyCluster(schedule, LogAttack.None, rules).Play(cluster =>
         {
-            net.RunFor(90.Minutes())
+            cluster.RunFor(90.Minutes())
                 .Invoke<Owner>("owner", owner => _ = Task.WhenAll(owner.CheckLog(), owner.CheckLog()));
-            net.RunFor(1.Minutes()).Ask(TransparencyLog.Thief, "forge a certificate").RunFor(1.Minutes())
-                .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(1.Minutes());
-            if (net.Run.IsTruncated) return;
-            net.Run.Judge(net.Browser.IsFooled ? null
-                : new Violation(TransparencyProperties.Usable, "It refuses a valid promise.") { IsLiveness = true });
-            Step("The browser accepts a certificate. The log has promised to add it, but has not merged yet.");
-            net.Ask("browser", "look at the log").RunFor(10.Milliseconds()).Pause("browser").RunFor(48.Hours());
-            Step("The browser asks for the tree head, and sleeps for two days. The log adds the entry in time.");
-            net.Resume("browser").RunFor(5.Minutes());
-            Step("The browser wakes up with the old head, and hears that the entry is not in that tree.");
-            var alarm = net.Owner.Found;
-            net.Crash("owner").Restart("owner");
-            net.Run.Judge(
-                TransparencyProperties.Detected, net.Owner.Found == alarm ? null : "The owner forgets it in a crash");
+            cluster.RunFor(1.Minutes());
+            cluster.Ask(TransparencyLog.Thief, "forge a certificate").RunFor(1.Minutes());
+            cluster.Ask("browser", $"open {TransparencyLog.Victim}").RunFor(1.Minutes());
+            if (cluster.Run.IsTruncated) return;
 
-            void Step(string sentence) => net.Frame(sentence, net.Views());
+            var refusal = new Violation(TransparencyProperties.Availability, "It refuses a valid promise.")
+            {
+                IsLiveness = true,
+            };
+            cluster.Run.Judge(cluster.Browser.IsFooled ? null : refusal);
+            AddFrame("The browser accepts a certificate. The log has promised to add it, but has not merged yet.");
+
+            cluster.Ask("browser", "look at the log").RunFor(10.Milliseconds()).Pause("browser").RunFor(48.Hours());
+            AddFrame("The browser asks for the tree head, and sleeps for two days. The log adds the entry in time.");
+
+            cluster.Resume("browser").RunFor(5.Minutes());
+            AddFrame("The browser wakes up with the old head, and hears that the entry is not in that tree.");
+
+            var alarm = cluster.Owner.Complaint;
+            cluster.Crash("owner").Restart("owner");
+            var isRemembered = cluster.Owner.Complaint == alarm;
+            cluster.Run.Judge(
+                TransparencyProperties.ForgeryDetection, isRemembered ? null : "The owner forgets it in a crash");
+
+            void AddFrame(string sentence) => cluster.Frame(sentence, cluster.DrawViews());
         });
 
     /// <summary>
@@ -88,7 +97,7 @@ public static class TransparencyScenarios
     /// </summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun Outage(Schedule schedule, TransparencyRules? rules = null) =>
-        new TransparencyCluster(schedule, LogAttack.None, rules).Play(net => net
+        new TransparencyCluster(schedule, LogAttack.None, rules).Play(cluster => cluster
             .Ask(TransparencyLog.Thief, "forge a certificate").RunFor(1.Minutes())
             .Crash("others").Crash("log").RunFor(48.Hours()).Restart("log")
             .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(1.Minutes())
@@ -100,22 +109,26 @@ public static class TransparencyScenarios
     /// </summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun FalseProof(Schedule schedule, TransparencyRules? rules = null) =>
-        new TransparencyCluster(schedule, LogAttack.None, rules).Play(net =>
+        new TransparencyCluster(schedule, LogAttack.None, rules).Play(cluster =>
         {
-            new TransparencyLiar(new Rng(schedule.Seed).Fork("lies")).Attack(net);
-            net.Crash("owner").Ask(TransparencyLog.Thief, "forge a certificate").RunFor(6.Hours())
-                .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(7.Hours())
-                .Pause("browser").Invoke<TransparencyLog>("log", _ => net.Hide(fromEverybody: true)).RunFor(11.Hours())
-                .Resume("browser").RunFor(7.Hours()).Restart("owner").Quiesce();
+            new TransparencyLiar(new Rng(schedule.Seed).Fork("lies")).Attack(cluster);
+            cluster.Crash("owner");
+            cluster.Ask(TransparencyLog.Thief, "forge a certificate").RunFor(6.Hours());
+            cluster.Ask("browser", $"open {TransparencyLog.Victim}").RunFor(7.Hours());
+
+            cluster.Pause("browser");
+            cluster.Invoke<TransparencyLog>("log", _ => cluster.HideForgery(fromEverybody: true)).RunFor(11.Hours());
+            cluster.Resume("browser").RunFor(7.Hours());
+            cluster.Restart("owner").Quiesce();
         });
 
     /// <summary>The log never adds the forgery, and makes up an audit path for it.</summary>
     /// <inheritdoc cref="Honest"/>
     public static ScenarioRun FalsePath(Schedule schedule, TransparencyRules? rules = null) =>
-        new TransparencyCluster(schedule, LogAttack.NeverMerged, rules).Play(net =>
+        new TransparencyCluster(schedule, LogAttack.NeverMerged, rules).Play(cluster =>
         {
-            new TransparencyLiar(new Rng(schedule.Seed).Fork("lies")).Attack(net);
-            net.Ask(TransparencyLog.Thief, "forge a certificate").RunFor(6.Hours())
+            new TransparencyLiar(new Rng(schedule.Seed).Fork("lies")).Attack(cluster);
+            cluster.Ask(TransparencyLog.Thief, "forge a certificate").RunFor(6.Hours())
                 .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(7.Hours()).Quiesce();
         });
 
@@ -129,47 +142,64 @@ public static class TransparencyScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var attack = random.Chance(0.3) ? LogAttack.None : random.Pick(Enum.GetValues<LogAttack>());
-        var net = new TransparencyCluster(schedule, attack, rules);
-        net.Run
-            .SometimesInTheEnd("the log is caught", () => net.Run["browser"].Process is Browser { Found.IsLie: true })
-            .SometimesInTheEnd("the forgery is found", () => net.Run["owner"].Process is Owner { Found.IsLie: false });
-        var lies = random.Fork("lies");
-        if (lies.Chance(attack == LogAttack.None ? 0.4 : 0.7)) new TransparencyLiar(lies).Attack(net);
+        var cluster = new TransparencyCluster(schedule, attack, rules);
+        cluster.Run.SometimesInTheEnd(
+            "the log is caught", () => cluster.Run["browser"].Process is Browser { Complaint.IsLie: true });
+        cluster.Run.SometimesInTheEnd(
+            "the forgery is found", () => cluster.Run["owner"].Process is Owner { Complaint.IsLie: false });
+
+        var liarRandom = random.Fork("lies");
+        var liarChance = attack == LogAttack.None ? 0.4 : 0.7;
+        if (liarRandom.Chance(liarChance)) new TransparencyLiar(liarRandom).Attack(cluster);
+
         var timeout = random.Pick([1.Minutes(), 1.Hours(), 10.Hours()]);
-        net.Run.Operations =
-            [.. net.Run.Operations, new("others", "submit", sites => net.Submit((OtherSites)sites, DrawCertificate()))];
-        return HardScenario.Play(net, new Swarm(Request: 1.Seconds(), timeout));
+        var submit = new ClientOperation(
+            "others", "submit", sites => cluster.Submit((OtherSites)sites, PickCertificate()));
+        cluster.Run.Operations = [.. cluster.Run.Operations, submit];
+        return HardScenario.Play(cluster, new Swarm(Request: 1.Seconds(), timeout));
 
         // These names only resemble the shop's, so its owner must not report them.
-        Certificate DrawCertificate() => new(
+        Certificate PickCertificate() => new(
             random.Pick([$"my{TransparencyLog.Victim}", $"{TransparencyLog.Victim}.org"]),
             random.Pick([TransparencyLog.Victim, TransparencyLog.Thief]));
     }
 
-    private static ScenarioRun Play(Schedule schedule, TransparencyRules? rules, LogAttack attack) =>
-        new TransparencyCluster(schedule, attack, rules).Play(net =>
+    private static ScenarioRun PlayAttack(Schedule schedule, TransparencyRules? rules, LogAttack attack) =>
+        new TransparencyCluster(schedule, attack, rules).Play(cluster =>
         {
-            var (forged, wait) = (90.Minutes(), 1.Minutes());
-            net.RunFor(forged).Ask(TransparencyLog.Thief, "forge a certificate").RunFor(wait);
-            Step("M gets a forged certificate for the shop. "
-                + (net.Log.Waiting.Any(TransparencyLog.IsForged) ? "The log promises to add it." : "No log is told."));
-            net.RunFor(new Rng(schedule.Seed).Next(2.Hours(), 4.Hours()) - forged - wait)
-                .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(wait);
-            Step($"M poses as the shop, and the browser {(net.Browser.IsFooled ? "accepts" : "refuses")} the forgery.");
-            net.RunFor(12.Hours());
-            var isMissed = attack == LogAttack.TakenOut && rules is not { WatchNames: false }
-                && net.Owner.Found is not { IsLie: false };
-            Step(Describe(attack) + (isMissed ? " The owner looks once a day, and has missed it." : ""));
-            net.RunFor(108.Hours());
-            var alarm = net.Owner.Found ?? net.Browser.Found;
-            Step(alarm is null ? "Five days later, nobody has raised the alarm."
-                : $"The {(net.Owner.Found is null ? "browser" : "owner")} raises the alarm. {alarm.What}");
-            if (net.Browser.IsFooled && alarm is null && !net.Run.IsTruncated) net.Run.Judge(Unnoticed(rules));
+            var forgeryTime = 90.Minutes();
+            var replyWait = 1.Minutes();
+            cluster.RunFor(forgeryTime).Ask(TransparencyLog.Thief, "forge a certificate").RunFor(replyWait);
+            var isPromised = cluster.Log.PendingEntries.Any(TransparencyLog.IsForged);
+            var logReaction = isPromised ? "The log promises to add it." : "No log is told.";
+            AddFrame($"M gets a forged certificate for the shop. {logReaction}");
 
-            void Step(string sentence) => net.Frame(sentence, net.Views());
+            var visitTime = new Rng(schedule.Seed).Next(2.Hours(), 4.Hours());
+            cluster.RunFor(visitTime - forgeryTime - replyWait);
+            cluster.Ask("browser", $"open {TransparencyLog.Victim}").RunFor(replyWait);
+            var verdict = cluster.Browser.IsFooled ? "accepts" : "refuses";
+            AddFrame($"M poses as the shop, and the browser {verdict} the forgery.");
+
+            cluster.RunFor(12.Hours());
+            var isOwnerWatching = rules?.WatchNames ?? true;
+            var isMissed = attack == LogAttack.TakenOut && isOwnerWatching && !HasOwnerFoundForgery();
+            AddFrame(DescribeAttack(attack) + (isMissed ? " The owner looks once a day, and has missed it." : ""));
+
+            cluster.RunFor(108.Hours());
+            var alarm = cluster.Owner.Complaint ?? cluster.Browser.Complaint;
+            var watcher = cluster.Owner.Complaint is null ? "browser" : "owner";
+            AddFrame(alarm is null
+                ? "Five days later, nobody has raised the alarm."
+                : $"The {watcher} raises the alarm. {alarm.What}");
+            if (cluster.Browser.IsFooled && alarm is null && !cluster.Run.IsTruncated)
+                cluster.Run.Judge(ExplainUnnoticedForgery(rules));
+
+            bool HasOwnerFoundForgery() => cluster.Owner.Complaint is { IsLie: false };
+
+            void AddFrame(string sentence) => cluster.Frame(sentence, cluster.DrawViews());
         });
 
-    private static string Describe(LogAttack attack) => attack switch
+    private static string DescribeAttack(LogAttack attack) => attack switch
     {
         LogAttack.NotLogged => "Other sites add their certificates. The forgery never appears in the log.",
         LogAttack.NeverMerged => "The log adds other certificates, but leaves out the forgery.",
@@ -181,7 +211,7 @@ public static class TransparencyScenarios
         _ => "The log is honest, and shows the forgery to anyone who asks.",
     };
 
-    private static Violation Unnoticed(TransparencyRules? rules)
+    private static Violation ExplainUnnoticedForgery(TransparencyRules? rules)
     {
         var (headline, reason) = rules switch
         {
@@ -201,8 +231,9 @@ public static class TransparencyScenarios
                 ("An old tree passes for a new one", "Nobody checked whether a newer tree head has fewer entries."),
             { WatchNames: false } =>
                 ("The forgery hides in plain sight", "The owner never searched the log for the shop's name."),
-            _ => (TransparencyProperties.Detected.Headline, "The browser trusted a forgery, and no check caught it."),
+            _ => (TransparencyProperties.ForgeryDetection.Headline,
+                "The browser trusted a forgery, and no check caught it."),
         };
-        return new(TransparencyProperties.Detected, reason) { Headline = headline };
+        return new(TransparencyProperties.ForgeryDetection, reason) { Headline = headline };
     }
 }
