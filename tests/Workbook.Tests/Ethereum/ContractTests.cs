@@ -12,7 +12,7 @@ public sealed class ContractTests
 
     public ContractTests()
     {
-        foreach (var key in (PrivateKey[])[alice, bob, mallory]) state.With(Of(key), 1000.Ethers());
+        foreach (var key in (PrivateKey[])[alice, bob, mallory]) state.SetAccount(Of(key), 1000.Ethers());
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class ContractTests
         Assert.Equal(31_369, Call(bob, board, Contracts.Billboard, "write", 2, "buy bread").GasUsed);
         var refused = Call(alice, board, Contracts.Billboard, "write", 2, "hello");
         Assert.Equal((false, 23_411), (refused.Succeeded, refused.GasUsed));
-        Assert.Equal("buy bread", Contract.Read(Call(bob, board, Contracts.Billboard, "read", 0).Output));
+        Assert.Equal("buy bread", Contract.FormatWord(Call(bob, board, Contracts.Billboard, "read", 0).Output));
         Assert.Equal(2, state.BalanceOf(board) - 1);
     }
 
@@ -44,13 +44,13 @@ public sealed class ContractTests
         Call(alice, token, Contracts.Token, "mint", 0, 10);
         foreach (var gas in (int[])[35_000, 50_000])
         {
-            var cut = Send(alice, token, Contracts.Token.Input("transfer", Of(bob), 10), 0, (ulong)gas);
+            var cut = Send(alice, token, Contracts.Token.EncodeCall("transfer", Of(bob), 10), 0, (ulong)gas);
             Assert.Equal((false, gas), (cut.Succeeded, cut.GasUsed));
         }
 
         Assert.Equal(10, UInt256.Read(Call(bob, token, Contracts.Token, "balanceOf", 0, Of(alice)).Output));
 
-        Receipt Transfer(int amount) => Send(alice, token, Contracts.Token.Input("transfer", Of(mallory), amount));
+        Receipt Transfer(int amount) => Send(alice, token, Contracts.Token.EncodeCall("transfer", Of(mallory), amount));
     }
 
     [Fact]
@@ -76,9 +76,9 @@ public sealed class ContractTests
         var board = Send(alice, null, Solidity.Billboard.InitCode).Created!.Value;
         Assert.Equal(65_676, Call(alice, board, Solidity.Billboard, "write", 1, "hello").GasUsed);
         Assert.False(Call(bob, board, Solidity.Billboard, "write", 1, "bye").Succeeded);
-        Assert.Equal("hello", Contract.Read(Call(bob, board, Solidity.Billboard, "read", 0).Output));
+        Assert.Equal("hello", Contract.FormatWord(Call(bob, board, Solidity.Billboard, "read", 0).Output));
 
-        var compiled = Solidity.Read("Token");
+        var compiled = Solidity.LoadContract("Token");
         var (theirs, ours) = (Send(alice, null, compiled.InitCode).Created!.Value,
             Send(alice, null, Contracts.Token.InitCode).Created!.Value);
         foreach (var (token, contract) in ((Address, Contract)[])[(theirs, compiled), (ours, Contracts.Token)])
@@ -104,9 +104,10 @@ public sealed class ContractTests
         Assert.Contains("brackets", Assert.Throws<FormatException>(() => Assembly.Parse("x", "pop(add(1, 2)")).Message);
         Assert.Contains(
             "it has write(bytes32)",
-            Assert.Throws<ArgumentException>(() => Contracts.Billboard.Input("erase")).Message);
+            Assert.Throws<ArgumentException>(() => Contracts.Billboard.EncodeCall("erase")).Message);
         Assert.Contains(
-            "takes 1 arguments", Assert.Throws<ArgumentException>(() => Contracts.Billboard.Input("write")).Message);
+            "takes 1 arguments",
+            Assert.Throws<ArgumentException>(() => Contracts.Billboard.EncodeCall("write")).Message);
     }
 
     private static PrivateKey Key(byte value) => PrivateKey.Parse(Enumerable.Repeat(value, 32).ToArray());
@@ -115,7 +116,7 @@ public sealed class ContractTests
 
     private Receipt Call(
         PrivateKey who, Address to, Contract contract, string function, UInt256 pay, params object[] arguments) =>
-        Send(who, to, contract.Input(function, arguments), pay);
+        Send(who, to, contract.EncodeCall(function, arguments), pay);
 
     private Receipt Send(PrivateKey who, Address? to, byte[] data, UInt256 pay = default, ulong gas = 1_000_000) =>
         new TransactionRun(state, new BlockContext { Number = ++blocks }).Run(

@@ -39,7 +39,7 @@ public sealed class EncodingTests
     [Fact]
     public void A_state_has_the_same_root_as_in_another_client()
     {
-        var state = new WorldState().With(new(1), 1000, 2).With(new(2), 0, 1, new Code([0x5f]), [(1, 300)]);
+        var state = new WorldState().SetAccount(new(1), 1000, 2).SetAccount(new(2), 0, 1, new Code([0x5f]), [(1, 300)]);
 
         Assert.StartsWith("0d0a9206953d830f", Convert.ToHexStringLower(state.Root.ToBytes()));
     }

@@ -33,11 +33,11 @@ public sealed class EthereumAuditTests
     [Theory, InlineData(999), InlineData(1001)]
     public void A_block_that_changes_the_total_breaks_conservation(int before)
     {
-        var world = new EthereumCluster(nodes: 1).Blocks(1);
+        var world = new EthereumCluster(nodes: 1).RunForBlocks(1);
 
-        world["n1"].Tree.Head.Chain.Last().State.With(world.Alice.Address, before.Ethers());
+        world["n1"].Tree.Head.Chain.Last().State.SetAccount(world.Alice.Address, before.Ethers());
 
-        Assert.Equal(EthereumProperties.Conserved, FindBroken(world));
+        Assert.Equal(EthereumProperties.EtherConservation, FindBroken(world));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class EthereumAuditTests
         var world = new EthereumCluster(nodes: 1, rules: new() { AccountNonces = false });
         var payment = world.Alice.Sign(world.Bob.Address, [], 1);
 
-        Assert.Equal(EthereumProperties.Once, FindBroken(world.Submit(payment).Submit(payment).Blocks(1)));
+        Assert.Equal(EthereumProperties.NoReplay, FindBroken(world.Submit(payment).Submit(payment).RunForBlocks(1)));
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class EthereumAuditTests
 
         world.Bob.Call(world.Alice.Deploy(Contracts.Loop), "run", pay: 1, gasLimit: 30_000);
 
-        Assert.Equal(EthereumProperties.Executed, FindBroken(world));
+        Assert.Equal(EthereumProperties.CorrectExecution, FindBroken(world));
     }
 
     private static Property? FindBroken(ICluster world) => world.Verdict().Broken?.Property;

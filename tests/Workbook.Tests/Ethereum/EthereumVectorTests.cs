@@ -58,7 +58,7 @@ public sealed class EthereumVectorTests
         var ended = Execute(test, state);
         if (!test.TryGetProperty("post", out var post))
         {
-            Assert.Equal(Ending.Halted, ended.Ending);
+            Assert.Equal(ExitReason.Halted, ended.ExitReason);
             return;
         }
 
@@ -99,7 +99,7 @@ public sealed class EthereumVectorTests
         }
 
         return isRefused == result.TryGetProperty("expectException", out _)
-            && transaction.Sender() == Account(pays, "sender")
+            && transaction.RecoverSender() == Account(pays, "sender")
             && state.Root == Word(result, "hash")
             && HashOf(logs) == Word(result, "logs");
     }
@@ -182,7 +182,7 @@ public sealed class EthereumVectorTests
         var state = new WorldState();
         foreach (var account in accounts.EnumerateObject())
         {
-            state.With(
+            state.SetAccount(
                 Address.Parse(account.Name),
                 Word(account.Value, "balance"),
                 (ulong)Word(account.Value, "nonce"),

@@ -6,23 +6,23 @@ namespace Workbook.Tests.Ethereum;
 /// <summary>A node checks every claim in a block.</summary>
 public sealed class FalseBlockTests
 {
-    private readonly EthereumCluster _world = new EthereumCluster(seed: 1, nodes: 1).Blocks(4);
+    private readonly EthereumCluster _world = new EthereumCluster(seed: 1, nodes: 1).RunForBlocks(4);
 
-    public static TheoryData<int> Kinds => [.. Enumerable.Range(0, EthereumScenarios.FalseBlocks)];
+    public static TheoryData<int> Kinds => [.. Enumerable.Range(0, EthereumScenarios.FalseBlockKinds)];
 
     private BlockTree Tree => _world["n1"].Tree;
 
     [Theory, MemberData(nameof(Kinds))]
     public void A_block_with_one_thing_wrong_is_refused(int kind) =>
-        Assert.NotNull(Tree.Add(EthereumScenarios.FalseBlock(_world["n1"], kind, _world.Mallory)));
+        Assert.NotNull(Tree.Add(EthereumScenarios.MineFalseBlock(_world["n1"], kind, _world.Mallory)));
 
     [Fact]
     public void An_uncle_cannot_claim_a_later_number_for_a_higher_reward()
     {
-        var header = Tree.Mine(new BlockHeader(default, 0), []).Header;
-        var uncle = Block.Find(new(Tree.Head.Chain.Last().Block.Hash, Tree.Head.Number), [], []);
+        var header = Tree.MineBlock(new BlockHeader(default, 0), []).Header;
+        var uncle = Block.Mine(new(Tree.Head.Chain.Last().Block.Hash, Tree.Head.Number), [], []);
 
-        var refusal = Tree.Add(Block.Find(header with { Uncles = [uncle.Hash] }, [], [uncle.Header]));
+        var refusal = Tree.Add(Block.Mine(header with { Uncles = [uncle.Hash] }, [], [uncle.Header]));
 
         Assert.Equal("it names uncles that are none", refusal);
     }
@@ -37,14 +37,14 @@ public sealed class FalseBlockTests
         Assert.Equal([uncle.Hash], Tree.Head.Block.Header.Uncles);
         Assert.Empty(Mine(4).Uncles);
 
-        Block Mine(ulong drawn) => Tree.Mine(new BlockHeader(default, 0) { PrevRandao = drawn }, []);
+        Block Mine(ulong drawn) => Tree.MineBlock(new BlockHeader(default, 0) { PrevRandao = drawn }, []);
     }
 
     [Theory, InlineData(1UL, 1), InlineData(2UL, 0)]
     public void A_node_asks_for_the_parent_of_a_block_only_on_its_own_chain(ulong chain, int requests)
     {
         var world = new EthereumCluster(seed: 1, nodes: 2);
-        var orphan = Block.Find(new BlockHeader(7, 9) { ChainId = chain }, [], []);
+        var orphan = Block.Mine(new BlockHeader(7, 9) { ChainId = chain }, [], []);
         world.Run.Network.Hold(held => held.Message is GetBlock { Hash: { } hash } && hash == orphan.Header.Parent);
 
         world.Run.Call("n2", "n1", new NewBlock(orphan), 5.Seconds());

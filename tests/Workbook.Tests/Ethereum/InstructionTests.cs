@@ -58,10 +58,10 @@ public sealed class InstructionTests
     public void A_program_has_the_same_answer_and_gas_as_in_another_client(string program, ulong answer, long gas)
     {
         var state = new WorldState()
-            .With(Self, 10, code: Compile($"{program}; 0; mstore; return(0, 32)"))
-            .With(new(0xaa), 0, code: Compile("sstore(0, caller)"))
-            .With(new(0xbb), 0, code: Compile("sstore(0, 9); revert(0, 3)"))
-            .With(new(0xcc), 0, code: Compile("selfdestruct(99)"));
+            .SetAccount(Self, 10, code: Compile($"{program}; 0; mstore; return(0, 32)"))
+            .SetAccount(new(0xaa), 0, code: Compile("sstore(0, caller)"))
+            .SetAccount(new(0xbb), 0, code: Compile("sstore(0, 9); revert(0, 3)"))
+            .SetAccount(new(0xcc), 0, code: Compile("selfdestruct(99)"));
 
         var receipt = new TransactionRun(state, new BlockContext())
             .Run(new Transaction { To = Self, GasLimit = BaseGas + 100_000 }, Caller);
@@ -73,7 +73,8 @@ public sealed class InstructionTests
     [Fact]
     public void A_sender_pays_for_data_and_an_access_list_and_gets_a_refund_for_freed_storage()
     {
-        var state = new WorldState().With(Caller, 1_000_000).With(Self, 0, 0, Compile("sstore(0, 0)"), [(0, 1)]);
+        var state = new WorldState().SetAccount(Caller, 1_000_000)
+            .SetAccount(Self, 0, 0, Compile("sstore(0, 0)"), [(0, 1)]);
         var block = new BlockContext { BaseFee = 7, Coinbase = new(99) };
         var call = new Transaction { Type = 2, To = Self, GasLimit = 50_000, MaxFee = 10, MaxTip = 2, Data = [0, 1] };
 

@@ -27,8 +27,9 @@ public sealed class MachineTests
         var (state, result) = Run(code, 1_000_000);
 
         var isFine = what.StartsWith("no more", StringComparison.Ordinal);
-        Assert.Equal(isFine ? Ending.Stopped : what.StartsWith('1') ? Ending.Reverted : Ending.Halted, result.Ending);
-        Assert.Equal(result.Ending == Ending.Halted, result.Gas == 0);
+        var failure = what.StartsWith('1') ? ExitReason.Reverted : ExitReason.Halted;
+        Assert.Equal(isFine ? ExitReason.Stopped : failure, result.ExitReason);
+        Assert.Equal(result.ExitReason == ExitReason.Halted, result.Gas == 0);
         Assert.Empty(state.Logs);
     }
 
@@ -38,7 +39,7 @@ public sealed class MachineTests
         // Counts in slot 0, then calls itself with all the gas that it has.
         var (state, result) = Run("5f546001015f55" + "5f5f5f5f5f305af100", 1_000_000_000_000);
 
-        Assert.Equal(Ending.Stopped, result.Ending);
+        Assert.Equal(ExitReason.Stopped, result.ExitReason);
         Assert.Equal(1025, state.Load(Self, 0));
     }
 
@@ -48,7 +49,7 @@ public sealed class MachineTests
         // The same CREATE2 twice; then the second one's address is stored.
         var (state, result) = Run("5f5f5f5ff550" + "5f5f5f5ff55f55", 1_000_000);
 
-        Assert.Equal(Ending.Stopped, result.Ending);
+        Assert.Equal(ExitReason.Stopped, result.ExitReason);
         Assert.True(result.Gas < 20_000, "the gas that went to the second is gone");
         Assert.Equal(0, state.Load(Self, 0));
         Assert.Equal(2UL, state.NonceOf(Self));
@@ -61,7 +62,7 @@ public sealed class MachineTests
         static long Allocated(string rounds)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
-            Assert.Equal(Ending.Stopped, Run($"62{rounds}5b600190038060045700", 100_000_000).Result.Ending);
+            Assert.Equal(ExitReason.Stopped, Run($"62{rounds}5b600190038060045700", 100_000_000).Result.ExitReason);
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }
 
@@ -72,7 +73,7 @@ public sealed class MachineTests
     private static (WorldState State, CallResult Result) Run(string code, long gas)
     {
         var program = new Code(Convert.FromHexString(code));
-        var state = new WorldState().With(Self, 0, code: program).With(Caller, 1000);
+        var state = new WorldState().SetAccount(Self, 0, code: program).SetAccount(Caller, 1000);
         return (
             state, new Evm(state, new BlockContext(), Fork.Cancun).Run(new Call(Caller, Self, program, [], 0, gas)));
     }

@@ -24,7 +24,7 @@ public sealed class TransactionTests
             "f86c098504a817c800825208943535353535353535353535353535353535353535880de0b6b3a76400008025a028ef61340bd939bc2195fe537567866003e1a15d3c71ff63e1590620aa636276"
             + "a067cbe9d8997f761aecb703304b3800ccf555c9f3dc64214b297fb1966a3b6d83",
             Convert.ToHexStringLower(signed.ToBytes()));
-        Assert.Equal("0x9d8a62f656a8d1615c1294fd71e9cfb3e4855a4f", signed.Sender().ToString());
+        Assert.Equal("0x9d8a62f656a8d1615c1294fd71e9cfb3e4855a4f", signed.RecoverSender().ToString());
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class TransactionTests
         var read = Transaction.Parse(transaction.ToBytes());
 
         Assert.Equal(transaction.ToBytes(), read.ToBytes());
-        Assert.Equal(Address.Of(Key.PublicKey), read.Sender());
+        Assert.Equal(Address.Of(Key.PublicKey), read.RecoverSender());
     }
 
     [Theory]
@@ -75,7 +75,7 @@ public sealed class TransactionTests
         var read = Transaction.Parse(transaction.ToBytes());
 
         Assert.Equal(transaction.Hash, read.Hash);
-        Assert.Equal(Address.Of(Key.PublicKey), read.Sender());
+        Assert.Equal(Address.Of(Key.PublicKey), read.RecoverSender());
         Assert.Equal(
             (transaction.ChainId, transaction.Nonce, transaction.GasLimit), (read.ChainId, read.Nonce, read.GasLimit));
         Assert.Equal(
@@ -105,7 +105,7 @@ public sealed class TransactionTests
                 try
                 {
                     // A changed signature may fit another key, but never this one.
-                    Assert.NotEqual(Address.Of(Key.PublicKey), Transaction.Parse(bad).Sender());
+                    Assert.NotEqual(Address.Of(Key.PublicKey), Transaction.Parse(bad).RecoverSender());
                 }
                 catch (FormatException exception)
                 {

@@ -54,9 +54,9 @@ public sealed class LiarTests
     [InlineData("Blockstack/Files.cs", "\\n{text}", "")]
     [InlineData("Blockstack/BlockstackUser.cs", "signedFile.Signer == key && ", "")]
     [InlineData("Ethereum/Formats/Transaction.cs",
-        "Rlp.List([.. Fields(), .. ChainId", "Rlp.List([.. Fields()[1..], .. ChainId")]
+        "Rlp.List([.. EncodeFields(), .. chainFields", "Rlp.List([.. EncodeFields()[1..], .. chainFields")]
     [InlineData("Ethereum/Formats/Transaction.cs",
-        "Rlp.List([.. Fields(), .. ChainId", "Rlp.List([.. Fields()[..4], .. ChainId")]
+        "Rlp.List([.. EncodeFields(), .. chainFields", "Rlp.List([.. EncodeFields()[..4], .. chainFields")]
     [InlineData("Ethereum/Formats/Transaction.cs", "[chain, 0UL, 0UL]", "[0UL, 0UL]")]
     [InlineData("Ethereum/Machine/TransactionRun.cs", "transaction.Nonce != nonce", "transaction.Nonce < nonce")]
     [InlineData("Ethereum/Network/BlockTree.cs", "transactions.Select(", "transactions.Take(1).Select(")]

@@ -7,18 +7,18 @@ public sealed class EthereumLessonTests
     [Fact]
     public void The_lecture_s_stories_end_as_it_says()
     {
-        Assert.EndsWith("holds 1", EthereumExamples.CalleeFails(catches: true).Caption);
-        Assert.EndsWith("holds 0", EthereumExamples.CalleeFails(catches: false).Caption);
-        Assert.True(EthereumExamples.FlashLoan(returns: true).Receipt!.Succeeded);
-        Assert.False(EthereumExamples.FlashLoan(returns: false).Receipt!.Succeeded);
-        Assert.Contains("undone", EthereumExamples.FlashLoan(returns: false).ToString(), StringComparison.Ordinal);
-        var upgrades = EthereumExamples.Upgrade().ToText();
+        Assert.EndsWith("holds 1", EthereumExamples.TraceFailingCallee(catches: true).Caption);
+        Assert.EndsWith("holds 0", EthereumExamples.TraceFailingCallee(catches: false).Caption);
+        Assert.True(EthereumExamples.TraceFlashLoan(repays: true).Receipt!.Succeeded);
+        Assert.False(EthereumExamples.TraceFlashLoan(repays: false).Receipt!.Succeeded);
+        Assert.Contains("undone", EthereumExamples.TraceFlashLoan(repays: false).ToString(), StringComparison.Ordinal);
+        var upgrades = EthereumExamples.TabulateUpgrades().ToText();
         Assert.Matches(
             @"by 1, in slot 1 +1 +2\n.*by 2, in slot 1 +4 +6\n.*an address plus 1 +no answer\n"
                 + @".*again +no answer +no answer",
             upgrades);
         Assert.Matches(
-            @"mallory +gold +20 gwei +yes\nalice +gold +10 gwei +no", EthereumExamples.FrontRunning().ToText());
+            @"mallory +gold +20 gwei +yes\nalice +gold +10 gwei +no", EthereumExamples.TabulateFrontRunning().ToText());
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class EthereumLessonTests
     public void The_thief_drains_only_a_bank_that_pays_first()
     {
         Assert.Equal((11.Ethers(), 22), Rob(Contracts.Bank));
-        Assert.Equal(11.Ethers(), Rob(Solidity.Read("Bank")).Loot);
+        Assert.Equal(11.Ethers(), Rob(Solidity.LoadContract("Bank")).Loot);
         Assert.Equal(1.Ethers(), Rob(Contracts.SafeBank).Loot);
     }
 
@@ -51,7 +51,7 @@ public sealed class EthereumLessonTests
         var (bank, thief) = (world.Alice.Deploy(code), world.Mallory.Deploy(Contracts.Thief));
         world.Alice.Call(bank, "deposit", pay: 10.Ethers());
         var attack = world.Mallory.Prepare(thief, "attack", bank, pay: 1.Ethers());
-        var calls = world.Calls(attack);
+        var calls = world.TraceCalls(attack);
         world.Send(attack);
         return (world.State.BalanceOf(thief.Address), calls.Depth);
     }

@@ -22,7 +22,8 @@ public readonly struct Address : IEquatable<Address>, IComparable<Address>
     public static Address Of(PublicKey key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return new(Keccak256.Hash(key.ToBytes(compressed: false).AsSpan(1)));
+        var coordinates = key.ToBytes(compressed: false).AsSpan(1);
+        return new(Keccak256.Hash(coordinates));
     }
 
     /// <summary>Parses 40 hexadecimal digits, with or without 0x.</summary>
@@ -31,18 +32,22 @@ public readonly struct Address : IEquatable<Address>, IComparable<Address>
     {
         ArgumentNullException.ThrowIfNull(text);
         var digits = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? text[2..] : text;
-        return digits.Length == 40 && digits.All(char.IsAsciiHexDigit)
-            ? new(UInt256.Read(Convert.FromHexString(digits)))
-            : throw new FormatException($"An address has 40 hexadecimal digits, and '{text}' is something else.");
+        if (digits.Length != 40 || !digits.All(char.IsAsciiHexDigit))
+            throw new FormatException($"An address has 40 hexadecimal digits, and '{text}' is something else.");
+        return new(UInt256.Read(Convert.FromHexString(digits)));
     }
 
     /// <summary>The address of a contract created by CREATE or by a transaction.</summary>
     internal static Address OfCreation(Address creator, ulong nonce) =>
         new(Keccak256.Hash(Rlp.List(creator.ToBytes(), nonce).ToBytes()));
 
-    /// <summary>The address of a contract created by CREATE2.</summary>
-    internal static Address OfCreation(Address creator, in UInt256 salt, ReadOnlySpan<byte> initCode) =>
-        new(Keccak256.Hash([0xff, .. creator.ToBytes(), .. salt.ToBytes(), .. Keccak256.Hash(initCode).ToBytes()]));
+    /// <summary>The address of a contract created by CREATE2 (EIP-1014).</summary>
+    internal static Address OfCreation(Address creator, in UInt256 salt, ReadOnlySpan<byte> initCode)
+    {
+        var codeHash = Keccak256.Hash(initCode);
+        byte[] preimage = [0xff, .. creator.ToBytes(), .. salt.ToBytes(), .. codeHash.ToBytes()];
+        return new(Keccak256.Hash(preimage));
+    }
 
     /// <summary>The 20 bytes.</summary>
     public byte[] ToBytes() => _number.ToBytes()[12..];

@@ -1,18 +1,32 @@
+using System.Globalization;
+using System.Numerics;
+
 namespace Workbook.Ethereum;
 
 /// <summary>Amounts of money, written as people do: <c>10.Ethers()</c>.</summary>
 public static class Ether
 {
-    private static readonly UInt256 One = 1_000_000_000_000_000_000;
+    internal const int WeiPerGwei = 1_000_000_000;
+
+    private static readonly UInt256 WeiPerEther = 1_000_000_000_000_000_000;
 
     /// <summary>Converts ether to wei. One ether is 10¹⁸ wei.</summary>
-    public static UInt256 Ethers(this int count) => One * count;
+    public static UInt256 Ethers(this int count) => WeiPerEther * count;
 
     /// <inheritdoc cref="Ethers(int)"/>
-    public static UInt256 Ethers(this double count) => (ulong)(count * 1e6) * (One / 1_000_000);
+    public static UInt256 Ethers(this double count)
+    {
+        var microethers = (ulong)(count * 1e6);
+        return microethers * (WeiPerEther / 1_000_000);
+    }
 
     /// <summary>An amount of wei in words.</summary>
-    public static string Text(UInt256 wei) => !wei.IsZero && wei < 1_000_000_000 ? $"{wei} wei"
-        : string.Create(System.Globalization.CultureInfo.InvariantCulture,
-            $"{(double)(System.Numerics.BigInteger)wei / 1e18:#,0.####} ether");
+    public static string Format(UInt256 wei)
+    {
+        if (!wei.IsZero && wei < WeiPerGwei) return $"{wei} wei";
+        return string.Create(CultureInfo.InvariantCulture, $"{FromWei(wei):#,0.####} ether");
+    }
+
+    /// <summary>Converts wei to ether, precisely enough for display.</summary>
+    internal static double FromWei(UInt256 wei) => (double)(BigInteger)wei / 1e18;
 }

@@ -5,11 +5,25 @@ namespace Workbook.Ethereum;
 /// does not depend on the order of insertion. A few of its nodes prove a value to anybody who knows
 /// the root.
 /// </summary>
+/// <remarks>
+/// A key is a path of nibbles (half-bytes). A branch node has a child for each of the 16 nibbles,
+/// and the value of the key that ends there. A leaf holds the rest of a path, and its value. An
+/// extension holds a part of a path that several keys share, and one child. This class keeps only
+/// the sorted leaves, and builds the nodes whenever it needs the root or a proof.
+/// </remarks>
 public sealed class MerkleTrie
 {
+    private const int BranchItemCount = 17;
+    private const int BranchValueIndex = 16;
+
+    // Flags in the first byte of a packed path (hex-prefix encoding, appendix C).
+    private const int OddLengthFlag = 0x10;
+    private const int LeafFlag = 0x20;
+
     /// <summary>The root of a trie without keys: the hash of an empty encoding.</summary>
     public static readonly UInt256 EmptyRoot = Keccak256.Hash([0x80]);
 
+    /// <summary>The leaves are sorted by path, so those below any node are adjacent.</summary>
     private readonly (byte[] Path, byte[] Value)[] _leaves;
 
     /// <param name="entries">The keys and values. A key with an empty value is left out.</param>
@@ -17,10 +31,15 @@ public sealed class MerkleTrie
     /// make the tree deep.</param>
     public MerkleTrie(IEnumerable<(byte[] Key, byte[] Value)> entries, bool isSecure = false)
     {
-        _leaves = [.. entries.Where(entry => entry.Value.Length > 0)
-            .Select(entry => (Nibbles(isSecure ? Keccak256.Hash(entry.Key).ToBytes() : entry.Key), entry.Value))];
+        var nonEmptyEntries = entries.Where(entry => entry.Value.Length > 0);
+        _leaves = [.. nonEmptyEntries.Select(entry => (PathOf(entry.Key), entry.Value))];
         Array.Sort(_leaves, (left, right) => left.Path.AsSpan().SequenceCompareTo(right.Path));
-        Root = _leaves.Length == 0 ? EmptyRoot : Keccak256.Hash(Node(_leaves, 0, null, null).ToBytes());
+
+        Root = _leaves.Length == 0
+            ? EmptyRoot
+            : Keccak256.Hash(BuildNode(_leaves, depth: 0, proofPath: null, proof: null).ToBytes());
+
+        byte[] PathOf(byte[] key) => ToNibbles(isSecure ? Keccak256.Hash(key).ToBytes() : key);
     }
 
     /// <summary>The hash of the whole trie.</summary>
@@ -34,7 +53,10 @@ public sealed class MerkleTrie
     public IReadOnlyList<byte[]> Prove(byte[] key)
     {
         var proof = new List<byte[]>();
-        if (_leaves.Length > 0) proof.Add(Node(_leaves, 0, Nibbles(key), proof).ToBytes());
+        if (_leaves.Length == 0) return proof;
+
+        var rootNode = BuildNode(_leaves, depth: 0, ToNibbles(key), proof);
+        proof.Add(rootNode.ToBytes());
         proof.Reverse();
         return proof;
     }
@@ -50,76 +72,90 @@ public sealed class MerkleTrie
     {
         ArgumentNullException.ThrowIfNull(proof);
         if (root == EmptyRoot) return null;
-        var path = Nibbles(key).AsSpan();
-        var next = 0;
-        for (var node = Open(root.ToBytes(), proof, ref next); ;)
+
+        var path = ToNibbles(key).AsSpan();
+        var nextIndex = 0;
+        var node = ReadProofNode(root.ToBytes(), proof, ref nextIndex);
+        while (true)
         {
             Rlp child;
-            if (node.Items.Count == 17)
+            if (node.Items.Count == BranchItemCount)
             {
-                if (path.IsEmpty) return Value(node.Items[16]);
+                if (path.IsEmpty) return ValueOf(node.Items[BranchValueIndex]);
                 child = node.Items[path[0]];
                 path = path[1..];
             }
             else
             {
-                var (own, isLeaf) = Unpack(node.Items[0].Bytes);
-                if (!path.StartsWith(own) || (isLeaf && path.Length > own.Length)) return null;
-                if (isLeaf) return Value(node.Items[1]);
+                var (nodePath, isLeaf) = UnpackPath(node.Items[0].Bytes);
+                if (!path.StartsWith(nodePath)) return null;
+                if (isLeaf) return path.Length == nodePath.Length ? ValueOf(node.Items[1]) : null;
                 child = node.Items[1];
-                path = path[own.Length..];
+                path = path[nodePath.Length..];
             }
 
             if (!child.IsList && child.Bytes.Length == 0) return null;
-            node = child.IsList ? child : Open(child.Bytes, proof, ref next);
+            node = child.IsList ? child : ReadProofNode(child.Bytes, proof, ref nextIndex);
         }
     }
 
-    private static byte[]? Value(Rlp item) => item.Bytes is { Length: > 0 } bytes ? bytes : null;
+    private static byte[]? ValueOf(Rlp item) => item.Bytes is { Length: > 0 } bytes ? bytes : null;
 
-    private static Rlp Open(byte[] hash, IReadOnlyList<byte[]> proof, ref int next)
+    private static Rlp ReadProofNode(byte[] hash, IReadOnlyList<byte[]> proof, ref int nextIndex)
     {
-        if (next >= proof.Count || !Keccak256.Hash(proof[next]).ToBytes().AsSpan().SequenceEqual(hash))
-            throw new FormatException(next >= proof.Count
-                ? "The proof ends too early."
-                : $"Node {next + 1} of the proof is not the one that its parent names.");
-        var node = Rlp.Parse(proof[next++]);
-        return node.Items.Count is 2 or 17 ? node
-            : throw new FormatException($"Node {next} of the proof has {node.Items.Count} items, and not 2 or 17.");
+        if (nextIndex >= proof.Count) throw new FormatException("The proof ends too early.");
+        var bytes = proof[nextIndex];
+        nextIndex++;
+
+        var actualHash = Keccak256.Hash(bytes).ToBytes();
+        if (!actualHash.AsSpan().SequenceEqual(hash))
+            throw new FormatException($"Node {nextIndex} of the proof is not the one that its parent names.");
+
+        var node = Rlp.Parse(bytes);
+        if (node.Items.Count is 2 or BranchItemCount) return node;
+        throw new FormatException($"Node {nextIndex} of the proof has {node.Items.Count} items, and not 2 or 17.");
     }
 
     /// <summary>
-    /// Builds the node above some leaves whose first <paramref name="depth"/> half-bytes are equal.
+    /// Builds the node above some leaves whose first <paramref name="depth"/> nibbles are equal.
+    /// Its descendants on <paramref name="proofPath"/> are added to the proof, deepest first.
     /// </summary>
-    private static Rlp Node(
-        ReadOnlySpan<(byte[] Path, byte[] Value)> leaves, int depth, byte[]? proven, List<byte[]>? proof)
+    private static Rlp BuildNode(
+        ReadOnlySpan<(byte[] Path, byte[] Value)> leaves, int depth, byte[]? proofPath, List<byte[]>? proof)
     {
-        var (first, last) = (leaves[0].Path, leaves[^1].Path);
-        if (leaves.Length == 1) return Rlp.List(Pack(first.AsSpan(depth), isLeaf: true), leaves[0].Value);
-        var shared = first.AsSpan(depth).CommonPrefixLength(last.AsSpan(depth));
-        if (shared > 0)
-        {
-            var isOnWay = proven is not null
-                && proven.AsSpan(Math.Min(depth, proven.Length)).StartsWith(first.AsSpan(depth, shared));
-            return Rlp.List(
-                Pack(first.AsSpan(depth, shared), isLeaf: false),
-                Child(leaves, depth + shared, isOnWay ? proven : null, proof));
-        }
+        var firstPath = leaves[0].Path;
+        var lastPath = leaves[^1].Path;
+        if (leaves.Length == 1) return Rlp.List(PackPath(firstPath.AsSpan(depth), isLeaf: true), leaves[0].Value);
 
-        var children = new Rlp[17];
+        var sharedLength = firstPath.AsSpan(depth).CommonPrefixLength(lastPath.AsSpan(depth));
+        if (sharedLength == 0) return BuildBranch(leaves, depth, proofPath, proof);
+
+        // The node is an extension.
+        var sharedPath = firstPath.AsSpan(depth, sharedLength);
+        var isOnProofPath = proofPath?.Length > depth && proofPath.AsSpan(depth).StartsWith(sharedPath);
+        var child = BuildChild(leaves, depth + sharedLength, isOnProofPath ? proofPath : null, proof);
+        return Rlp.List(PackPath(sharedPath, isLeaf: false), child);
+    }
+
+    private static Rlp BuildBranch(
+        ReadOnlySpan<(byte[] Path, byte[] Value)> leaves, int depth, byte[]? proofPath, List<byte[]>? proof)
+    {
+        var children = new Rlp[BranchItemCount];
         Array.Fill(children, Array.Empty<byte>());
-        if (first.Length == depth)
+        if (leaves[0].Path.Length == depth)
         {
-            children[16] = leaves[0].Value;
+            children[BranchValueIndex] = leaves[0].Value;
             leaves = leaves[1..];
         }
 
         while (!leaves.IsEmpty)
         {
-            var (way, count) = (leaves[0].Path[depth], 1);
-            while (count < leaves.Length && leaves[count].Path[depth] == way) count++;
-            children[way] = Child(
-                leaves[..count], depth + 1, proven?.Length > depth && proven[depth] == way ? proven : null, proof);
+            var nibble = leaves[0].Path[depth];
+            var count = 1;
+            while (count < leaves.Length && leaves[count].Path[depth] == nibble) count++;
+
+            var isOnProofPath = proofPath?.Length > depth && proofPath[depth] == nibble;
+            children[nibble] = BuildChild(leaves[..count], depth + 1, isOnProofPath ? proofPath : null, proof);
             leaves = leaves[count..];
         }
 
@@ -129,34 +165,51 @@ public sealed class MerkleTrie
     /// <summary>
     /// A parent embeds a child shorter than 32 bytes, and refers to a longer child by its hash.
     /// </summary>
-    private static Rlp Child(
-        ReadOnlySpan<(byte[] Path, byte[] Value)> leaves, int depth, byte[]? proven, List<byte[]>? proof)
+    private static Rlp BuildChild(
+        ReadOnlySpan<(byte[] Path, byte[] Value)> leaves, int depth, byte[]? proofPath, List<byte[]>? proof)
     {
-        var node = Node(leaves, depth, proven, proof);
+        var node = BuildNode(leaves, depth, proofPath, proof);
         var bytes = node.ToBytes();
         if (bytes.Length < 32) return node;
-        if (proven is not null) proof!.Add(bytes);
+        if (proofPath is not null) proof!.Add(bytes);
         return Keccak256.Hash(bytes).ToBytes();
     }
 
-    private static byte[] Nibbles(byte[] key)
+    private static byte[] ToNibbles(byte[] key)
     {
         var nibbles = new byte[2 * key.Length];
-        for (var at = 0; at < nibbles.Length; at++)
-            nibbles[at] = (byte)(at % 2 == 0 ? key[at / 2] >> 4 : key[at / 2] & 15);
+        for (var index = 0; index < key.Length; index++)
+        {
+            nibbles[2 * index] = (byte)(key[index] >> 4);
+            nibbles[(2 * index) + 1] = (byte)(key[index] & 0x0f);
+        }
+
         return nibbles;
     }
 
-    private static byte[] Pack(ReadOnlySpan<byte> path, bool isLeaf)
+    private static byte[] PackPath(ReadOnlySpan<byte> path, bool isLeaf)
     {
         var packed = new byte[(path.Length / 2) + 1];
-        packed[0] = (byte)((isLeaf ? 0x20 : 0) + (path.Length % 2 == 1 ? 0x10 + path[0] : 0));
-        path = path[(path.Length % 2)..];
-        for (var at = 0; at < path.Length; at += 2) packed[(at / 2) + 1] = (byte)((path[at] << 4) + path[at + 1]);
+        if (isLeaf) packed[0] = LeafFlag;
+        if (path.Length % 2 == 1)
+        {
+            // The first nibble shares a byte with the flags.
+            packed[0] |= (byte)(OddLengthFlag | path[0]);
+            path = path[1..];
+        }
+
+        for (var index = 0; index < path.Length; index += 2)
+            packed[(index / 2) + 1] = (byte)((path[index] << 4) + path[index + 1]);
         return packed;
     }
 
-    private static (byte[] Path, bool IsLeaf) Unpack(byte[] packed) =>
-        packed.Length == 0 ? throw new FormatException("A node of the proof has no path.")
-            : (Nibbles(packed)[((packed[0] & 0x10) != 0 ? 1 : 2)..], (packed[0] & 0x20) != 0);
+    private static (byte[] Path, bool IsLeaf) UnpackPath(byte[] packed)
+    {
+        if (packed.Length == 0) throw new FormatException("A node of the proof has no path.");
+
+        var isLeaf = (packed[0] & LeafFlag) != 0;
+        var hasOddLength = (packed[0] & OddLengthFlag) != 0;
+        var prefixLength = hasOddLength ? 1 : 2;
+        return (ToNibbles(packed)[prefixLength..], isLeaf);
+    }
 }

@@ -4,16 +4,29 @@ namespace Workbook.Ethereum;
 /// An item in Ethereum's serialization format: bytes, or a list of items (RLP; yellow paper,
 /// appendix B). Each item has only one valid encoding, the shortest.
 /// </summary>
+/// <remarks>
+/// A single byte below 0x80 encodes itself. Any other item begins with a prefix, to which the
+/// length of its content is added. If the content has more than 55 bytes, its length follows the
+/// prefix, and the prefix gets 55 plus the number of bytes in that length.
+/// </remarks>
 public sealed class Rlp
 {
+    private const byte BytesPrefix = 0x80;
+    internal const byte ListPrefix = 0xc0;
+    private const int MaxShortLength = 55;
+
     /// <summary>
     /// The maximum nesting of lists: more than real data needs, and safe for a small stack.
     /// </summary>
-    private const int Deepest = 256;
+    private const int MaxDepth = 256;
 
     private readonly byte[]? _bytes;
 
-    private Rlp(byte[]? bytes, IReadOnlyList<Rlp> items) => (_bytes, Items) = (bytes, items);
+    private Rlp(byte[]? bytes, IReadOnlyList<Rlp> items)
+    {
+        _bytes = bytes;
+        Items = items;
+    }
 
     /// <summary>Whether it is a list.</summary>
     public bool IsList => _bytes is null;
@@ -28,8 +41,15 @@ public sealed class Rlp
     /// <summary>The bytes as a number.</summary>
     /// <exception cref="FormatException">It is a list, has more than 32 bytes, or begins with a
     /// 0.</exception>
-    public UInt256 Number => Bytes is not [0, ..] and { Length: <= 32 } ? UInt256.Read(Bytes)
-        : throw new FormatException("A number has at most 32 bytes, and none of them is a leading 0.");
+    public UInt256 Number
+    {
+        get
+        {
+            if (Bytes.Length > 32 || Bytes is [0, ..])
+                throw new FormatException("A number has at most 32 bytes, and none of them is a leading 0.");
+            return UInt256.Read(Bytes);
+        }
+    }
 
     public static implicit operator Rlp(byte[] bytes) => new(bytes, []);
 
@@ -38,7 +58,10 @@ public sealed class Rlp
     public static implicit operator Rlp(ulong number) => (UInt256)number;
 
     /// <summary>Creates a list of items.</summary>
-    public static Rlp List(params IReadOnlyList<Rlp> items) => new(null, items);
+    public static Rlp List(params IReadOnlyList<Rlp> items) => new(bytes: null, items);
+
+    /// <summary>Creates a list of words. Each keeps all 32 bytes, unlike a number.</summary>
+    internal static Rlp FromWords(IEnumerable<UInt256> words) => List([.. words.Select(word => (Rlp)word.ToBytes())]);
 
     /// <summary>Parses exactly one item.</summary>
     /// <exception cref="FormatException">
@@ -47,7 +70,7 @@ public sealed class Rlp
     /// </exception>
     public static Rlp Parse(ReadOnlySpan<byte> bytes)
     {
-        var item = Read(ref bytes, 0);
+        var item = Read(ref bytes, depth: 0);
         return bytes.IsEmpty ? item : throw new FormatException($"{bytes.Length} bytes are left over after the item.");
     }
 
@@ -59,53 +82,59 @@ public sealed class Rlp
         return bytes.ToArray();
     }
 
-    private void Write(MemoryStream to)
+    private void Write(MemoryStream stream)
     {
-        if (_bytes is [< 0x80])
+        if (_bytes is [< BytesPrefix])
         {
-            to.WriteByte(_bytes[0]);
+            stream.WriteByte(_bytes[0]);
             return;
         }
 
         var content = _bytes;
         if (content is null)
         {
-            var inner = new MemoryStream();
-            foreach (var item in Items) item.Write(inner);
-            content = inner.ToArray();
+            var encodedItems = new MemoryStream();
+            foreach (var item in Items) item.Write(encodedItems);
+            content = encodedItems.ToArray();
         }
 
-        var first = IsList ? 0xc0 : 0x80;
-        if (content.Length < 56)
+        var prefix = IsList ? ListPrefix : BytesPrefix;
+        if (content.Length <= MaxShortLength)
         {
-            to.WriteByte((byte)(first + content.Length));
+            stream.WriteByte((byte)(prefix + content.Length));
         }
         else
         {
-            var size = new UInt256((ulong)content.Length).ToShortBytes();
-            to.WriteByte((byte)(first + 55 + size.Length));
-            to.Write(size);
+            var lengthBytes = new UInt256((ulong)content.Length).ToShortBytes();
+            stream.WriteByte((byte)(prefix + MaxShortLength + lengthBytes.Length));
+            stream.Write(lengthBytes);
         }
 
-        to.Write(content);
+        stream.Write(content);
     }
 
     private static Rlp Read(ref ReadOnlySpan<byte> bytes, int depth)
     {
-        if (depth > Deepest) throw new FormatException($"These lists are nested more than {Deepest} deep.");
+        if (depth > MaxDepth) throw new FormatException($"These lists are nested more than {MaxDepth} deep.");
         if (bytes.IsEmpty) throw new FormatException("The encoding ends where an item should begin.");
-        var first = bytes[0];
-        if (first < 0x80) return Take(ref bytes, 1).ToArray();
-        var isList = first >= 0xc0;
+        var firstByte = bytes[0];
+        if (firstByte < BytesPrefix) return TakeBytes(ref bytes, 1).ToArray();
+
+        var isList = firstByte >= ListPrefix;
         bytes = bytes[1..];
-        var length = first - (isList ? 0xc0 : 0x80);
-        if (length > 55) length = LongLength(Take(ref bytes, length - 55));
-        var content = Take(ref bytes, length);
+        var length = firstByte - (isList ? ListPrefix : BytesPrefix);
+        if (length > MaxShortLength)
+        {
+            var lengthBytes = TakeBytes(ref bytes, length - MaxShortLength);
+            length = ReadLongLength(lengthBytes);
+        }
+
+        var content = TakeBytes(ref bytes, length);
         if (!isList)
         {
-            return content is [< 0x80]
-                ? throw new FormatException("A byte below 80 stands for itself, without a length.")
-                : content.ToArray();
+            if (content is [< BytesPrefix])
+                throw new FormatException("A byte below 80 stands for itself, without a length.");
+            return content.ToArray();
         }
 
         var items = new List<Rlp>();
@@ -113,21 +142,22 @@ public sealed class Rlp
         return List(items);
     }
 
-    private static int LongLength(ReadOnlySpan<byte> size)
+    private static int ReadLongLength(ReadOnlySpan<byte> lengthBytes)
     {
-        if (size[0] == 0) throw new FormatException("A length begins with a 0.");
-        var length = UInt256.Read(size);
-        return length < 56 ? throw new FormatException("A length below 56 is written in one byte.")
-            : length > int.MaxValue ? throw new FormatException("The length goes beyond the end.") : (int)(ulong)length;
+        if (lengthBytes[0] == 0) throw new FormatException("A length begins with a 0.");
+        var length = UInt256.Read(lengthBytes);
+        if (length <= MaxShortLength) throw new FormatException("A length below 56 is written in one byte.");
+        if (length > int.MaxValue) throw new FormatException("The length goes beyond the end.");
+        return (int)(ulong)length;
     }
 
-    private static ReadOnlySpan<byte> Take(ref ReadOnlySpan<byte> bytes, int length)
+    private static ReadOnlySpan<byte> TakeBytes(ref ReadOnlySpan<byte> bytes, int length)
     {
         if (length > bytes.Length)
             throw new FormatException(
                 $"The length goes beyond the end: {length} bytes are promised, and {bytes.Length} are there.");
-        var taken = bytes[..length];
+        var head = bytes[..length];
         bytes = bytes[length..];
-        return taken;
+        return head;
     }
 }

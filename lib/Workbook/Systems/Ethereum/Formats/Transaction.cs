@@ -15,6 +15,20 @@ public sealed record AccessEntry(Address Address, IReadOnlyList<UInt256> Slots);
 /// </summary>
 public sealed record Transaction
 {
+    /// <summary>The gas that every transaction costs. A plain payment needs no more.</summary>
+    internal const int BaseGas = 21_000;
+
+    // The values of Type.
+    internal const int LegacyType = 0;
+    internal const int AccessListType = 1;
+    internal const int DynamicFeeType = 2;
+    internal const int BlobType = 3;
+
+    // A signature consists of v, r and s, where v is 1 if R's y is odd, and otherwise 0. A legacy
+    // transaction adds 27 to v, or 35 plus twice its chain id if it has one (EIP-155).
+    private const int VOffsetWithoutChain = 27;
+    private const int VOffsetWithChain = 35;
+
     /// <summary>
     /// Caches each transaction's hash and sender. A changed copy is another object, so it gets its
     /// own entry.
@@ -45,7 +59,7 @@ public sealed record Transaction
     public UInt256 MaxTip { get; init; }
 
     /// <summary>The maximum gas that the transaction may use.</summary>
-    public ulong GasLimit { get; init; } = 21_000;
+    public ulong GasLimit { get; init; } = BaseGas;
 
     /// <summary>The account to pay or call, or null to create a contract.</summary>
     public Address? To { get; init; }
@@ -74,13 +88,19 @@ public sealed record Transaction
     public bool IsOdd { get; private init; }
 
     /// <summary>The transaction's id: the hash of its bytes.</summary>
-    public UInt256 Hash => Identities.GetValue(this, Identify).Hash;
+    public UInt256 Hash => Identities.GetValue(this, ComputeIdentity).Hash;
 
     /// <summary>The hash that the sender signs.</summary>
-    private UInt256 SigningHash => Keccak256.Hash(
-        Type != 0
-            ? Typed(Fields())
-            : Rlp.List([.. Fields(), .. ChainId is { } chain ? (Rlp[])[chain, 0UL, 0UL] : []]).ToBytes());
+    private UInt256 SigningHash
+    {
+        get
+        {
+            if (Type != LegacyType) return Keccak256.Hash(EncodeWithType(EncodeFields()));
+
+            Rlp[] chainFields = ChainId is { } chain ? [chain, 0UL, 0UL] : [];
+            return Keccak256.Hash(Rlp.List([.. EncodeFields(), .. chainFields]).ToBytes());
+        }
+    }
 
     /// <summary>Returns a copy with the sender's signature.</summary>
     public Transaction Sign(PrivateKey key)
@@ -94,7 +114,7 @@ public sealed record Transaction
     /// The signer's address, or null if the signature is missing or invalid. Of the two possible
     /// values of s, only the lower is valid (EIP-2).
     /// </summary>
-    public Address? Sender() => Signature is null ? null : Identities.GetValue(this, Identify).Sender;
+    public Address? RecoverSender() => Signature is null ? null : Identities.GetValue(this, ComputeIdentity).Sender;
 
     /// <summary>The bytes that wallets send to nodes.</summary>
     /// <exception cref="InvalidOperationException">It is not signed.</exception>
@@ -103,96 +123,121 @@ public sealed record Transaction
         var signature = Signature
             ?? throw new InvalidOperationException("Nobody has signed this transaction: call Sign first.");
         UInt256 v = IsOdd ? 1 : 0;
-        if (Type == 0) v += ChainId is { } chain ? 35 + ((UInt256)2 * chain) : 27;
-        Rlp[] all = [.. Fields(), v, (UInt256)signature.R, (UInt256)signature.S];
-        return Type == 0 ? Rlp.List(all).ToBytes() : Typed(all);
+        if (Type == LegacyType)
+            v += ChainId is { } chain ? VOffsetWithChain + ((UInt256)2 * chain) : VOffsetWithoutChain;
+
+        Rlp[] signedFields = [.. EncodeFields(), v, (UInt256)signature.R, (UInt256)signature.S];
+        return Type == LegacyType ? Rlp.List(signedFields).ToBytes() : EncodeWithType(signedFields);
     }
 
     /// <summary>Parses the bytes of a signed transaction.</summary>
     /// <exception cref="FormatException">The bytes are malformed. The message says why.</exception>
     public static Transaction Parse(ReadOnlySpan<byte> bytes)
     {
-        if (bytes is [>= 0xc0, ..]) return Read(0, Rlp.Parse(bytes).Items);
-        return bytes is [>= 1 and <= 3, ..] ? Read(bytes[0], Rlp.Parse(bytes[1..]).Items)
-            : throw new FormatException("A transaction begins with 01, 02, 03, or with a list.");
+        if (bytes is [>= Rlp.ListPrefix, ..]) return Read(LegacyType, Rlp.Parse(bytes).Items);
+        if (bytes is [AccessListType or DynamicFeeType or BlobType, ..])
+            return Read(bytes[0], Rlp.Parse(bytes[1..]).Items);
+        throw new FormatException("A transaction begins with 01, 02, 03, or with a list.");
     }
 
-    private static Identity Identify(Transaction signed)
+    private static Identity ComputeIdentity(Transaction transaction)
     {
-        var hash = Keccak256.Hash(signed.ToBytes());
-        if (signed.Signature is not { IsInRange: true, IsLowS: true } signature) return new(hash, null);
+        var hash = Keccak256.Hash(transaction.ToBytes());
+        if (transaction.Signature is not { IsInRange: true, IsLowS: true } signature)
+            return new(hash, Sender: null);
+
         try
         {
-            return new(
-                hash, Address.Of(PublicKey.Recover(signed.SigningHash.ToBytes(), signature, signed.IsOdd ? 1 : 0)));
+            var recoveryId = transaction.IsOdd ? 1 : 0;
+            var key = PublicKey.Recover(transaction.SigningHash.ToBytes(), signature, recoveryId);
+            return new(hash, Address.Of(key));
         }
         catch (KeyException)
         {
-            return new(hash, null);
+            return new(hash, Sender: null);
         }
     }
 
     private static Transaction Read(int type, IReadOnlyList<Rlp> items)
     {
-        var count = type switch { 0 => 9, 1 => 11, 2 => 12, _ => 14 };
-        if (items.Count != count)
-            throw new FormatException($"A transaction of type {type} has {count} items, and this one {items.Count}.");
+        var expectedCount = type switch { LegacyType => 9, AccessListType => 11, DynamicFeeType => 12, _ => 14 };
+        if (items.Count != expectedCount)
+            throw new FormatException(
+                $"A transaction of type {type} has {expectedCount} items, and this one {items.Count}.");
+
+        var isLegacy = type == LegacyType;
         var v = items[^3].Number;
-        if (type == 0 ? v < 27 || (v > 28 && v < 35) : v > 1)
-            throw new FormatException($"The signature's v cannot be {v}.");
-        var at = type == 0 ? 0 : 1;
-        var hasTip = type >= 2;
-        var gas = at + (hasTip ? 3 : 2);
+        var isValidV = isLegacy ? IsValidLegacyV(v) : v <= 1;
+        if (!isValidV) throw new FormatException($"The signature's v cannot be {v}.");
+
+        var hasTip = type >= DynamicFeeType;
+        var nonceIndex = isLegacy ? 0 : 1;
+        var feeIndex = nonceIndex + (hasTip ? 2 : 1);
         return new Transaction
         {
             Type = type,
-            ChainId = type != 0 ? Short(items[0]) : v >= 35 ? Short((v - 35) / 2) : null,
-            Nonce = Short(items[at]),
-            MaxTip = hasTip ? items[at + 1].Number : default,
-            MaxFee = items[gas - 1].Number,
-            GasLimit = Short(items[gas]),
-            To = items[gas + 1].Bytes.Length switch
-            {
-                0 => null,
-                20 => new Address(UInt256.Read(items[gas + 1].Bytes)),
-                var length => throw new FormatException($"An address has 20 bytes, and this one {length}."),
-            },
-            Value = items[gas + 2].Number,
-            Data = items[gas + 3].Bytes,
-            AccessList = type == 0 ? [] : [.. items[gas + 4].Items.Select(ReadAccess)],
-            MaxFeePerBlobGas = type == 3 ? items[9].Number : default,
-            BlobHashes = type == 3 ? [.. items[10].Items.Select(hash => Sized(hash, 32))] : [],
+            ChainId = isLegacy ? ExtractChainId(v) : ReadUInt64(items[0]),
+            Nonce = ReadUInt64(items[nonceIndex]),
+            MaxTip = hasTip ? items[nonceIndex + 1].Number : default,
+            MaxFee = items[feeIndex].Number,
+            GasLimit = ReadUInt64(items[feeIndex + 1]),
+            To = ReadRecipient(items[feeIndex + 2]),
+            Value = items[feeIndex + 3].Number,
+            Data = items[feeIndex + 4].Bytes,
+            AccessList = isLegacy ? [] : [.. items[feeIndex + 5].Items.Select(ReadAccessEntry)],
+            MaxFeePerBlobGas = type == BlobType ? items[feeIndex + 6].Number : default,
+            BlobHashes = type == BlobType ? ReadWords(items[feeIndex + 7]) : [],
             Signature = new EcdsaSignature(items[^2].Number, items[^1].Number),
-            IsOdd = type != 0 ? v == 1 : (v & 1).IsZero,
+
+            // Both legacy offsets are odd, so they flip the lowest bit.
+            IsOdd = isLegacy ? (v & 1).IsZero : v == 1,
         };
     }
 
-    private static AccessEntry ReadAccess(Rlp entry) => entry.Items.Count == 2
-        ? new(new Address(Sized(entry.Items[0], 20)), [.. entry.Items[1].Items.Select(slot => Sized(slot, 32))])
-        : throw new FormatException("An entry of an access list has an address and slots.");
+    private static bool IsValidLegacyV(UInt256 v) =>
+        v == VOffsetWithoutChain || v == VOffsetWithoutChain + 1 || v >= VOffsetWithChain;
 
-    private static UInt256 Sized(Rlp item, int size) =>
+    private static ulong? ExtractChainId(UInt256 v) =>
+        v >= VOffsetWithChain ? ReadUInt64((v - VOffsetWithChain) / 2) : null;
+
+    private static Address? ReadRecipient(Rlp item) => item.Bytes.Length switch
+    {
+        0 => null,
+        20 => new Address(UInt256.Read(item.Bytes)),
+        var length => throw new FormatException($"An address has 20 bytes, and this one {length}."),
+    };
+
+    private static AccessEntry ReadAccessEntry(Rlp entry)
+    {
+        if (entry.Items.Count != 2) throw new FormatException("An entry of an access list has an address and slots.");
+        var address = new Address(ReadFixedSize(entry.Items[0], 20));
+        return new(address, ReadWords(entry.Items[1]));
+    }
+
+    private static IReadOnlyList<UInt256> ReadWords(Rlp list) =>
+        [.. list.Items.Select(word => ReadFixedSize(word, 32))];
+
+    private static UInt256 ReadFixedSize(Rlp item, int size) =>
         item.Bytes.Length == size
             ? UInt256.Read(item.Bytes)
             : throw new FormatException($"Here {size} bytes are wanted, and these are {item.Bytes.Length}.");
 
-    private static ulong Short(Rlp item) => item.Number is { BitLength: <= 64 } number
+    private static ulong ReadUInt64(Rlp item) => item.Number is { BitLength: <= 64 } number
         ? (ulong)number
         : throw new FormatException("Here a number of at most 64 bits is wanted.");
 
-    private byte[] Typed(Rlp[] fields) => [(byte)Type, .. Rlp.List(fields).ToBytes()];
+    private byte[] EncodeWithType(Rlp[] fields) => [(byte)Type, .. Rlp.List(fields).ToBytes()];
 
     /// <summary>All fields except the signature, in the order of the encoding.</summary>
-    private Rlp[] Fields()
+    private Rlp[] EncodeFields()
     {
-        Rlp[] middle = [GasLimit, To?.ToBytes() ?? [], Value, Data];
-        if (Type == 0) return [Nonce, MaxFee, .. middle];
-        Rlp[] access = [ChainId ?? 0, Nonce, .. Type == 1 ? (Rlp[])[MaxFee] : [MaxTip, MaxFee], .. middle,
-            Rlp.List([.. AccessList.Select(entry => Rlp.List(
-                entry.Address.ToBytes(), Rlp.List([.. entry.Slots.Select(slot => (Rlp)slot.ToBytes())])))])];
-        return Type < 3
-            ? access
-            : [.. access, MaxFeePerBlobGas, Rlp.List([.. BlobHashes.Select(hash => (Rlp)hash.ToBytes())])];
+        Rlp[] callFields = [GasLimit, To?.ToBytes() ?? [], Value, Data];
+        if (Type == LegacyType) return [Nonce, MaxFee, .. callFields];
+
+        Rlp[] prices = Type == AccessListType ? [MaxFee] : [MaxTip, MaxFee];
+        var accessEntries = AccessList.Select(entry => Rlp.List(entry.Address.ToBytes(), Rlp.FromWords(entry.Slots)));
+        Rlp[] fields = [ChainId ?? 0, Nonce, .. prices, .. callFields, Rlp.List([.. accessEntries])];
+        return Type < BlobType ? fields : [.. fields, MaxFeePerBlobGas, Rlp.FromWords(BlobHashes)];
     }
 
     private sealed record Identity(UInt256 Hash, Address? Sender);

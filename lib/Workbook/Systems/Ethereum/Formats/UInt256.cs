@@ -11,14 +11,24 @@ namespace Workbook.Ethereum;
 /// </summary>
 public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
 {
-    internal readonly ulong W0, W1, W2, W3;
+    // The four parts, from the lowest to the highest.
+    internal readonly ulong W0;
+    internal readonly ulong W1;
+    internal readonly ulong W2;
+    internal readonly ulong W3;
 
     /// <summary>The multiplicative inverse of 3 modulo 2²⁵⁶.</summary>
-    private static readonly UInt256 Third = new(
+    private static readonly UInt256 InverseOfThree = new(
         0xaaaaaaaaaaaaaaab, 0xaaaaaaaaaaaaaaaa, 0xaaaaaaaaaaaaaaaa, 0xaaaaaaaaaaaaaaaa);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal UInt256(ulong w0, ulong w1 = 0, ulong w2 = 0, ulong w3 = 0) => (W0, W1, W2, W3) = (w0, w1, w2, w3);
+    internal UInt256(ulong w0, ulong w1 = 0, ulong w2 = 0, ulong w3 = 0)
+    {
+        W0 = w0;
+        W1 = w1;
+        W2 = w2;
+        W3 = w3;
+    }
 
     /// <summary>0.</summary>
     public static UInt256 Zero => default;
@@ -33,9 +43,16 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     internal bool IsNegative => (long)W3 < 0;
 
     /// <summary>The number of bits without leading zeros.</summary>
-    internal int BitLength =>
-        W3 != 0 ? 256 - BitOperations.LeadingZeroCount(W3) : W2 != 0 ? 192 - BitOperations.LeadingZeroCount(W2)
-            : W1 != 0 ? 128 - BitOperations.LeadingZeroCount(W1) : 64 - BitOperations.LeadingZeroCount(W0);
+    internal int BitLength
+    {
+        get
+        {
+            if (W3 != 0) return 256 - BitOperations.LeadingZeroCount(W3);
+            if (W2 != 0) return 192 - BitOperations.LeadingZeroCount(W2);
+            if (W1 != 0) return 128 - BitOperations.LeadingZeroCount(W1);
+            return 64 - BitOperations.LeadingZeroCount(W0);
+        }
+    }
 
     /// <summary>The number of bytes without leading zeros.</summary>
     internal int ByteLength => (BitLength + 7) / 8;
@@ -64,10 +81,10 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     {
         if (bytes.Length > 32)
             throw new ArgumentException($"A word has at most 32 bytes, and these are {bytes.Length}.", nameof(bytes));
-        Span<byte> all = stackalloc byte[32];
-        all.Clear();
-        bytes.CopyTo(all[(32 - bytes.Length)..]);
-        return ReadWord(all);
+        Span<byte> word = stackalloc byte[32];
+        word.Clear();
+        bytes.CopyTo(word[(32 - bytes.Length)..]);
+        return ReadWord(word);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -99,28 +116,32 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static UInt256 operator +(in UInt256 a, in UInt256 b)
     {
+        // A sum has overflowed if it is smaller than one of its terms.
         var w0 = a.W0 + b.W0;
-        var carry = w0 < b.W0 ? 1UL : 0;
+        var carry0 = w0 < b.W0 ? 1UL : 0;
+
         var w1 = a.W1 + b.W1;
-        var next = w1 < b.W1 ? 1UL : 0;
-        w1 += carry;
-        next |= w1 < carry ? 1UL : 0;
+        var carry1 = w1 < b.W1 ? 1UL : 0;
+        w1 += carry0;
+        carry1 |= w1 < carry0 ? 1UL : 0;
+
         var w2 = a.W2 + b.W2;
-        var last = w2 < b.W2 ? 1UL : 0;
-        w2 += next;
-        last |= w2 < next ? 1UL : 0;
-        return new(w0, w1, w2, a.W3 + b.W3 + last);
+        var carry2 = w2 < b.W2 ? 1UL : 0;
+        w2 += carry1;
+        carry2 |= w2 < carry1 ? 1UL : 0;
+
+        return new(w0, w1, w2, a.W3 + b.W3 + carry2);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static UInt256 operator -(in UInt256 a, in UInt256 b)
     {
-        var borrow = a.W0 < b.W0 ? 1UL : 0;
+        var borrow0 = a.W0 < b.W0 ? 1UL : 0;
         var w1 = a.W1 - b.W1;
-        var next = a.W1 < b.W1 || w1 < borrow ? 1UL : 0;
+        var borrow1 = a.W1 < b.W1 || w1 < borrow0 ? 1UL : 0;
         var w2 = a.W2 - b.W2;
-        var last = a.W2 < b.W2 || w2 < next ? 1UL : 0;
-        return new(a.W0 - b.W0, w1 - borrow, w2 - next, a.W3 - b.W3 - last);
+        var borrow2 = a.W2 < b.W2 || w2 < borrow1 ? 1UL : 0;
+        return new(a.W0 - b.W0, w1 - borrow0, w2 - borrow1, a.W3 - b.W3 - borrow2);
     }
 
     /// <summary>The two's complement.</summary>
@@ -148,7 +169,11 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
             2 => new(0, 0, a.W0, a.W1),
             _ => new(0, 0, 0, a.W0),
         };
-        return (bits &= 63) == 0 ? shifted : new(
+
+        // Whole parts have moved, so fewer than 64 bits remain.
+        bits &= 63;
+        if (bits == 0) return shifted;
+        return new(
             shifted.W0 << bits,
             (shifted.W1 << bits) | (shifted.W0 >> (64 - bits)),
             (shifted.W2 << bits) | (shifted.W1 >> (64 - bits)),
@@ -159,18 +184,35 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     public static UInt256 operator >>(in UInt256 a, int bits)
     {
         if (bits >= 256) return default;
-        var shifted = (bits >> 6) switch { 0 => a, 1 => new(a.W1, a.W2, a.W3), 2 => new(a.W2, a.W3), _ => new(a.W3) };
-        return (bits &= 63) == 0 ? shifted : new(
-            (shifted.W0 >> bits) | (shifted.W1 << (64 - bits)), (shifted.W1 >> bits) | (shifted.W2 << (64 - bits)),
-            (shifted.W2 >> bits) | (shifted.W3 << (64 - bits)), shifted.W3 >> bits);
+        var shifted = (bits >> 6) switch
+        {
+            0 => a,
+            1 => new(a.W1, a.W2, a.W3),
+            2 => new(a.W2, a.W3),
+            _ => new(a.W3),
+        };
+
+        // Whole parts have moved, so fewer than 64 bits remain.
+        bits &= 63;
+        if (bits == 0) return shifted;
+        return new(
+            (shifted.W0 >> bits) | (shifted.W1 << (64 - bits)),
+            (shifted.W1 >> bits) | (shifted.W2 << (64 - bits)),
+            (shifted.W2 >> bits) | (shifted.W3 << (64 - bits)),
+            shifted.W3 >> bits);
     }
 
     /// <summary>Shifts to the right, and fills with the sign bit (SAR).</summary>
     internal static UInt256 ShiftSigned(in UInt256 a, int bits) => a.IsNegative ? ~(~a >> bits) : a >> bits;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static bool operator <(in UInt256 a, in UInt256 b) =>
-        a.W3 != b.W3 ? a.W3 < b.W3 : a.W2 != b.W2 ? a.W2 < b.W2 : a.W1 != b.W1 ? a.W1 < b.W1 : a.W0 < b.W0;
+    public static bool operator <(in UInt256 a, in UInt256 b)
+    {
+        if (a.W3 != b.W3) return a.W3 < b.W3;
+        if (a.W2 != b.W2) return a.W2 < b.W2;
+        if (a.W1 != b.W1) return a.W1 < b.W1;
+        return a.W0 < b.W0;
+    }
 
     public static bool operator >(in UInt256 a, in UInt256 b) => b < a;
 
@@ -196,14 +238,18 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     /// A hash that is the same in every process. It mixes well, because contracts choose their own
     /// keys.
     /// </summary>
-    public override int GetHashCode() => Mix(W0 ^ Mix(W1 ^ Mix(W2 ^ Mix(W3)))).GetHashCode();
+    public override int GetHashCode() => MixBits(W0 ^ MixBits(W1 ^ MixBits(W2 ^ MixBits(W3)))).GetHashCode();
 
-    public int CompareTo(UInt256 other) => this < other ? -1 : this == other ? 0 : 1;
+    public int CompareTo(UInt256 other)
+    {
+        if (this < other) return -1;
+        return this == other ? 0 : 1;
+    }
 
     /// <summary>In decimal.</summary>
     public override string ToString() => ((BigInteger)this).ToString(CultureInfo.InvariantCulture);
 
-    internal static ulong Mix(ulong value)
+    internal static ulong MixBits(ulong value)
     {
         value = (value ^ 0x9E3779B97F4A7C15) * 0xBF58476D1CE4E5B9;
         return value ^ (value >> 32);
@@ -220,23 +266,25 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
             return new(low, high);
         }
 
-        return Product(a, b);
+        return MultiplyWrapping(a, b);
     }
 
     /// <summary>The product's lowest 256 bits.</summary>
-    private static UInt256 Product(in UInt256 a, in UInt256 b)
+    private static UInt256 MultiplyWrapping(in UInt256 a, in UInt256 b)
     {
         ulong carry = 0;
-        var w0 = Add(a.W0, b.W0, 0, ref carry);
-        var w1 = Add(a.W0, b.W1, 0, ref carry);
-        var w2 = Add(a.W0, b.W2, 0, ref carry);
+        var w0 = MultiplyAdd(a.W0, b.W0, 0, ref carry);
+        var w1 = MultiplyAdd(a.W0, b.W1, 0, ref carry);
+        var w2 = MultiplyAdd(a.W0, b.W2, 0, ref carry);
         var w3 = (a.W0 * b.W3) + carry;
+
         carry = 0;
-        w1 = Add(a.W1, b.W0, w1, ref carry);
-        w2 = Add(a.W1, b.W1, w2, ref carry);
+        w1 = MultiplyAdd(a.W1, b.W0, w1, ref carry);
+        w2 = MultiplyAdd(a.W1, b.W1, w2, ref carry);
         w3 += (a.W1 * b.W2) + carry;
+
         carry = 0;
-        w2 = Add(a.W2, b.W0, w2, ref carry);
+        w2 = MultiplyAdd(a.W2, b.W0, w2, ref carry);
         w3 += (a.W2 * b.W1) + carry + (a.W3 * b.W0);
         return new(w0, w1, w2, w3);
     }
@@ -252,12 +300,14 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     /// </summary>
     public static (UInt256 Quotient, UInt256 Remainder) DivRem(in UInt256 a, in UInt256 b)
     {
-        if (a < b || b.IsZero) return (default, b.IsZero ? default : a);
+        if (b.IsZero) return (Zero, Zero);
+        if (a < b) return (Zero, a);
         if ((a.W1 | a.W2 | a.W3) == 0) return (new(a.W0 / b.W0), new(a.W0 % b.W0));
-        Span<ulong> all = [a.W0, a.W1, a.W2, a.W3, 0];
+
+        Span<ulong> dividend = [a.W0, a.W1, a.W2, a.W3, 0];
         Span<ulong> quotient = stackalloc ulong[4];
         quotient.Clear();
-        var remainder = Divide(all, b, quotient);
+        var remainder = Divide(dividend, b, quotient);
         return (new(quotient[0], quotient[1], quotient[2], quotient[3]), remainder);
     }
 
@@ -266,14 +316,14 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     /// </summary>
     internal static UInt256 DivideSigned(in UInt256 a, in UInt256 b)
     {
-        var quotient = Absolute(a) / Absolute(b);
+        var quotient = Abs(a) / Abs(b);
         return a.IsNegative != b.IsNegative ? Negate(quotient) : quotient;
     }
 
     /// <summary>The remainder of signed division, with the sign of <paramref name="a"/>.</summary>
     internal static UInt256 RemainderSigned(in UInt256 a, in UInt256 b)
     {
-        var remainder = Absolute(a) % Absolute(b);
+        var remainder = Abs(a) % Abs(b);
         return a.IsNegative ? Negate(remainder) : remainder;
     }
 
@@ -282,8 +332,11 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     {
         if (m.IsZero) return default;
         var sum = a + b;
-        if (a < m && b < m) return sum < a || sum >= m ? sum - m : sum;
-        return Divide([sum.W0, sum.W1, sum.W2, sum.W3, sum < a ? 1UL : 0, 0], m, stackalloc ulong[5]);
+        var hasOverflowed = sum < a;
+        if (a < m && b < m) return hasOverflowed || sum >= m ? sum - m : sum;
+
+        var carry = hasOverflowed ? 1UL : 0;
+        return Divide([sum.W0, sum.W1, sum.W2, sum.W3, carry, 0], m, quotient: stackalloc ulong[5]);
     }
 
     /// <summary>(a · b) modulo m, where the product may have 512 bits; 0 when m is 0.</summary>
@@ -292,48 +345,61 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
         if (m.IsZero) return default;
         Span<ulong> product = stackalloc ulong[9];
         ulong carry = 0;
-        product[0] = Add(a.W0, b.W0, 0, ref carry);
-        product[1] = Add(a.W0, b.W1, 0, ref carry);
-        product[2] = Add(a.W0, b.W2, 0, ref carry);
-        product[3] = Add(a.W0, b.W3, 0, ref carry);
+        product[0] = MultiplyAdd(a.W0, b.W0, 0, ref carry);
+        product[1] = MultiplyAdd(a.W0, b.W1, 0, ref carry);
+        product[2] = MultiplyAdd(a.W0, b.W2, 0, ref carry);
+        product[3] = MultiplyAdd(a.W0, b.W3, 0, ref carry);
         product[4] = carry;
-        Row(product[1..], a.W1, b);
-        Row(product[2..], a.W2, b);
-        Row(product[3..], a.W3, b);
+
+        AddPartialProduct(product[1..], a.W1, b);
+        AddPartialProduct(product[2..], a.W2, b);
+        AddPartialProduct(product[3..], a.W3, b);
         product[8] = 0;
         return Divide(product, m, stackalloc ulong[8]);
     }
 
     /// <summary>
-    /// The power modulo 2²⁵⁶. An even number's is 0 from the exponent 256 on. An odd number's
-    /// 2⁶⁴-th power is 1 + u with u a multiple of 2⁶⁶, so that u⁴ is 0, and (1 + u)ᵐ has four terms
-    /// only: all bits of the exponent above 64 cost a few multiplications.
+    /// The power modulo 2²⁵⁶, by repeated squaring for the exponent's lowest 64 bits. Its higher
+    /// bits m matter only for an odd number, whose 2⁶⁴-th power is 1 + u for a multiple u of 2⁶⁶.
+    /// So u⁴ is 0, and the binomial expansion of (1 + u)ᵐ has only four terms.
     /// </summary>
     public static UInt256 Pow(in UInt256 number, in UInt256 exponent)
     {
-        if ((number.W0 & 1) == 0 && exponent.BitLength > 8) return default;
-        var (result, square, bits) = (new UInt256(1), number, exponent.BitLength);
+        // From the exponent 256 on, an even number's power is a multiple of 2²⁵⁶.
+        var isEven = (number.W0 & 1) == 0;
+        if (isEven && exponent.BitLength > 8) return default;
+
+        var result = new UInt256(1);
+        var square = number;
+        var bits = exponent.BitLength;
         for (var bit = 0; bit < Math.Min(bits, 64); bit++)
         {
-            if (((exponent.W0 >> bit) & 1) != 0) result = Product(result, square);
-            if (bit + 1 < bits) square = Product(square, square);
+            if (((exponent.W0 >> bit) & 1) != 0) result = MultiplyWrapping(result, square);
+            if (bit + 1 < bits) square = MultiplyWrapping(square, square);
         }
 
         if (bits <= 64) return result;
-        var (u, m) = (square - 1, new UInt256(exponent.W1, exponent.W2, exponent.W3));
-        var second = Product(m, m - 1) >> 1;
-        var third = Product(Product(second, m - 2), Third);
-        return Product(result, Product(u, m + Product(u, second + Product(u, third))) + 1);
+
+        var u = square - 1;
+        var m = new UInt256(exponent.W1, exponent.W2, exponent.W3);
+        var mChoose2 = MultiplyWrapping(m, m - 1) >> 1;
+        var mChoose3 = MultiplyWrapping(MultiplyWrapping(mChoose2, m - 2), InverseOfThree);
+
+        // Horner's rule computes 1 + m·u + mChoose2·u² + mChoose3·u³.
+        var expansion = mChoose2 + MultiplyWrapping(u, mChoose3);
+        expansion = m + MultiplyWrapping(u, expansion);
+        expansion = MultiplyWrapping(u, expansion) + 1;
+        return MultiplyWrapping(result, expansion);
     }
 
-    private static UInt256 Absolute(in UInt256 a) => a.IsNegative ? Negate(a) : a;
+    private static UInt256 Abs(in UInt256 a) => a.IsNegative ? Negate(a) : a;
 
     /// <summary>
     /// a · b + c + carry, which fits into 128 bits: the lower half, and the upper one as the new
     /// carry.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong Add(ulong a, ulong b, ulong c, ref ulong carry)
+    private static ulong MultiplyAdd(ulong a, ulong b, ulong c, ref ulong carry)
     {
         var high = Math.BigMul(a, b, out var low);
         low += c;
@@ -344,104 +410,118 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Row(Span<ulong> sum, ulong a, in UInt256 b)
+    private static void AddPartialProduct(Span<ulong> sum, ulong a, in UInt256 b)
     {
         ulong carry = 0;
-        sum[0] = Add(a, b.W0, sum[0], ref carry);
-        sum[1] = Add(a, b.W1, sum[1], ref carry);
-        sum[2] = Add(a, b.W2, sum[2], ref carry);
-        sum[3] = Add(a, b.W3, sum[3], ref carry);
+        sum[0] = MultiplyAdd(a, b.W0, sum[0], ref carry);
+        sum[1] = MultiplyAdd(a, b.W1, sum[1], ref carry);
+        sum[2] = MultiplyAdd(a, b.W2, sum[2], ref carry);
+        sum[3] = MultiplyAdd(a, b.W3, sum[3], ref carry);
         sum[4] = carry;
     }
 
     // Long division.
 
-    /// <summary>Knuth's algorithm D (TAOCP 4.3.1), with digits of 64 bits.</summary>
-    /// <param name="a">
+    /// <summary>
+    /// Knuth's algorithm D (TAOCP 4.3.1), with digits of 64 bits. It shifts both numbers until the
+    /// divisor's highest bit is set. Then it estimates each digit of the quotient from the leading
+    /// digits, subtracts that multiple of the divisor, and corrects an estimate that was too high.
+    /// </summary>
+    /// <param name="dividend">
     /// The dividend, lowest digit first, followed by a 0. It is overwritten.
     /// </param>
     /// <param name="b">The divisor, not 0.</param>
     /// <param name="quotient">
-    /// Receives the quotient. It has one digit less than <paramref name="a"/>.
+    /// Receives the quotient. It has one digit less than <paramref name="dividend"/>.
     /// </param>
     /// <returns>The remainder.</returns>
-    private static UInt256 Divide(Span<ulong> a, in UInt256 b, Span<ulong> quotient)
+    private static UInt256 Divide(Span<ulong> dividend, in UInt256 b, Span<ulong> quotient)
     {
-        var shift = BitOperations.LeadingZeroCount(b.W3 != 0 ? b.W3 : b.W2 != 0 ? b.W2 : b.W1 != 0 ? b.W1 : b.W0);
-        var size = b.W3 != 0 ? 4 : b.W2 != 0 ? 3 : b.W1 != 0 ? 2 : 1;
+        var bitLength = b.BitLength;
+        var size = (bitLength + 63) / 64;
+        var shift = (64 * size) - bitLength;
         var shifted = b << shift;
         ReadOnlySpan<ulong> divisor = [shifted.W0, shifted.W1, shifted.W2, shifted.W3];
         divisor = divisor[..size];
         if (shift > 0)
         {
-            for (var at = a.Length - 1; at > 0; at--) a[at] = (a[at] << shift) | (a[at - 1] >> (64 - shift));
-            a[0] <<= shift;
+            for (var index = dividend.Length - 1; index > 0; index--)
+                dividend[index] = (dividend[index] << shift) | (dividend[index - 1] >> (64 - shift));
+            dividend[0] <<= shift;
         }
 
-        var top = divisor[^1];
-        var reciprocal = Reciprocal(top);
-        for (var at = a.Length - 1 - size; at >= 0; at--)
+        var topDigit = divisor[^1];
+        var reciprocal = ComputeReciprocal(topDigit);
+        for (var index = dividend.Length - 1 - size; index >= 0; index--)
         {
-            var part = a.Slice(at, size + 1);
-            if (part[size] == 0 && part[size - 1] < top) continue;
-            var digit = Digit(part, divisor, reciprocal);
-            if (Subtract(part, divisor, digit))
+            var window = dividend.Slice(index, size + 1);
+            if (window[size] == 0 && window[size - 1] < topDigit) continue;
+            var digit = EstimateDigit(window, divisor, reciprocal);
+            var isNegative = SubtractMultiple(window, divisor, digit);
+            if (isNegative)
             {
                 digit--;
-                AddBack(part, divisor);
+                AddBack(window, divisor);
             }
 
-            quotient[at] = digit;
+            quotient[index] = digit;
         }
 
-        return new UInt256(a[0], size > 1 ? a[1] : 0, size > 2 ? a[2] : 0, size > 3 ? a[3] : 0) >> shift;
+        var shiftedRemainder = new UInt256(
+            dividend[0],
+            size > 1 ? dividend[1] : 0,
+            size > 2 ? dividend[2] : 0,
+            size > 3 ? dividend[3] : 0);
+        return shiftedRemainder >> shift;
     }
 
     /// <summary>The next digit of the quotient, or one more than that.</summary>
-    private static ulong Digit(ReadOnlySpan<ulong> part, ReadOnlySpan<ulong> divisor, ulong reciprocal)
+    private static ulong EstimateDigit(ReadOnlySpan<ulong> window, ReadOnlySpan<ulong> divisor, ulong reciprocal)
     {
-        var (size, top) = (divisor.Length, divisor[^1]);
-        if (part[size] >= top) return ulong.MaxValue;
-        var digit = Divide(part[size], part[size - 1], top, reciprocal, out var rest);
+        var size = divisor.Length;
+        var topDigit = divisor[^1];
+        if (window[size] >= topDigit) return ulong.MaxValue;
+        var digit = Divide(window[size], window[size - 1], topDigit, reciprocal, out var remainder);
         if (size == 1) return digit;
         while (true)
         {
             var high = Math.BigMul(digit, divisor[size - 2], out var low);
-            if (high < rest || (high == rest && low <= part[size - 2])) return digit;
+            if (high < remainder || (high == remainder && low <= window[size - 2])) return digit;
             digit--;
-            rest += top;
-            if (rest < top) return digit;
+            remainder += topDigit;
+            if (remainder < topDigit) return digit;
         }
     }
 
     /// <summary>Subtracts digit × divisor, and returns true if the result is negative.</summary>
-    private static bool Subtract(Span<ulong> part, ReadOnlySpan<ulong> divisor, ulong digit)
+    private static bool SubtractMultiple(Span<ulong> window, ReadOnlySpan<ulong> divisor, ulong digit)
     {
         ulong carry = 0;
-        for (var at = 0; at < divisor.Length; at++)
+        for (var index = 0; index < divisor.Length; index++)
         {
-            var product = Add(digit, divisor[at], 0, ref carry);
-            carry += part[at] < product ? 1UL : 0;
-            part[at] -= product;
+            var product = MultiplyAdd(digit, divisor[index], 0, ref carry);
+            carry += window[index] < product ? 1UL : 0;
+            window[index] -= product;
         }
 
-        var isTooMuch = part[divisor.Length] < carry;
-        part[divisor.Length] -= carry;
-        return isTooMuch;
+        var isNegative = window[divisor.Length] < carry;
+        window[divisor.Length] -= carry;
+        return isNegative;
     }
 
-    private static void AddBack(Span<ulong> part, ReadOnlySpan<ulong> divisor)
+    private static void AddBack(Span<ulong> window, ReadOnlySpan<ulong> divisor)
     {
         ulong carry = 0;
-        for (var at = 0; at < divisor.Length; at++) part[at] = Add(divisor[at], 1, part[at], ref carry);
-        part[divisor.Length] += carry;
+        for (var index = 0; index < divisor.Length; index++)
+            window[index] = MultiplyAdd(divisor[index], 1, window[index], ref carry);
+        window[divisor.Length] += carry;
     }
 
     /// <summary>
     /// ⌊(2¹²⁸ − 1) / d⌋ − 2⁶⁴ for a d with its highest bit set, by Newton's steps (Möller and
-    /// Granlund 2011, algorithm 3).
+    /// Granlund 2011, algorithm 3). The variables have the paper's names.
     /// </summary>
-    private static ulong Reciprocal(ulong d)
+    private static ulong ComputeReciprocal(ulong d)
     {
         var d40 = (d >> 24) + 1;
         var v0 = ((1UL << 19) - (3UL << 8)) / (d >> 55);
@@ -458,22 +538,22 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     /// The upper half must be below the divisor.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong Divide(ulong high, ulong low, ulong d, ulong reciprocal, out ulong rest)
+    private static ulong Divide(ulong high, ulong low, ulong d, ulong reciprocal, out ulong remainder)
     {
         var quotient = Math.BigMul(reciprocal, high, out var fraction);
         fraction += low;
         quotient += high + (fraction < low ? 1UL : 0) + 1;
-        rest = low - (quotient * d);
-        if (rest > fraction)
+        remainder = low - (quotient * d);
+        if (remainder > fraction)
         {
             quotient--;
-            rest += d;
+            remainder += d;
         }
 
-        if (rest >= d)
+        if (remainder >= d)
         {
             quotient++;
-            rest -= d;
+            remainder -= d;
         }
 
         return quotient;

@@ -12,7 +12,7 @@ internal sealed class BankCalls
 
     private const int GaugeCells = 6;
 
-    /// <summary>The calls of “withdraw”, from the outermost to the innermost.</summary>
+    /// <summary>The amount that each call of “withdraw” pays, from the outermost inwards.</summary>
     private readonly List<UInt256> _payments = [];
 
     private readonly Transaction _transaction;
@@ -23,12 +23,19 @@ internal sealed class BankCalls
     /// <param name="rules">The rules under which it ran.</param>
     public BankCalls(KnownBlock block, EthereumRules rules)
     {
-        var (transactions, header) = (block.Block.Transactions, block.Block.Header);
-        var place = transactions.Index().MaxBy(call => (call.Item.To == Thief, call.Index)).Index;
-        (Block, _transaction, _receipt) = (block, transactions[place], block.Receipts[place]);
+        var transactions = block.Block.Transactions;
+        var header = block.Block.Header;
+        var mainIndex = FindMainTransaction(transactions);
+        Block = block;
+        _transaction = transactions[mainIndex];
+        _receipt = block.Receipts[mainIndex];
+
         var context = new BlockContext { Number = header.Number, Coinbase = header.Coinbase };
-        var run = new TransactionRun(block.Parent!.State.Copy(), context, rules) { WatchCalls = Watch };
-        foreach (var transaction in transactions.Take(place + 1))
+        var run = new TransactionRun(block.Parent!.State.Copy(), context, rules)
+        {
+            OnCall = (call, _, result) => RecordPayment(call, result),
+        };
+        foreach (var transaction in transactions.Take(mainIndex + 1))
         {
             _payments.Clear();
             run.Run(transaction);
@@ -38,51 +45,70 @@ internal sealed class BankCalls
     public KnownBlock Block { get; }
 
     /// <summary>The panel for a call that no limit stops.</summary>
-    public static PanelView Endless { get; } = new("mallory: loop forever", StackView.Column(
-        Box("loop", "never ends", Finality.Tentative, null) with { IsRinged = true },
+    public static PanelView EndlessLoopPanel { get; } = new("mallory: loop forever", StackView.Column(
+        DrawCall("loop", "never ends", Finality.Tentative) with { IsRinged = true },
         new TextView("No **gas** is counted, so nothing stops it.")));
 
     /// <param name="isAbandoned">Whether the block has left the chain.</param>
     /// <param name="program">The bank's program, for which a deposit leaves room.</param>
     public PanelView Draw(bool isAbandoned, TextView program)
     {
-        var (used, limit) = (_receipt.GasUsed, (long)_transaction.GasLimit);
-        var full = (int)Math.Ceiling((double)GaugeCells * used / limit);
-        var gauge = Enumerable.Range(0, GaugeCells).Select(cell =>
-            new TileView("", cell < full ? Finality.Final : Finality.Plain) { IsSmall = true, Hue = 3 });
-        var gas = new TextView(FormattableString.Invariant($"**gas** {used:N0} of {limit:N0}"));
-        var calls = Calls(_receipt.Succeeded && !isAbandoned ? Finality.Final : Finality.Lost);
         var sender = _transaction.To == Bank ? Alice : Mallory;
-        return new($"{sender}: {NameOf(_transaction)}", StackView.Column(
-            calls with { Hue = HueOf(sender) },
-            StackView.Row([.. gauge, gas]) with { Wraps = true },
-            _transaction.To == Bank && _payments.Count == 0 ? program : null))
+        var finality = _receipt.Succeeded && !isAbandoned ? Finality.Final : Finality.Lost;
+        var calls = DrawCalls(finality) with { Hue = HueOf(sender) };
+        var isDeposit = _transaction.To == Bank && _payments.Count == 0;
+        var content = StackView.Column(calls, DrawGasGauge(), isDeposit ? program : null);
+
+        return new($"{sender}: {NameOf(_transaction)}", content)
         {
             Note = isAbandoned ? $"block {Block.Number} is abandoned" : $"in block {Block.Number}",
             Finality = isAbandoned ? Finality.Lost : Finality.Plain,
         };
     }
 
-    private static PanelView Box(string function, string result, Finality finality, StageView? inner) =>
-        new(function, inner) { Note = result, Finality = finality };
-
-    private void Watch(Call call, int depth, CallResult? result)
+    /// <summary>The index of the last robbery, or else of the last transaction.</summary>
+    private static int FindMainTransaction(IReadOnlyList<Transaction> transactions)
     {
-        if (result is not null) return;
-        if (call.Self == Bank && call.Value.IsZero) _payments.Add(default);
+        var lastRobbery = transactions.ToList().FindLastIndex(transaction => transaction.To == Thief);
+        return lastRobbery >= 0 ? lastRobbery : transactions.Count - 1;
+    }
+
+    private static PanelView DrawCall(string function, string result, Finality finality, StageView? innerCall = null) =>
+        new(function, innerCall) { Note = result, Finality = finality };
+
+    private void RecordPayment(Call call, CallResult? result)
+    {
+        var hasCallEnded = result is not null;
+        if (hasCallEnded) return;
+
+        var isWithdrawal = call.Self == Bank && call.Value.IsZero;
+        if (isWithdrawal) _payments.Add(UInt256.Zero);
         if (call.Caller == Bank) _payments[^1] = call.Value;
     }
 
-    private StageView Calls(Finality finality) =>
-        _transaction.To == Loop ? Box("loop", "runs out of gas", finality, null)
-        : _payments.Count > 0 ? Withdrawal(0, finality)
-        : Box("deposit", $"takes {Amount(_transaction.Value)}", finality, null);
+    private StackView DrawGasGauge()
+    {
+        var gasUsed = _receipt.GasUsed;
+        var gasLimit = (long)_transaction.GasLimit;
+        var filledCells = (int)Math.Ceiling((double)GaugeCells * gasUsed / gasLimit);
+        var cells = Enumerable.Range(0, GaugeCells).Select(cell =>
+            new TileView("", cell < filledCells ? Finality.Final : Finality.Plain) { IsSmall = true, Hue = 3 });
+        var label = new TextView(FormattableString.Invariant($"**gas** {gasUsed:N0} of {gasLimit:N0}"));
+        return StackView.Row([.. cells, label]) with { Wraps = true };
+    }
 
-    private StageView Withdrawal(int depth, Finality finality)
+    private StageView DrawCalls(Finality finality)
+    {
+        if (_transaction.To == Loop) return DrawCall("loop", "runs out of gas", finality);
+        if (_payments.Count > 0) return DrawWithdrawal(depth: 0, finality);
+        return DrawCall("deposit", $"takes {FormatEther(_transaction.Value)}", finality);
+    }
+
+    private StageView DrawWithdrawal(int depth, Finality finality)
     {
         if (depth == MaxDepth) return new TextView($"and {_payments.Count - depth} more");
-        if (_payments[depth].IsZero) return Box("withdraw", "fails", Finality.Lost, null);
-        var inner = depth + 1 < _payments.Count ? Withdrawal(depth + 1, finality) : null;
-        return Box("withdraw", $"pays {Amount(_payments[depth])}", finality, inner);
+        if (_payments[depth].IsZero) return DrawCall("withdraw", "fails", Finality.Lost);
+        var innerCall = depth + 1 < _payments.Count ? DrawWithdrawal(depth + 1, finality) : null;
+        return DrawCall("withdraw", $"pays {FormatEther(_payments[depth])}", finality, innerCall);
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Numerics;
 using Workbook.Sim;
 using static Workbook.Ethereum.EthereumStage;
 
@@ -7,70 +6,100 @@ namespace Workbook.Ethereum;
 
 /// <summary>Puts the calls, blocks and amounts on the stage into words.</summary>
 /// <param name="world">The stage's nodes.</param>
-/// <param name="without">The rule that is off; empty when all are on.</param>
-internal sealed class EthereumCaptions(EthereumCluster world, string without)
+/// <param name="disabledRule">The rule that is off; empty when all are on.</param>
+internal sealed class EthereumCaptions(EthereumCluster world, string disabledRule)
 {
-    private readonly HashSet<UInt256> _explained = [], _deposits = [];
+    // The names of the calls, in captions and on buttons.
+    public const string DepositCall = "deposit 3";
+    public const string WithdrawCall = "withdraw";
+    public const string LoopCall = "loop forever";
+    public const string RobberyCall = "rob bank";
+
+    /// <summary>The transactions and blocks that have had their caption.</summary>
+    private readonly HashSet<UInt256> _explainedHashes = [];
+    private readonly HashSet<UInt256> _minedDepositHashes = [];
 
     /// <summary>Whether a deposit has been in alice's chain, and waits for a block again.</summary>
     public bool HasUndoneDeposit { get; private set; }
 
     /// <summary>Follows one event, and returns its sentence, if it has one.</summary>
-    public string? Explain(TraceRecord record)
+    public string? Explain(TraceRecord record) => (record.Kind, record.Message) switch
     {
-        if (record is { Kind: TraceKind.State, Node.Name: Alice }) return Undone(world[Alice]);
-        if (record is { Kind: TraceKind.Delivered, Message: NewTransactions([var call]) } && _explained.Add(call.Hash))
-            return $"{record.Peer} has signed the call “{NameOf(call)}” and sent it to all nodes.";
-        if (record is not { Kind: TraceKind.Delivered, Message: NewBlock { Block: var block } }) return null;
-        if (record.Node.Name == Mallory) return null;
-        var (name, tree, number) = (record.Node, world[record.Node].Tree, block.Header.Number);
+        (TraceKind.State, _) when record.Node.Name == Alice => DetectUndoneDeposit(world[Alice]),
+        (TraceKind.Delivered, NewTransactions { Transactions: [var call] }) => ExplainCall(record.Peer, call),
+        (TraceKind.Delivered, NewBlock(var block)) when record.Node.Name != Mallory => ExplainBlock(record.Node, block),
+        _ => null,
+    };
+
+    private string? ExplainCall(NodeId sender, Transaction call)
+    {
+        var isNew = _explainedHashes.Add(call.Hash);
+        return isNew ? $"{sender} has signed the call “{NameOf(call)}” and sent it to all nodes." : null;
+    }
+
+    private string? ExplainBlock(NodeId name, Block block)
+    {
+        var tree = world[name].Tree;
+        var number = block.Header.Number;
         if (tree.Find(block.Header.Parent) is null)
             return $"{name} can't run block {number} without the block before it, and asks for that one.";
-        if (!_explained.Add(block.Hash)) return null;
-        if (tree.Find(block.Hash) is not { } known)
+
+        var isNew = _explainedHashes.Add(block.Hash);
+        if (!isNew) return null;
+
+        if (tree.Find(block.Hash) is not { } knownBlock)
             return $"{name}'s node runs block {number} and gets a different state, so it rejects the block.";
-        if (!tree.Head.Has(known))
+        if (!tree.Head.HasInChain(knownBlock))
             return $"{name} already has another block {number}, and switches only to a longer chain.";
-        return without == nameof(EthereumRules.CheckStateRoot)
+        return disabledRule == nameof(EthereumRules.CheckStateRoot)
             ? $"{name} accepts block {number} without checking the miner's result."
             : $"Each node that gets block {number} runs it again. {name}'s new state has the hash "
-                + $"{Digits(block.Header.StateRoot)}, just like the miner's, so the block is accepted.";
+                + $"{FormatRoot(block.Header.StateRoot)}, just like the miner's, so the block is accepted.";
     }
 
     /// <summary>Says how the calls in a miner's new block have ended, and what they cost.</summary>
-    public string Mined(EthereumNode miner)
+    public string DescribeMinedBlock(EthereumNode miner)
     {
         var head = miner.Tree.Head;
         var gas = head.Block.Header.GasUsed;
-        var results = head.Block.Transactions.Zip(head.Receipts, Result).DefaultIfEmpty("It has no calls to run.");
-        return $"{miner.Self} mines block {head.Number}. {string.Join(' ', results)}"
-            + (gas == 0 ? "" : $" The work, counted in gas, costs a fee of {Amount((ulong)gas * GasPrice)} ether.");
+        var results = head.Block.Transactions.Zip(head.Receipts, DescribeResult)
+            .DefaultIfEmpty("It has no calls to run.");
+        var caption = $"{miner.Self} mines block {head.Number}. {string.Join(' ', results)}";
+        if (gas == 0) return caption;
+
+        var fee = FormatEther((ulong)gas * GasPrice);
+        return $"{caption} The work, counted in gas, costs a fee of {fee} ether.";
     }
 
-    public static string Amount(UInt256 wei) =>
-        ((double)(BigInteger)wei / 1e18).ToString("0.##", CultureInfo.InvariantCulture);
+    public static string FormatEther(UInt256 wei) =>
+        Ether.FromWei(wei).ToString("0.##", CultureInfo.InvariantCulture);
 
-    public static string Digits(UInt256 root) => EthereumNode.Short(root)[..4];
+    public static string FormatRoot(UInt256 root) => EthereumNode.AbbreviateHash(root)[..4];
 
-    public static string NameOf(Transaction call) =>
-        call.To == Loop ? "loop forever" : call.To == Thief ? "rob bank" : call.Value.IsZero ? "withdraw" : "deposit 3";
-
-    private string? Undone(EthereumNode alice)
+    public static string NameOf(Transaction call)
     {
-        var mined = alice.Tree.Head.Chain.SelectMany(block => block.Block.Transactions);
-        _deposits.UnionWith(mined.Where(call => call.To == Bank && !call.Value.IsZero).Select(call => call.Hash));
+        if (call.To == Loop) return LoopCall;
+        if (call.To == Thief) return RobberyCall;
+        return call.Value.IsZero ? WithdrawCall : DepositCall;
+    }
+
+    private string? DetectUndoneDeposit(EthereumNode alice)
+    {
+        var deposits = alice.Tree.Head.ChainTransactions.Where(call => call.To == Bank && !call.Value.IsZero);
+        _minedDepositHashes.UnionWith(deposits.Select(call => call.Hash));
         if (HasUndoneDeposit) return null;
-        HasUndoneDeposit = Waiting(alice).Any(call => _deposits.Contains(call.Hash));
+
+        HasUndoneDeposit = PendingCallsOf(alice).Any(call => _minedDepositHashes.Contains(call.Hash));
         return HasUndoneDeposit ? "alice switches to a longer chain, which lacks her deposit." : null;
     }
 
-    private string Result(Transaction call, Receipt receipt) => (NameOf(call), receipt.Succeeded) switch
+    private string DescribeResult(Transaction call, Receipt receipt) => NameOf(call) switch
     {
-        ("loop forever", _) => "mallory's loop runs until its gas is used up.",
-        ("withdraw", false) => "The bank has nothing for alice, so her call fails.",
-        (var name, false) => $"The call “{name}” fails and is undone.",
-        ("withdraw", _) => "The bank's program pays alice back.",
-        ("rob bank", _) => without == ZeroFirst
+        LoopCall => "mallory's loop runs until its gas is used up.",
+        WithdrawCall when receipt.Succeeded => "The bank's program pays alice back.",
+        WithdrawCall => "The bank has nothing for alice, so her call fails.",
+        _ when !receipt.Succeeded => $"The call “{NameOf(call)}” fails and is undone.",
+        RobberyCall => disabledRule == ZeroBeforePaying
             ? "The bank pays before it sets mallory's balance to 0, so she can withdraw until it is empty."
             : "mallory's program gets only its own 1 ether back.",
         _ => "The bank's program takes 3 ether and credits them to alice.",

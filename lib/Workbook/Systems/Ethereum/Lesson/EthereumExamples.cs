@@ -10,117 +10,130 @@ public static class EthereumExamples
     /// number first.
     /// </summary>
     /// <param name="rounds">The number of rounds that each of them plays.</param>
-    public static Figure Casino(int rounds = 60)
+    public static Figure PlotCasinoGains(int rounds = 60)
     {
         var world = new EthereumCluster(nodes: 1);
         var casino = world.Alice.Deploy(Contracts.Casino);
         var cheat = world.Mallory.Deploy(Contracts.Cheat);
         world.Alice.Call(casino, "fill", pay: 500.Ethers());
-        var (bob, mallory) = (new List<double>(), new List<double>());
+
+        var bobGains = new List<double>();
+        var malloryGains = new List<double>();
         for (var round = 0; round < rounds; round++)
         {
             world.Submit(world.Bob.Prepare(casino, "play", pay: 1.Ethers()));
             world.Mallory.Call(cheat, "attack", casino, pay: 1.Ethers());
-            bob.Add(Gain(world.Bob));
-            mallory.Add(Gain(world.Mallory));
+            bobGains.Add(GainOf(world.Bob));
+            malloryGains.Add(GainOf(world.Mallory));
         }
 
         var blocks = Enumerable.Range(1, rounds).Select(round => (double)round).ToList();
         return new Figure("A player who knows the result never loses")
             .XAxis("block")
             .YAxis("won so far", "ether")
-            .Line(blocks, bob, "bob always bets")
-            .Line(blocks, mallory, "mallory sees the result before betting")
-            .Note(blocks[rounds / 2], mallory[rounds / 2], "she never loses a bet");
+            .Line(blocks, bobGains, "bob always bets")
+            .Line(blocks, malloryGains, "mallory sees the result before betting")
+            .Note(blocks[rounds / 2], malloryGains[rounds / 2], "she never loses a bet");
 
-        static double Gain(Wallet player) => ((double)(System.Numerics.BigInteger)player.Balance / 1e18) - 1000;
+        static double GainOf(Wallet player) => Ether.FromWei(player.Balance) - EthereumCluster.InitialEther;
     }
 
     /// <summary>bob borrows 50 ether from a stranger within a single transaction.</summary>
-    /// <param name="returns">Whether bob repays the loan.</param>
-    public static CallTree FlashLoan(bool returns)
+    /// <param name="repays">Whether bob repays the loan.</param>
+    public static CallTree TraceFlashLoan(bool repays)
     {
         var world = new EthereumCluster(nodes: 1);
         var lender = world.Alice.Deploy(Contracts.Lender);
         world.Alice.Pay(lender, 50.Ethers());
+
         var borrower = world.Bob.Deploy(Contracts.Borrower);
-        var loan = world.Bob.Prepare(borrower, "borrow", lender, 50.Ethers(), returns ? 50.Ethers() : default);
-        var outcome = returns ? "bob repays the loan." : "bob repays nothing, so the lender reverts the whole loan.";
-        return Told(world, loan, () =>
-            $"{outcome} The lender has {Ether.Text(world.State.BalanceOf(lender.Address))}, "
-                + $"and bob's contract has {Ether.Text(world.State.BalanceOf(borrower.Address))}.");
+        var repayment = repays ? 50.Ethers() : UInt256.Zero;
+        var loan = world.Bob.Prepare(borrower, "borrow", lender, 50.Ethers(), repayment);
+
+        var outcome = repays ? "bob repays the loan." : "bob repays nothing, so the lender reverts the whole loan.";
+        return SendAndTrace(world, loan, () =>
+            $"{outcome} The lender has {Ether.Format(world.State.BalanceOf(lender.Address))}, "
+                + $"and bob's contract has {Ether.Format(world.State.BalanceOf(borrower.Address))}.");
     }
 
     /// <summary>
     /// A contract writes 1 to its storage, and then calls a contract that runs out of gas.
     /// </summary>
     /// <param name="catches">Whether the caller continues after the call fails.</param>
-    public static CallTree CalleeFails(bool catches)
+    public static CallTree TraceFailingCallee(bool catches)
     {
         var world = new EthereumCluster(nodes: 1);
-        var (caller, loop) = (world.Alice.Deploy(Contracts.Caller), world.Alice.Deploy(Contracts.Loop));
+        var caller = world.Alice.Deploy(Contracts.Caller);
+        var loop = world.Alice.Deploy(Contracts.Loop);
         var call = world.Alice.Prepare(caller, catches ? "careful" : "careless", loop);
-        return Told(world, call, () => $"The caller's storage holds {world.Call(caller, "read")}");
+        return SendAndTrace(world, call, () => $"The caller's storage holds {world.Call(caller, "read")}");
     }
 
     /// <summary>Tries four versions of a counter behind one proxy contract.</summary>
-    public static Table Upgrade()
+    public static Table TabulateUpgrades()
     {
         var world = new EthereumCluster(nodes: 1);
         var proxy = world.Alice.Deploy(Contracts.Proxy);
-        var rows = new List<(string What, string First, string Second)>();
-        Use(Contracts.Counter(slot: 1, step: 1), "counts by 1, in slot 1");
-        Use(Contracts.Counter(slot: 1, step: 2), "counts by 2, in slot 1");
-        Use(Contracts.Counter(slot: 0, step: 1), "counts in slot 0, where the address is");
-        Use(Contracts.Counter(slot: 1, step: 1), "is the first one again");
+        var rows = new List<(string Version, string FirstAnswer, string SecondAnswer)>();
+        TestVersion(Contracts.CreateCounter(slot: 1, step: 1), "counts by 1, in slot 1");
+        TestVersion(Contracts.CreateCounter(slot: 1, step: 2), "counts by 2, in slot 1");
+        TestVersion(Contracts.CreateCounter(slot: 0, step: 1), "counts in slot 0, where the address is");
+        TestVersion(Contracts.CreateCounter(slot: 1, step: 1), "is the first one again");
         return Table.Of(
             "Four versions behind one proxy",
             rows,
-            ("this version", row => row.What),
-            ("first call", row => row.First),
-            ("second call", row => row.Second));
+            ("this version", row => row.Version),
+            ("first call", row => row.FirstAnswer),
+            ("second call", row => row.SecondAnswer));
 
-        void Use(Contract counter, string what)
+        void TestVersion(Contract counter, string description)
         {
-            var counts = new DeployedContract(counter, proxy.Address);
-            world.Alice.Call(counts, "upgrade", world.Alice.Deploy(counter));
-            rows.Add((what, Count(counts), Count(counts)));
+            var proxiedCounter = new DeployedContract(counter, proxy.Address);
+            var implementation = world.Alice.Deploy(counter);
+            world.Alice.Call(proxiedCounter, "upgrade", implementation);
+
+            var firstAnswer = CallCounter(proxiedCounter);
+            var secondAnswer = CallCounter(proxiedCounter);
+            rows.Add((description, firstAnswer, secondAnswer));
         }
 
-        string Count(DeployedContract counts)
+        string CallCounter(DeployedContract proxiedCounter)
         {
-            var receipt = world.Alice.Call(counts, "count");
-            return receipt.Output.Length == 0 ? "no answer"
-                : UInt256.Read(receipt.Output) is { BitLength: < 32 } number ? number.ToString()
-                : "an address plus 1";
+            var receipt = world.Alice.Call(proxiedCounter, "count");
+            if (receipt.Output.Length == 0) return "no answer";
+
+            var number = UInt256.Read(receipt.Output);
+            return number.BitLength < 32 ? number.ToString() : "an address plus 1";
         }
     }
 
     /// <summary>
     /// mallory copies alice's waiting request for a name, with a higher gas price.
     /// </summary>
-    public static Table FrontRunning()
+    public static Table TabulateFrontRunning()
     {
         var world = new EthereumCluster(nodes: 1);
-        EthereumAttacks.AskForGold(world, isCommitted: false);
-        var block = world[world.Nodes[0]].Tree.Head.Chain.First(block => block.Block.Transactions.Count > 1);
+        EthereumAttacks.FrontRunRegistration(world, isCommitted: false);
+
+        var block = world.FirstNode.Tree.Head.Chain.First(block => block.Block.Transactions.Count > 1);
+        IEnumerable<(Transaction Request, Receipt Receipt)> rows = block.Block.Transactions.Zip(block.Receipts);
         return Table.Of(
             "The order in the block",
-            block.Block.Transactions.Zip(block.Receipts),
-            ("who", row => world.NameOf(row.First.Sender()!.Value)),
+            rows,
+            ("who", row => world.NameOf(row.Request.RecoverSender()!.Value)),
             ("asks for", _ => "gold"),
-            ("gas price", row => $"{row.First.MaxFee / 1_000_000_000} gwei"),
-            ("gets it", row => row.Second.Succeeded));
+            ("gas price", row => $"{row.Request.MaxFee / Ether.WeiPerGwei} gwei"),
+            ("gets it", row => row.Receipt.Succeeded));
     }
 
     /// <summary>
     /// Sends a transaction, and returns its call tree with a caption that describes the outcome.
     /// </summary>
-    private static CallTree Told(EthereumCluster world, Transaction transaction, Func<string> then)
+    private static CallTree SendAndTrace(EthereumCluster world, Transaction transaction, Func<string> describeOutcome)
     {
-        var tree = world.Calls(transaction);
+        var tree = world.TraceCalls(transaction);
         world.Send(transaction);
-        tree.Caption = then();
+        tree.Caption = describeOutcome();
         return tree;
     }
 }

@@ -10,7 +10,7 @@ public static class EthereumPictures
     /// is sent.
     /// </summary>
     /// <inheritdoc cref="Wallet.Call"/>
-    public static Replay Step(
+    public static Replay StepThrough(
         this EthereumCluster world,
         DeployedContract contract,
         string function,
@@ -19,24 +19,26 @@ public static class EthereumPictures
         UInt256 pay = default,
         ulong gasLimit = Wallet.DefaultGas)
     {
-        var steps = new StepRecorder(world);
+        var recorder = new StepRecorder(world);
         var call = world.Alice.Prepare(contract, function, first, second, pay: pay, gasLimit: gasLimit);
-        world.Preview(call, steps.Add, null);
-        return steps.ToReplay($"{contract.Contract.Name}.{function}");
+        world.Preview(call, onStep: recorder.RecordStep);
+        return recorder.ToReplay($"{contract.Contract.Name}.{function}");
     }
 
     /// <summary>Plots a big miner's advantage against the network's delay.</summary>
     /// <param name="delays">The delays, in seconds.</param>
-    public static Figure MinerAdvantage(params IReadOnlyList<double> delays)
+    public static Figure PlotMinerAdvantage(params IReadOnlyList<double> delays)
     {
-        var runs = delays.Select(delay => UncleRewards.Run(delay, 20_000)).ToList();
+        var runs = delays.Select(delay => UncleRewards.Run(delay, blocks: 20_000)).ToList();
         var figure = new Figure("Paying uncles shrinks a 30 % miner's advantage")
             .XAxis("network delay", "s")
             .YAxis("extra reward per hash", "%")
             .Line(delays, runs.Select(run => 100 * run.Advantage), "only the chain is paid")
             .Line(delays, runs.Select(run => 100 * run.AdvantageWithUncles), "uncles are paid, too");
-        return delays.ToList().IndexOf(6) is >= 0 and var place
-            ? figure.Note(6, 100 * runs[place].Advantage, "6 s, without uncles")
-            : figure;
+
+        const double NotedDelay = 6;
+        var index = delays.ToList().IndexOf(NotedDelay);
+        if (index < 0) return figure;
+        return figure.Note(NotedDelay, 100 * runs[index].Advantage, "6 s, without uncles");
     }
 }

@@ -9,15 +9,22 @@ namespace Workbook.Ethereum;
 /// <summary>Lecture 21's stage: four nodes run the same bank, and one of them attacks it.</summary>
 public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules>(EthereumRules.Table)
 {
-    internal const string Alice = "alice", Mallory = "mallory", ZeroFirst = "ZeroBeforePaying";
+    internal const string Alice = "alice";
+    internal const string Mallory = "mallory";
+
+    /// <summary>The bank's own rule: it sets a balance to 0 before it pays.</summary>
+    internal const string ZeroBeforePaying = "ZeroBeforePaying";
 
     /// <summary>High enough, in wei, that a fee shows in a balance with two decimals.</summary>
     internal const ulong GasPrice = 1_000_000_000_000;
 
-    internal static readonly Address Bank = new(101), Thief = new(102), Loop = new(103);
+    // The addresses of the three contracts.
+    internal static readonly Address Bank = new(101);
+    internal static readonly Address Thief = new(102);
+    internal static readonly Address Loop = new(103);
 
-    private readonly List<UInt256> _forged = [];
-    private EthereumCaptions _explanation = null!;
+    private readonly List<UInt256> _forgedHashes = [];
+    private EthereumCaptions _captions = null!;
     private EthereumStagePicture _picture = null!;
     private bool _hasPaidForFailure;
 
@@ -31,9 +38,9 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
 
     protected internal override IEnumerable<StageScenario> Scenarios => EthereumStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
 
-    protected internal override StageView Picture => _picture.Current(Broken);
+    protected internal override StageView Picture => _picture.GetPicture(Broken);
 
     protected internal override string VisibleMachines => "alice mallory m1 m2";
 
@@ -46,16 +53,20 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
     [
         .. Only(nameof(EthereumRules.ChargeGas), nameof(EthereumRules.CheckStateRoot)),
-        (ZeroFirst, "a thief withdraws the same deposit again and again"),
+        (ZeroBeforePaying, "a thief withdraws the same deposit again and again"),
     ];
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Button(Alice, "deposit 3", node => Call(node, Bank, Contracts.Bank.Input("deposit"), ether: 3)),
-        Button(Alice, "withdraw", node => Call(node, Bank, Contracts.Bank.Input("withdraw"))),
-        Button(Mallory, "loop forever", node => Call(node, Loop, Contracts.Loop.Input("run"), gas: 30_000)),
-        Button(Mallory, "rob bank", node => Call(node, Thief, Contracts.Thief.Input("attack", Bank), ether: 1)),
-        Button(Mallory, "forge block", Forge), Button("m1", "mine", Mine), Button("m2", "mine", Mine),
+        CreateButton(Alice, DepositCall,
+            node => SubmitCall(node, Bank, Contracts.Bank.EncodeCall("deposit"), ether: 3)),
+        CreateButton(Alice, WithdrawCall, node => SubmitCall(node, Bank, Contracts.Bank.EncodeCall("withdraw"))),
+        CreateButton(Mallory, LoopCall, node => SubmitCall(node, Loop, Contracts.Loop.EncodeCall("run"), gas: 30_000)),
+        CreateButton(Mallory, RobberyCall,
+            node => SubmitCall(node, Thief, Contracts.Thief.EncodeCall("attack", Bank), ether: 1)),
+        CreateButton(Mallory, "forge block", ForgeBlock),
+        CreateButton("m1", "mine", MineBlock),
+        CreateButton("m2", "mine", MineBlock),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -71,7 +82,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
                 1000ms m1 mine — Watch her balance.
                 """,
         },
-        new("freeze a miner with a single call", () => Broken?.Property == Ends)
+        new("freeze a miner with a single call", () => Broken?.Property == Termination)
         {
             Hint = "A miner must run each call to its end before it can finish its block.",
             Lesson = "No node can tell in general whether a program will end. So each step costs gas, "
@@ -81,11 +92,11 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
                 1ms mallory loop forever — Call a program that never ends.
                 1000ms m1 mine — A miner must run the call to make its block.
                 """,
-            Stopped = record => HasRun(record, Loop)
+            Stopped = record => HasRunContract(record, Loop)
                 ? "Each step costs gas, and mallory has paid for 30,000 gas. When that was used up, her loop stopped."
                 : null,
         },
-        new("make an honest node accept a forged block", () => Broken?.Property == TrueState)
+        new("make an honest node accept a forged block", () => Broken?.Property == ValidStateRoot)
         {
             Hint = "Who writes the result into a block, and who checks it?",
             Lesson = "Mining decides only the order of calls, not their results. "
@@ -95,7 +106,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
                 ? "A node never believes a miner. It runs the block itself, and compares the state hashes."
                 : null,
         },
-        new("undo a deposit that alice has seen in a block", () => _explanation.HasUndoneDeposit)
+        new("undo a deposit that alice has seen in a block", () => _captions.HasUndoneDeposit)
         {
             Hint = "The bank's storage is only the result of a chain. Does every miner have to know of the deposit?",
             Lesson = "A longer branch lacks the deposit, so the nodes go back and run that branch instead. The call "
@@ -113,30 +124,38 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
     ];
 
     internal override string NameInAtlas(string rule) =>
-        base.NameInAtlas(rule == ZeroFirst ? "balance to 0 before the call" : rule);
+        base.NameInAtlas(rule == ZeroBeforePaying ? "balance to 0 before the call" : rule);
 
     /// <summary>The contracts exist from the start, and only the reader finds blocks.</summary>
     protected override EthereumCluster Boot(Schedule schedule, EthereumRules rules)
     {
         var never = TimeSpan.FromDays(30_000);
         var network = new NetworkOptions { Delay = Delay.Constant(0.3.Seconds()) };
-        var world = new EthereumCluster([Alice, Mallory, "m1", "m2"], never, schedule, rules, network, prepare: first =>
-        {
-            foreach (var person in first.Accounts.ToList()) first.With(person, 10.Ethers());
-            first.With(Bank, 0, code: (Without == ZeroFirst ? Contracts.Bank : Contracts.SafeBank).Code)
-                .With(Thief, 0, code: Contracts.Thief.Code)
-                .With(Loop, 0, code: Contracts.Loop.Code);
-        });
-        _explanation = new(world, Without);
-        _picture = new(world, rules, paysFirst: Without == ZeroFirst);
-        world.Alice.GasPrice = world.Mallory.GasPrice = GasPrice;
-        world.RunFor(1.Seconds()).Run.Always(() => world.Nodes.Select(Harm).OfType<Violation>().FirstOrDefault());
+        var world = new EthereumCluster(
+            [Alice, Mallory, "m1", "m2"], interval: never, schedule, rules, network, prepare: PrepareGenesis);
+        _captions = new(world, Without);
+        _picture = new(world, rules, paysFirst: Without == ZeroBeforePaying);
+
+        world.Alice.GasPrice = GasPrice;
+        world.Mallory.GasPrice = GasPrice;
+        world.RunFor(1.Seconds());
+        world.Run.Always(() => world.Nodes.Select(FindViolation).FirstOrDefault(violation => violation is not null));
         return world;
+    }
+
+    private void PrepareGenesis(WorldState genesis)
+    {
+        foreach (var person in genesis.Accounts.ToList()) genesis.SetAccount(person, 10.Ethers());
+
+        var bank = Without == ZeroBeforePaying ? Contracts.Bank : Contracts.SafeBank;
+        genesis.SetAccount(Bank, balance: 0, code: bank.Code);
+        genesis.SetAccount(Thief, balance: 0, code: Contracts.Thief.Code);
+        genesis.SetAccount(Loop, balance: 0, code: Contracts.Loop.Code);
     }
 
     protected internal override string NameOfRule(string rule) => rule switch
     {
-        ZeroFirst => "The bank sets the balance to 0 before it pays",
+        ZeroBeforePaying => "The bank sets the balance to 0 before it pays",
         nameof(EthereumRules.ChargeGas) => "Each step of a program costs gas",
         _ => "Nodes check the miner's result",
     };
@@ -148,9 +167,10 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
     {
         var node = (EthereumNode)process;
         var head = node.Tree.Head;
-        var emphasis = head.Chain.Any(block => _forged.Contains(block.Block.Hash)) ? Emphasis.Alarm : Emphasis.None;
-        var waiting = Waiting(node).Select(call => new Chip(NameOf(call), IsTentative: true));
-        return new MachineAppearance($"block\u00a0{head.Number}", emphasis).With("", waiting);
+        var hasForgedBlock = head.Chain.Any(block => _forgedHashes.Contains(block.Block.Hash));
+        var emphasis = hasForgedBlock ? Emphasis.Alarm : Emphasis.None;
+        var pendingChips = PendingCallsOf(node).Select(call => new Chip(NameOf(call), IsTentative: true));
+        return new MachineAppearance($"block\u00a0{head.Number}", emphasis).With("", pendingChips);
     }
 
     /// <summary>The simulator halts a node in an endless loop. A real one runs on.</summary>
@@ -160,74 +180,79 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
     protected internal override string? Label(Message message) => message switch
     {
         NewTransactions calls => NameOf(calls.Transactions[^1]),
-        NewBlock found => $"block {found.Block.Header.Number}",
+        NewBlock newBlock => $"block {newBlock.Block.Header.Number}",
         _ => "",
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
-        return _explanation.Explain(record);
+        _picture.ObserveEvent(record);
+        return _captions.Explain(record);
     }
 
     internal static int HueOf(string person) => person == Alice ? 0 : 2;
 
     /// <summary>The sum of the balances in the bank's storage, in wei.</summary>
-    internal static UInt256 Debt(WorldState state) =>
+    internal static UInt256 BankDebtOf(WorldState state) =>
         state.StorageOf(Bank).Values.Aggregate(default(UInt256), (sum, balance) => sum + balance);
 
-    internal static IEnumerable<Transaction> Waiting(EthereumNode node) =>
+    internal static IEnumerable<Transaction> PendingCallsOf(EthereumNode node) =>
         node.Pool.Where(call => node.Tree.ReceiptOf(call.Hash) is null);
 
-    private ClientOperation Button(string node, string name, Func<EthereumNode, string?> act) =>
+    private ClientOperation CreateButton(string node, string name, Func<EthereumNode, string?> act) =>
         Button<EthereumNode>(node, name, act);
 
-    private string? Call(EthereumNode node, Address contract, byte[] input, int ether = 0, ulong gas = 300_000)
+    private string? SubmitCall(EthereumNode node, Address contract, byte[] input, int ether = 0, ulong gas = 300_000)
     {
         var wallet = node.Self.Name == Alice ? Cluster.Alice : Cluster.Mallory;
 
         // Calls run in their sender's order, so a lost one would block all later ones.
-        if (Waiting(node).FirstOrDefault(waiting => waiting.Sender() == wallet.Address) is { } earlier)
+        var pendingCall = PendingCallsOf(node).FirstOrDefault(call => call.RecoverSender() == wallet.Address);
+        if (pendingCall is not null)
         {
-            foreach (var other in Cluster.Nodes.Except([node.Self]))
-                node.OwnHost.Send(other, new NewTransactions([earlier]));
-            return $"{node.Self}'s call “{NameOf(earlier)}” must be mined first, so she sends that one again.";
+            foreach (var peer in Cluster.Nodes.Except([node.Self]))
+                node.OwnHost.Send(peer, new NewTransactions([pendingCall]));
+            return $"{node.Self}'s call “{NameOf(pendingCall)}” must be mined first, so she sends that one again.";
         }
 
         var call = wallet.Sign(contract, input, ether.Ethers(), node, gas);
-        return node.Submit(call) is null ? null : $"{node.Self} can't afford this call and its fee.";
+        var refusal = node.Submit(call);
+        return refusal is null ? null : $"{node.Self} can't afford this call and its fee.";
     }
 
-    private string Mine(EthereumNode miner)
+    private string MineBlock(EthereumNode miner)
     {
         miner.FindBlock();
         _hasPaidForFailure |= miner.Tree.Head.Receipts.Any(receipt => receipt is { Succeeded: false, GasUsed: > 0 });
-        return _explanation.Mined(miner);
+        return _captions.DescribeMinedBlock(miner);
     }
 
-    private string Forge(EthereumNode node)
+    private string ForgeBlock(EthereumNode node)
     {
         var account = Cluster.Mallory.Address;
         node.FindBlock(state => state.SetBalance(account, state.BalanceOf(account) + 100.Ethers()));
-        _forged.Add(node.Tree.Head.Block.Hash);
+        _forgedHashes.Add(node.Tree.Head.Block.Hash);
         return $"mallory mines block {node.Height}, and claims that it leaves her with 100 ether more.";
     }
 
-    private bool HasRun(TraceRecord record, Address contract) => record.Kind == TraceKind.State
+    private bool HasRunContract(TraceRecord record, Address contract) => record.Kind == TraceKind.State
         && Cluster[record.Node].Tree.Head.Block.Transactions.Any(call => call.To == contract);
 
-    private Violation? Harm(NodeId name)
+    private Violation? FindViolation(NodeId name)
     {
         if (Run[name].Halted is not null)
-            return new(Ends, $"{name} is stuck in the loop forever. Every miner that picks up this call will be, too.");
+            return new(
+                Termination, $"{name} is stuck in the loop forever. Every miner that picks up this call will be, too.");
         if (name.Name == Mallory || Run[name].Process is not EthereumNode node) return null;
-        if (_forged.Exists(block => node.Tree.Find(block) is not null))
-            return new(TrueState, $"{name} has accepted a forged block, which claims that mallory is rich.");
-        var (cash, owed) = (node.State.BalanceOf(Bank), Debt(node.State));
+        if (_forgedHashes.Exists(block => node.Tree.Find(block) is not null))
+            return new(ValidStateRoot, $"{name} has accepted a forged block, which claims that mallory is rich.");
+
+        var cash = node.State.BalanceOf(Bank);
+        var debt = BankDebtOf(node.State);
+        if (cash >= debt) return null;
 
         // A violation ends the run, so it waits until the other nodes have run the block, too.
-        return cash < owed && !Run.UnderWay().Exists(delivery => delivery.Message is NewBlock)
-            ? new(Solvent, $"The bank owes alice {Amount(owed)} ether, but has {Amount(cash)}.")
-            : null;
+        if (Run.UnderWay().Exists(delivery => delivery.Message is NewBlock)) return null;
+        return new(Solvency, $"The bank owes alice {FormatEther(debt)} ether, but has {FormatEther(cash)}.");
     }
 }

@@ -1,4 +1,3 @@
-using System.Numerics;
 using Workbook.Draw;
 using Workbook.Sim;
 using static Workbook.Ethereum.EthereumProperties;
@@ -13,130 +12,172 @@ namespace Workbook.Ethereum;
 /// </summary>
 internal sealed class EthereumStagePicture
 {
-    private static readonly TextView Deposit = new("**deposit** adds to the caller’s balance.", TextStyle.Note);
+    private static readonly TextView DepositText = new("**deposit** adds to the caller’s balance.", TextStyle.Note);
 
-    private readonly TextView _program;
+    private readonly TextView _withdrawText;
     private readonly EthereumCluster _world;
     private readonly EthereumRules _rules;
 
     /// <summary>Each node's newest block. It stays here while the node is down.</summary>
-    private readonly Dictionary<NodeId, KnownBlock> _heads;
+    private readonly Dictionary<NodeId, KnownBlock> _headByNode;
 
     /// <summary>The false state that a node has been offered since its last good block.</summary>
-    private readonly Dictionary<NodeId, BlockHeader> _offered = [];
-    private KnownBlock _shown;
+    private readonly Dictionary<NodeId, BlockHeader> _falseHeaderByNode = [];
+    private KnownBlock _displayedHead;
     private BankCalls? _calls;
-    private bool _isAbandoned;
-    private StackView? _latest;
+    private bool _isCallAbandoned;
+    private StackView? _cachedPicture;
 
     /// <param name="world">The nodes, before the first block.</param>
     /// <param name="paysFirst">Whether the bank has the reentrancy bug.</param>
     public EthereumStagePicture(EthereumCluster world, EthereumRules rules, bool paysFirst)
     {
         var steps = paysFirst ? "pays it out, and then sets it to 0" : "sets it to 0, and then pays it out";
-        _program = new($"**withdraw** reads the balance, {steps}.", TextStyle.Note);
-        (_world, _rules) = (world, rules);
-        _heads = world.Nodes.ToDictionary(node => node, node => world[node].Tree.Head);
-        _shown = _heads[Alice];
+        _withdrawText = new($"**withdraw** reads the balance, {steps}.", TextStyle.Note);
+        _world = world;
+        _rules = rules;
+        _headByNode = world.Nodes.ToDictionary(node => node, node => world[node].Tree.Head);
+        _displayedHead = _headByNode[Alice];
     }
 
     /// <summary>Notes what an event has changed.</summary>
-    public void Follow(TraceRecord record)
+    public void ObserveEvent(TraceRecord record)
     {
         if (record.Node.Name is null || _world.Run[record.Node].Process is not EthereumNode node) return;
         if (record is { Kind: TraceKind.Sent or TraceKind.Delivered, Message: NewTransactions }) return;
+
         var head = node.Tree.Head;
-        _latest = null;
-        if (_heads[node.Self].Block.Hash != head.Block.Hash) _offered.Remove(node.Self);
-        _heads[node.Self] = head;
+        _cachedPicture = null;
+        if (_headByNode[node.Self].Block.Hash != head.Block.Hash) _falseHeaderByNode.Remove(node.Self);
+        _headByNode[node.Self] = head;
         if (node.Self.Name == Mallory) return;
-        if (record is { Kind: TraceKind.Delivered, Message: NewBlock { Block: var block } }
-            && node.Tree.Find(block.Header.Parent) is not null
-            && (node.Tree.Find(block.Hash) is not { } known || RootOf(known) != block.Header.StateRoot))
-        {
-            _offered[node.Self] = block.Header;
-        }
 
-        if (head.Number > _shown.Number || head.State.BalanceOf(Bank) < Debt(head.State)) Show(head);
+        if (record is { Kind: TraceKind.Delivered, Message: NewBlock(var block) } && IsFalseBlock(block, node.Tree))
+            _falseHeaderByNode[node.Self] = block.Header;
+
+        if (head.Number > _displayedHead.Number || IsBankInsolvent(head.State)) DisplayHead(head);
     }
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public Scoreboard Score(Violation? broken)
+    /// <summary>Whether a node has rejected a block, or has accepted its false root.</summary>
+    private bool IsFalseBlock(Block block, BlockTree tree)
     {
-        if (broken?.Property == Ends) return new("Every call ends.", false, ("1", "node stuck"));
-        if (broken?.Property == TrueState) return new("Nodes accept only true results.", false, ("1", "forged block"));
-        var (owed, held) = (Debt(_shown.State), _shown.State.BalanceOf(Bank));
-        return broken is null || broken.Property == Solvent
-            ? new("The bank holds what it owes.", broken is null && held >= owed,
-                (Amount(owed), "owed"), (Amount(held), "held"))
-            : new(broken.Property.Definition, false);
+        if (tree.Find(block.Header.Parent) is null) return false;
+
+        var acceptedBlock = tree.Find(block.Hash);
+        return acceptedBlock is null || RootOf(acceptedBlock) != block.Header.StateRoot;
     }
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public StageView Current(Violation? broken) => broken is null ? _latest ??= Draw(null) : Draw(broken.Property);
+    private static bool IsBankInsolvent(WorldState state) => state.BalanceOf(Bank) < BankDebtOf(state);
 
-    private static int Coins(UInt256 wei) => (int)Math.Round((double)(BigInteger)wei / 1e18);
-
-    private static StackView Account(string owner, UInt256 wei, TileView? missing = null) => StackView.Column(
-        new CoinsView(Coins(wei)) { Room = 13, Loose = missing },
-        new TileView(Amount(wei)) { Note = owner, Hue = owner == "bank" ? Hue.Gold : HueOf(owner) });
-
-    private StackView Draw(Property? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public Scoreboard DrawScoreboard(Violation? violation)
     {
-        var states = StackView.Row(_world.Nodes.Select(node => StateOf(node, broken)));
+        if (violation?.Property == Termination) return new("Every call ends.", Holds: false, ("1", "node stuck"));
+        if (violation?.Property == ValidStateRoot)
+            return new("Nodes accept only true results.", Holds: false, ("1", "forged block"));
+        if (violation is not null && violation.Property != Solvency)
+            return new(violation.Property.Definition, Holds: false);
+
+        var debt = BankDebtOf(_displayedHead.State);
+        var cash = _displayedHead.State.BalanceOf(Bank);
+        return new(
+            "The bank holds what it owes.",
+            Holds: violation is null && cash >= debt,
+            (FormatEther(debt), "owed"),
+            (FormatEther(cash), "held"));
+    }
+
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public StageView GetPicture(Violation? violation)
+    {
+        if (violation is not null) return Draw(violation.Property);
+
+        _cachedPicture ??= Draw(brokenProperty: null);
+        return _cachedPicture;
+    }
+
+    private static int CountCoins(UInt256 wei) => (int)Math.Round(Ether.FromWei(wei));
+
+    private static StackView DrawAccount(string owner, UInt256 wei, TileView? shortfall = null) => StackView.Column(
+        new CoinsView(CountCoins(wei)) { Room = 13, Loose = shortfall },
+        new TileView(FormatEther(wei)) { Note = owner, Hue = owner == "bank" ? Hue.Gold : HueOf(owner) });
+
+    private StackView Draw(Property? brokenProperty)
+    {
+        var states = StackView.Row(_world.Nodes.Select(node => DrawState(node, brokenProperty)));
         var nodes = StackView.Row(_world.Nodes.Select(node =>
             new MachineView(node.Name) { Size = 44, IsQuiet = true, Weight = WidthOf(node) }));
-        var call = broken == Ends ? BankCalls.Endless : _calls?.Draw(_isAbandoned, _program);
-        call ??= new("The bank’s program", StackView.Column(Deposit, _program));
-        return StackView.Column(
-            states, nodes, StackView.Row(Accounts(_shown.State), call with { Weight = 1.1 }) with { Weight = 1 });
+
+        var call = brokenProperty == Termination
+            ? BankCalls.EndlessLoopPanel
+            : _calls?.Draw(_isCallAbandoned, _withdrawText);
+        call ??= new("The bank’s program", StackView.Column(DepositText, _withdrawText));
+        var panels = StackView.Row(DrawAccounts(_displayedHead.State), call with { Weight = 1.1 });
+        return StackView.Column(states, nodes, panels with { Weight = 1 });
     }
 
     /// <summary>mallory has the most buttons.</summary>
     private static double WidthOf(NodeId node) => node.Name == Mallory ? 1.4 : 1;
 
     /// <summary>Equal states have the same hash, and so the same color.</summary>
-    private StackView StateOf(NodeId node, Property? broken)
+    private StackView DrawState(NodeId node, Property? brokenProperty)
     {
-        var root = RootOf(_heads[node]);
-        var isDeceived = broken == TrueState && _offered.ContainsKey(node);
-        var own = new TileView($"state {Digits(root)}") { IsSmall = true, IsRinged = isDeceived };
-        var claim = _offered.TryGetValue(node, out var header)
-            ? own with { Text = $"{(isDeceived ? "takes" : "rejects")} {Digits(header.StateRoot)}", Hue = Hue.Bad }
+        var root = RootOf(_headByNode[node]);
+        var isDeceived = brokenProperty == ValidStateRoot && _falseHeaderByNode.ContainsKey(node);
+        var stateTile = new TileView($"state {FormatRoot(root)}")
+        {
+            Hue = root.ToBytes()[0],
+            IsSmall = true,
+            IsRinged = isDeceived,
+        };
+
+        var verdict = isDeceived ? "takes" : "rejects";
+        var claimTile = _falseHeaderByNode.TryGetValue(node, out var header)
+            ? stateTile with { Text = $"{verdict} {FormatRoot(header.StateRoot)}", Hue = Hue.Bad }
             : null;
-        own = own with { Hue = root.ToBytes()[0] };
-        return StackView.Column(own, claim) with { Wraps = true, Weight = WidthOf(node) };
+        return StackView.Column(stateTile, claimTile) with { Wraps = true, Weight = WidthOf(node) };
     }
 
     /// <summary>A node that checks its blocks has computed the hash already.</summary>
     private UInt256 RootOf(KnownBlock block) => _rules.CheckStateRoot ? block.Block.Header.StateRoot : block.State.Root;
 
-    private PanelView Accounts(WorldState state)
+    private PanelView DrawAccounts(WorldState state)
     {
-        var (held, owed) = (state.BalanceOf(Bank), Debt(state));
-        var missing = held < owed ? new TileView(Amount(owed - held), Finality.Lost) { IsRinged = true } : null;
+        var cash = state.BalanceOf(Bank);
+        var debt = BankDebtOf(state);
+        var shortfall = cash < debt ? new TileView(FormatEther(debt - cash), Finality.Lost) { IsRinged = true } : null;
         var accounts = StackView.Row(
-            Account(Alice, state.BalanceOf(_world.Alice.Address)),
-            Account("bank", held, missing),
-            Account(Mallory, state.BalanceOf(_world.Mallory.Address) + state.BalanceOf(Thief)));
-        var debt = new TileView($"The bank owes alice {Amount(owed)}")
+            DrawAccount(Alice, state.BalanceOf(_world.Alice.Address)),
+            DrawAccount("bank", cash, shortfall),
+            DrawAccount(Mallory, state.BalanceOf(_world.Mallory.Address) + state.BalanceOf(Thief)));
+        var debtTile = new TileView($"The bank owes alice {FormatEther(debt)}")
         {
             Hue = Hue.Gold,
             IsSmall = true,
-            IsRinged = held < owed,
+            IsRinged = cash < debt,
         };
-        return new("", StackView.Column(accounts with { Weight = 1 }, debt) with { Weight = 1 });
+        return new("", StackView.Column(accounts with { Weight = 1 }, debtTile) with { Weight = 1 });
     }
 
-    /// <summary>An abandoned call stays as a ghost, until a newer one runs.</summary>
-    private void Show(KnownBlock head)
+    /// <summary>An abandoned call stays in the picture until a newer one runs.</summary>
+    private void DisplayHead(KnownBlock head)
     {
-        var newest = head.Chain.FirstOrDefault(block => block.Receipts.Count > 0);
-        var mined = head.Chain.SelectMany(block => block.Block.Transactions).Select(call => call.Hash);
-        _shown = head;
-        _isAbandoned = _calls is { Block: var old } && (newest?.Number ?? 0) < old.Number
-            && old.Block.Transactions.Select(call => call.Hash).Except(mined).Any();
-        if (!_isAbandoned && newest is not null && newest.Block.Hash != _calls?.Block.Block.Hash)
-            _calls = new(newest, _rules);
+        _displayedHead = head;
+        var lastBlockWithCalls = head.Chain.FirstOrDefault(block => block.Receipts.Count > 0);
+        var lastCallHeight = lastBlockWithCalls?.Number ?? 0;
+        var drawnBlock = _calls?.Block;
+
+        _isCallAbandoned = drawnBlock is not null
+            && lastCallHeight < drawnBlock.Number
+            && HasCallOutsideChain(drawnBlock, head);
+        if (_isCallAbandoned || lastBlockWithCalls is null) return;
+
+        if (lastBlockWithCalls.Block.Hash != drawnBlock?.Block.Hash) _calls = new(lastBlockWithCalls, _rules);
+    }
+
+    private static bool HasCallOutsideChain(KnownBlock block, KnownBlock head)
+    {
+        var minedHashes = head.ChainTransactions.Select(call => call.Hash).ToHashSet();
+        return block.Block.Transactions.Any(call => !minedHashes.Contains(call.Hash));
     }
 }

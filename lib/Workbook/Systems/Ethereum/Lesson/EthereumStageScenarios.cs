@@ -6,7 +6,8 @@ namespace Workbook.Ethereum;
 /// <summary>The scenarios of an <see cref="EthereumStage"/>. A message takes 0.3 seconds.</summary>
 internal static class EthereumStageScenarios
 {
-    private const string Deposit = "1ms alice deposit 3; 600ms m1 mine", Attack = "1500ms mallory rob bank";
+    private const string DepositScript = "1ms alice deposit 3; 600ms m1 mine";
+    private const string AttackScript = "1500ms mallory rob bank";
 
     public static IReadOnlyList<StageScenario> All { get; } = [Robbery];
 
@@ -16,7 +17,7 @@ internal static class EthereumStageScenarios
             "Such a program is a **smart contract**. It lives in a blockchain, and it can own coins, called "
             + "**ether**. Each of these four nodes keeps a copy of it.")
         {
-            Script = $"seed 1; without {EthereumStage.ZeroFirst}",
+            Script = $"seed 1; without {EthereumStage.ZeroBeforePaying}",
         },
         new("Every node runs the deposit.",
             "The miner m1 puts Alice's call into a block. Every node runs that block, and gets a state with the same "
@@ -24,7 +25,7 @@ internal static class EthereumStageScenarios
         {
             Button = "Deposit 3 ether",
             Move = "alice deposit 3",
-            Script = Deposit,
+            Script = DepositScript,
             Until = 1200.Milliseconds(),
         },
         new("Mallory writes a program, too.",
@@ -33,7 +34,7 @@ internal static class EthereumStageScenarios
         {
             Button = "Send Mallory's call",
             Move = "mallory rob bank",
-            Script = Attack,
+            Script = AttackScript,
             Until = 2.Seconds(),
         },
         new("The bank pays four times.",
@@ -54,7 +55,7 @@ internal static class EthereumStageScenarios
             + "this is a new bank: nobody can change a contract that is already in the chain.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {Deposit}; {Attack}; 2100ms m2 mine",
+            Script = $"seed 1; {DepositScript}; {AttackScript}; 2100ms m2 mine",
             Since = 1400.Milliseconds(),
             Until = 2700.Milliseconds(),
         },

@@ -8,44 +8,39 @@ namespace Workbook.Ethereum;
 internal sealed class StepRecorder(EthereumCluster world)
 {
     private const int MaxSteps = 5000;
-    private const int Shown = 6;
+    private const int MaxVisibleWords = 6;
 
     private readonly List<ReplayStep> _steps = [];
     private readonly List<string> _nodes = [];
-    private readonly List<long> _gas = [];
-    private readonly Dictionary<string, Dictionary<string, string>> _storage = [];
+    private readonly List<long> _gasBeforeStep = [];
+    private readonly Dictionary<string, Dictionary<string, string>> _storageByNode = [];
 
     /// <summary>Records an instruction that is about to run.</summary>
-    public void Add(Frame frame, int depth)
+    public void RecordStep(Frame frame, int depth)
     {
         if (_steps.Count >= MaxSteps) return;
-        var (call, at) = (frame.Call, frame.ProgramCounter);
-        var contract = world.ContractAt(call.From);
-        var node = $"{world.NameOf(call.Self) ?? "new contract"}{(depth > 1 ? $" ({depth} deep)" : "")}";
+
+        var call = frame.Call;
+        var contractName = world.NameOf(call.Self) ?? "new contract";
+        var node = depth > 1 ? $"{contractName} ({depth} deep)" : contractName;
         if (!_nodes.Contains(node)) _nodes.Add(node);
-        _gas.Add(frame.Gas);
-        var opcode = Assembly.NameOf(call.Code.Padded[at]);
-        var size = call.Code.Padded[at] is >= 0x60 and < 0x80 ? call.Code.Padded[at] - 0x5f : 0;
-        var line = contract?.LineOf(at) ?? 0;
-        _steps.Add(new ReplayStep(
-            TimeSpan.Zero,
-            size == 0 ? opcode : $"{opcode} {Short(UInt256.Read(call.Code.Padded.AsSpan(at + 1, size)))}",
-            node)
+        _gasBeforeStep.Add(frame.Gas);
+
+        var opcode = Assembly.NameOf(call.Code.PaddedBytes[frame.ProgramCounter]);
+        var operand = call.Code.OperandAt(frame.ProgramCounter);
+        var instruction = operand.IsEmpty ? opcode : $"{opcode} {AbbreviateWord(UInt256.Read(operand))}";
+        var storage = TrackStorage(node, frame, opcode);
+
+        _steps.Add(new ReplayStep(TimeSpan.Zero, instruction, node)
         {
             Changes =
             [
-                new(node, "gas left", frame.Gas), new(node, "stack", ReplayView.List(
-                    frame.Stack.Take(frame.Height).Reverse().Take(Shown).Select(word => Short(word)))),
-                new(node, "memory", ReplayView.List(frame.Memory.Take(Math.Min(32 * Shown, frame.MemorySize))
-                    .Chunk(32)
-                    .Select(word => Short(UInt256.Read(word))))),
-                new(node, "storage", ReplayView.List(Stored(node, frame, opcode))),
+                new(node, "gas left", frame.Gas),
+                new(node, "stack", ReplayView.List(FormatStack(frame))),
+                new(node, "memory", ReplayView.List(FormatMemory(frame))),
+                new(node, "storage", ReplayView.List(storage)),
             ],
-            Source = contract is null ? null : new ReplaySource(contract.Name, Math.Max(1, line))
-            {
-                Excerpt =
-                    line == 0 ? "(finds the function that is called)" : contract.Source.Split('\n')[line - 1].Trim(),
-            },
+            Source = FindSourceLine(frame),
             Landmarks = opcode is "SSTORE" or "SLOAD" or "CALL" or "REVERT" ? [opcode] : [],
         });
     }
@@ -53,23 +48,65 @@ internal sealed class StepRecorder(EthereumCluster world)
     /// <summary>
     /// Builds the replay. An instruction's cost is the drop in gas until the next instruction.
     /// </summary>
-    public Replay ToReplay(string title) => new(title, _nodes, _steps.Select((step, at) =>
-        at + 1 == _steps.Count || _steps[at + 1].Node != step.Node ? step
-            : step with { Text = $"{step.Text} costs {_gas[at] - _gas[at + 1]:N0}" }));
+    public Replay ToReplay(string title) => new(title, _nodes, _steps.Select(WithCost));
+
+    private ReplayStep WithCost(ReplayStep step, int index)
+    {
+        var next = index + 1;
+        if (next == _steps.Count || _steps[next].Node != step.Node) return step;
+
+        var cost = _gasBeforeStep[index] - _gasBeforeStep[next];
+        return step with { Text = $"{step.Text} costs {cost:N0}" };
+    }
+
+    private ReplaySource? FindSourceLine(Frame frame)
+    {
+        if (world.ContractAt(frame.Call.CodeAddress) is not { } contract) return null;
+
+        var line = contract.LineOf(frame.ProgramCounter);
+        var excerpt = line == 0 ? "(finds the function that is called)" : contract.Source.Split('\n')[line - 1].Trim();
+        return new ReplaySource(contract.Name, Math.Max(1, line)) { Excerpt = excerpt };
+    }
+
+    private static IEnumerable<string> FormatStack(Frame frame)
+    {
+        var wordsFromTop = frame.Stack.Take(frame.StackHeight).Reverse();
+        return wordsFromTop.Take(MaxVisibleWords).Select(word => AbbreviateWord(word));
+    }
+
+    private static IEnumerable<string> FormatMemory(Frame frame)
+    {
+        var words = frame.Memory.Take(frame.MemorySize).Chunk(32);
+        return words.Take(MaxVisibleWords).Select(word => AbbreviateWord(UInt256.Read(word)));
+    }
 
     /// <summary>
     /// The slots that this call has written, as they will be after this instruction.
     /// </summary>
-    private IEnumerable<string> Stored(string node, Frame frame, string opcode)
+    private IEnumerable<string> TrackStorage(string node, Frame frame, string opcode)
     {
-        if (!_storage.TryGetValue(node, out var known)) _storage[node] = known = [];
-        if (opcode == "SSTORE" && frame.Height >= 2)
-            known[Short(frame.Stack[frame.Height - 1])] = Short(frame.Stack[frame.Height - 2]);
-        return known.Select(pair => $"{pair.Key}: {pair.Value}");
+        _storageByNode.TryAdd(node, []);
+        var valueBySlot = _storageByNode[node];
+        if (opcode == "SSTORE" && frame.StackHeight >= 2)
+        {
+            var slot = AbbreviateWord(frame.Stack[frame.StackHeight - 1]);
+            var value = AbbreviateWord(frame.Stack[frame.StackHeight - 2]);
+            valueBySlot[slot] = value;
+        }
+
+        return valueBySlot.Select(pair => $"{pair.Key}: {pair.Value}");
     }
 
     /// <summary>A word in a few letters: a text, a number, or the beginning of a hash.</summary>
-    private static string Short(in UInt256 word) => word.BitLength <= 32 ? word.ToString()
-        : Contract.Read(word.ToBytes()) is var text && !text.All(char.IsAsciiDigit) ? $"“{text}”"
-        : $"0x{Convert.ToHexStringLower(word.ToShortBytes().AsSpan(0, 4))}…";
+    private static string AbbreviateWord(in UInt256 word)
+    {
+        if (word.BitLength <= 32) return word.ToString();
+
+        var text = Contract.FormatWord(word.ToBytes());
+        var isNumber = text.All(char.IsAsciiDigit);
+        if (!isNumber) return $"“{text}”";
+
+        var firstDigits = Convert.ToHexStringLower(word.ToShortBytes().AsSpan(0, 4));
+        return $"0x{firstDigits}…";
+    }
 }

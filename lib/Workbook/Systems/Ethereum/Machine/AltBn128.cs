@@ -10,18 +10,18 @@ namespace Workbook.Ethereum;
 internal static class AltBn128
 {
     /// <summary>Adds two points of 64 bytes each.</summary>
-    public static byte[]? Add(byte[] input) => UnlessRefused(BN128Curve.Add, input);
+    public static byte[]? Add(byte[] input) => TryCompute(BN128Curve.Add, input);
 
     /// <summary>Multiplies a point by a number.</summary>
-    public static byte[]? Multiply(byte[] input) => UnlessRefused(BN128Curve.Mul, input);
+    public static byte[]? Multiply(byte[] input) => TryCompute(BN128Curve.Mul, input);
 
     /// <summary>
     /// Whether the product of the pairings is 1. Each pair has 192 bytes: a point of the curve, and
     /// a point over the larger field.
     /// </summary>
-    public static byte[]? Pair(byte[] input) => UnlessRefused(BN128Curve.Pairing, input);
+    public static byte[]? CheckPairing(byte[] input) => TryCompute(BN128Curve.Pairing, input);
 
-    private static byte[]? UnlessRefused(Func<byte[], byte[]> operation, byte[] input)
+    private static byte[]? TryCompute(Func<byte[], byte[]> operation, byte[] input)
     {
         try
         {

@@ -3,8 +3,7 @@ namespace Workbook.Ethereum;
 /// <summary>Instructions that read and change storage and other accounts.</summary>
 internal sealed partial class Evm
 {
-    private const int Stipend = 2300;
-    private const int LargestInitCode = 2 * LargestCode;
+    internal const int MaxInitCodeSize = 2 * MaxCodeSize;
 
     /// <summary>
     /// Pops an address. Its first use in a transaction costs 2,600 gas in total (EIP-2929).
@@ -12,121 +11,168 @@ internal sealed partial class Evm
     private Address PopAddress(Frame frame)
     {
         var address = new Address(frame.Pop());
-        if (!fork.IsFrontier && state.WarmUp(address)) frame.Pay(2500);
+        if (!fork.IsFrontier && state.WarmUp(address))
+            frame.ChargeGas(GasCosts.ColdAccountAccess - GasCosts.WarmAccess);
         return address;
     }
 
-    private void Load(Frame frame)
+    private void LoadSlot(Frame frame)
     {
         var key = frame.Pop();
-        if (!fork.IsFrontier && state.WarmUp(frame.Call.Self, key)) frame.Pay(2000);
+        if (!fork.IsFrontier && state.WarmUp(frame.Call.Self, key))
+            frame.ChargeGas(GasCosts.ColdSlotAccess - GasCosts.WarmAccess);
         frame.Push(state.Load(frame.Call.Self, key));
     }
 
-    private Ending Store(Frame frame)
+    private ExitReason StoreSlot(Frame frame)
     {
-        var (self, key, value) = (frame.Call.Self, frame.Pop(), frame.Pop());
-        if (frame.Call.IsStatic || (frame.Gas <= Stipend && !fork.IsFrontier)) return Ending.Halted;
-        var now = state.Load(self, key);
+        var self = frame.Call.Self;
+        var key = frame.Pop();
+        var newValue = frame.Pop();
+        if (frame.Call.IsStatic) return ExitReason.Halted;
+        if (!fork.IsFrontier && frame.Gas <= GasCosts.CallStipend) return ExitReason.Halted;
+
+        var currentValue = state.Load(self, key);
         if (fork.IsFrontier)
         {
-            frame.Pay(now.IsZero && !value.IsZero ? 20_000 : 5000);
+            var fillsSlot = currentValue.IsZero && !newValue.IsZero;
+            frame.ChargeGas(fillsSlot ? GasCosts.FillSlot : GasCosts.FrontierUpdateSlot);
         }
         else
         {
-            if (state.WarmUp(self, key)) frame.Pay(2100);
-            var before = state.Original(self, key);
-            frame.Pay(before != now || now == value ? 100 : before.IsZero ? 20_000 : 2900);
-            if (now != value) Refund(before, now, value);
+            if (state.WarmUp(self, key)) frame.ChargeGas(GasCosts.ColdSlotAccess);
+            var originalValue = state.OriginalValueOf(self, key);
+            var isFirstChange = originalValue == currentValue && currentValue != newValue;
+            frame.ChargeGas(isFirstChange ? CostOfFirstChange(originalValue) : GasCosts.WarmAccess);
+            if (currentValue != newValue) UpdateRefund(originalValue, currentValue, newValue);
         }
 
-        if (frame.Gas >= 0 && now != value) state.Store(self, key, value);
-        return Ending.None;
+        if (frame.Gas >= 0 && currentValue != newValue) state.Store(self, key, newValue);
+        return ExitReason.None;
     }
 
     /// <summary>
     /// Freeing a slot earns a gas refund, and filling it again cancels the refund (EIP-2200,
     /// EIP-3529).
     /// </summary>
-    private void Refund(in UInt256 before, in UInt256 now, in UInt256 value)
+    private void UpdateRefund(in UInt256 originalValue, in UInt256 currentValue, in UInt256 newValue)
     {
         var refund = 0;
-        if (!before.IsZero) refund += now.IsZero ? -4800 : value.IsZero ? 4800 : 0;
-        if (value == before) refund += before.IsZero ? 19_900 : 2800;
+        if (!originalValue.IsZero)
+        {
+            if (currentValue.IsZero) refund -= GasCosts.ClearSlotRefund;
+            else if (newValue.IsZero) refund += GasCosts.ClearSlotRefund;
+        }
+
+        // A slot that returns to its original value costs only the access.
+        if (newValue == originalValue) refund += CostOfFirstChange(originalValue) - GasCosts.WarmAccess;
         if (refund != 0) state.Refund += refund;
     }
 
-    private Ending Ask(Frame frame, Opcode opcode)
+    private static int CostOfFirstChange(in UInt256 originalValue) =>
+        originalValue.IsZero ? GasCosts.FillSlot : GasCosts.UpdateSlot;
+
+    /// <summary>
+    /// A caller keeps 1/64 of its gas, so that it can continue if the callee runs out (EIP-150).
+    /// </summary>
+    private static long ForwardableGasOf(Frame frame) => frame.Gas - (frame.Gas / 64);
+
+    private ExitReason PrepareCall(Frame frame, Opcode opcode)
     {
-        var (self, asked, address) = (frame.Call, frame.Pop(), PopAddress(frame));
+        var currentCall = frame.Call;
+        var requestedGas = frame.Pop();
+        var address = PopAddress(frame);
         var hasValue = opcode is Opcode.CALL or Opcode.CALLCODE;
         var value = hasValue ? frame.Pop() : default;
-        var (inAt, inSize, outAt, outSize) = (frame.Pop(), frame.Pop(), frame.Pop(), frame.Pop());
-        if (self.IsStatic && opcode == Opcode.CALL && !value.IsZero) return Ending.Halted;
-        if (!frame.Touch(inAt, inSize) || !frame.Touch(outAt, outSize)) return Ending.Halted;
-        if (!value.IsZero && !frame.Pay(9000 + (opcode == Opcode.CALL && !state.Exists(address) ? 25_000 : 0)))
-            return Ending.Halted;
-        if (frame.Gas < 0) return Ending.Halted;
+        var inputOffset = frame.Pop();
+        var inputSize = frame.Pop();
+        var outputOffset = frame.Pop();
+        var outputSize = frame.Pop();
 
-        // The caller keeps 1/64 of its gas, so that it can continue if the callee runs out
-        // (EIP-150).
-        var gas = Math.Min(frame.Gas - (frame.Gas / 64), asked.BitLength > 62 ? long.MaxValue : (long)asked.W0);
-        frame.Pay(gas);
-        var input = frame.Range(inAt, inSize).ToArray();
-        frame.Output = outSize.IsZero ? default : ((int)outAt.W0, (int)outSize.W0);
-        var isDelegate = opcode == Opcode.DELEGATECALL;
-        var target = isDelegate || opcode == Opcode.CALLCODE ? self.Self : address;
-        var (caller, seen) = isDelegate ? (self.Caller, self.Value) : (self.Self, value);
-        _next = new Call(caller, target, state.CodeOf(address), input, seen, gas + (value.IsZero ? 0 : Stipend))
+        if (currentCall.IsStatic && opcode == Opcode.CALL && !value.IsZero) return ExitReason.Halted;
+        if (!frame.TryExpandMemory(inputOffset, inputSize)) return ExitReason.Halted;
+        if (!frame.TryExpandMemory(outputOffset, outputSize)) return ExitReason.Halted;
+        if (!value.IsZero)
         {
-            From = address,
+            frame.ChargeGas(GasCosts.CallWithValue);
+            if (opcode == Opcode.CALL && !state.Exists(address)) frame.ChargeGas(GasCosts.NewAccount);
+        }
+
+        if (frame.Gas < 0) return ExitReason.Halted;
+
+        var isUnlimited = requestedGas.BitLength > 62;
+        var gasLimit = isUnlimited ? long.MaxValue : (long)requestedGas.W0;
+        var gas = Math.Min(ForwardableGasOf(frame), gasLimit);
+        frame.ChargeGas(gas);
+        if (!value.IsZero) gas += GasCosts.CallStipend;
+
+        var input = frame.MemoryAt(inputOffset, inputSize).ToArray();
+        frame.OutputRange = outputSize.IsZero ? default : ((int)outputOffset.W0, (int)outputSize.W0);
+
+        var isDelegate = opcode == Opcode.DELEGATECALL;
+        var target = isDelegate || opcode == Opcode.CALLCODE ? currentCall.Self : address;
+        var caller = isDelegate ? currentCall.Caller : currentCall.Self;
+        var apparentValue = isDelegate ? currentCall.Value : value;
+        _nestedCall = new Call(caller, target, state.CodeOf(address), input, apparentValue, gas)
+        {
+            CodeAddress = address,
             MovesValue = !isDelegate,
-            IsStatic = self.IsStatic || opcode == Opcode.STATICCALL,
+            IsStatic = currentCall.IsStatic || opcode == Opcode.STATICCALL,
         };
-        return Ending.Calls;
+        return ExitReason.Suspended;
     }
 
-    private Ending Create(Frame frame, Opcode opcode)
+    private ExitReason PrepareCreation(Frame frame, Opcode opcode)
     {
-        var (self, value, at, size) = (frame.Call.Self, frame.Pop(), frame.Pop(), frame.Pop());
+        var self = frame.Call.Self;
+        var value = frame.Pop();
+        var offset = frame.Pop();
+        var size = frame.Pop();
         var salt = opcode == Opcode.CREATE2 ? frame.Pop() : default;
-        if (frame.Call.IsStatic || size > LargestInitCode || !frame.Touch(at, size)) return Ending.Halted;
-        if (!frame.Pay((opcode == Opcode.CREATE2 ? 8 : 2) * Words(size))) return Ending.Halted;
-        var gas = frame.Gas - (frame.Gas / 64);
-        frame.Pay(gas);
-        frame.Output = default;
-        var code = frame.Range(at, size);
+
+        if (frame.Call.IsStatic || size > MaxInitCodeSize) return ExitReason.Halted;
+        if (!frame.TryExpandMemory(offset, size)) return ExitReason.Halted;
+        var gasPerWord = GasCosts.InitCodeWord + (opcode == Opcode.CREATE2 ? GasCosts.HashWord : 0);
+        if (!frame.ChargeGas(gasPerWord * CountWords(size))) return ExitReason.Halted;
+
+        var gas = ForwardableGasOf(frame);
+        frame.ChargeGas(gas);
+        frame.OutputRange = default;
+
+        var code = frame.MemoryAt(offset, size);
         var address = opcode == Opcode.CREATE2
             ? Address.OfCreation(self, salt, code)
             : Address.OfCreation(self, state.NonceOf(self));
-        _next = new Call(self, address, new Code(code), [], value, gas) { IsCreation = true };
-        return Ending.Calls;
+        _nestedCall = new Call(self, address, new Code(code), Input: [], value, gas) { IsCreation = true };
+        return ExitReason.Suspended;
     }
 
     /// <summary>
-    /// Sends the whole balance to an heir. The contract is deleted only if this transaction created
-    /// it (EIP-6780).
+    /// Sends the whole balance to a beneficiary. The contract is deleted only if this transaction
+    /// created it (EIP-6780).
     /// </summary>
-    private Ending Destroy(Frame frame)
+    private ExitReason SelfDestruct(Frame frame)
     {
-        var (self, heir) = (frame.Call.Self, new Address(frame.Pop()));
-        if (frame.Call.IsStatic) return Ending.Halted;
+        var self = frame.Call.Self;
+        var beneficiary = new Address(frame.Pop());
+        if (frame.Call.IsStatic) return ExitReason.Halted;
+
         var balance = state.BalanceOf(self);
         if (!fork.IsFrontier)
         {
-            if (state.WarmUp(heir)) frame.Pay(2600);
-            if (!balance.IsZero && !state.Exists(heir)) frame.Pay(25_000);
-            if (frame.Gas < 0) return Ending.Halted;
+            if (state.WarmUp(beneficiary)) frame.ChargeGas(GasCosts.ColdAccountAccess);
+            if (!balance.IsZero && !state.Exists(beneficiary)) frame.ChargeGas(GasCosts.NewAccount);
+            if (frame.Gas < 0) return ExitReason.Halted;
         }
 
-        state.Move(self, heir, balance);
-        if (fork.IsFrontier || state.IsNew(self))
+        state.Transfer(self, beneficiary, balance);
+        if (fork.IsFrontier || state.IsNewContract(self))
         {
             state.SetBalance(self, default);
-            state.Doom(self);
+            state.MarkForDeletion(self);
         }
 
-        frame.Returned = [];
-        return Ending.Stopped;
+        frame.ReturnData = [];
+        return ExitReason.Stopped;
     }
 }

@@ -37,35 +37,48 @@ public sealed record BlockContext
     /// <summary>The hash of each of the last 256 blocks.</summary>
     public Func<ulong, UInt256> HashOf { get; init; } = _ => default;
 
+    /// <summary>
+    /// The price per blob gas is eˣ, where x is the excess divided by a constant. EIP-4844 computes
+    /// it in whole numbers, from the Taylor series.
+    /// </summary>
     internal UInt256 BlobBaseFee
     {
         get
         {
-            var (quotient, sum, part) = (new UInt256(3338477), default(UInt256), new UInt256(3338477));
-            for (ulong i = 1; !part.IsZero; i++)
+            var denominator = new UInt256(3338477);
+            var sum = default(UInt256);
+            var term = denominator;
+            for (ulong i = 1; !term.IsZero; i++)
             {
-                sum += part;
-                part = part * ExcessBlobGas / (quotient * i);
+                sum += term;
+                term = term * ExcessBlobGas / (denominator * i);
             }
 
-            return sum / quotient;
+            return sum / denominator;
         }
     }
 }
 
 /// <summary>
-/// The Ethereum virtual machine. It runs a call, and all nested calls, on a state.
+/// The Ethereum virtual machine. It runs a call, and all nested calls, on a state. Each running
+/// call has a frame, and the interpreter works on the newest one. A nested call pushes a frame.
+/// When that call ends, its caller resumes with the result. A failed call is rolled back first.
 /// </summary>
 /// <param name="state">The state that it changes.</param>
 /// <param name="block">The facts about the block that programs can read.</param>
 /// <param name="fork">The rules.</param>
 internal sealed partial class Evm(WorldState state, BlockContext block, Fork fork)
 {
-    private const int DeepestCall = 1024;
-    private const int LargestCode = 24_576;
+    private const int MaxCallDepth = 1024;
+    private const int MaxCodeSize = 24_576;
+
+    /// <summary>No new contract may begin with this byte (EIP-3541).</summary>
+    private const byte ReservedCodePrefix = 0xef;
 
     private readonly List<Frame> _frames = [];
-    private Call? _next;
+
+    /// <summary>The nested call for which the newest frame has just been suspended.</summary>
+    private Call? _nestedCall;
 
     /// <summary>The sender of the transaction.</summary>
     public Address Origin { get; init; }
@@ -75,32 +88,34 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
     public IReadOnlyList<UInt256> BlobHashes { get; init; } = [];
 
     /// <summary>Called before each instruction.</summary>
-    public Action<Frame, int>? Watch { get; init; }
+    public Action<Frame, int>? OnStep { get; init; }
 
-    /// <summary>Called when a call begins and when it ends, with the call's depth.</summary>
-    public Action<Call, int, CallResult?>? WatchCalls { get; init; }
+    /// <summary>
+    /// Called when a call begins (with a null result) and when it ends, with the call's depth.
+    /// </summary>
+    public Action<Call, int, CallResult?>? OnCall { get; init; }
 
     /// <summary>
     /// Whether a failed call is rolled back. Without this rule, its changes stay.
     /// </summary>
-    public bool FallsBack { get; init; } = true;
+    public bool RevertsOnFailure { get; init; } = true;
 
     /// <summary>Runs a call to its end.</summary>
     public CallResult Run(Call call)
     {
-        var result = Begin(call);
+        var result = BeginCall(call);
         while (true)
         {
             if (result is null)
             {
                 var frame = _frames[^1];
-                var ending = Watch is null ? Loop<Unwatched>(frame) : Loop<Watched>(frame);
-                result = ending == Ending.Calls ? Begin(_next!) : End(frame, ending);
+                var exitReason = OnStep is null ? RunFrame<TracingOff>(frame) : RunFrame<TracingOn>(frame);
+                result = exitReason == ExitReason.Suspended ? BeginCall(_nestedCall!) : EndCall(frame, exitReason);
             }
 
-            if (result is not { } ended) continue;
-            if (_frames.Count == 0) return ended;
-            Resume(_frames[^1], ended);
+            if (result is not { } callResult) continue;
+            if (_frames.Count == 0) return callResult;
+            ResumeCaller(_frames[^1], callResult);
             result = null;
         }
     }
@@ -108,18 +123,24 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
     /// <summary>
     /// Begins a call. Returns its result if it ends at once, or null if it has a frame to run.
     /// </summary>
-    private CallResult? Begin(Call call)
+    private CallResult? BeginCall(Call call)
     {
-        if (_frames.Count > DeepestCall || (call.MovesValue && state.BalanceOf(call.Caller) < call.Value))
-            return new(Ending.Reverted, call.Gas, []);
-        if (call.IsCreation && BeginCreation(call) is { } failure) return failure;
-        var mark = state.Mark;
-        if (call.IsCreation) state.Create(call.Self);
-        if (call.MovesValue) state.Move(call.Caller, call.Self, call.Value);
-        WatchCalls?.Invoke(call, _frames.Count, null);
-        if (!call.IsCreation && Precompiles.Find(call.From) is { } precompile)
-            return RunPrecompile(precompile, call, mark);
-        _frames.Add(new Frame(call, mark));
+        var lacksFunds = call.MovesValue && state.BalanceOf(call.Caller) < call.Value;
+        if (_frames.Count > MaxCallDepth || lacksFunds) return new(ExitReason.Reverted, call.Gas, Output: []);
+        if (call.IsCreation)
+        {
+            var failure = BeginCreation(call);
+            if (failure is not null) return failure;
+        }
+
+        var checkpoint = state.Checkpoint;
+        if (call.IsCreation) state.CreateContract(call.Self);
+        if (call.MovesValue) state.Transfer(call.Caller, call.Self, call.Value);
+        OnCall?.Invoke(call, _frames.Count, null);
+
+        if (!call.IsCreation && Precompiles.Find(call.CodeAddress) is { } precompile)
+            return RunPrecompile(precompile, call, checkpoint);
+        _frames.Add(new Frame(call, checkpoint));
         return null;
     }
 
@@ -129,55 +150,66 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
     private CallResult? BeginCreation(Call call)
     {
         var nonce = state.NonceOf(call.Caller);
-        if (nonce == ulong.MaxValue) return new(Ending.Reverted, call.Gas, []);
+        if (nonce == ulong.MaxValue) return new(ExitReason.Reverted, call.Gas, []);
         state.SetNonce(call.Caller, nonce + 1);
         state.WarmUp(call.Self);
-        var isTaken = state.NonceOf(call.Self) != 0
+
+        var isAddressTaken = state.NonceOf(call.Self) != 0
             || state.CodeOf(call.Self).Length > 0
             || state.StorageOf(call.Self).Count > 0;
-        return isTaken ? new(Ending.Halted, 0, []) : null;
+        return isAddressTaken ? CallResult.Halted : null;
     }
 
-    private CallResult RunPrecompile(Precompile precompile, Call call, int mark)
+    private CallResult RunPrecompile(Precompile precompile, Call call, int checkpoint)
     {
-        var rest = call.Gas - precompile.Price(call.Input);
-        var result = rest >= 0 && precompile.Run(call.Input) is { } output
-            ? new CallResult(Ending.Stopped, rest, output)
-            : new(Ending.Halted, 0, []);
-        if (result.Ending == Ending.Halted) state.FallBack(mark);
-        WatchCalls?.Invoke(call, _frames.Count, result);
+        var gasLeft = call.Gas - precompile.ComputeGas(call.Input);
+        var output = gasLeft >= 0 ? precompile.Run(call.Input) : null;
+        var result = output is null ? CallResult.Halted : new CallResult(ExitReason.Stopped, gasLeft, output);
+        if (result.ExitReason == ExitReason.Halted) state.RollBackTo(checkpoint);
+        OnCall?.Invoke(call, _frames.Count, result);
         return result;
     }
 
-    private CallResult End(Frame frame, Ending ending)
+    private CallResult EndCall(Frame frame, ExitReason exitReason)
     {
-        var (call, output) = (frame.Call, frame.Returned);
-        if (ending == Ending.Stopped && call.IsCreation)
+        var call = frame.Call;
+        var output = frame.ReturnData;
+        if (exitReason == ExitReason.Stopped && call.IsCreation)
         {
-            if (output.Length > LargestCode || output is [0xef, ..] || !frame.Pay(200L * output.Length))
-                ending = Ending.Halted;
-            else
+            var isValidCode = output.Length <= MaxCodeSize && output is not [ReservedCodePrefix, ..];
+            if (isValidCode && frame.ChargeGas(GasCosts.DeployedByte * output.Length))
                 state.SetCode(call.Self, new Code(output));
+            else
+                exitReason = ExitReason.Halted;
         }
 
-        if (ending != Ending.Stopped && FallsBack) state.FallBack(frame.Mark);
+        if (exitReason != ExitReason.Stopped && RevertsOnFailure) state.RollBackTo(frame.Checkpoint);
         _frames.RemoveAt(_frames.Count - 1);
-        frame.End();
-        var isMade = call.IsCreation && ending == Ending.Stopped;
-        var result = ending == Ending.Halted
-            ? new CallResult(ending, 0, [])
-            : new(ending, frame.Gas, isMade ? [] : output, isMade ? call.Self : null);
-        WatchCalls?.Invoke(call, _frames.Count, result);
+        frame.ReleaseBuffers();
+
+        var result = exitReason switch
+        {
+            ExitReason.Halted => CallResult.Halted,
+            ExitReason.Stopped when call.IsCreation => new(exitReason, frame.Gas, Output: [], Created: call.Self),
+            _ => new(exitReason, frame.Gas, output),
+        };
+        OnCall?.Invoke(call, _frames.Count, result);
         return result;
     }
 
     /// <summary>Resumes the caller with the call's status, output and remaining gas.</summary>
-    private void Resume(Frame frame, in CallResult result)
+    private void ResumeCaller(Frame frame, in CallResult result)
     {
         frame.Gas += result.Gas;
-        frame.Returned = result.Output;
-        frame.Push(result.Ending != Ending.Stopped ? default : result.Created?.Word ?? 1);
-        var (at, size) = frame.Output;
-        if (size > 0) result.Output.AsSpan(0, Math.Min(size, result.Output.Length)).CopyTo(frame.Memory.AsSpan(at));
+        frame.ReturnData = result.Output;
+
+        // The status is 0 for a failure, and otherwise 1 or the new contract's address.
+        var successStatus = result.Created?.Word ?? 1;
+        frame.Push(result.ExitReason == ExitReason.Stopped ? successStatus : UInt256.Zero);
+
+        var (offset, size) = frame.OutputRange;
+        if (size == 0) return;
+        var output = result.Output.AsSpan(0, Math.Min(size, result.Output.Length));
+        output.CopyTo(frame.Memory.AsSpan(offset));
     }
 }

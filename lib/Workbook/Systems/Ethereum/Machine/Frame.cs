@@ -14,7 +14,7 @@ namespace Workbook.Ethereum;
 internal sealed record Call(Address Caller, Address Self, Code Code, byte[] Input, UInt256 Value, long Gas)
 {
     /// <summary>The address that the code comes from. It also identifies a precompile.</summary>
-    public Address From { get; init; } = Self;
+    public Address CodeAddress { get; init; } = Self;
 
     public bool MovesValue { get; init; } = true;
 
@@ -24,14 +24,18 @@ internal sealed record Call(Address Caller, Address Self, Code Code, byte[] Inpu
 }
 
 /// <summary>The result of a call.</summary>
-/// <param name="Ending">Stopped, reverted, or halted.</param>
+/// <param name="ExitReason">Stopped, reverted, or halted.</param>
 /// <param name="Gas">The remaining gas.</param>
 /// <param name="Output">The bytes that the call returned.</param>
 /// <param name="Created">The new contract.</param>
-internal readonly record struct CallResult(Ending Ending, long Gas, byte[] Output, Address? Created = null);
+internal readonly record struct CallResult(ExitReason ExitReason, long Gas, byte[] Output, Address? Created = null)
+{
+    /// <summary>The result of an exceptional halt.</summary>
+    public static CallResult Halted => new(ExitReason.Halted, Gas: 0, Output: []);
+}
 
 /// <summary>The reason why the interpreter loop returned.</summary>
-internal enum Ending
+internal enum ExitReason
 {
     /// <summary>Execution continues. Only the machine's own methods see this value.</summary>
     None,
@@ -48,14 +52,14 @@ internal enum Ending
     Halted,
 
     /// <summary>The frame is suspended until a nested call ends.</summary>
-    Calls,
+    Suspended,
 }
 
 /// <summary>
 /// A running call, with its stack, memory and gas. The machine keeps frames in a list, because
 /// 1,024 nested C# calls could overflow a small thread's stack and kill the process.
 /// </summary>
-internal sealed class Frame(Call call, int mark)
+internal sealed class Frame(Call call, int checkpoint)
 {
     /// <summary>More memory than any block's gas could pay for.</summary>
     private const ulong MaxMemory = 1 << 30;
@@ -63,7 +67,7 @@ internal sealed class Frame(Call call, int mark)
     public Call Call => call;
 
     /// <summary>The position in the journal where this call's changes begin.</summary>
-    public int Mark => mark;
+    public int Checkpoint => checkpoint;
 
     public long Gas { get; set; } = call.Gas;
 
@@ -72,7 +76,7 @@ internal sealed class Frame(Call call, int mark)
     public UInt256[] Stack { get; } = ArrayPool<UInt256>.Shared.Rent(Fork.StackLimit);
 
     /// <summary>The number of words on the stack.</summary>
-    public int Height { get; set; }
+    public int StackHeight { get; set; }
 
     public byte[] Memory { get; private set; } = [];
 
@@ -80,55 +84,69 @@ internal sealed class Frame(Call call, int mark)
     public int MemorySize { get; private set; }
 
     /// <summary>The output of the last nested call. When this call ends, its own output.</summary>
-    public byte[] Returned { get; set; } = [];
+    public byte[] ReturnData { get; set; } = [];
 
     /// <summary>The range of memory that receives the output of the nested call.</summary>
-    public (int At, int Size) Output { get; set; }
+    public (int Offset, int Size) OutputRange { get; set; }
 
-    public UInt256 Pop() => Stack[--Height];
+    public UInt256 Pop() => Stack[--StackHeight];
 
-    public void Push(in UInt256 word) => Stack[Height++] = word;
+    public void Push(in UInt256 word) => Stack[StackHeight++] = word;
 
-    public bool Pay(long gas) => (Gas -= gas) >= 0;
+    /// <summary>Subtracts gas. If there is too little, the frame's gas becomes negative.</summary>
+    /// <returns>Whether there was enough.</returns>
+    public bool ChargeGas(long gas)
+    {
+        Gas -= gas;
+        return Gas >= 0;
+    }
 
     /// <summary>
     /// Pays to grow the memory to the end of a range, and returns false if the gas runs out. An
     /// empty range costs nothing, at any offset.
     /// </summary>
-    public bool Touch(in UInt256 at, in UInt256 size)
+    public bool TryExpandMemory(in UInt256 offset, in UInt256 size)
     {
         if (size.IsZero) return true;
-        if (at > MaxMemory || size > MaxMemory) return false;
-        var end = (long)(at.W0 + size.W0 + 31) & ~31L;
+        if (offset > MaxMemory || size > MaxMemory) return false;
+
+        var wordCount = (long)(offset.W0 + size.W0 + 31) / 32;
+        var end = 32 * wordCount;
         if (end <= MemorySize) return true;
-        if (end > (long)MaxMemory || !Pay(Price(end / 32) - Price(MemorySize / 32))) return false;
+        if (end > (long)MaxMemory) return false;
+
+        var growthCost = ComputeMemoryCost(wordCount) - ComputeMemoryCost(MemorySize / 32);
+        if (!ChargeGas(growthCost)) return false;
+
         if (end > Memory.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent((int)Math.Max(end, Math.Min(2L * MemorySize, (long)MaxMemory)));
-            Memory.AsSpan(0, MemorySize).CopyTo(larger);
-            larger.AsSpan(MemorySize).Clear();
-            GiveBack(Memory);
-            Memory = larger;
+            var doubledSize = Math.Min(2L * MemorySize, (long)MaxMemory);
+            var newMemory = ArrayPool<byte>.Shared.Rent((int)Math.Max(end, doubledSize));
+            Memory.AsSpan(0, MemorySize).CopyTo(newMemory);
+            newMemory.AsSpan(MemorySize).Clear();
+            ReturnToPool(Memory);
+            Memory = newMemory;
         }
 
         MemorySize = (int)end;
         return true;
     }
 
-    /// <summary>A range of memory that <see cref="Touch"/> has paid for.</summary>
-    public Span<byte> Range(in UInt256 at, in UInt256 size) =>
-        size.IsZero ? [] : Memory.AsSpan((int)at.W0, (int)size.W0);
+    /// <summary>A range of memory that <see cref="TryExpandMemory"/> has paid for.</summary>
+    public Span<byte> MemoryAt(in UInt256 offset, in UInt256 size) =>
+        size.IsZero ? [] : Memory.AsSpan((int)offset.W0, (int)size.W0);
 
-    public void End()
+    public void ReleaseBuffers()
     {
         ArrayPool<UInt256>.Shared.Return(Stack);
-        GiveBack(Memory);
+        ReturnToPool(Memory);
     }
 
-    private static void GiveBack(byte[] memory)
+    private static void ReturnToPool(byte[] memory)
     {
         if (memory.Length > 0) ArrayPool<byte>.Shared.Return(memory);
     }
 
-    private static long Price(long words) => (3 * words) + (words * words / 512);
+    /// <summary>The total gas for a memory of this size (yellow paper, appendix H).</summary>
+    private static long ComputeMemoryCost(long words) => (3 * words) + (words * words / 512);
 }

@@ -23,22 +23,57 @@ public enum Opcode : byte
 
 /// <summary>An instruction's stack use and minimum cost.</summary>
 /// <param name="Gas">The fixed part of its cost.</param>
-/// <param name="Takes">
+/// <param name="Pops">
 /// The number of words that it pops. An invalid instruction pops more than the stack can hold.
 /// </param>
-/// <param name="Room">
+/// <param name="MaxHeightAfterPops">
 /// The maximum stack height after the pops that leaves room for its results.
 /// </param>
 /// <param name="Family">The first of its family, or itself.</param>
 /// <param name="Number">Its place in the family: 2 for DUP2.</param>
-internal readonly record struct OpcodeRule(ushort Gas, short Takes, short Room, Opcode Family, byte Number);
+internal readonly record struct OpcodeRule(
+    ushort Gas, short Pops, short MaxHeightAfterPops, Opcode Family, byte Number);
+
+/// <summary>The gas that is charged beyond an instruction's fixed cost.</summary>
+internal static class GasCosts
+{
+    // An account or a slot is cold until its first use in a transaction (EIP-2929).
+    public const int WarmAccess = 100;
+    public const int ColdSlotAccess = 2100;
+    public const int ColdAccountAccess = 2600;
+
+    // Writes to storage.
+    public const int FillSlot = 20_000;
+    public const int UpdateSlot = 2900;
+    public const int FrontierUpdateSlot = 5000;
+    public const int ClearSlotRefund = 4800;
+
+    // A call that sends money. The callee gets the stipend as free gas.
+    public const int CallWithValue = 9000;
+    public const int CallStipend = 2300;
+    public const int NewAccount = 25_000;
+
+    // Costs per word or per byte.
+    public const int CopyWord = 3;
+    public const int HashWord = 6;
+    public const int InitCodeWord = 2;
+    public const int LogByte = 8;
+    public const int DeployedByte = 200;
+
+    // The parts of a transaction.
+    public const int ZeroDataByte = 4;
+    public const int NonZeroDataByte = 16;
+    public const int ContractCreation = 32_000;
+    public const int AccessListAddress = 2400;
+    public const long AccessListSlot = 1900;
+}
 
 /// <summary>The instructions and their costs in one fork of Ethereum.</summary>
 internal sealed class Fork
 {
     public const int StackLimit = 1024;
 
-    private static readonly (int Gas, int Takes, int Gives, Opcode[] Opcodes)[] Prices =
+    private static readonly (int Gas, int Pops, int Pushes, Opcode[] Opcodes)[] Prices =
     [
         (0, 0, 0, [Opcode.STOP]),
         (0, 2, 0, [Opcode.RETURN, Opcode.REVERT, Opcode.SSTORE]),
@@ -77,7 +112,7 @@ internal sealed class Fork
         (5000, 1, 0, [Opcode.SELFDESTRUCT]),
     ];
 
-    private static readonly Opcode[] Later =
+    private static readonly Opcode[] OpcodesAfterFrontier =
     [
         Opcode.SHL, Opcode.SHR, Opcode.SAR, Opcode.RETURNDATASIZE, Opcode.RETURNDATACOPY, Opcode.EXTCODEHASH,
         Opcode.CHAINID, Opcode.SELFBALANCE, Opcode.BASEFEE, Opcode.BLOBHASH, Opcode.BLOBBASEFEE, Opcode.TLOAD,
@@ -99,42 +134,51 @@ internal sealed class Fork
     private Fork(bool isFrontier)
     {
         IsFrontier = isFrontier;
-        Array.Fill(Rules, new OpcodeRule(0, short.MaxValue, 0, Opcode.INVALID, 0));
-        foreach (var (gas, takes, gives, opcodes) in Prices)
+        var invalidRule = new OpcodeRule(
+            Gas: 0, Pops: short.MaxValue, MaxHeightAfterPops: 0, Opcode.INVALID, Number: 0);
+        Array.Fill(Rules, invalidRule);
+        foreach (var (gas, pops, pushes, opcodes) in Prices)
         {
-            foreach (var opcode in opcodes) Add(opcode, opcode, 0, gas, takes, gives);
+            foreach (var opcode in opcodes) AddRule(opcode, family: opcode, number: 0, gas, pops, pushes);
         }
 
-        for (var number = 1; number <= 32; number++)
-            Add((Opcode)(0x5f + number), number == 1 ? Opcode.PUSH1 : Opcode.PUSH2, number, 3, 0, 1);
-        for (var number = 1; number <= 16; number++)
-        {
-            Add((Opcode)(0x7f + number), Opcode.DUP1, number, 3, number, number + 1);
-            Add((Opcode)(0x8f + number), Opcode.SWAP1, number, 3, number + 1, number + 1);
-        }
-
-        for (var topics = 0; topics <= 4; topics++)
-            Add((Opcode)(0xa0 + topics), Opcode.LOG0, topics, 375 * (topics + 1), topics + 2, 0);
+        AddFamilies();
         if (!isFrontier) return;
-        foreach (var opcode in Later) Rules[(int)opcode] = Rules[(int)Opcode.INVALID];
-        foreach (var (opcode, gas) in ((Opcode, int)[])[
-            (Opcode.SLOAD, 50),
-            (Opcode.BALANCE, 20),
-            (Opcode.SELFDESTRUCT, 0),
-        ])
-        {
-            Rules[(int)opcode] = Rules[(int)opcode] with { Gas = (ushort)gas };
-        }
+
+        foreach (var opcode in OpcodesAfterFrontier) Rules[(int)opcode] = invalidRule;
+        SetGas(Opcode.SLOAD, 50);
+        SetGas(Opcode.BALANCE, 20);
+        SetGas(Opcode.SELFDESTRUCT, 0);
     }
 
     public bool IsFrontier { get; }
 
     /// <summary>The gas per byte of an exponent.</summary>
-    public int ExponentByte => IsFrontier ? 10 : 50;
+    public int GasPerExponentByte => IsFrontier ? 10 : 50;
 
     /// <summary>The rule for each of the 256 opcodes.</summary>
     public OpcodeRule[] Rules { get; } = new OpcodeRule[256];
 
-    private void Add(Opcode opcode, Opcode family, int number, int gas, int takes, int gives) =>
-        Rules[(int)opcode] = new((ushort)gas, (short)takes, (short)(StackLimit - gives), family, (byte)number);
+    private void AddFamilies()
+    {
+        // PUSH1 is a family of its own, because the interpreter has a fast path for it.
+        AddRule(Opcode.PUSH1, Opcode.PUSH1, number: 1, gas: 3, pops: 0, pushes: 1);
+        for (byte size = 2; size <= 32; size++)
+            AddRule(Opcode.PUSH0 + size, Opcode.PUSH2, size, gas: 3, pops: 0, pushes: 1);
+
+        for (byte index = 0; index < 16; index++)
+        {
+            var number = index + 1;
+            AddRule(Opcode.DUP1 + index, Opcode.DUP1, number, gas: 3, pops: number, pushes: number + 1);
+            AddRule(Opcode.SWAP1 + index, Opcode.SWAP1, number, gas: 3, pops: number + 1, pushes: number + 1);
+        }
+
+        for (byte topics = 0; topics <= 4; topics++)
+            AddRule(Opcode.LOG0 + topics, Opcode.LOG0, topics, gas: 375 * (topics + 1), pops: topics + 2, pushes: 0);
+    }
+
+    private void SetGas(Opcode opcode, ushort gas) => Rules[(int)opcode] = Rules[(int)opcode] with { Gas = gas };
+
+    private void AddRule(Opcode opcode, Opcode family, int number, int gas, int pops, int pushes) =>
+        Rules[(int)opcode] = new((ushort)gas, (short)pops, (short)(StackLimit - pushes), family, (byte)number);
 }

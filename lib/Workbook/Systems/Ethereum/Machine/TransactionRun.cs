@@ -1,3 +1,4 @@
+using System.Numerics;
 using Workbook.Draw;
 
 namespace Workbook.Ethereum;
@@ -17,11 +18,20 @@ public sealed record Receipt(bool Succeeded, long GasUsed, IReadOnlyList<Log> Lo
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    internal Rlp ToRlp(long gasBefore) =>
-        Rlp.List(Succeeded ? 1UL : 0, (ulong)(gasBefore + GasUsed), Rlp.List([.. Logs.Select(log => log.ToRlp())]));
+    internal Rlp ToRlp(long gasBefore)
+    {
+        var status = Succeeded ? 1UL : 0;
+        var cumulativeGas = (ulong)(gasBefore + GasUsed);
+        var logs = Rlp.List([.. Logs.Select(log => log.ToRlp())]);
+        return Rlp.List(status, cumulativeGas, logs);
+    }
 
-    public override string ToString() => (Succeeded ? "done" : "failed: nothing has changed") + $", {GasUsed:N0} gas"
-        + (Created is { } created ? $", a new contract at {created}" : "");
+    public override string ToString()
+    {
+        var outcome = Succeeded ? "done" : "failed: nothing has changed";
+        var creation = Created is { } address ? $", a new contract at {address}" : "";
+        return $"{outcome}, {GasUsed:N0} gas{creation}";
+    }
 }
 
 /// <summary>Runs a block's transactions on a state, one after the other.</summary>
@@ -30,7 +40,7 @@ public sealed record Receipt(bool Succeeded, long GasUsed, IReadOnlyList<Log> Lo
 /// <param name="rules">The rules in force. The default is all of them.</param>
 public sealed class TransactionRun(WorldState state, BlockContext block, EthereumRules? rules = null)
 {
-    private const int BlobGas = 131_072;
+    private const int GasPerBlob = 131_072;
     private const int MaxBlobs = 6;
 
     /// <summary>
@@ -43,39 +53,43 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
     /// <summary>The gas that the block's transactions have used so far.</summary>
     public long GasUsed { get; private set; }
 
-    internal Action<Frame, int>? Watch { get; init; }
+    internal Action<Frame, int>? OnStep { get; init; }
 
-    internal Action<Call, int, CallResult?>? WatchCalls { get; init; }
+    internal Action<Call, int, CallResult?>? OnCall { get; init; }
 
     /// <summary>
     /// The reason why a transaction can't be in this block now, or null if it can. The check costs
     /// no gas.
     /// </summary>
-    public string? Refusal(Transaction transaction, Address sender)
+    public string? FindRefusal(Transaction transaction, Address sender)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        var (nonce, intrinsic) = (state.NonceOf(sender), IntrinsicGas(transaction));
-        var cost = ((System.Numerics.BigInteger)transaction.MaxFee * transaction.GasLimit) + transaction.Value
-            + ((System.Numerics.BigInteger)transaction.MaxFeePerBlobGas * (BlobGas * transaction.BlobHashes.Count));
-        return _rules.ChainId
-            && transaction.ChainId is { } chain
-            && chain != block.ChainId ? $"it is for chain {chain}, and this is chain {block.ChainId}"
-            : _rules.AccountNonces && transaction.Nonce != nonce
-                ? $"its nonce is {transaction.Nonce}, and the sender's next one {nonce}"
-            : nonce == ulong.MaxValue ? "the sender has no nonce left"
-            : state.CodeOf(sender).Length > 0 ? "the sender has code, and contracts sign nothing"
-            : transaction.GasLimit < (ulong)intrinsic
-                ? $"it needs {intrinsic:N0} gas before anything runs, and allows {transaction.GasLimit:N0}"
-            : transaction.GasLimit > (ulong)(block.GasLimit - GasUsed)
-                ? $"the block has only {block.GasLimit - GasUsed:N0} gas left"
-            : transaction.MaxFee < block.BaseFee
-                ? $"it pays {transaction.MaxFee} wei for a gas, and the block asks for {block.BaseFee}"
-            : transaction.Type >= 2 && transaction.MaxFee < transaction.MaxTip ? "its tip is more than it pays in all"
-            : transaction.To is null && transaction.Data.Length > 49_152
-                ? "code that makes a contract has at most 49,152 bytes"
-            : transaction.Type == 3 && BlobRefusal(transaction) is { } refusal ? refusal
-            : _rules.PayFirst && cost > state.BalanceOf(sender)
-                ? $"it may cost {cost} wei, and the sender has {state.BalanceOf(sender)}" : null;
+        var nonce = state.NonceOf(sender);
+        if (_rules.ChainId && transaction.ChainId is { } chain && chain != block.ChainId)
+            return $"it is for chain {chain}, and this is chain {block.ChainId}";
+        if (_rules.AccountNonces && transaction.Nonce != nonce)
+            return $"its nonce is {transaction.Nonce}, and the sender's next one {nonce}";
+        if (nonce == ulong.MaxValue) return "the sender has no nonce left";
+        if (state.CodeOf(sender).Length > 0) return "the sender has code, and contracts sign nothing";
+
+        var intrinsicGas = IntrinsicGasOf(transaction);
+        if (transaction.GasLimit < (ulong)intrinsicGas)
+            return $"it needs {intrinsicGas:N0} gas before anything runs, and allows {transaction.GasLimit:N0}";
+        if (transaction.GasLimit > (ulong)(block.GasLimit - GasUsed))
+            return $"the block has only {block.GasLimit - GasUsed:N0} gas left";
+        if (transaction.MaxFee < block.BaseFee)
+            return $"it pays {transaction.MaxFee} wei for a gas, and the block asks for {block.BaseFee}";
+        if (transaction.Type >= Transaction.DynamicFeeType && transaction.MaxFee < transaction.MaxTip)
+            return "its tip is more than it pays in all";
+
+        if (transaction.To is null && transaction.Data.Length > Evm.MaxInitCodeSize)
+            return "code that makes a contract has at most 49,152 bytes";
+        if (transaction.Type == Transaction.BlobType && FindBlobRefusal(transaction) is { } refusal) return refusal;
+
+        var maxCost = MaxCostOf(transaction);
+        if (_rules.PayFirst && maxCost > state.BalanceOf(sender))
+            return $"it may cost {maxCost} wei, and the sender has {state.BalanceOf(sender)}";
+        return null;
     }
 
     /// <summary>Runs a signed transaction.</summary>
@@ -84,23 +98,30 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
     public Receipt Run(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return Run(transaction, transaction.Sender()
-            ?? throw new EthereumException("Nobody takes this transaction: its signature is none."));
+        var sender = transaction.RecoverSender()
+            ?? throw new EthereumException("Nobody takes this transaction: its signature is none.");
+        return Run(transaction, sender);
     }
 
+    /// <summary>
+    /// The sender buys the whole gas limit, the call runs, and the unused gas is paid back (yellow
+    /// paper, §6). The miner gets the tip, and the base fee is burned (EIP-1559). Refunds for freed
+    /// storage may cover a fifth of the gas (EIP-3529).
+    /// </summary>
     internal Receipt Run(Transaction transaction, Address sender)
     {
-        if (Refusal(transaction, sender) is { } refusal)
+        if (FindRefusal(transaction, sender) is { } refusal)
             throw new EthereumException($"Nobody takes this transaction: {refusal}.");
+
         var tip = transaction.MaxFee - block.BaseFee;
-        if (transaction.Type >= 2 && transaction.MaxTip < tip) tip = transaction.MaxTip;
+        if (transaction.Type >= Transaction.DynamicFeeType && transaction.MaxTip < tip) tip = transaction.MaxTip;
         var price = block.BaseFee + tip;
-        var isFree = !_rules.PayFirst || !_rules.ChargeGas;
-        if (!isFree)
+
+        var paysAfterwards = !_rules.PayFirst || !_rules.ChargeGas;
+        if (!paysAfterwards)
         {
-            Take(
-                sender,
-                (price * transaction.GasLimit) + (block.BlobBaseFee * (ulong)(BlobGas * transaction.BlobHashes.Count)));
+            var blobFee = block.BlobBaseFee * (ulong)BlobGasOf(transaction);
+            Debit(sender, (price * transaction.GasLimit) + blobFee);
         }
 
         var evm = new Evm(state, block, Fork.Cancun)
@@ -108,55 +129,80 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
             Origin = sender,
             GasPrice = price,
             BlobHashes = transaction.BlobHashes,
-            Watch = Watch,
-            WatchCalls = WatchCalls,
-            FallsBack = _rules.RevertOnFailure,
+            OnStep = OnStep,
+            OnCall = OnCall,
+            RevertsOnFailure = _rules.RevertOnFailure,
         };
-        var result = evm.Run(Prepare(transaction, sender));
-        var (succeeded, used) =
-            (result.Ending == Ending.Stopped, _rules.ChargeGas ? (long)transaction.GasLimit - result.Gas : 0);
-        if (!_rules.ChargeGas && result is { Ending: Ending.Halted, Gas: 0 }) throw new EndlessProgramException();
-        if (succeeded) used -= Math.Min(used / 5, state.Refund);
-        GasUsed += used;
-        if (isFree)
+
+        var call = PrepareCall(transaction, sender);
+        var result = evm.Run(call);
+        var succeeded = result.ExitReason == ExitReason.Stopped;
+        var gasUsed = _rules.ChargeGas ? (long)transaction.GasLimit - result.Gas : 0;
+        if (!_rules.ChargeGas && result is { ExitReason: ExitReason.Halted, Gas: 0 })
+            throw new EndlessProgramException();
+        if (succeeded) gasUsed -= Math.Min(gasUsed / 5, state.Refund);
+        GasUsed += gasUsed;
+
+        if (paysAfterwards)
         {
-            var owed = price * (ulong)used;
-            Take(sender, owed < state.BalanceOf(sender) ? owed : state.BalanceOf(sender));
+            var fee = price * (ulong)gasUsed;
+            Debit(sender, fee < state.BalanceOf(sender) ? fee : state.BalanceOf(sender));
         }
         else
         {
-            state.SetBalance(sender, state.BalanceOf(sender) + (price * (transaction.GasLimit - (ulong)used)));
+            var unusedGas = transaction.GasLimit - (ulong)gasUsed;
+            state.SetBalance(sender, state.BalanceOf(sender) + (price * unusedGas));
         }
 
-        state.SetBalance(block.Coinbase, state.BalanceOf(block.Coinbase) + (tip * (ulong)used));
-        var receipt = new Receipt(succeeded, used, succeeded ? [.. state.Logs] : [], result.Output, result.Created);
+        state.SetBalance(block.Coinbase, state.BalanceOf(block.Coinbase) + (tip * (ulong)gasUsed));
+        var receipt = new Receipt(succeeded, gasUsed, succeeded ? [.. state.Logs] : [], result.Output, result.Created);
         state.EndTransaction();
         return receipt;
     }
 
-    private void Take(Address from, in UInt256 amount) => state.SetBalance(from, state.BalanceOf(from) - amount);
+    private void Debit(Address from, in UInt256 amount) => state.SetBalance(from, state.BalanceOf(from) - amount);
 
-    private static long IntrinsicGas(Transaction transaction)
+    private static int BlobGasOf(Transaction transaction) => GasPerBlob * transaction.BlobHashes.Count;
+
+    /// <summary>The most that a transaction can cost, in wei. It may not fit in a word.</summary>
+    private static BigInteger MaxCostOf(Transaction transaction)
     {
-        var zeros = transaction.Data.Count(value => value == 0);
-        var creation = transaction.To is null ? 32_000 + (2 * ((transaction.Data.Length + 31) / 32)) : 0;
-        return 21_000 + (4 * zeros) + (16 * (transaction.Data.Length - zeros)) + creation
-            + (2400 * transaction.AccessList.Count) + (1900L * transaction.AccessList.Sum(entry => entry.Slots.Count));
+        var maxGasFee = (BigInteger)transaction.MaxFee * transaction.GasLimit;
+        var maxBlobFee = (BigInteger)transaction.MaxFeePerBlobGas * BlobGasOf(transaction);
+        return maxGasFee + transaction.Value + maxBlobFee;
     }
 
-    private string? BlobRefusal(Transaction transaction) =>
-        transaction.BlobHashes.Count is 0
-            or > MaxBlobs ? $"it has {transaction.BlobHashes.Count} blobs, and not 1 to {MaxBlobs}"
-        : transaction.BlobHashes.Any(hash => hash >> 248 != 1) ? "a blob's hash begins with 01"
-        : transaction.To is null ? "a transaction with blobs makes no contract"
-        : transaction.MaxFeePerBlobGas < block.BlobBaseFee ? "it pays too little for its blobs" : null;
+    /// <summary>The gas that a transaction costs before any code runs.</summary>
+    private static long IntrinsicGasOf(Transaction transaction)
+    {
+        var zeroBytes = transaction.Data.Count(value => value == 0);
+        var nonZeroBytes = transaction.Data.Length - zeroBytes;
+        var dataGas = (GasCosts.ZeroDataByte * zeroBytes) + (GasCosts.NonZeroDataByte * nonZeroBytes);
+
+        var dataWords = (transaction.Data.Length + 31) / 32;
+        var creationGas = transaction.To is null ? GasCosts.ContractCreation + (GasCosts.InitCodeWord * dataWords) : 0;
+
+        var addressGas = GasCosts.AccessListAddress * transaction.AccessList.Count;
+        var slotGas = GasCosts.AccessListSlot * transaction.AccessList.Sum(entry => entry.Slots.Count);
+        return Transaction.BaseGas + dataGas + creationGas + addressGas + slotGas;
+    }
+
+    private string? FindBlobRefusal(Transaction transaction)
+    {
+        if (transaction.BlobHashes.Count is 0 or > MaxBlobs)
+            return $"it has {transaction.BlobHashes.Count} blobs, and not 1 to {MaxBlobs}";
+        if (transaction.BlobHashes.Any(hash => hash.ToBytes()[0] != 1)) return "a blob's hash begins with 01";
+        if (transaction.To is null) return "a transaction with blobs makes no contract";
+        if (transaction.MaxFeePerBlobGas < block.BlobBaseFee) return "it pays too little for its blobs";
+        return null;
+    }
 
     /// <summary>
     /// Builds the transaction's call, and marks its declared accounts and slots as warm.
     /// </summary>
-    private Call Prepare(Transaction transaction, Address sender)
+    private Call PrepareCall(Transaction transaction, Address sender)
     {
-        var gas = _rules.ChargeGas ? (long)transaction.GasLimit - IntrinsicGas(transaction) : EndlessGas;
+        var gas = _rules.ChargeGas ? (long)transaction.GasLimit - IntrinsicGasOf(transaction) : EndlessGas;
         foreach (var number in Enumerable.Range(1, Precompiles.Count)) state.WarmUp(new Address(number));
         state.WarmUp(sender);
         state.WarmUp(block.Coinbase);
@@ -169,8 +215,8 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
         if (transaction.To is not { } to)
         {
             // The machine itself increments the creator's nonce.
-            var created = Address.OfCreation(sender, state.NonceOf(sender));
-            return new Call(sender, created, new Code(transaction.Data), [], transaction.Value, gas)
+            var contractAddress = Address.OfCreation(sender, state.NonceOf(sender));
+            return new Call(sender, contractAddress, new Code(transaction.Data), [], transaction.Value, gas)
             {
                 IsCreation = true,
             };

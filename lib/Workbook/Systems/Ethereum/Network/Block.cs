@@ -35,6 +35,9 @@ public sealed record BlockHeader(UInt256 Parent, ulong Number)
     /// <summary>The number that the miner varied until the hash was low enough.</summary>
     public ulong Nonce { get; init; }
 
+    /// <summary>Creates a header that has no place in a chain yet.</summary>
+    internal static BlockHeader CreateBlank() => new(Parent: default, Number: 0);
+
     internal UInt256 Hash => Keccak256.Hash(ToRlp().ToBytes());
 
     internal Rlp ToRlp() => Rlp.List(
@@ -67,10 +70,15 @@ public sealed class Block
     /// One hash in 64 is low enough, so the proof of work is real but cheap. The mining time is
     /// drawn at random.
     /// </summary>
-    private const int Zeros = 6;
+    private const int LeadingZeroBits = 6;
 
-    internal Block(BlockHeader header, IReadOnlyList<Transaction> transactions, IReadOnlyList<BlockHeader> uncles) =>
-        (Header, Hash, Transactions, Uncles) = (header, header.Hash, transactions, uncles);
+    internal Block(BlockHeader header, IReadOnlyList<Transaction> transactions, IReadOnlyList<BlockHeader> uncles)
+    {
+        Header = header;
+        Hash = header.Hash;
+        Transactions = transactions;
+        Uncles = uncles;
+    }
 
     /// <summary>The header, which the block's hash covers.</summary>
     public BlockHeader Header { get; }
@@ -85,10 +93,12 @@ public sealed class Block
     public IReadOnlyList<BlockHeader> Uncles { get; }
 
     /// <summary>The block's bytes, as a node stores them on disk.</summary>
-    internal byte[] ToBytes() => Rlp.List(
-        Header.ToRlp(),
-        Rlp.List([.. Transactions.Select(transaction => (Rlp)transaction.ToBytes())]),
-        Rlp.List([.. Uncles.Select(uncle => uncle.ToRlp())])).ToBytes();
+    internal byte[] ToBytes()
+    {
+        var transactions = Rlp.List([.. Transactions.Select(transaction => (Rlp)transaction.ToBytes())]);
+        var uncles = Rlp.List([.. Uncles.Select(uncle => uncle.ToRlp())]);
+        return Rlp.List(Header.ToRlp(), transactions, uncles).ToBytes();
+    }
 
     internal static Block Parse(ReadOnlySpan<byte> bytes)
     {
@@ -100,23 +110,28 @@ public sealed class Block
     }
 
     /// <summary>Whether the proof of work is valid.</summary>
-    internal bool IsFound => IsLow(Hash);
+    internal bool HasProofOfWork => MeetsTarget(Hash);
 
-    internal static bool IsLow(in UInt256 hash) => (hash >> (256 - Zeros)).IsZero;
+    internal static bool MeetsTarget(in UInt256 hash) => (hash >> (256 - LeadingZeroBits)).IsZero;
 
     /// <summary>Tries nonces until the hash is low enough.</summary>
-    internal static Block Find(
+    internal static Block Mine(
         BlockHeader header, IReadOnlyList<Transaction> transactions, IReadOnlyList<BlockHeader> uncles)
     {
         while (true)
         {
             var block = new Block(header, transactions, uncles);
-            if (block.IsFound) return block;
+            if (block.HasProofOfWork) return block;
             header = header with { Nonce = header.Nonce + 1 };
         }
     }
 
     /// <summary>The root of a trie that maps each index of a list to its item.</summary>
-    internal static UInt256 RootOf(IEnumerable<byte[]> items) =>
-        new MerkleTrie(items.Select((item, at) => (((Rlp)(ulong)at).ToBytes(), item))).Root;
+    internal static UInt256 RootOf(IEnumerable<byte[]> items)
+    {
+        var entries = items.Select((item, index) => (EncodeIndex((ulong)index), item));
+        return new MerkleTrie(entries).Root;
+
+        static byte[] EncodeIndex(Rlp index) => index.ToBytes();
+    }
 }

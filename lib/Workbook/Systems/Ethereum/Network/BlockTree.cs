@@ -9,7 +9,11 @@ internal sealed record KnownBlock(Block Block, KnownBlock? Parent, WorldState St
     public bool IsForged { get; init; }
 
     /// <summary>Whether another block is this block or one of its ancestors.</summary>
-    public bool Has(KnownBlock other) => Chain.SkipWhile(block => block.Number > other.Number).First() == other;
+    public bool HasInChain(KnownBlock other) =>
+        Chain.SkipWhile(block => block.Number > other.Number).First() == other;
+
+    /// <summary>The transactions of this block and of all blocks before it.</summary>
+    internal IEnumerable<Transaction> ChainTransactions => Chain.SelectMany(block => block.Block.Transactions);
 
     /// <summary>This block and those before it, the newest first.</summary>
     public IEnumerable<KnownBlock> Chain
@@ -28,26 +32,30 @@ internal sealed record KnownBlock(Block Block, KnownBlock? Parent, WorldState St
 internal sealed class BlockTree
 {
     private const int MaxUncles = 2;
-    private const int OldestUncle = 6;
+    private const int MaxUncleAge = 6;
 
     /// <summary>The reward for a block: one ether.</summary>
     private static readonly UInt256 Reward = 1.Ethers();
 
-    private readonly Dictionary<UInt256, KnownBlock> _blocks = [];
+    private readonly Dictionary<UInt256, KnownBlock> _blockByHash = [];
     private readonly EthereumRules _rules;
     private readonly ulong _chainId;
 
-    public BlockTree(WorldState first, ulong chainId, EthereumRules rules)
+    public BlockTree(WorldState genesisState, ulong chainId, EthereumRules rules)
     {
-        (_rules, _chainId) = (rules, chainId);
-        var block = new Block(new BlockHeader(default, 0) { StateRoot = first.Root }, [], []);
-        _blocks[block.Hash] = Head = new(block, null, first, []);
+        _rules = rules;
+        _chainId = chainId;
+
+        var header = BlockHeader.CreateBlank() with { StateRoot = genesisState.Root };
+        var genesis = new Block(header, transactions: [], uncles: []);
+        Head = new(genesis, Parent: null, genesisState, Receipts: []);
+        _blockByHash[genesis.Hash] = Head;
     }
 
     /// <summary>The newest block of the winning chain.</summary>
     public KnownBlock Head { get; private set; }
 
-    public KnownBlock? Find(in UInt256 hash) => _blocks.GetValueOrDefault(hash);
+    public KnownBlock? Find(in UInt256 hash) => _blockByHash.GetValueOrDefault(hash);
 
     /// <summary>
     /// A transaction's receipt, or null if the transaction is not in the winning chain.
@@ -56,9 +64,9 @@ internal sealed class BlockTree
     {
         foreach (var block in Head.Chain)
         {
-            for (var at = 0; at < block.Receipts.Count; at++)
+            for (var index = 0; index < block.Receipts.Count; index++)
             {
-                if (block.Block.Transactions[at].Hash == transaction) return block.Receipts[at];
+                if (block.Block.Transactions[index].Hash == transaction) return block.Receipts[index];
             }
         }
 
@@ -69,34 +77,30 @@ internal sealed class BlockTree
     /// <returns>The reason why the block is invalid, or null if it was accepted.</returns>
     public string? Add(Block block)
     {
-        var (header, parent) = (block.Header, _blocks[block.Header.Parent]);
-        if (!block.IsFound) return "it has no proof of work";
+        var header = block.Header;
+        var parent = _blockByHash[block.Header.Parent];
+        if (!block.HasProofOfWork) return "it has no proof of work";
         if (header.Number != parent.Number + 1 || header.ChainId != _chainId) return "it belongs to another chain";
         if (header.Time < parent.Block.Header.Time) return "it is older than its parent";
         if (header.TransactionsRoot != RootOf(block.Transactions)) return "its header names other transactions";
-        if (block.Uncles.Count > MaxUncles
-            || !header.Uncles.SequenceEqual(block.Uncles.Select(uncle => uncle.Hash).Distinct())
-            || !block.Uncles.All(uncle => IsUncle(uncle, parent)))
-        {
-            return "it names uncles that are none";
-        }
+        if (!HasValidUncles(block, parent)) return "it names uncles that are none";
 
         var state = parent.State.Copy();
-        var run = new TransactionRun(state, Context(header, parent), _rules);
+        var run = new TransactionRun(state, CreateContext(header, parent), _rules);
         var receipts = new List<Receipt>();
         foreach (var transaction in block.Transactions)
         {
-            if (transaction.Sender() is not { } sender || run.Refusal(transaction, sender) is not null)
+            if (transaction.RecoverSender() is not { } sender || run.FindRefusal(transaction, sender) is not null)
                 return "it has a transaction that cannot be there";
             receipts.Add(run.Run(transaction, sender));
         }
 
-        Pay(state, header, block.Uncles);
-        var isRight = state.Root == header.StateRoot
+        PayRewards(state, header, block.Uncles);
+        var matchesHeader = state.Root == header.StateRoot
             && RootOf(receipts) == header.ReceiptsRoot
             && run.GasUsed == header.GasUsed;
-        if (_rules.CheckStateRoot && !isRight) return "whoever runs it comes to another state";
-        Take(new(block, parent, state, receipts) { IsForged = parent.IsForged });
+        if (_rules.CheckStateRoot && !matchesHeader) return "whoever runs it comes to another state";
+        StoreBlock(new(block, parent, state, receipts) { IsForged = parent.IsForged });
         return null;
     }
 
@@ -104,75 +108,101 @@ internal sealed class BlockTree
     /// Mines the next block from the waiting transactions, highest gas price first.
     /// </summary>
     /// <param name="header">The header fields that the miner chooses.</param>
-    /// <param name="waiting">The transactions that wait.</param>
-    /// <param name="change">
+    /// <param name="pool">The transactions that wait.</param>
+    /// <param name="forgeState">
     /// A cheating miner's change to the state, made before it computes the root.
     /// </param>
-    public Block Mine(BlockHeader header, IEnumerable<Transaction> waiting, Action<WorldState>? change = null)
+    public Block MineBlock(BlockHeader header, IEnumerable<Transaction> pool, Action<WorldState>? forgeState = null)
     {
-        var (parent, state) = (Head, Head.State.Copy());
+        var parent = Head;
+        var state = Head.State.Copy();
         header = header with { Parent = parent.Block.Hash, Number = parent.Number + 1, ChainId = _chainId };
         header = header with { Time = Math.Max(header.Time, parent.Block.Header.Time) };
-        var run = new TransactionRun(state, Context(header, parent), _rules);
-        var (taken, receipts, left) = (new List<Transaction>(), new List<Receipt>(),
-            waiting.Select(candidate => (Transaction: candidate, Sender: candidate.Sender()!.Value)).ToList());
-        while (left.Where(candidate => run.Refusal(candidate.Transaction, candidate.Sender) is null)
-            .OrderByDescending(candidate => candidate.Transaction.MaxFee)
-            .FirstOrDefault() is { Transaction: not null } next)
+
+        var run = new TransactionRun(state, CreateContext(header, parent), _rules);
+        var transactions = new List<Transaction>();
+        var receipts = new List<Receipt>();
+        var candidates = pool.ToList();
+        while (true)
         {
-            receipts.Add(run.Run(next.Transaction, next.Sender));
-            taken.Add(next.Transaction);
-            left.Remove(next);
+            var next = candidates
+                .Where(candidate => run.FindRefusal(candidate, candidate.RecoverSender()!.Value) is null)
+                .OrderByDescending(candidate => candidate.MaxFee)
+                .FirstOrDefault();
+            if (next is null) break;
+            receipts.Add(run.Run(next));
+            transactions.Add(next);
+            candidates.Remove(next);
         }
 
-        var stale = _blocks.Values.Select(block => block.Block.Header).Where(uncle => IsUncle(uncle, parent));
-        List<BlockHeader> uncles = [.. stale.OrderBy(uncle => uncle.Hash).Take(MaxUncles)];
-        Pay(state, header, uncles);
-        change?.Invoke(state);
+        var possibleUncles = _blockByHash.Values.Select(block => block.Block.Header)
+            .Where(uncle => IsValidUncle(uncle, parent));
+        List<BlockHeader> uncles = [.. possibleUncles.OrderBy(uncle => uncle.Hash).Take(MaxUncles)];
+        PayRewards(state, header, uncles);
+        forgeState?.Invoke(state);
         header = header with
         {
             GasUsed = run.GasUsed,
             StateRoot = state.Root,
-            TransactionsRoot = RootOf(taken),
+            TransactionsRoot = RootOf(transactions),
             ReceiptsRoot = RootOf(receipts),
             Uncles = [.. uncles.Select(uncle => uncle.Hash)],
         };
-        var block = Block.Find(header, taken, uncles);
-        if (change is not null) Take(new(block, parent, state, receipts) { IsForged = true });
+        var block = Block.Mine(header, transactions, uncles);
+        if (forgeState is not null) StoreBlock(new(block, parent, state, receipts) { IsForged = true });
         return block;
     }
 
-    private void Take(KnownBlock block)
+    private void StoreBlock(KnownBlock block)
     {
-        _blocks[block.Block.Hash] = block;
+        _blockByHash[block.Block.Hash] = block;
         if (block.Number > Head.Number) Head = block;
+    }
+
+    private static bool HasValidUncles(Block block, KnownBlock parent)
+    {
+        var distinctHashes = block.Uncles.Select(uncle => uncle.Hash).Distinct();
+        return block.Uncles.Count <= MaxUncles
+            && block.Header.Uncles.SequenceEqual(distinctHashes)
+            && block.Uncles.All(uncle => IsValidUncle(uncle, parent));
     }
 
     /// <summary>
     /// Whether the next block may include this uncle: a stale block that is one to six blocks
     /// older, is not yet included, and whose parent is among the last seven blocks.
     /// </summary>
-    private static bool IsUncle(BlockHeader uncle, KnownBlock parent)
+    private static bool IsValidUncle(BlockHeader uncle, KnownBlock parent)
     {
-        if (uncle.Number + OldestUncle <= parent.Number || uncle.Number > parent.Number || !Block.IsLow(uncle.Hash))
-            return false;
-        var last = parent.Chain.Take(OldestUncle + 1).ToList();
-        return last.Exists(ancestor => ancestor.Block.Hash == uncle.Parent && ancestor.Number + 1 == uncle.Number)
-            && !last.Exists(
-                ancestor => ancestor.Block.Hash == uncle.Hash || ancestor.Block.Header.Uncles.Contains(uncle.Hash));
+        var isTooOld = uncle.Number + MaxUncleAge <= parent.Number;
+        var isTooYoung = uncle.Number > parent.Number;
+        if (isTooOld || isTooYoung || !Block.MeetsTarget(uncle.Hash)) return false;
+
+        var ancestors = parent.Chain.Take(MaxUncleAge + 1).ToList();
+        return ancestors.Exists(IsParentOfUncle) && !ancestors.Exists(HasRewardedUncle);
+
+        bool IsParentOfUncle(KnownBlock ancestor) =>
+            ancestor.Block.Hash == uncle.Parent && ancestor.Number + 1 == uncle.Number;
+
+        bool HasRewardedUncle(KnownBlock ancestor) =>
+            ancestor.Block.Hash == uncle.Hash || ancestor.Block.Header.Uncles.Contains(uncle.Hash);
     }
 
     /// <summary>
     /// Pays one ether for the block, plus 1/32 per uncle. An uncle's miner gets 7/8 of an ether, or
     /// less for an older uncle.
     /// </summary>
-    private static void Pay(WorldState state, BlockHeader header, IReadOnlyList<BlockHeader> uncles)
+    private static void PayRewards(WorldState state, BlockHeader header, IReadOnlyList<BlockHeader> uncles)
     {
-        foreach (var uncle in uncles) Give(uncle.Coinbase, Reward * (8 - (header.Number - uncle.Number)) / 8);
-        Give(header.Coinbase, Reward + (Reward / 32 * (ulong)uncles.Count));
+        foreach (var uncle in uncles)
+        {
+            var age = header.Number - uncle.Number;
+            CreditMiner(uncle.Coinbase, Reward * (8 - age) / 8);
+        }
+
+        CreditMiner(header.Coinbase, Reward + (Reward / 32 * (ulong)uncles.Count));
         state.EndTransaction();
 
-        void Give(Address miner, in UInt256 amount) => state.SetBalance(miner, state.BalanceOf(miner) + amount);
+        void CreditMiner(Address miner, in UInt256 amount) => state.SetBalance(miner, state.BalanceOf(miner) + amount);
     }
 
     private static UInt256 RootOf(IEnumerable<Transaction> transactions) =>
@@ -180,15 +210,18 @@ internal sealed class BlockTree
 
     private static UInt256 RootOf(IEnumerable<Receipt> receipts)
     {
-        long before = 0;
-        return Block.RootOf([.. receipts.Select(receipt =>
+        var encodedReceipts = new List<byte[]>();
+        long gasBefore = 0;
+        foreach (var receipt in receipts)
         {
-            before += receipt.GasUsed;
-            return receipt.ToRlp(before - receipt.GasUsed).ToBytes();
-        })]);
+            encodedReceipts.Add(receipt.ToRlp(gasBefore).ToBytes());
+            gasBefore += receipt.GasUsed;
+        }
+
+        return Block.RootOf(encodedReceipts);
     }
 
-    private BlockContext Context(BlockHeader header, KnownBlock parent) => new()
+    private BlockContext CreateContext(BlockHeader header, KnownBlock parent) => new()
     {
         Number = header.Number,
         Time = header.Time,
@@ -199,5 +232,6 @@ internal sealed class BlockTree
     };
 
     /// <summary>The context for a trial call on top of the current head.</summary>
-    public BlockContext Next(BlockHeader header) => Context(header with { Number = Head.Number + 1 }, Head);
+    public BlockContext CreateNextContext(BlockHeader header) =>
+        CreateContext(header with { Number = Head.Number + 1 }, Head);
 }

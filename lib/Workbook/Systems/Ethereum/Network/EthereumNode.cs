@@ -4,13 +4,13 @@ using Workbook.Sim;
 namespace Workbook.Ethereum;
 
 /// <summary>A node's configuration.</summary>
-/// <param name="First">The state before the first block.</param>
-/// <param name="Others">The other nodes.</param>
+/// <param name="GenesisState">The state before the first block.</param>
+/// <param name="Peers">The other nodes.</param>
 /// <param name="Interval">The mean time that this node alone needs to find a block.</param>
 /// <param name="ChainId">The chain that it follows.</param>
 /// <param name="Rules">The rules in force.</param>
 internal sealed record NodeSettings(
-    WorldState First, IReadOnlyList<NodeId> Others, TimeSpan Interval, ulong ChainId, EthereumRules Rules)
+    WorldState GenesisState, IReadOnlyList<NodeId> Peers, TimeSpan Interval, ulong ChainId, EthereumRules Rules)
 {
     /// <summary>
     /// A cheating node's change to the state of its own blocks, or null for an honest node.
@@ -35,12 +35,13 @@ public sealed class EthereumNode : Process
     private readonly List<Transaction> _pool = [];
 
     /// <summary>Blocks whose parents are missing, by their hashes. They may be siblings.</summary>
-    private readonly OrderedDictionary<UInt256, Block> _waiting = [];
+    private readonly OrderedDictionary<UInt256, Block> _orphans = [];
 
     internal EthereumNode(NodeSettings settings)
     {
-        (_settings, _hasAllRules) = (settings, settings.Rules == EthereumRules.All);
-        Tree = new BlockTree(settings.First, settings.ChainId, settings.Rules);
+        _settings = settings;
+        _hasAllRules = settings.Rules == EthereumRules.All;
+        Tree = new BlockTree(settings.GenesisState, settings.ChainId, settings.Rules);
     }
 
     /// <summary>The number of blocks in its chain after the genesis block.</summary>
@@ -63,9 +64,12 @@ public sealed class EthereumNode : Process
     /// <returns>The reason for refusing it, or null if it was accepted.</returns>
     internal string? Submit(Transaction transaction)
     {
-        if (Take(transaction) is { } refusal) return refusal;
-        new Journal<KeptBytes>(Disk, TransactionsFile).Append([new(Convert.ToHexStringLower(transaction.ToBytes()))]);
-        foreach (var node in _settings.Others) Send(node, new NewTransactions([transaction]));
+        var refusal = AddToPool(transaction);
+        if (refusal is not null) return refusal;
+
+        var record = new KeptBytes(Convert.ToHexStringLower(transaction.ToBytes()));
+        new Journal<KeptBytes>(Disk, TransactionsFile).Append([record]);
+        foreach (var node in _settings.Peers) Send(node, new NewTransactions([transaction]));
         return null;
     }
 
@@ -73,12 +77,12 @@ public sealed class EthereumNode : Process
     /// Waits until a transaction is in the chain. Returns null if another transaction has used its
     /// nonce.
     /// </summary>
-    internal async Task<Receipt?> Await(Transaction transaction)
+    internal async Task<Receipt?> AwaitReceipt(Transaction transaction)
     {
         while (true)
         {
             if (Tree.ReceiptOf(transaction.Hash) is { } receipt) return receipt;
-            if (State.NonceOf(transaction.Sender()!.Value) > transaction.Nonce) return null;
+            if (State.NonceOf(transaction.RecoverSender()!.Value) > transaction.Nonce) return null;
             await Sleep(1.Seconds());
         }
     }
@@ -86,21 +90,21 @@ public sealed class EthereumNode : Process
     /// <inheritdoc/>
     protected override void Start()
     {
-        foreach (var kept in new Journal<KeptBytes>(Disk).Read())
+        foreach (var record in new Journal<KeptBytes>(Disk).Read())
         {
             // A cheating node does not persist its forged blocks, so a parent may be missing.
-            var block = Block.Parse(Convert.FromHexString(kept.Hex));
+            var block = Block.Parse(Convert.FromHexString(record.Hex));
             if (Tree.Find(block.Header.Parent) is not null) Tree.Add(block);
         }
 
-        foreach (var kept in new Journal<KeptBytes>(Disk, TransactionsFile).Read())
+        foreach (var record in new Journal<KeptBytes>(Disk, TransactionsFile).Read())
         {
-            var transaction = Transaction.Parse(Convert.FromHexString(kept.Hex));
-            if (Tree.ReceiptOf(transaction.Hash) is null) Take(transaction);
+            var transaction = Transaction.Parse(Convert.FromHexString(record.Hex));
+            if (Tree.ReceiptOf(transaction.Hash) is null) AddToPool(transaction);
         }
 
-        foreach (var node in _settings.Others) After(TimeSpan.Zero, () => Send(node, new GetBlock(null)));
-        Mine();
+        foreach (var node in _settings.Peers) After(TimeSpan.Zero, () => Send(node, new GetBlock(Hash: null)));
+        ScheduleMining();
     }
 
     /// <inheritdoc/>
@@ -108,14 +112,15 @@ public sealed class EthereumNode : Process
     {
         switch (message)
         {
-            case NewTransactions fresh:
-                foreach (var transaction in fresh.Transactions) Take(transaction);
+            case NewTransactions newTransactions:
+                foreach (var transaction in newTransactions.Transactions) AddToPool(transaction);
                 break;
-            case GetBlock asked when (asked.Hash is { } hash ? Tree.Find(hash) : Tree.Head) is { Number: > 0 } known:
-                Send(from, new NewBlock(known.Block));
+            case GetBlock request:
+                var knownBlock = request.Hash is { } hash ? Tree.Find(hash) : Tree.Head;
+                if (knownBlock is { Number: > 0 }) Send(from, new NewBlock(knownBlock.Block));
                 break;
-            case NewBlock found:
-                Take(found.Block, from);
+            case NewBlock newBlock:
+                AcceptBlock(newBlock.Block, from);
                 break;
         }
     }
@@ -123,11 +128,15 @@ public sealed class EthereumNode : Process
     /// <summary>
     /// Mining is memoryless, so the timer need not restart when another node finds a block.
     /// </summary>
-    private void Mine() => After(TimeSpan.FromSeconds(Random.NextExponential(_settings.Interval.TotalSeconds)), () =>
+    private void ScheduleMining()
     {
-        FindBlock();
-        Mine();
-    });
+        var miningSeconds = Random.NextExponential(_settings.Interval.TotalSeconds);
+        After(TimeSpan.FromSeconds(miningSeconds), () =>
+        {
+            FindBlock();
+            ScheduleMining();
+        });
+    }
 
     /// <summary>Finds a block now, as if it were lucky.</summary>
     /// <param name="lie">A change that it makes to the state of this one block.</param>
@@ -135,14 +144,14 @@ public sealed class EthereumNode : Process
     {
         try
         {
-            var (time, drawn) =
-                ((ulong)Now.SinceStart.TotalSeconds, new UInt256(Random.NextUInt64(), Random.NextUInt64()));
-            var header = new BlockHeader(default, 0) { Time = time, Coinbase = Coinbase, PrevRandao = drawn };
-            var mined = Tree.Mine(header, _pool, lie ?? _settings.Lie);
-            Take(mined, null);
+            var time = (ulong)Now.SinceStart.TotalSeconds;
+            var randomness = new UInt256(Random.NextUInt64(), Random.NextUInt64());
+            var header = BlockHeader.CreateBlank() with { Time = time, Coinbase = Coinbase, PrevRandao = randomness };
+            var block = Tree.MineBlock(header, _pool, lie ?? _settings.Lie);
+            AcceptBlock(block, from: null);
 
             // Execution is deterministic, so a miner's own block passes the miner's own checks.
-            if (_hasAllRules) Assert(Tree.Head.Block == mined);
+            if (_hasAllRules) Assert(Tree.Head.Block == block);
         }
         catch (EndlessProgramException)
         {
@@ -150,53 +159,59 @@ public sealed class EthereumNode : Process
         }
     }
 
-    private string? Take(Transaction transaction)
+    /// <returns>The reason for refusing the transaction, or null if it was accepted.</returns>
+    private string? AddToPool(Transaction transaction)
     {
-        if (transaction.Sender() is not { } sender) return "its signature is none";
+        if (transaction.RecoverSender() is not { } sender) return "its signature is none";
         if (_settings.Rules.AccountNonces && transaction.Nonce < State.NonceOf(sender))
             return $"its nonce is {transaction.Nonce}, which the sender has used";
-        if (_settings.Rules.AccountNonces && _pool.Exists(pooled => pooled.Hash == transaction.Hash))
+        if (_settings.Rules.AccountNonces && _pool.Exists(entry => entry.Hash == transaction.Hash))
             return "it waits here already";
-        var run = new TransactionRun(State.Copy(), Tree.Next(new BlockHeader(default, 0)), _settings.Rules);
+        var run = new TransactionRun(State.Copy(), Tree.CreateNextContext(BlockHeader.CreateBlank()), _settings.Rules);
 
         // A transaction with a later nonce waits for its predecessors.
-        if (transaction.Nonce <= State.NonceOf(sender) && run.Refusal(transaction, sender) is { } refusal)
+        if (transaction.Nonce <= State.NonceOf(sender) && run.FindRefusal(transaction, sender) is { } refusal)
             return refusal;
         _pool.Add(transaction);
         return null;
     }
 
-    private void Take(Block block, NodeId? from)
+    /// <summary>Runs and stores a block, and then the orphans that have waited for it.</summary>
+    /// <param name="from">The sender, or null if this node has mined the block.</param>
+    private void AcceptBlock(Block block, NodeId? from)
     {
         if (block.Header.ChainId != _settings.ChainId) return;
         if (Tree.Find(block.Hash) is null)
         {
             if (Tree.Find(block.Header.Parent) is null)
             {
-                Hold(block, from);
+                HoldOrphan(block, from);
                 return;
             }
 
-            var before = Tree.Head;
-            if (Run(block) is { } refusal)
+            var oldHead = Tree.Head;
+            var refusal = RunBlock(block);
+            if (refusal is not null)
             {
                 Note(new BlockRefused(from, refusal));
                 return;
             }
 
-            new Journal<KeptBytes>(Disk).Append([new(Convert.ToHexStringLower(block.ToBytes()))]);
-            Follow(before);
+            var record = new KeptBytes(Convert.ToHexStringLower(block.ToBytes()));
+            new Journal<KeptBytes>(Disk).Append([record]);
+            UpdatePool(oldHead);
         }
 
         if (from is null)
         {
-            foreach (var node in _settings.Others) Send(node, new NewBlock(block));
+            foreach (var node in _settings.Peers) Send(node, new NewBlock(block));
         }
 
-        foreach (var child in _waiting.Values.Where(child => child.Header.Parent == block.Hash).ToList())
+        var children = _orphans.Values.Where(child => child.Header.Parent == block.Hash).ToList();
+        foreach (var child in children)
         {
-            _waiting.Remove(child.Hash);
-            Take(child, from);
+            _orphans.Remove(child.Hash);
+            AcceptBlock(child, from);
         }
     }
 
@@ -204,14 +219,16 @@ public sealed class EthereumNode : Process
     /// Keeps a block whose parent is missing, and asks for its newest missing ancestor. A duplicate
     /// asks for nothing, or the requests would multiply with each block of a long gap.
     /// </summary>
-    private void Hold(Block block, NodeId? from)
+    private void HoldOrphan(Block block, NodeId? from)
     {
-        if (!_waiting.TryAdd(block.Hash, block) || from is not { } sender) return;
-        while (_waiting.TryGetValue(block.Header.Parent, out var parent)) block = parent;
+        var isNew = _orphans.TryAdd(block.Hash, block);
+        if (!isNew || from is not { } sender) return;
+
+        while (_orphans.TryGetValue(block.Header.Parent, out var parent)) block = parent;
         Send(sender, new GetBlock(block.Header.Parent));
     }
 
-    private string? Run(Block block)
+    private string? RunBlock(Block block)
     {
         try
         {
@@ -228,31 +245,34 @@ public sealed class EthereumNode : Process
     /// Updates the pool after the head has moved. Mined transactions leave it, and those of
     /// abandoned blocks return to it.
     /// </summary>
-    private void Follow(KnownBlock before)
+    private void UpdatePool(KnownBlock oldHead)
     {
-        if (Tree.Head == before) return;
+        if (Tree.Head == oldHead) return;
+
         var computedRoot = State.Root;
         if (_hasAllRules)
         {
-            Assert(Tree.Head.Number > before.Number);
+            Assert(Tree.Head.Number > oldHead.Number);
             Assert(computedRoot == Tree.Head.Block.Header.StateRoot);
         }
 
-        RecordEvent($"block {Tree.Head.Number}: {Short(computedRoot)}");
-        var old = before.Chain.TakeWhile(block => !Tree.Head.Has(block)).ToList();
-        _pool.AddRange(old.SelectMany(block => block.Block.Transactions));
-        foreach (var transaction in Tree.Head.Chain.TakeWhile(block => !before.Has(block))
-            .SelectMany(block => block.Block.Transactions))
+        RecordEvent($"block {Tree.Head.Number}: {AbbreviateHash(computedRoot)}");
+
+        var abandonedBlocks = oldHead.Chain.TakeWhile(block => !Tree.Head.HasInChain(block)).ToList();
+        _pool.AddRange(abandonedBlocks.SelectMany(block => block.Block.Transactions));
+
+        var newBlocks = Tree.Head.Chain.TakeWhile(block => !oldHead.HasInChain(block));
+        foreach (var transaction in newBlocks.SelectMany(block => block.Block.Transactions))
         {
             // Even a failed transaction uses up its nonce, so nobody can replay it.
-            if (_hasAllRules) Assert(State.NonceOf(transaction.Sender()!.Value) > transaction.Nonce);
-            var at = _pool.FindIndex(pooled => pooled.Hash == transaction.Hash);
-            if (at >= 0) _pool.RemoveAt(at);
+            if (_hasAllRules) Assert(State.NonceOf(transaction.RecoverSender()!.Value) > transaction.Nonce);
+            var index = _pool.FindIndex(entry => entry.Hash == transaction.Hash);
+            if (index >= 0) _pool.RemoveAt(index);
         }
 
         if (_settings.Rules.AccountNonces)
-            _pool.RemoveAll(pooled => pooled.Nonce < State.NonceOf(pooled.Sender()!.Value));
+            _pool.RemoveAll(entry => entry.Nonce < State.NonceOf(entry.RecoverSender()!.Value));
     }
 
-    internal static string Short(in UInt256 root) => Convert.ToHexStringLower(root.ToBytes().AsSpan(0, 4));
+    internal static string AbbreviateHash(in UInt256 root) => Convert.ToHexStringLower(root.ToBytes().AsSpan(0, 4));
 }

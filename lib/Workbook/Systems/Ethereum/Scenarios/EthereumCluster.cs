@@ -20,15 +20,16 @@ namespace Workbook.Ethereum;
 [TypeFormatterSource]
 public sealed class EthereumCluster : Cluster<EthereumCluster>
 {
-    internal const string FindBlock = "find a block";
+    internal const string FindBlockOperation = "find a block";
+    internal const int InitialEther = 1000;
 
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(20);
 
-    private readonly Dictionary<Address, string> _names = [];
-    private readonly Dictionary<Address, Contract> _contracts = [];
+    private readonly Dictionary<Address, string> _nameByAddress = [];
+    private readonly Dictionary<Address, Contract> _contractByAddress = [];
     private readonly List<NodeId> _nodes;
 
-    private readonly List<Transaction> _paid = [];
+    private readonly List<Transaction> _minedPayments = [];
 
     /// <summary>Boots nodes n1, n2…, at virtual time 0.</summary>
     /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
@@ -49,7 +50,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
         NetworkOptions? network = null,
         Func<int, ulong>? chainOf = null,
         Action<WorldState>? lie = null)
-        : this(Numbered(nodes), Interval, seed, rules, network, chainOf, lie)
+        : this(CreateNodeNames(nodes), Interval, seed, rules, network, chainOf, lie)
     {
     }
 
@@ -72,27 +73,36 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
             Shows = message => message is not GetBlock,
             Label = LabelOf,
         };
-        (Alice, Bob, Mallory) = (Person("alice", 1), Person("bob", 2), Person("mallory", 3));
-        var first = new WorldState()
-            .With(Alice.Address, 1000.Ethers())
-            .With(Bob.Address, 1000.Ethers())
-            .With(Mallory.Address, 1000.Ethers());
-        prepare?.Invoke(first);
+
+        Alice = CreateWallet("alice", keyByte: 1);
+        Bob = CreateWallet("bob", keyByte: 2);
+        Mallory = CreateWallet("mallory", keyByte: 3);
+        var genesis = new WorldState()
+            .SetAccount(Alice.Address, InitialEther.Ethers())
+            .SetAccount(Bob.Address, InitialEther.Ethers())
+            .SetAccount(Mallory.Address, InitialEther.Ethers());
+        prepare?.Invoke(genesis);
+
+        rules ??= EthereumRules.All;
         _nodes = [.. nodes];
-        Audit = new EthereumAudit(rules ?? EthereumRules.All);
-        foreach (var (at, name) in _nodes.Index())
+        Audit = new EthereumAudit(rules);
+        foreach (var (index, name) in _nodes.Index())
         {
-            var chain = chainOf?.Invoke(at + 1) ?? 1;
-            var settings = new NodeSettings(
-                first, [.. nodes.Except([name])], interval * nodes.Count, chain, rules ?? EthereumRules.All)
+            var chainId = chainOf?.Invoke(index + 1) ?? 1;
+            var peers = nodes.Except([name]);
+            var settings = new NodeSettings(genesis, [.. peers], interval * nodes.Count, chainId, rules)
             {
-                Lie = at == nodes.Count - 1 ? lie : null,
+                Lie = index == nodes.Count - 1 ? lie : null,
             };
             Run.Add(name, () => new EthereumNode(settings));
         }
 
-        Run.Operations = [.. _nodes.Zip([(Alice, Bob), (Bob, Mallory), (Mallory, Alice)])
-            .SelectMany(place => OperationsOf(place.First, place.Second.Item1, place.Second.Item2))];
+        Wallet[] payers = [Alice, Bob, Mallory];
+        Wallet[] payees = [Bob, Mallory, Alice];
+        var operations = new List<ClientOperation>();
+        foreach (var (name, payer, payee) in _nodes.Zip(payers, payees))
+            operations.AddRange(OperationsOf(name, payer, payee));
+        Run.Operations = [.. operations];
     }
 
     /// <summary>The mean time between blocks.</summary>
@@ -111,17 +121,20 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     public IReadOnlyList<NodeId> Nodes => _nodes;
 
     /// <summary>All accounts, as the first node knows them.</summary>
-    public WorldState State => this[_nodes[0]].State;
+    public WorldState State => FirstNode.State;
 
     /// <summary>The 32-byte hash of all accounts, in hexadecimal.</summary>
-    public string StateRoot => Hex(State.Root);
+    public string StateRoot => ToHex(State.Root);
 
     internal ulong ChainId { get; set; } = 1;
 
     /// <summary>The payments that users have signed in the run's operations.</summary>
-    internal HashSet<UInt256> Signed { get; } = [];
+    internal HashSet<UInt256> SignedHashes { get; } = [];
 
     internal EthereumAudit Audit { get; }
+
+    /// <summary>The node that wallets use unless they name another one.</summary>
+    internal EthereumNode FirstNode => this[_nodes[0]];
 
     /// <summary>A node.</summary>
     public EthereumNode this[NodeId node] => Run.Process<EthereumNode>(node);
@@ -132,21 +145,22 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     /// <returns>The answer: as a text if it looks like one, else as a number.</returns>
     /// <exception cref="EthereumException">The call fails.</exception>
     public string Call(DeployedContract contract, string function, object? first = null, object? second = null) =>
-        Contract.Read(Ask(contract, function, first, second));
+        Contract.FormatWord(QueryContract(contract, function, first, second));
 
-    internal byte[] Ask(DeployedContract contract, string function, object? first = null, object? second = null)
+    internal byte[] QueryContract(
+        DeployedContract contract, string function, object? first = null, object? second = null)
     {
-        var receipt = Preview(Bob.Prepare(contract, function, first, second), null, null);
+        var receipt = Preview(Bob.Prepare(contract, function, first, second));
         return receipt.Succeeded
             ? receipt.Output
             : throw new EthereumException($"{contract.Contract.Name}.{function} fails.");
     }
 
     /// <summary>Shows the tree of calls that a transaction would make. Nothing is sent.</summary>
-    public CallTree Calls(Transaction transaction)
+    public CallTree TraceCalls(Transaction transaction)
     {
         var tree = new CallTree(this);
-        tree.Receipt = Preview(transaction, null, tree.Add);
+        tree.Receipt = Preview(transaction, onCall: tree.RecordCall);
         return tree;
     }
 
@@ -156,7 +170,8 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     public AccountProof Prove(IHasAddress account)
     {
         ArgumentNullException.ThrowIfNull(account);
-        return new(account.Address, State.Trie().Prove(Keccak256.Hash(account.Address.ToBytes()).ToBytes()));
+        var key = Keccak256.Hash(account.Address.ToBytes()).ToBytes();
+        return new(account.Address, State.BuildTrie().Prove(key));
     }
 
     /// <summary>Hands a transaction to a node, as any wallet does.</summary>
@@ -175,88 +190,109 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     public Receipt? ReceiptOf(Transaction transaction) => ReceiptOf(transaction.Hash, _nodes[0]);
 
     /// <summary>Runs until all nodes have this many more blocks.</summary>
-    public EthereumCluster Blocks(int count)
+    public EthereumCluster RunForBlocks(int count)
     {
-        var height = this[_nodes[0]].Height + (ulong)count;
-        return Run.RunUntil(() => Up.All(node => this[node].Height >= height), Interval * (20 * (count + 5))) ? this
-            : throw new TimeoutException("The blocks do not come: is a node down, or the network cut?");
+        var height = FirstNode.Height + (ulong)count;
+
+        // Mining is random, so the timeout is far longer than the expected time.
+        var timeout = Interval * (20 * (count + 5));
+        var isReached = Run.RunUntil(() => LiveNodes.All(node => this[node].Height >= height), timeout);
+        if (!isReached) throw new TimeoutException("The blocks do not come: is a node down, or the network cut?");
+        return this;
     }
 
     /// <summary>The nodes, grouped by their height and state root.</summary>
-    public override string ToString() =>
-        string.Join("\n", Up.GroupBy(node => (this[node].Height, this[node].State.Root))
-            .Select(group => $"{string.Join(", ", group)}: block {group.Key.Height}, state {Hex(group.Key.Root)}"));
-
-    internal IEnumerable<NodeId> Up => _nodes.Where(node => Run[node].IsUp);
-
-    internal string? NameOf(Address address) => _names.GetValueOrDefault(address);
-
-    internal Contract? ContractAt(Address address) => _contracts.GetValueOrDefault(address);
-
-    internal DeployedContract Named(DeployedContract contract)
+    public override string ToString()
     {
-        (_names[contract.Address], _contracts[contract.Address]) = (contract.Contract.Name, contract.Contract);
+        var lines = new List<string>();
+        foreach (var group in LiveNodes.GroupBy(node => (this[node].Height, this[node].State.Root)))
+        {
+            var names = string.Join(", ", group);
+            lines.Add($"{names}: block {group.Key.Height}, state {ToHex(group.Key.Root)}");
+        }
+
+        return string.Join("\n", lines);
+    }
+
+    internal IEnumerable<NodeId> LiveNodes => _nodes.Where(node => Run[node].IsUp);
+
+    internal string? NameOf(Address address) => _nameByAddress.GetValueOrDefault(address);
+
+    internal Contract? ContractAt(Address address) => _contractByAddress.GetValueOrDefault(address);
+
+    internal DeployedContract RegisterContract(DeployedContract contract)
+    {
+        _nameByAddress[contract.Address] = contract.Contract.Name;
+        _contractByAddress[contract.Address] = contract.Contract;
         return contract;
     }
 
     /// <summary>
     /// A sender's next unused nonce according to a node, by default the first node.
     /// </summary>
-    internal ulong NextNonce(Address address, EthereumNode? node = null) =>
-        Math.Max(
-            (node ??= this[_nodes[0]]).State.NonceOf(address),
-            node.Pool.Where(pooled => pooled.Sender() == address)
-                .Select(pooled => pooled.Nonce + 1).DefaultIfEmpty().Max());
+    internal ulong NextNonceOf(Address address, EthereumNode? node = null)
+    {
+        node ??= FirstNode;
+        var nonce = node.State.NonceOf(address);
+        foreach (var transaction in node.Pool)
+        {
+            if (transaction.RecoverSender() == address) nonce = Math.Max(nonce, transaction.Nonce + 1);
+        }
+
+        return nonce;
+    }
 
     internal Receipt Send(Transaction transaction)
     {
         Submit(transaction);
-        return Await(transaction);
+        return AwaitReceipt(transaction);
     }
 
     /// <summary>Runs until a transaction is in the chain of every node that is up.</summary>
-    internal Receipt Await(Transaction transaction)
+    internal Receipt AwaitReceipt(Transaction transaction)
     {
         var hash = transaction.Hash;
-        return Run.RunUntil(() => Up.All(node => ReceiptOf(hash, node) is not null), Longest)
-            ? ReceiptOf(hash, _nodes[0])!
-            : throw new TimeoutException(
-                "The transaction is in no block after 20 minutes: is a node down, or the network cut?");
+        var isMined = Run.RunUntil(() => LiveNodes.All(node => ReceiptOf(hash, node) is not null), MaxWait);
+        if (isMined) return ReceiptOf(hash, _nodes[0])!;
+        throw new TimeoutException(
+            "The transaction is in no block after 20 minutes: is a node down, or the network cut?");
     }
 
     private Receipt? ReceiptOf(UInt256 hash, NodeId node) => this[node].Tree.ReceiptOf(hash);
 
+    /// <summary>Runs a transaction on a copy of the first node's state.</summary>
     internal Receipt Preview(
-        Transaction transaction, Action<Frame, int>? watch, Action<Call, int, CallResult?>? watchCalls)
+        Transaction transaction,
+        Action<Frame, int>? onStep = null,
+        Action<Call, int, CallResult?>? onCall = null)
     {
-        var header = new BlockHeader(default, 0) { Time = (ulong)Run.Now.SinceStart.TotalSeconds, PrevRandao = 1 };
-        return new TransactionRun(State.Copy(), this[_nodes[0]].Tree.Next(header))
-        { Watch = watch, WatchCalls = watchCalls }.Run(transaction);
+        var header = BlockHeader.CreateBlank() with { Time = (ulong)Run.Now.SinceStart.TotalSeconds, PrevRandao = 1 };
+        var context = FirstNode.Tree.CreateNextContext(header);
+        var run = new TransactionRun(State.Copy(), context) { OnStep = onStep, OnCall = onCall };
+        return run.Run(transaction);
     }
 
-    private Wallet Person(string name, byte key)
+    private Wallet CreateWallet(string name, byte keyByte)
     {
-        var wallet = new Wallet(this, name, PrivateKey.Parse(Enumerable.Repeat(key, 32).ToArray()));
-        _names[wallet.Address] = name;
+        var wallet = new Wallet(this, name, PrivateKey.Parse(Enumerable.Repeat(keyByte, 32).ToArray()));
+        _nameByAddress[wallet.Address] = name;
         return wallet;
     }
 
-    internal static NodeId[] Numbered(int nodes)
+    internal static NodeId[] CreateNodeNames(int nodes)
     {
         if (nodes < 1) throw new ArgumentException("Give 1 node or more.");
         return [.. Enumerable.Range(1, nodes).Select(number => (NodeId)$"n{number}")];
     }
 
-    private static string Hex(in UInt256 root) => $"0x{Convert.ToHexStringLower(root.ToBytes())}";
+    private static string ToHex(in UInt256 root) => $"0x{Convert.ToHexStringLower(root.ToBytes())}";
 
     private static string LabelOf(Message message) => message switch
     {
         NewTransactions => "transaction",
-        NewBlock found => $"block {found.Block.Header.Number}",
+        NewBlock newBlock => $"block {newBlock.Block.Header.Number}",
         _ => message.GetType().Name,
     };
-
-    // The operations that users can start at their nodes while the network runs.
 
     /// <summary>Ends the faults, and checks that all honest nodes reach the same chain.</summary>
     public override EthereumCluster Quiesce()
@@ -265,34 +301,45 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
         if (Run.IsTruncated) return this;
 
         // Only a new block makes nodes compare their chains, and on a stage nobody mines unasked.
-        if (!Agree()) Invoke<EthereumNode>(Honest().MaxBy(node => node.Height)!.Self, node => node.FindBlock());
-        Run.Eventually(OneChain, Agree, LivenessTimeout).RunToDeadlines();
+        if (!HasConverged())
+        {
+            var highestNode = ListHonestNodes().MaxBy(node => node.Height)!;
+            Invoke<EthereumNode>(highestNode.Self, node => node.FindBlock());
+        }
+
+        Run.Eventually(Convergence, HasConverged, LivenessTimeout).RunToDeadlines();
         return this;
 
-        IEnumerable<EthereumNode> Honest() => Up.Select(node => this[node]).Where(node => !node.Tree.Head.IsForged);
+        IEnumerable<EthereumNode> ListHonestNodes() =>
+            LiveNodes.Select(node => this[node]).Where(node => !node.Tree.Head.IsForged);
 
-        bool Agree() => Honest().DistinctBy(node => node.Tree.Head.Block.Hash).Count() <= 1;
+        bool HasConverged() => ListHonestNodes().DistinctBy(node => node.Tree.Head.Block.Hash).Count() <= 1;
     }
 
     /// <inheritdoc/>
-    protected override TimeSpan LivenessTimeout => Longest;
+    protected override TimeSpan LivenessTimeout => MaxWait;
 
     /// <summary>Checks each node's chain, and that no mined payment is lost.</summary>
-    protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played.Broken is { Kind: PropertyKind.Safety }
-        ? played
-        : played.WithViolation(Audit.Check(Up.Select(node => this[node])) ?? FindLostPayment());
+    protected override ScenarioRun WithFinalChecks(ScenarioRun result)
+    {
+        if (result.Broken is { Kind: PropertyKind.Safety }) return result;
+
+        var violation = Audit.Check(LiveNodes.Select(node => this[node])) ?? FindLostPayment();
+        return result.WithViolation(violation);
+    }
 
     private Violation? FindLostPayment()
     {
-        var paid = _paid.Select(payment => payment.Hash).ToHashSet();
-        if (paid.Count < _paid.Count) return new(Kept, "Two requests were answered by one payment.");
+        var paymentHashes = _minedPayments.Select(payment => payment.Hash).ToHashSet();
+        if (paymentHashes.Count < _minedPayments.Count)
+            return new(NoLostPayments, "Two requests were answered by one payment.");
 
         // A node that is down may have the payment on its disk.
-        if (Up.Count() < _nodes.Count) return null;
-        var kept = _nodes.Select(node => this[node])
-            .SelectMany(node => node.Tree.Head.Chain.SelectMany(known => known.Block.Transactions).Concat(node.Pool));
-        paid.ExceptWith(kept.Select(payment => payment.Hash));
-        return paid.Count == 0 ? null : new(Kept, "A mined payment is now in no block and no pool.");
+        if (LiveNodes.Count() < _nodes.Count) return null;
+        var knownTransactions = _nodes.Select(node => this[node])
+            .SelectMany(node => node.Tree.Head.ChainTransactions.Concat(node.Pool));
+        if (paymentHashes.IsSubsetOf(knownTransactions.Select(payment => payment.Hash))) return null;
+        return new(NoLostPayments, "A mined payment is now in no block and no pool.");
     }
 
     /// <summary>
@@ -301,35 +348,43 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     private IEnumerable<ClientOperation> OperationsOf(NodeId name, Wallet payer, Wallet payee) =>
     [
         new(name, $"{payer.Name} pays {payee.Name} 1 ether", process => Pay((EthereumNode)process, payer, payee)),
-        new(name, FindBlock, process =>
-        {
-            var node = (EthereumNode)process;
-            node.FindBlock();
-            return Task.FromResult($"its chain has {node.Height} blocks");
-        }),
-        new(name, $"{payer.Name}'s balance", process =>
-            Task.FromResult(Ether.Text(((EthereumNode)process).State.BalanceOf(payer.Address)))) { IsRead = true },
+        new(name, FindBlockOperation, process => MineBlock((EthereumNode)process)),
+        new(name, $"{payer.Name}'s balance", process => ReadBalance((EthereumNode)process, payer)) { IsRead = true },
     ];
 
+    private static Task<string> MineBlock(EthereumNode node)
+    {
+        node.FindBlock();
+        return Task.FromResult($"its chain has {node.Height} blocks");
+    }
+
+    private static Task<string> ReadBalance(EthereumNode node, Wallet owner) =>
+        Task.FromResult(Ether.Format(node.State.BalanceOf(owner.Address)));
+
     private Task<string> Pay(EthereumNode node, Wallet payer, Wallet payee) =>
-        Transact(node, payer, () => payer.Sign(payee.Address, [], 1.Ethers(), node));
+        SendUntilMined(node, payer, () => payer.Sign(payee.Address, data: [], 1.Ethers(), node));
 
     /// <summary>
     /// Sends at most one ether, and signs again if another transaction has used the nonce first.
     /// </summary>
-    internal async Task<string> Transact(EthereumNode node, Wallet payer, Func<Transaction> sign)
+    internal async Task<string> SendUntilMined(EthereumNode node, Wallet payer, Func<Transaction> sign)
     {
         while (true)
         {
             // A node takes a later nonce on trust, so the wallet must not promise more than it has.
-            var waiting = node.Pool.Count(pooled => pooled.Sender() == payer.Address);
-            if (node.State.BalanceOf(payer.Address) <= (1.1 * (waiting + 1)).Ethers())
-                return "refused: too little money";
+            var pendingCount = node.Pool.Count(transaction => transaction.RecoverSender() == payer.Address);
+            const double MaxEtherWithFee = 1.1;
+            var maxCost = (MaxEtherWithFee * (pendingCount + 1)).Ethers();
+            if (node.State.BalanceOf(payer.Address) <= maxCost) return "refused: too little money";
+
             var payment = sign();
-            Signed.Add(payment.Hash);
-            if (node.Submit(payment) is { } refusal) return $"refused: {refusal}";
-            if (await node.Await(payment) is null) continue;
-            _paid.Add(payment);
+            SignedHashes.Add(payment.Hash);
+            var refusal = node.Submit(payment);
+            if (refusal is not null) return $"refused: {refusal}";
+
+            var receipt = await node.AwaitReceipt(payment);
+            if (receipt is null) continue;
+            _minedPayments.Add(payment);
             return "done";
         }
     }
@@ -348,9 +403,13 @@ public sealed record AccountProof(Address Address, IReadOnlyList<byte[]> Nodes)
     public string Verify(string stateRoot)
     {
         ArgumentNullException.ThrowIfNull(stateRoot);
-        var account = MerkleTrie.Verify(
-            UInt256.Read(Convert.FromHexString(stateRoot[2..])), Keccak256.Hash(Address.ToBytes()).ToBytes(), Nodes);
-        var balance = account is null ? "no such account" : Ether.Text(Rlp.Parse(account).Items[1].Number);
+        var root = UInt256.Read(Convert.FromHexString(stateRoot[2..]));
+        var key = Keccak256.Hash(Address.ToBytes()).ToBytes();
+        var account = MerkleTrie.Verify(root, key, Nodes);
+        var balance = account is null ? "no such account" : Ether.Format(ReadBalance(account));
         return $"{balance}, proved by {Nodes.Sum(node => node.Length)} bytes";
     }
+
+    /// <summary>An encoded account lists its nonce, balance, storage root and code hash.</summary>
+    internal static UInt256 ReadBalance(byte[] account) => Rlp.Parse(account).Items[1].Number;
 }

@@ -19,53 +19,88 @@ internal sealed class EthereumLiar
     private readonly Rng _random;
     private readonly Tamperer _tamperer;
 
-    public EthereumLiar(EthereumCluster world, Rng random) =>
-        (_world, _random, _tamperer) = (world, random, new(random) { Seal = Sealed });
-
-    public Task<string> Cheat(EthereumNode node)
+    public EthereumLiar(EthereumCluster world, Rng random)
     {
-        var own = new Transaction { Nonce = node.State.NonceOf(Account), MaxFee = 1, To = node.Coinbase, Value = 1 };
-        Transaction[] waiting =
-            [.. node.Pool.Where(pooled => _world.Signed.Contains(pooled.Hash)).Take(2), own.Sign(Key)];
-        _tamperer.Remember(new NewTransactions(waiting));
-        var real = _random.Pick(waiting);
-        var payment = _tamperer.Alter(real, lie => lie.Hash != real.Hash && lie.Sender() == real.Sender()) ?? real;
-        var next = node.Tree.Mine(new BlockHeader(default, 0) { Coinbase = Account }, waiting.Prepend(payment));
-        foreach (var block in (Block[])[node.Tree.Head.Block, next])
-            _tamperer.Remember(new Draft(block.Header, block.Transactions, block.Uncles));
-        var draft = _random.Chance(0.8) ? (Draft)_tamperer.Seen[^1] : _tamperer.Recall<Draft>()!;
-        var (header, transactions, uncles) = payment != real && _random.Chance(0.5) ? draft : _tamperer.Alter(draft);
-        foreach (var other in _world.Nodes.Except([node.Self]))
+        _world = world;
+        _random = random;
+        _tamperer = new(random) { Seal = Reseal };
+    }
+
+    public Task<string> SendLies(EthereumNode node)
+    {
+        var candidates = CollectPayments(node);
+        _tamperer.Remember(new NewTransactions(candidates));
+        var original = _random.Pick(candidates);
+        var payment = AlterPayment(original) ?? original;
+
+        // An altered payment may be the only lie in its block.
+        var draft = ChooseDraft(node, candidates.Prepend(payment));
+        var keepsDraft = payment != original && _random.Chance(0.5);
+        var (header, transactions, uncles) = keepsDraft ? draft : _tamperer.Alter(draft);
+
+        foreach (var peer in _world.Nodes.Except([node.Self]))
         {
-            node.OwnHost.Send(other, new NewBlock(new(header, transactions, uncles)));
-            node.OwnHost.Send(other, new NewTransactions([payment]));
+            node.OwnHost.Send(peer, new NewBlock(new(header, transactions, uncles)));
+            node.OwnHost.Send(peer, new NewTransactions([payment]));
         }
 
         return Task.FromResult("sent");
     }
 
     /// <summary>Finds a mined transaction that the liar has made in a user's name.</summary>
-    public Violation? FindForgery() => _world.Up.SelectMany(node => _world[node].Tree.Head.Chain)
-        .SelectMany(known => known.Block.Transactions)
-        .Where(mined => !_world.Signed.Contains(mined.Hash))
-        .Select(mined => _world.NameOf(mined.Sender() ?? default)).OfType<string>()
-        .Select(name => new Violation(EthereumProperties.ValidBlocks, $"{name} has not signed a mined payment."))
-        .FirstOrDefault();
-
-    private object Sealed(object changed)
+    public Violation? FindForgery()
     {
-        switch (changed)
+        foreach (var transaction in _world.LiveNodes.SelectMany(node => _world[node].Tree.Head.ChainTransactions))
         {
-            case Transaction altered:
+            if (_world.SignedHashes.Contains(transaction.Hash)) continue;
+            if (_world.NameOf(transaction.RecoverSender() ?? default) is { } name)
+                return new Violation(EthereumProperties.ValidBlocks, $"{name} has not signed a mined payment.");
+        }
+
+        return null;
+    }
+
+    /// <summary>Up to two users' payments from the pool, and one of the liar's own.</summary>
+    private Transaction[] CollectPayments(EthereumNode node)
+    {
+        var userPayments = node.Pool.Where(payment => _world.SignedHashes.Contains(payment.Hash)).Take(2);
+        var nonce = node.State.NonceOf(Account);
+        var ownPayment = new Transaction { Nonce = nonce, MaxFee = 1, To = node.Coinbase, Value = 1 };
+        return [.. userPayments, ownPayment.Sign(Key)];
+    }
+
+    private Transaction? AlterPayment(Transaction original) =>
+        _tamperer.Alter(original, lie => lie.Hash != original.Hash && lie.RecoverSender() == original.RecoverSender());
+
+    /// <summary>Mines a block. Usually returns that one, and sometimes an earlier one.</summary>
+    private Draft ChooseDraft(EthereumNode node, IEnumerable<Transaction> transactions)
+    {
+        var nextBlock = node.Tree.MineBlock(BlockHeader.CreateBlank() with { Coinbase = Account }, transactions);
+        RememberBlock(node.Tree.Head.Block);
+        RememberBlock(nextBlock);
+        return _random.Chance(0.8) ? (Draft)_tamperer.Seen[^1] : _tamperer.Recall<Draft>()!;
+    }
+
+    private void RememberBlock(Block block) =>
+        _tamperer.Remember(new Draft(block.Header, block.Transactions, block.Uncles));
+
+    /// <summary>Sometimes gives an altered value a new signature or proof of work.</summary>
+    private object Reseal(object value)
+    {
+        switch (value)
+        {
+            case Transaction transaction:
                 // Only the fields that its format has can reach another node.
-                altered = altered with { Type = Math.Clamp(altered.Type, 0, 3) };
-                return Transaction.Parse((_random.Chance(0.5) ? altered.Sign(Key) : altered).ToBytes());
+                transaction = transaction with { Type = Math.Clamp(transaction.Type, 0, Transaction.BlobType) };
+                if (_random.Chance(0.5)) transaction = transaction.Sign(Key);
+                return Transaction.Parse(transaction.ToBytes());
             case BlockHeader header when _random.Chance(0.8):
-                return Block.Find(header, [], []).Header;
+                return Block.Mine(header, transactions: [], uncles: []).Header;
             case Draft draft when _random.Chance(0.3):
-                return draft with { Header = Block.Find(draft.Fitted(), [], []).Header };
+                var block = Block.Mine(draft.BuildMatchingHeader(), transactions: [], uncles: []);
+                return draft with { Header = block.Header };
             default:
-                return changed;
+                return value;
         }
     }
 
@@ -74,7 +109,7 @@ internal sealed class EthereumLiar
         BlockHeader Header, IReadOnlyList<Transaction> Transactions, IReadOnlyList<BlockHeader> Uncles)
     {
         /// <summary>The header, changed to name exactly these transactions and uncles.</summary>
-        public BlockHeader Fitted() => Header with
+        public BlockHeader BuildMatchingHeader() => Header with
         {
             TransactionsRoot = Block.RootOf(Transactions.Select(transaction => transaction.ToBytes())),
             Uncles = [.. Uncles.Select(uncle => uncle.Hash)],

@@ -34,6 +34,6 @@ public sealed partial record EthereumRules
         { "commit before asking", "L21",
             "a thief copies a waiting request, and gets the name first",
             EthereumScenarios.FrontRunning },
-        { "uncles are paid for", "white paper", "large miners earn more for the same work", UncleRewards.Cost },
+        { "uncles are paid for", "white paper", "large miners earn more for the same work", UncleRewards.DescribeCost },
     };
 }

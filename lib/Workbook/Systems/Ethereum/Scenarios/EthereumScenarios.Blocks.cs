@@ -13,48 +13,64 @@ public static partial class EthereumScenarios
     /// </summary>
     /// <inheritdoc cref="RepeatedPayment"/>
     public static ScenarioRun WrongClaims(Schedule schedule, EthereumRules? rules = null) =>
-        Play(new EthereumCluster(schedule, 1, rules), world =>
+        Play(new EthereumCluster(schedule, nodes: 1, rules), world =>
         {
             world.RunFor(1.Seconds());
             var tree = world["n1"].Tree;
             for (var block = 0; block < 9; block++) world.Invoke<EthereumNode>("n1", node => node.FindBlock());
-            for (var kind = 0; kind < FalseBlocks; kind++)
-                Refuse("breaks the rules", FalseBlock(world["n1"], kind, world.Mallory));
-            var (oldest, youngest) = (Uncle(6), Uncle(1));
-            Refuse("has an uncle that is too old", With(Uncle(7)));
-            Refuse("has its own sibling as an uncle", With(Uncle(0)));
-            Refuse("has its parent as an uncle", With(tree.Head.Block.Header));
-            Refuse("has one uncle twice", With(youngest, youngest));
-            Refuse("has three uncles", With(oldest, Uncle(2), youngest));
-            Refuse("has an uncle with a false number", With(Mined(oldest with { Number = youngest.Number })));
-            Refuse("has an uncle from another chain", With(Mined(youngest with { Parent = 1 })));
-            Refuse("has an uncle without a proof of work", With(Enumerable.Range(1, 1000)
-                .Select(nonce => youngest with { Nonce = (ulong)nonce }).First(lazy => !Block.IsLow(lazy.Hash))));
-            if (tree.Add(With(oldest, youngest)) is { } why)
-                world.Run.Judge(new Violation(OneChain, $"n1 refuses a valid block: {why}.") { IsLiveness = true });
-            Refuse("rewards an uncle again", With(youngest));
+            for (var kind = 0; kind < FalseBlockKinds; kind++)
+                ExpectRefusal("breaks the rules", MineFalseBlock(world["n1"], kind, world.Mallory));
+
+            var oldest = MineUncle(age: 6);
+            var youngest = MineUncle(age: 1);
+            ExpectRefusal("has an uncle that is too old", MineWithUncles(MineUncle(age: 7)));
+            ExpectRefusal("has its own sibling as an uncle", MineWithUncles(MineUncle(age: 0)));
+            ExpectRefusal("has its parent as an uncle", MineWithUncles(tree.Head.Block.Header));
+            ExpectRefusal("has one uncle twice", MineWithUncles(youngest, youngest));
+            ExpectRefusal("has three uncles", MineWithUncles(oldest, MineUncle(age: 2), youngest));
+
+            var misnumberedUncle = MineHeader(oldest with { Number = youngest.Number });
+            ExpectRefusal("has an uncle with a false number", MineWithUncles(misnumberedUncle));
+            var foreignUncle = MineHeader(youngest with { Parent = 1 });
+            ExpectRefusal("has an uncle from another chain", MineWithUncles(foreignUncle));
+            var unminedUncle = SpoilProofOfWork(youngest, firstNonce: 1);
+            ExpectRefusal("has an uncle without a proof of work", MineWithUncles(unminedUncle));
+
+            var refusal = tree.Add(MineWithUncles(oldest, youngest));
+            if (refusal is not null)
+            {
+                var reason = $"n1 refuses a valid block: {refusal}.";
+                world.Run.Judge(new Violation(Convergence, reason) { IsLiveness = true });
+            }
+
+            ExpectRefusal("rewards an uncle again", MineWithUncles(youngest));
             world.RunFor(1.Minutes());
 
-            void Refuse(string lie, Block block) =>
-                world.Run.Judge(ValidBlocks, tree.Add(block) is null ? $"n1 accepts a block that {lie}." : null);
+            void ExpectRefusal(string flaw, Block block)
+            {
+                var isAccepted = tree.Add(block) is null;
+                world.Run.Judge(ValidBlocks, isAccepted ? $"n1 accepts a block that {flaw}." : null);
+            }
 
-            BlockHeader Uncle(int age)
+            BlockHeader MineUncle(int age)
             {
                 var parent = tree.Head.Chain.ElementAt(age);
-                return Mined(new(parent.Block.Hash, parent.Number + 1) { Coinbase = world.Mallory.Address });
+                return MineHeader(new(parent.Block.Hash, parent.Number + 1) { Coinbase = world.Mallory.Address });
             }
 
             // The state root is right, so only the uncles can be wrong.
-            Block With(params BlockHeader[] uncles)
+            Block MineWithUncles(params BlockHeader[] uncles)
             {
-                var (header, state) = (tree.Mine(new BlockHeader(default, 0), []).Header, tree.Head.State.Copy());
-                foreach (var (miner, reward) in BlockModel.Rewards(header, uncles))
+                var header = tree.MineBlock(BlockHeader.CreateBlank(), []).Header;
+                var state = tree.Head.State.Copy();
+                foreach (var (miner, reward) in BlockModel.ComputeRewards(header, uncles))
                     state.SetBalance(miner, state.BalanceOf(miner) + reward);
                 header = header with { StateRoot = state.Root, Uncles = [.. uncles.Select(uncle => uncle.Hash)] };
-                return Block.Find(header, [], uncles);
+                return Block.Mine(header, [], uncles);
             }
 
-            static BlockHeader Mined(BlockHeader header) => Block.Find(header, [], []).Header;
+            static BlockHeader MineHeader(BlockHeader header) =>
+                Block.Mine(header, transactions: [], uncles: []).Header;
         });
 
     /// <summary>
@@ -63,26 +79,32 @@ public static partial class EthereumScenarios
     /// </summary>
     /// <inheritdoc cref="RepeatedPayment"/>
     public static ScenarioRun PaidCalls(Schedule schedule, EthereumRules? rules = null) =>
-        Play(new EthereumCluster(schedule, 1, rules), world =>
+        Play(new EthereumCluster(schedule, nodes: 1, rules), world =>
         {
             var board = world.Alice.Deploy(Contracts.Billboard);
-            var before = world.State;
-            (Wallet Sender, Transaction Sent, bool Succeeds)[] calls =
+            var stateBefore = world.State;
+            (Wallet Sender, Transaction Transaction, bool Succeeds)[] calls =
             [
-                (world.Alice, world.Alice.Sign(new Address(1000), [], 1.Ethers()), true),
-                (world.Bob, world.Bob.Prepare(board, "write", "bread", pay: 5), true),
-                (world.Mallory, world.Mallory.Prepare(board, "write", "cake", pay: 3), false),
+                (world.Alice, world.Alice.Sign(new Address(1000), [], 1.Ethers()), Succeeds: true),
+                (world.Bob, world.Bob.Prepare(board, "write", "bread", pay: 5), Succeeds: true),
+                (world.Mallory, world.Mallory.Prepare(board, "write", "cake", pay: 3), Succeeds: false),
             ];
-            foreach (var call in calls) world.Submit(call.Sent);
-            foreach (var (sender, sent, succeeds) in calls)
+            foreach (var call in calls) world.Submit(call.Transaction);
+
+            foreach (var (sender, transaction, succeeds) in calls)
             {
-                var receipt = world.Await(sent);
-                var due = (sent.MaxFee * (ulong)receipt.GasUsed) + (succeeds ? sent.Value : default);
-                var paid = before.BalanceOf(sender.Address) - sender.Balance;
-                world.Run.Judge(PaidFor, receipt.Succeeded == succeeds && receipt.GasUsed >= 21_000 && paid == due
-                    ? null : $"{sender.Name} has paid {paid} wei, and the receipt says “{receipt}”.");
+                var receipt = world.AwaitReceipt(transaction);
+                var fee = transaction.MaxFee * (ulong)receipt.GasUsed;
+                var amountDue = succeeds ? fee + transaction.Value : fee;
+                var amountPaid = stateBefore.BalanceOf(sender.Address) - sender.Balance;
+                var isCorrect = receipt.Succeeded == succeeds
+                    && receipt.GasUsed >= Transaction.BaseGas
+                    && amountPaid == amountDue;
+                var complaint = $"{sender.Name} has paid {amountPaid} wei, and the receipt says “{receipt}”.";
+                world.Run.Judge(PaidWork, isCorrect ? null : complaint);
             }
 
-            world.Run.Judge(Atomic, world.Call(board, "read") == "bread" ? null : "The billboard is not bob's.");
+            var message = world.Call(board, "read");
+            world.Run.Judge(Atomicity, message == "bread" ? null : "The billboard is not bob's.");
         });
 }

@@ -23,8 +23,12 @@ namespace Workbook.Ethereum;
 public sealed record UncleRewards(
     double Delay, double Stale, double StaleOfLarge, double StaleOfSmall, double Advantage, double AdvantageWithUncles)
 {
-    private const int Miners = 8;
+    private const int MinerCount = 8;
     private const double LargeShare = 0.3;
+    private const int LargeMiner = 0;
+    private const int NoMiner = -1;
+    private const int MaxUncles = 2;
+    private const int MaxUncleAge = 6;
 
     /// <summary>
     /// Simulates one miner with 30 % of the hash power and seven with 10 % each, with one block
@@ -35,34 +39,58 @@ public sealed record UncleRewards(
     /// <param name="seed">The seed of the run.</param>
     public static UncleRewards Run(double delay, int blocks = 60_000, ulong seed = 1)
     {
-        var (dice, found, time) = (new Rng(seed), new List<Found>(blocks) { new(0, -1, null) }, 0.0);
-        for (var count = 0; count < blocks; count++)
-        {
-            time += dice.NextExponential(EthereumCluster.Interval.TotalSeconds);
-            var miner = Math.Max(0, (int)(dice.NextDouble() * 10) - 2);
-            found.Add(new(time, miner, Best(found, miner, time, delay)));
-        }
+        var allBlocks = MineBlocks(blocks, delay, new Rng(seed));
+        var head = allBlocks.MaxBy(block => block.Height);
+        var chain = new HashSet<MinedBlock>();
+        for (var block = head; block is not null; block = block.Parent) chain.Add(block);
 
-        var chain = new HashSet<Found>();
-        for (var block = found.MaxBy(block => block.Height); block is not null; block = block.Parent) chain.Add(block);
-        var (plain, paid) = (new double[Miners], new double[Miners]);
-        foreach (var block in chain.Where(block => block.Miner >= 0))
-            (plain[block.Miner], paid[block.Miner]) = (plain[block.Miner] + 1, paid[block.Miner] + 1);
-        Pay(found, chain, delay, paid);
-        var mined = found.Skip(1).ToLookup(block => block.Miner == 0, chain.Contains);
+        var rewards = new double[MinerCount];
+        foreach (var block in chain.Where(block => block.Miner != NoMiner)) rewards[block.Miner]++;
+        double[] rewardsWithUncles = [.. rewards];
+        PayUncleRewards(allBlocks, chain, delay, rewardsWithUncles);
+
+        var blocksAfterGenesis = allBlocks.Skip(1);
         return new(
-            delay, Lost(mined[true].Concat(mined[false])), Lost(mined[true]), Lost(mined[false]), Advantage(plain),
-            Advantage(paid));
+            delay,
+            Stale: StaleShareOf(blocksAfterGenesis),
+            StaleOfLarge: StaleShareOf(blocksAfterGenesis.Where(block => block.Miner == LargeMiner)),
+            StaleOfSmall: StaleShareOf(blocksAfterGenesis.Where(block => block.Miner != LargeMiner)),
+            Advantage: ComputeAdvantage(rewards),
+            AdvantageWithUncles: ComputeAdvantage(rewardsWithUncles));
 
-        static double Lost(IEnumerable<bool> areInChain) => areInChain.Average(isInChain => isInChain ? 0.0 : 1);
-
-        static double Advantage(double[] rewards) =>
-            rewards[0] / LargeShare / (rewards.Skip(1).Sum() / (1 - LargeShare)) - 1;
+        double StaleShareOf(IEnumerable<MinedBlock> group) => group.Average(block => chain.Contains(block) ? 0.0 : 1);
     }
 
-    internal static string Cost()
+    /// <summary>Returns the genesis block and all mined blocks, oldest first.</summary>
+    private static List<MinedBlock> MineBlocks(int count, double delay, Rng random)
     {
-        var run = Run(6, 20_000);
+        var genesis = new MinedBlock(time: 0, NoMiner, parent: null);
+        var allBlocks = new List<MinedBlock>(count) { genesis };
+        var time = 0.0;
+        for (var index = 0; index < count; index++)
+        {
+            time += random.NextExponential(EthereumCluster.Interval.TotalSeconds);
+
+            // The large miner owns the first three tenths of the hash power.
+            var tenth = (int)(random.NextDouble() * 10);
+            var miner = tenth < 3 ? LargeMiner : tenth - 2;
+            var parent = FindBestBlock(allBlocks, miner, time, delay);
+            allBlocks.Add(new(time, miner, parent));
+        }
+
+        return allBlocks;
+    }
+
+    private static double ComputeAdvantage(double[] rewards)
+    {
+        var largeRewardPerHash = rewards[LargeMiner] / LargeShare;
+        var smallRewardPerHash = rewards.Skip(1).Sum() / (1 - LargeShare);
+        return (largeRewardPerHash / smallRewardPerHash) - 1;
+    }
+
+    internal static string DescribeCost()
+    {
+        var run = Run(delay: 6, blocks: 20_000);
         return string.Create(CultureInfo.InvariantCulture,
             $"At a delay of 6 s, a big miner earns {run.AdvantageWithUncles:P0} extra; without {run.Advantage:P0}.");
     }
@@ -70,56 +98,60 @@ public sealed record UncleRewards(
     /// <summary>
     /// The highest block that a miner knows. In a tie, the one that it saw first.
     /// </summary>
-    private static Found Best(List<Found> found, int miner, double time, double delay)
+    private static MinedBlock FindBestBlock(List<MinedBlock> allBlocks, int miner, double time, double delay)
     {
-        var best = found[0];
-        for (var at = found.Count - 1; at >= 0; at--)
+        var best = allBlocks[0];
+        for (var index = allBlocks.Count - 1; index >= 0; index--)
         {
-            var block = found[at];
-            var seen = Seen(block);
-            if (seen <= time && (block.Height > best.Height || (block.Height == best.Height && seen < Seen(best))))
-                best = block;
+            var block = allBlocks[index];
+            var arrivalTime = block.ArrivalTimeAt(miner, delay);
+            var winsTie = block.Height == best.Height && arrivalTime < best.ArrivalTimeAt(miner, delay);
+            var isBetter = block.Height > best.Height || winsTie;
+            if (arrivalTime <= time && isBetter) best = block;
 
             // Every miner knows a block this old, and no earlier block can be higher than the best.
             if (block.Time + delay <= time && block.Height < best.Height - 1) break;
         }
 
         return best;
-
-        double Seen(Found block) => block.Miner == miner ? block.Time : block.Time + delay;
     }
 
     /// <summary>
     /// Each block of the chain includes up to two stale blocks that its miner knows. The miner gets
     /// 1/32 per uncle, and the uncle's miner gets less the older the uncle is.
     /// </summary>
-    private static void Pay(List<Found> found, HashSet<Found> chain, double delay, double[] rewards)
+    private static void PayUncleRewards(
+        List<MinedBlock> allBlocks, HashSet<MinedBlock> chain, double delay, double[] rewards)
     {
-        var stale = found.Where(block => !chain.Contains(block) && chain.Contains(block.Parent!))
+        var staleBlocksByHeight = allBlocks.Where(block => !chain.Contains(block) && chain.Contains(block.Parent!))
             .ToLookup(block => block.Height);
-        var named = new HashSet<Found>();
-        foreach (var block in chain.Where(block => block.Miner >= 0).OrderBy(block => block.Height))
+        var paidUncles = new HashSet<MinedBlock>();
+        foreach (var block in chain.Where(block => block.Miner != NoMiner).OrderBy(block => block.Height))
         {
-            var known = Enumerable.Range(block.Height - 6, 6).SelectMany(height => stale[height])
-                .Where(uncle => uncle.Time + (uncle.Miner == block.Miner ? 0 : delay) <= block.Time
-                    && !named.Contains(uncle));
-            foreach (var uncle in known.Take(2).ToList())
+            var candidates = Enumerable.Range(block.Height - MaxUncleAge, MaxUncleAge)
+                .SelectMany(height => staleBlocksByHeight[height])
+                .Where(uncle => uncle.ArrivalTimeAt(block.Miner, delay) <= block.Time)
+                .Where(uncle => !paidUncles.Contains(uncle));
+            foreach (var uncle in candidates.Take(MaxUncles).ToList())
             {
                 rewards[block.Miner] += 1 / 32.0;
-                rewards[uncle.Miner] += (8 - (block.Height - uncle.Height)) / 8.0;
-                named.Add(uncle);
+                var age = block.Height - uncle.Height;
+                rewards[uncle.Miner] += (8 - age) / 8.0;
+                paidUncles.Add(uncle);
             }
         }
     }
 
-    private sealed class Found(double time, int miner, Found? parent)
+    private sealed class MinedBlock(double time, int miner, MinedBlock? parent)
     {
         public double Time => time;
 
         public int Miner => miner;
 
-        public Found? Parent => parent;
+        public MinedBlock? Parent => parent;
 
         public int Height { get; } = parent is null ? 0 : parent.Height + 1;
+
+        public double ArrivalTimeAt(int receiver, double delay) => receiver == miner ? time : time + delay;
     }
 }

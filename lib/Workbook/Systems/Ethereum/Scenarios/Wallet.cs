@@ -30,8 +30,13 @@ public sealed class Wallet : IHasAddress, IDisplay
 
     private readonly EthereumCluster _world;
 
-    internal Wallet(EthereumCluster world, string name, PrivateKey key) =>
-        (_world, Name, Key, Address) = (world, name, key, Address.Of(key.PublicKey));
+    internal Wallet(EthereumCluster world, string name, PrivateKey key)
+    {
+        _world = world;
+        Name = name;
+        Key = key;
+        Address = Address.Of(key.PublicKey);
+    }
 
     /// <summary>The user's name in the notebook.</summary>
     public string Name { get; }
@@ -54,10 +59,9 @@ public sealed class Wallet : IHasAddress, IDisplay
     public DeployedContract Deploy(Contract contract, UInt256 pay = default)
     {
         ArgumentNullException.ThrowIfNull(contract);
-        var receipt = _world.Send(Sign(null, contract.InitCode, pay));
-        return _world.Named(new DeployedContract(
-            contract,
-            receipt.Created ?? throw new EthereumException($"{contract.Name} could not be made: {receipt}.")));
+        var receipt = _world.Send(Sign(to: null, contract.InitCode, pay));
+        var address = receipt.Created ?? throw new EthereumException($"{contract.Name} could not be made: {receipt}.");
+        return _world.RegisterContract(new DeployedContract(contract, address));
     }
 
     /// <summary>
@@ -80,7 +84,8 @@ public sealed class Wallet : IHasAddress, IDisplay
         object? second = null,
         object? third = null,
         UInt256 pay = default,
-        ulong gasLimit = DefaultGas) => _world.Send(Prepare(contract, function, first, second, third, pay, gasLimit));
+        ulong gasLimit = DefaultGas) =>
+        _world.Send(Prepare(contract, function, first, second, third, pay, gasLimit));
 
     /// <summary>Pays somebody.</summary>
     /// <param name="to">The receiver.</param>
@@ -91,7 +96,7 @@ public sealed class Wallet : IHasAddress, IDisplay
     public Receipt Pay(IHasAddress to, UInt256 amount, ulong gasLimit = DefaultGas)
     {
         ArgumentNullException.ThrowIfNull(to);
-        return _world.Send(Sign(to.Address, [], amount, gasLimit));
+        return _world.Send(Sign(to.Address, data: [], amount, gasLimit));
     }
 
     /// <summary>Builds and signs the transaction for a call, but does not send it.</summary>
@@ -106,20 +111,20 @@ public sealed class Wallet : IHasAddress, IDisplay
     {
         ArgumentNullException.ThrowIfNull(contract);
         object?[] arguments = [first, second, third];
-        return Sign(
-            contract.Address, contract.Contract.Input(function, [.. arguments.OfType<object>()]), pay, gasLimit);
+        var input = contract.Contract.EncodeCall(function, [.. arguments.OfType<object>()]);
+        return Sign(contract.Address, input, pay, gasLimit);
     }
 
     /// <summary>Signs a transaction with the next nonce, but does not send it.</summary>
     public Transaction Sign(Address? to, byte[] data, UInt256 pay = default, ulong gasLimit = DefaultGas) =>
-        Sign(to, data, pay, null, gasLimit);
+        Sign(to, data, pay, node: null, gasLimit);
 
     /// <summary>Signs a transaction with the next nonce that the given node would accept.</summary>
     internal Transaction Sign(Address? to, byte[] data, UInt256 pay, EthereumNode? node, ulong gasLimit = DefaultGas) =>
         new Transaction
         {
             ChainId = _world.ChainId,
-            Nonce = _world.NextNonce(Address, node),
+            Nonce = _world.NextNonceOf(Address, node),
             MaxFee = GasPrice,
             GasLimit = gasLimit,
             To = to,
@@ -130,5 +135,5 @@ public sealed class Wallet : IHasAddress, IDisplay
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    public override string ToString() => $"{Name} has {Ether.Text(Balance)}";
+    public override string ToString() => $"{Name} has {Ether.Format(Balance)}";
 }

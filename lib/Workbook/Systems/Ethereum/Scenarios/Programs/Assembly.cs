@@ -9,6 +9,10 @@ namespace Workbook.Ethereum;
 /// means the code for b, then the code for a, then f. The language adds names, labels, functions
 /// that others can call, and a few shorthands.
 /// </summary>
+/// <remarks>
+/// The assembler emits each statement in turn, and leaves two bytes open for each jump's target.
+/// It fills them in at the end, when it knows all labels.
+/// </remarks>
 /// <example><code>
 /// message = 0; price = 1
 /// on write(bytes32): require(gt(callvalue, sload(price)))
@@ -17,28 +21,35 @@ namespace Workbook.Ethereum;
 /// </code></example>
 public sealed class Assembly
 {
+    /// <summary>A selector is the highest four bytes of a word.</summary>
+    private const int SelectorSize = 4;
+    private const int SelectorShift = 256 - (8 * SelectorSize);
+
     private readonly List<byte> _bytes = [];
-    private readonly Dictionary<string, string> _names = [];
-    private readonly Dictionary<string, int> _labels = [];
-    private readonly List<(int At, string Label)> _jumps = [];
-    private readonly SortedDictionary<int, int> _lines = [];
+    private readonly Dictionary<string, string> _definitionByName = [];
+    private readonly Dictionary<string, int> _offsetByLabel = [];
+    private readonly List<(int Offset, string Label)> _jumps = [];
+    private readonly SortedDictionary<int, int> _lineByOffset = [];
     private readonly List<(int Line, string Text)> _statements;
-    private int _anonymous;
+    private int _requireCount;
 
     private Assembly(string source)
     {
-        var number = 0;
-        _statements = [.. source.ReplaceLineEndings("\n").Split('\n').SelectMany(line => Statements(line, ++number))];
-        var functions = _statements.Where(statement => statement.Text is ['o', 'n', ' ', ..])
-            .Select(statement => statement.Text[3..].TrimEnd(':').Replace(" ", ""))
+        var lines = source.ReplaceLineEndings("\n").Split('\n');
+        _statements = [.. lines.SelectMany((line, index) => SplitStatements(line, index + 1))];
+
+        var functions = _statements
+            .Where(statement => IsFunctionHeader(statement.Text))
+            .Select(statement => SignatureOf(statement.Text.TrimEnd(':')))
             .ToList();
-        if (functions.Count > 0) Dispatch(functions);
+        if (functions.Count > 0) EmitDispatcher(functions);
+
         foreach (var (line, text) in _statements)
         {
-            _lines[_bytes.Count] = line;
+            _lineByOffset[_bytes.Count] = line;
             try
             {
-                Statement(text);
+                EmitStatement(text);
             }
             catch (FormatException exception)
             {
@@ -46,11 +57,12 @@ public sealed class Assembly
             }
         }
 
-        foreach (var (at, label) in _jumps)
+        foreach (var (offset, label) in _jumps)
         {
-            if (!_labels.TryGetValue(label, out var to))
+            if (!_offsetByLabel.TryGetValue(label, out var target))
                 throw new FormatException($"There is no label '{label}:' to go to.");
-            (_bytes[at], _bytes[at + 1]) = ((byte)(to >> 8), (byte)to);
+            _bytes[offset] = (byte)(target >> 8);
+            _bytes[offset + 1] = (byte)target;
         }
 
         Functions = functions;
@@ -64,7 +76,7 @@ public sealed class Assembly
     /// <summary>
     /// The source line of an instruction, or 0 for the code that dispatches to a function.
     /// </summary>
-    internal int LineOf(int at) => _lines.LastOrDefault(pair => pair.Key <= at).Value;
+    internal int LineOf(int offset) => _lineByOffset.LastOrDefault(pair => pair.Key <= offset).Value;
 
     /// <summary>Translates a contract.</summary>
     /// <exception cref="FormatException">A line is not valid. The message names it.</exception>
@@ -79,18 +91,18 @@ public sealed class Assembly
     public static Table Disassemble(Code code)
     {
         ArgumentNullException.ThrowIfNull(code);
-        var rows = new List<(int At, string Name, string Data)>();
-        for (var at = 0; at < code.Length; at++)
+        var rows = new List<(int Offset, string Name, string Data)>();
+        for (var offset = 0; offset < code.Length; offset++)
         {
-            var size = code.Bytes[at] is >= 0x60 and < 0x80 ? code.Bytes[at] - 0x5f : 0;
-            rows.Add((at, NameOf(code.Bytes[at]), Convert.ToHexStringLower(code.Padded.AsSpan(at + 1, size))));
-            at += size;
+            var operand = code.OperandAt(offset);
+            rows.Add((offset, NameOf(code.Bytes[offset]), Convert.ToHexStringLower(operand)));
+            offset += operand.Length;
         }
 
         return Table.Of(
             $"{rows.Count} instructions in {code.Length} bytes",
             rows,
-            ("byte", row => row.At),
+            ("byte", row => row.Offset),
             ("instruction", row => row.Name),
             ("data", row => row.Data));
     }
@@ -110,114 +122,140 @@ public sealed class Assembly
     }
 
     /// <summary>The four bytes by which a call names a function.</summary>
-    internal static UInt256 Selector(string function) => Keccak256.Hash(function) >> 224;
+    internal static UInt256 SelectorOf(string function) => Keccak256.Hash(function) >> SelectorShift;
+
+    private static bool IsFunctionHeader(string text) => text.StartsWith("on ", StringComparison.Ordinal);
+
+    private static string SignatureOf(string header) => header["on ".Length..].Replace(" ", "");
 
     /// <summary>
     /// Emits code that compares the input's first four bytes with each function's selector, and
     /// jumps to the match.
     /// </summary>
-    private void Dispatch(List<string> functions)
+    private void EmitDispatcher(List<string> functions)
     {
         Emit(Opcode.PUSH0, Opcode.CALLDATALOAD);
-        Push(224);
+        EmitPush(SelectorShift);
         Emit(Opcode.SHR);
         foreach (var function in functions)
         {
             Emit(Opcode.DUP1);
-            Push(Selector(function), 4);
+            EmitPush(SelectorOf(function), SelectorSize);
             Emit(Opcode.EQ);
-            Jump(function, Opcode.JUMPI);
+            EmitJump(function, Opcode.JUMPI);
         }
 
-        if (_statements.Any(statement => statement.Text == "otherwise:")) Jump("otherwise", Opcode.JUMP);
+        if (_statements.Any(statement => statement.Text == "otherwise:")) EmitJump("otherwise", Opcode.JUMP);
         else Emit(Opcode.PUSH0, Opcode.PUSH0, Opcode.REVERT);
     }
 
-    private void Statement(string text)
+    private void EmitStatement(string text)
     {
         if (text.EndsWith(':'))
         {
-            Label(text.StartsWith("on ", StringComparison.Ordinal) ? text[3..^1].Replace(" ", "") : text[..^1]);
+            var header = text[..^1];
+            EmitLabel(IsFunctionHeader(header) ? SignatureOf(header) : header);
         }
         else if (text.Split(" = ") is [var name, var value])
         {
-            _names[name] = value;
+            _definitionByName[name] = value;
         }
         else if (text.StartsWith("goto ", StringComparison.Ordinal))
         {
-            Jump(text[5..], Opcode.JUMP);
+            EmitJump(text["goto ".Length..], Opcode.JUMP);
         }
         else if (text.StartsWith("if ", StringComparison.Ordinal) && text.Split(" goto ") is [var condition, var label])
         {
-            Expression(condition[3..]);
-            Jump(label, Opcode.JUMPI);
+            EmitExpression(condition["if ".Length..]);
+            EmitJump(label, Opcode.JUMPI);
         }
         else
         {
-            Expression(text);
+            EmitExpression(text);
         }
     }
 
-    private void Expression(string text)
+    private void EmitExpression(string text)
     {
         text = text.Trim();
+        var bracketIndex = text.IndexOf('(', StringComparison.Ordinal);
+
         if (text.StartsWith('"'))
-            Push(UInt256.Read(TextBytes(text.Trim('"'))), 32);
+            EmitPush(UInt256.Read(EncodeText(text.Trim('"'))), 32);
         else if (text.Length > 0 && char.IsAsciiDigit(text[0]))
-            Push(Number(text));
-        else if (_names.TryGetValue(text, out var value))
-            Expression(value);
-        else if (text.IndexOf('(', StringComparison.Ordinal) is var open and > 0 && text.EndsWith(')'))
-            Call(text[..open], Arguments(text[(open + 1)..^1]));
+            EmitPush(ParseNumber(text));
+        else if (_definitionByName.TryGetValue(text, out var value))
+            EmitExpression(value);
+        else if (bracketIndex > 0 && text.EndsWith(')'))
+            EmitCall(text[..bracketIndex], SplitArguments(text[(bracketIndex + 1)..^1]));
         else
-            Call(text, []);
+            EmitCall(text, []);
     }
 
-    private void Call(string function, List<string> arguments)
+    private void EmitCall(string function, List<string> arguments)
     {
         switch (function, arguments)
         {
             case ("arg", [var index]):
-                Push((Number(index) * 32) + 4);
+                EmitPush((ParseNumber(index) * 32) + SelectorSize);
                 Emit(Opcode.CALLDATALOAD);
                 break;
             case ("at", [var slot, var key]):
                 // A mapping stores each value under the hash of its key and slot, as in Solidity.
-                Expression(key);
+                EmitExpression(key);
                 Emit(Opcode.PUSH0, Opcode.MSTORE);
-                Expression(slot);
-                Push(32);
+                EmitExpression(slot);
+                EmitPush(32);
                 Emit(Opcode.MSTORE);
-                Push(64);
+                EmitPush(64);
                 Emit(Opcode.PUSH0, Opcode.KECCAK256);
                 break;
             case ("answer", [var result]):
-                Expression(result);
+                EmitExpression(result);
                 Emit(Opcode.PUSH0, Opcode.MSTORE);
-                Push(32);
+                EmitPush(32);
                 Emit(Opcode.PUSH0, Opcode.RETURN);
                 break;
             case ("require", [var condition]):
-                Expression(condition);
-                var goesOn = $"require {++_anonymous}";
-                Jump(goesOn, Opcode.JUMPI);
+                EmitExpression(condition);
+                _requireCount++;
+                var successLabel = $"require {_requireCount}";
+                EmitJump(successLabel, Opcode.JUMPI);
                 Emit(Opcode.PUSH0, Opcode.PUSH0, Opcode.REVERT);
-                Label(goesOn);
+                EmitLabel(successLabel);
                 break;
-            case ("function", [var signature]): Push(Selector(signature.Trim('"')), 4); break;
-            case ("event", [var signature]): Push(Keccak256.Hash(signature.Trim('"')), 32); break;
+            case ("function", [var signature]):
+                EmitPush(SelectorOf(signature.Trim('"')), SelectorSize);
+                break;
+            case ("event", [var signature]):
+                EmitPush(Keccak256.Hash(signature.Trim('"')), size: 32);
+                break;
             default:
-                var opcode = Enumerable.Range(0, 256).FirstOrDefault(
-                    code => NameOf((byte)code).Equals(function, StringComparison.OrdinalIgnoreCase), -1);
-                if (opcode < 0)
-                    throw new FormatException($"'{function}' is no instruction, and no name that stands above.");
-                var takes = Fork.Cancun.Rules[opcode].Takes;
-                if (takes != arguments.Count && arguments.Count > 0)
-                    throw new FormatException($"{function} takes {takes} words, and here are {arguments.Count}.");
-                foreach (var argument in Enumerable.Reverse(arguments)) Expression(argument);
-                Emit((Opcode)opcode);
+                EmitInstruction(function, arguments);
                 break;
         }
+    }
+
+    /// <summary>An instruction without arguments uses the words that are on the stack.</summary>
+    private void EmitInstruction(string name, List<string> arguments)
+    {
+        var opcode = ParseOpcode(name);
+        var pops = Fork.Cancun.Rules[(int)opcode].Pops;
+        if (arguments.Count > 0 && arguments.Count != pops)
+            throw new FormatException($"{name} takes {pops} words, and here are {arguments.Count}.");
+
+        foreach (var argument in Enumerable.Reverse(arguments)) EmitExpression(argument);
+        Emit(opcode);
+    }
+
+    private static Opcode ParseOpcode(string name)
+    {
+        for (var code = 0; code <= byte.MaxValue; code++)
+        {
+            if (NameOf((byte)code).Equals(name, StringComparison.OrdinalIgnoreCase)) return (Opcode)code;
+        }
+
+        throw new FormatException($"'{name}' is no instruction, and no name that stands above.");
     }
 
     private void Emit(params ReadOnlySpan<Opcode> opcodes)
@@ -225,14 +263,14 @@ public sealed class Assembly
         foreach (var opcode in opcodes) _bytes.Add((byte)opcode);
     }
 
-    private void Push(in UInt256 number, int size = 0)
+    private void EmitPush(in UInt256 number, int size = 0)
     {
         size = Math.Max(size, number.ByteLength);
         _bytes.Add((byte)((int)Opcode.PUSH0 + size));
         _bytes.AddRange(number.ToBytes()[(32 - size)..]);
     }
 
-    private void Jump(string label, Opcode jump)
+    private void EmitJump(string label, Opcode jump)
     {
         Emit(Opcode.PUSH2);
         _jumps.Add((_bytes.Count, label));
@@ -240,53 +278,64 @@ public sealed class Assembly
         Emit(jump);
     }
 
-    private void Label(string name)
+    private void EmitLabel(string name)
     {
-        if (!_labels.TryAdd(name, _bytes.Count)) throw new FormatException($"The label '{name}:' stands here twice.");
+        if (!_offsetByLabel.TryAdd(name, _bytes.Count))
+            throw new FormatException($"The label '{name}:' stands here twice.");
         Emit(Opcode.JUMPDEST);
     }
 
-    private static byte[] TextBytes(string text) => Precompiles.Padded(Encoding.UTF8.GetBytes(text), 32);
+    private static byte[] EncodeText(string text) => Precompiles.PadRight(Encoding.UTF8.GetBytes(text), 32);
 
-    private static UInt256 Number(string text) =>
-        text.StartsWith("0x", StringComparison.Ordinal) ? UInt256.Read(Convert.FromHexString(text[2..]))
-            : ulong.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number
-            : throw new FormatException($"'{text}' is no number.");
+    private static UInt256 ParseNumber(string text)
+    {
+        if (text.StartsWith("0x", StringComparison.Ordinal)) return UInt256.Read(Convert.FromHexString(text[2..]));
+        if (ulong.TryParse(text, CultureInfo.InvariantCulture, out var number)) return number;
+        throw new FormatException($"'{text}' is no number.");
+    }
 
     /// <summary>
     /// Splits a line into statements, at semicolons and after the colon of a function or label. A
     /// comment begins with #.
     /// </summary>
-    private static IEnumerable<(int Line, string Text)> Statements(string line, int number)
+    private static IEnumerable<(int Line, string Text)> SplitStatements(string line, int lineNumber)
     {
-        foreach (var part in line.Split('#')[0]
-            .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        var code = line.Split('#')[0];
+        foreach (var part in code.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             var rest = part;
-            while (rest.IndexOf(':', StringComparison.Ordinal) is var colon and > 0 && !rest[..colon].Contains('"'))
+            while (true)
             {
-                yield return (number, rest[..(colon + 1)]);
+                var colon = rest.IndexOf(':', StringComparison.Ordinal);
+                var startsWithLabel = colon > 0 && !rest[..colon].Contains('"');
+                if (!startsWithLabel) break;
+
+                yield return (lineNumber, rest[..(colon + 1)]);
                 rest = rest[(colon + 1)..].Trim();
             }
 
-            if (rest.Length > 0) yield return (number, rest);
+            if (rest.Length > 0) yield return (lineNumber, rest);
         }
     }
 
     /// <summary>Splits arguments at the commas outside nested brackets.</summary>
-    private static List<string> Arguments(string text)
+    private static List<string> SplitArguments(string text)
     {
-        var (parts, depth, start) = (new List<string>(), 0, 0);
-        for (var at = 0; at <= text.Length; at++)
+        var parts = new List<string>();
+        var depth = 0;
+        var start = 0;
+        for (var index = 0; index < text.Length; index++)
         {
-            if (at < text.Length && text[at] is '(' or ')') depth += text[at] == '(' ? 1 : -1;
-            if (depth != 0 && at < text.Length) continue;
-            if (at < text.Length && text[at] != ',') continue;
-            if (depth != 0) throw new FormatException("The brackets do not fit together.");
-            if (at > start) parts.Add(text[start..at].Trim());
-            start = at + 1;
+            if (text[index] == '(') depth++;
+            if (text[index] == ')') depth--;
+            if (text[index] != ',' || depth != 0) continue;
+
+            if (index > start) parts.Add(text[start..index].Trim());
+            start = index + 1;
         }
 
+        if (depth != 0) throw new FormatException("The brackets do not fit together.");
+        if (start < text.Length) parts.Add(text[start..].Trim());
         return parts;
     }
 }

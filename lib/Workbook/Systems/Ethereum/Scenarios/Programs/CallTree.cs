@@ -7,10 +7,16 @@ namespace Workbook.Ethereum;
 public sealed class CallTree : IDisplay
 {
     private const int MaxRows = 12;
+    private const int MaxStrips = 7;
+    private const int StripWidth = 20;
+    private const string SuccessText = "ok";
+    private const char NoBreakSpace = '\u00a0';
 
     private readonly EthereumCluster _world;
     private readonly List<Row> _rows = [];
-    private readonly Stack<int> _open = [];
+
+    /// <summary>The row of each call that is still running, with the innermost on top.</summary>
+    private readonly Stack<int> _runningRows = [];
 
     internal CallTree(EthereumCluster world) => _world = world;
 
@@ -32,45 +38,59 @@ public sealed class CallTree : IDisplay
     public override string ToString() => $"{Caption}\n{Table.ToText()}";
 
     private Table Table => Draw.Table.Of(
-        $"{Count} calls, {Depth} deep", _rows, ("depth", row => row.Depth), ("who calls", row => row.Call),
+        $"{Count} calls, {Depth} deep",
+        _rows,
+        ("depth", row => row.Depth),
+        ("who calls", row => row.Call),
         ("sends", row => row.Value is "" ? "nothing" : row.Value),
-        ("result", row => row.Ending)).Rows(MaxRows);
+        ("result", row => row.Outcome)).Rows(MaxRows);
 
     /// <summary>The first calls, each indented under the call that waits for it.</summary>
-    internal StripDiagram Nesting() => new($"The first of {Count} calls", _rows.Take(7).Select(row =>
-        new Strip($"depth {row.Depth}", [new(row.Depth, 20, $"{row.Call} {row.Value}".TrimEnd())])));
+    internal StripDiagram DrawNesting() => new($"The first of {Count} calls", _rows.Take(MaxStrips).Select(DrawStrip));
 
-    internal void Add(Call call, int depth, CallResult? result)
+    /// <summary>Records the end of a call, or its beginning if the result is null.</summary>
+    internal void RecordCall(Call call, int depth, CallResult? result)
     {
-        if (result is { } ended)
+        if (result is null) BeginCall(call, depth);
+        else EndCall(result.Value.ExitReason);
+    }
+
+    private void BeginCall(Call call, int depth)
+    {
+        var function = _world.ContractAt(call.CodeAddress)?.FunctionOf(call.Input);
+        var callee = function is null ? NameOf(call.Self) : $"{NameOf(call.Self)}.{function}";
+        var value = call.Value.IsZero ? "" : Ether.Format(call.Value).Replace(' ', NoBreakSpace);
+
+        _runningRows.Push(_rows.Count);
+        _rows.Add(new(depth, $"{NameOf(call.Caller)} → {callee}", value, Outcome: ""));
+    }
+
+    private void EndCall(ExitReason exitReason)
+    {
+        var index = _runningRows.Pop();
+        var outcome = exitReason switch
         {
-            var at = _open.Pop();
-            _rows[at] = _rows[at] with
-            {
-                Ending = ended.Ending switch
-                {
-                    Ending.Stopped => "ok",
-                    Ending.Reverted => "reverted",
-                    _ => "out of gas",
-                },
-            };
+            ExitReason.Stopped => SuccessText,
+            ExitReason.Reverted => "reverted",
+            _ => "out of gas",
+        };
+        _rows[index] = _rows[index] with { Outcome = outcome };
+        if (exitReason == ExitReason.Stopped) return;
 
-            // A failure also undoes the calls inside it, which are all the later rows.
-            for (var inner = at + 1; ended.Ending != Ending.Stopped && inner < _rows.Count; inner++)
-            {
-                if (_rows[inner].Ending == "ok") _rows[inner] = _rows[inner] with { Ending = "undone" };
-            }
-
-            return;
+        // A failure also undoes the calls inside it, which are all the later rows.
+        for (var inner = index + 1; inner < _rows.Count; inner++)
+        {
+            if (_rows[inner].Outcome == SuccessText) _rows[inner] = _rows[inner] with { Outcome = "undone" };
         }
+    }
 
-        _open.Push(_rows.Count);
-        var function = _world.ContractAt(call.From)?.FunctionOf(call.Input);
-        var called = $"{NameOf(call.Caller)} → {NameOf(call.Self)}{(function is null ? "" : $".{function}")}";
-        _rows.Add(new(depth, called, call.Value.IsZero ? "" : Ether.Text(call.Value).Replace(' ', '\u00a0'), ""));
+    private static Strip DrawStrip(Row row)
+    {
+        var label = $"{row.Call} {row.Value}".TrimEnd();
+        return new Strip($"depth {row.Depth}", [new StripCell(row.Depth, StripWidth, label)]);
     }
 
     private string NameOf(Address address) => _world.NameOf(address) ?? $"{address.ToString()[..8]}…";
 
-    private sealed record Row(int Depth, string Call, string Value, string Ending);
+    private sealed record Row(int Depth, string Call, string Value, string Outcome);
 }

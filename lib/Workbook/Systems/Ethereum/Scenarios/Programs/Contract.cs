@@ -28,9 +28,15 @@ public sealed class Contract : IDisplay
         byte[] code,
         IReadOnlyList<string> functions,
         Func<int, int> lineOf,
-        byte[]? initCode = null) =>
-        (Name, Source, Code, Functions, _lineOf, _initCode) =
-            (name, source, new Code(code), functions, lineOf, initCode);
+        byte[]? initCode = null)
+    {
+        Name = name;
+        Source = source;
+        Code = new Code(code);
+        Functions = functions;
+        _lineOf = lineOf;
+        _initCode = initCode;
+    }
 
     /// <summary>The contract's name in pictures.</summary>
     public string Name { get; }
@@ -53,8 +59,18 @@ public sealed class Contract : IDisplay
         get
         {
             if (_initCode is not null) return _initCode;
-            var (high, low) = ((byte)(Code.Length >> 8), (byte)Code.Length);
-            return [0x61, high, low, 0x80, 0x60, 0x0a, 0x5f, 0x39, 0x5f, 0xf3, .. Code.Bytes];
+
+            const byte LoaderSize = 10;
+            return
+            [
+                // Push the code's length twice.
+                (byte)Opcode.PUSH2, (byte)(Code.Length >> 8), (byte)Code.Length, (byte)Opcode.DUP1,
+
+                // Copy the code to the start of the memory, and return it from there.
+                (byte)Opcode.PUSH1, LoaderSize, (byte)Opcode.PUSH0, (byte)Opcode.CODECOPY,
+                (byte)Opcode.PUSH0, (byte)Opcode.RETURN,
+                .. Code.Bytes,
+            ];
         }
     }
 
@@ -63,34 +79,43 @@ public sealed class Contract : IDisplay
     /// </summary>
     /// <exception cref="ArgumentException">There is no such function, it takes other arguments, or
     /// one is neither text, number nor address.</exception>
-    public byte[] Input(string function, params IReadOnlyList<object> arguments)
+    public byte[] EncodeCall(string function, params IReadOnlyList<object> arguments)
     {
-        var signature = Functions.FirstOrDefault(known => known.StartsWith($"{function}(", StringComparison.Ordinal))
-            ?? throw new ArgumentException(
-                $"{Name} has no function {function}; it has {string.Join(", ", Functions)}.");
-        var count = signature.EndsWith("()", StringComparison.Ordinal) ? 0
-            : signature.Count(letter => letter == ',') + 1;
-        if (count != arguments.Count)
-            throw new ArgumentException($"{signature} takes {count} arguments, and here are {arguments.Count}.");
-        return [
-            .. Assembly.Selector(signature).ToBytes()[28..],
-            .. arguments.SelectMany(argument => Word(argument).ToBytes()),
-        ];
+        var prefix = $"{function}(";
+        var signature = Functions.FirstOrDefault(candidate => candidate.StartsWith(prefix, StringComparison.Ordinal));
+        if (signature is null)
+            throw new ArgumentException($"{Name} has no function {function}; it has {string.Join(", ", Functions)}.");
+
+        var hasParameters = !signature.EndsWith("()", StringComparison.Ordinal);
+        var parameterCount = hasParameters ? signature.Split(',').Length : 0;
+        if (parameterCount != arguments.Count)
+            throw new ArgumentException(
+                $"{signature} takes {parameterCount} arguments, and here are {arguments.Count}.");
+
+        var selector = Assembly.SelectorOf(signature).ToBytes()[^4..];
+        var encodedArguments = arguments.SelectMany(argument => ToWord(argument).ToBytes());
+        return [.. selector, .. encodedArguments];
     }
 
-    internal int LineOf(int at) => _lineOf(at);
+    internal int LineOf(int offset) => _lineOf(offset);
 
-    internal string? FunctionOf(byte[] input) => input.Length < 4 ? null
-        : Functions.FirstOrDefault(
-            function => Assembly.Selector(function) == UInt256.Read(input.AsSpan(0, 4)))?.Split('(')[0];
+    /// <summary>The name of the function that an input calls, or null if there is none.</summary>
+    internal string? FunctionOf(byte[] input)
+    {
+        if (input.Length < 4) return null;
+
+        var selector = UInt256.Read(input.AsSpan(0, 4));
+        var signature = Functions.FirstOrDefault(function => Assembly.SelectorOf(function) == selector);
+        return signature?.Split('(')[0];
+    }
 
     /// <summary>
     /// Encodes an argument as a word. Text is aligned to the left, and everything else is a number.
     /// </summary>
-    internal static UInt256 Word(object argument) => argument switch
+    internal static UInt256 ToWord(object argument) => argument switch
     {
         string text when Encoding.UTF8.GetByteCount(text) <= 32 =>
-            UInt256.Read(Precompiles.Padded(Encoding.UTF8.GetBytes(text), 32)),
+            UInt256.Read(Precompiles.PadRight(Encoding.UTF8.GetBytes(text), 32)),
         string => throw new ArgumentException("A word has room for a text of 32 bytes; this one is longer."),
         int number => number,
         ulong number => number,
@@ -105,14 +130,14 @@ public sealed class Contract : IDisplay
     /// <summary>
     /// A word as people read it: as a text if it looks like one, else as a number.
     /// </summary>
-    internal static string Read(ReadOnlySpan<byte> word)
+    internal static string FormatWord(ReadOnlySpan<byte> word)
     {
+        if (word.Length > 32) return $"0x{Convert.ToHexStringLower(word)}";
+
         var text = word.TrimEnd((byte)0);
-        return text.Length > 0 && word.Length == 32 && text.Length <= 32
-            && text.IndexOfAnyExceptInRange((byte)' ', (byte)'~') < 0 && text.Length > 1
-            ? Encoding.ASCII.GetString(text)
-            : word.Length <= 32 ? UInt256.Read(word).ToString()
-            : $"0x{Convert.ToHexStringLower(word)}";
+        var isPrintable = !text.ContainsAnyExceptInRange((byte)' ', (byte)'~');
+        var isText = word.Length == 32 && text.Length > 1 && isPrintable;
+        return isText ? Encoding.ASCII.GetString(text) : UInt256.Read(word).ToString();
     }
 
     /// <inheritdoc/>

@@ -3,6 +3,11 @@ namespace Workbook.Ethereum;
 /// <summary>
 /// The lecture's contracts, and some famous ones. Storage is never private: anyone can read it.
 /// </summary>
+/// <remarks>
+/// They are written in the language of <see cref="Assembly"/>. <c>arg(n)</c> is an argument of the
+/// call, and <c>at(m, key)</c> is the slot of a key in mapping m. <c>call</c> takes the gas, the
+/// receiver, the amount, and the offset and size of both its input and its output in memory.
+/// </remarks>
 public static class Contracts
 {
     /// <summary>
@@ -150,7 +155,9 @@ public static class Contracts
     /// A counter with the given storage slot and step. Behind a proxy, it can install its
     /// successor.
     /// </summary>
-    public static Contract Counter(int slot = 1, int step = 1) => Assembly.Parse($"Counter by {step}, slot {slot}", $"""
+    public static Contract CreateCounter(int slot = 1, int step = 1) => Assembly.Parse(
+        $"Counter by {step}, slot {slot}",
+        $"""
         on count():
           sstore({slot}, add(sload({slot}), {step}))
           answer(sload({slot}))

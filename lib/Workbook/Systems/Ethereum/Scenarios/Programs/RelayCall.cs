@@ -5,17 +5,20 @@ namespace Workbook.Ethereum;
 /// succeeds or reverts.
 /// </summary>
 /// <param name="To">A copy of the contract.</param>
-/// <param name="Pay">The amount that comes with the call, in wei.</param>
+/// <param name="Amount">The amount that comes with the call, in wei.</param>
 /// <param name="Slot">The slot for the value, 0 or 1.</param>
 /// <param name="Next">The second call, if any.</param>
 /// <param name="Kind">The instruction for the second call.</param>
 internal sealed record RelayCall(
-    Address To, UInt256 Pay, int Slot, int Value, bool Succeeds, RelayCall? Next = null, Opcode Kind = Opcode.STOP)
+    Address To, UInt256 Amount, int Slot, int Value, bool Succeeds, RelayCall? Next = null, Opcode Kind = Opcode.STOP)
 {
-    /// <summary>The contract stores what it sees of its call, and how the next one ends.</summary>
+    /// <summary>The slot for a checksum of the caller, the amount and the calls so far.</summary>
     public const int ContextSlot = 2;
+
+    /// <summary>The slot that gets 1 if the second call succeeds, and otherwise 0.</summary>
     public const int ResultSlot = 3;
 
+    /// <summary>The contract. <see cref="ToInput"/> shows the order of its arguments.</summary>
     public static Contract Contract { get; } = Assembly.Parse("Relay", $"""
         on run(uint256,uint256,uint256,uint256,address,uint256):
           sstore(arg(0), arg(1))
@@ -34,9 +37,12 @@ internal sealed record RelayCall(
         """);
 
     /// <summary>The call's 196 bytes of input, followed by those of the second call.</summary>
-    public byte[] ToInput() =>
-    [
-        .. Contract.Input("run", Slot, Value, Succeeds ? 1 : 0, (int)Kind, Next?.To ?? default, Next?.Pay ?? default),
-        .. Next?.ToInput() ?? [],
-    ];
+    public byte[] ToInput()
+    {
+        var successFlag = Succeeds ? 1 : 0;
+        var nextAddress = Next?.To ?? default;
+        var nextAmount = Next?.Amount ?? default;
+        var input = Contract.EncodeCall("run", Slot, Value, successFlag, (int)Kind, nextAddress, nextAmount);
+        return Next is null ? input : [.. input, .. Next.ToInput()];
+    }
 }

@@ -7,18 +7,24 @@ namespace Workbook.Ethereum;
 public static class Solidity
 {
     /// <summary>See <see cref="Contracts.Billboard"/>.</summary>
-    public static Contract Billboard { get; } = Read(nameof(Billboard));
+    public static Contract Billboard { get; } = LoadContract(nameof(Billboard));
 
-    internal static Contract Read(string name)
+    internal static Contract LoadContract(string name)
     {
         using var file = typeof(Solidity).Assembly.GetManifestResourceStream("ethereum-contracts.txt")!;
         using var reader = new StreamReader(file);
+
+        // Each line has the form name|functions|init code|code.
         var parts = reader.ReadToEnd()
             .Split('\n')
             .First(line => line.StartsWith($"{name}|", StringComparison.Ordinal))
             .Split('|');
         return new(
-            name, $"data/contracts/{name}.sol", Convert.FromHexString(parts[3]), parts[1].Split(' '), _ => 0,
-            Convert.FromHexString(parts[2]));
+            name,
+            source: $"data/contracts/{name}.sol",
+            code: Convert.FromHexString(parts[3]),
+            functions: parts[1].Split(' '),
+            lineOf: _ => 0,
+            initCode: Convert.FromHexString(parts[2]));
     }
 }
