@@ -33,6 +33,8 @@ internal static class PlotlyScript
         var metadata = image.GetMetadataReader();
         var resource = metadata.ManifestResources.Select(metadata.GetManifestResource)
             .Single(resource => metadata.GetString(resource.Name) == name);
+
+        // A resource begins with its length.
         var start = image.PEHeaders.CorHeader!.ResourcesDirectory.RelativeVirtualAddress + (int)resource.Offset;
         var content = image.GetSectionData(start).GetReader();
         var length = content.ReadInt32();

@@ -10,22 +10,22 @@ namespace Workbook.Live;
 /// </summary>
 internal sealed class AddressBook
 {
-    private readonly Dictionary<NodeId, IPEndPoint> _given;
-    private readonly Dictionary<NodeId, IPEndPoint> _told = [];
+    private readonly Dictionary<NodeId, IPEndPoint> _configuredByNode;
+    private readonly Dictionary<NodeId, IPEndPoint> _announcedByNode = [];
 
-    public AddressBook(IReadOnlyDictionary<NodeId, IPEndPoint> given)
+    public AddressBook(IReadOnlyDictionary<NodeId, IPEndPoint> addressByNode)
     {
-        foreach (var (node, address) in given)
+        foreach (var (node, address) in addressByNode)
         {
-            if (!IsHere(address))
+            if (!IsLoopback(address))
                 throw new ArgumentException(
                     $"{node} at {address} is not on this machine; nodes talk over 127.0.0.1 only.");
         }
 
-        _given = new(given);
+        _configuredByNode = new(addressByNode);
     }
 
-    public void Learn(NodeId node, IPEndPoint address) => _told[node] = address;
+    public void LearnAddress(NodeId node, IPEndPoint address) => _announcedByNode[node] = address;
 
     /// <summary>
     /// The address of a node on this machine; null if it is unknown. Names also come from other
@@ -34,9 +34,9 @@ internal sealed class AddressBook
     public IPEndPoint? Find(NodeId node)
     {
         if (node.Name is null) return null;
-        if (_given.TryGetValue(node, out var address)) return address;
-        if (TryParse(node.Name, out address)) return IsHere(address) ? address : null;
-        return _told.GetValueOrDefault(node);
+        if (_configuredByNode.TryGetValue(node, out var address)) return address;
+        if (TryParse(node.Name, out address)) return IsLoopback(address) ? address : null;
+        return _announcedByNode.GetValueOrDefault(node);
     }
 
     /// <summary>Reads <c>127.0.0.1:4711</c>, <c>[::1]:4711</c> and <c>localhost:4711</c>.</summary>
@@ -53,7 +53,7 @@ internal sealed class AddressBook
     }
 
     /// <summary>Whether an address is on this machine.</summary>
-    public static bool IsHere(IPEndPoint address) =>
+    public static bool IsLoopback(IPEndPoint address) =>
         address.AddressFamily is AddressFamily.InterNetwork or AddressFamily.InterNetworkV6
         && IPAddress.IsLoopback(address.Address);
 }

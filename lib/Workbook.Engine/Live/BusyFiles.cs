@@ -6,9 +6,11 @@ namespace Workbook.Live;
 /// </summary>
 internal static class BusyFiles
 {
+    // These two are error codes of Windows (HRESULT).
     private const int AccessDenied = unchecked((int)0x80070005);
     private const int SharingViolation = unchecked((int)0x80070020);
-    private const int Retries = 30;
+
+    private const int MaxRetries = 30;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
@@ -45,7 +47,7 @@ internal static class BusyFiles
                 change();
                 return;
             }
-            catch (Exception error) when (retry < Retries && IsInUse(error))
+            catch (Exception error) when (retry < MaxRetries && IsInUse(error))
             {
                 Thread.Sleep(RetryDelay);
             }

@@ -13,9 +13,9 @@ internal sealed class ByteTail
     [ThreadStatic]
     private static ByteTail? _current;
 
-    private readonly List<ReadOnlyMemory<byte>> _written = [];
-    private readonly ReadOnlyMemory<byte> _received;
-    private long _read;
+    private readonly List<ReadOnlyMemory<byte>> _writtenArrays = [];
+    private readonly ReadOnlyMemory<byte> _receivedBytes;
+    private long _totalBytesRead;
 
     /// <summary>For a message to be written.</summary>
     public ByteTail()
@@ -23,53 +23,64 @@ internal sealed class ByteTail
     }
 
     /// <summary>For a message to be read.</summary>
-    public ByteTail(ReadOnlyMemory<byte> received) => _received = received;
+    public ByteTail(ReadOnlyMemory<byte> receivedBytes) => _receivedBytes = receivedBytes;
 
     /// <summary>Bytes written so far.</summary>
     public long Length { get; private set; }
 
     public void CopyTo(Span<byte> destination)
     {
-        foreach (var bytes in _written)
+        foreach (var bytes in _writtenArrays)
         {
             bytes.Span.CopyTo(destination);
             destination = destination[bytes.Length..];
         }
     }
 
-    /// <summary>Makes it the tail of what this thread writes or reads, until disposed of.</summary>
-    public Scope Use()
+    /// <summary>This thread's converters use this tail until the scope is disposed.</summary>
+    public Scope MakeCurrent()
     {
         _current = this;
         return default;
     }
 
-    private static void Add(Utf8JsonWriter writer, ReadOnlyMemory<byte> bytes)
+    private static void WriteBytes(Utf8JsonWriter writer, ReadOnlyMemory<byte> bytes)
     {
         var tail = _current!;
         writer.WriteStartArray();
         writer.WriteNumberValue(tail.Length);
         writer.WriteNumberValue(bytes.Length);
         writer.WriteEndArray();
-        tail._written.Add(bytes);
+        tail._writtenArrays.Add(bytes);
         tail.Length += bytes.Length;
     }
 
-    private static ReadOnlyMemory<byte> Take(ref Utf8JsonReader reader)
+    private static ReadOnlyMemory<byte> ReadBytes(ref Utf8JsonReader reader)
     {
         var tail = _current!;
-        var isPlace = reader.TokenType == JsonTokenType.StartArray;
-        var offset = isPlace && reader.Read() ? reader.GetInt32() : -1;
-        var length = isPlace && reader.Read() ? reader.GetInt32() : -1;
-        var isWhole = isPlace && reader.Read() && reader.TokenType == JsonTokenType.EndArray;
-        if (!isWhole) throw new JsonException("Bytes stand as [offset, length].");
+        var (offset, length) = ReadRange(ref reader);
 
         // A message must not reuse the same bytes to claim more memory than was sent.
-        tail._read += length;
-        if (offset < 0 || length < 0 || offset > tail._received.Length - length || tail._read > tail._received.Length)
+        tail._totalBytesRead += length;
+        var isInsideTail = offset >= 0 && length >= 0 && offset <= tail._receivedBytes.Length - length;
+        if (!isInsideTail || tail._totalBytesRead > tail._receivedBytes.Length)
             throw new JsonException($"There are no {length} bytes at {offset}.");
 
-        return tail._received.Slice(offset, length);
+        return tail._receivedBytes.Slice(offset, length);
+    }
+
+    private static (int Offset, int Length) ReadRange(ref Utf8JsonReader reader)
+    {
+        const string NotARange = "Bytes stand as [offset, length].";
+
+        if (reader.TokenType != JsonTokenType.StartArray || !reader.Read()) throw new JsonException(NotARange);
+        var offset = reader.GetInt32();
+
+        if (!reader.Read()) throw new JsonException(NotARange);
+        var length = reader.GetInt32();
+
+        if (!reader.Read() || reader.TokenType != JsonTokenType.EndArray) throw new JsonException(NotARange);
+        return (offset, length);
     }
 
     public readonly struct Scope : IDisposable
@@ -80,19 +91,19 @@ internal sealed class ByteTail
     public sealed class ArrayConverter : JsonConverter<byte[]>
     {
         public override byte[] Read(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
-            Take(ref reader).ToArray();
+            ReadBytes(ref reader).ToArray();
 
         public override void Write(Utf8JsonWriter writer, byte[] value, JsonSerializerOptions options) =>
-            Add(writer, value);
+            WriteBytes(writer, value);
     }
 
     public sealed class MemoryConverter : JsonConverter<ReadOnlyMemory<byte>>
     {
         public override ReadOnlyMemory<byte> Read(
             ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
-            Take(ref reader);
+            ReadBytes(ref reader);
 
         public override void Write(Utf8JsonWriter writer, ReadOnlyMemory<byte> value, JsonSerializerOptions options) =>
-            Add(writer, value);
+            WriteBytes(writer, value);
     }
 }

@@ -9,25 +9,25 @@ namespace Workbook.Live;
 /// </summary>
 internal sealed class EventLoop : SynchronizationContext
 {
-    private readonly long _start = Stopwatch.GetTimestamp();
+    private readonly long _startTimestamp = Stopwatch.GetTimestamp();
     private readonly EventQueue _timers = new();
-    private readonly Queue<Action> _posted = new();
+    private readonly Queue<Action> _postedActions = new();
     private readonly object _gate = new();
-    private int _thread;
-    private volatile bool _isOver;
+    private int _threadId;
+    private volatile bool _isStopped;
 
     /// <summary>The time since the node started, on a monotonic clock.</summary>
-    public Instant Now => new(Stopwatch.GetElapsedTime(_start).Ticks);
+    public Instant Now => new(Stopwatch.GetElapsedTime(_startTimestamp).Ticks);
 
     /// <summary>Runs the loop on this thread, until <see cref="Stop"/> or an exception.</summary>
     public void Run()
     {
-        _thread = Environment.CurrentManagedThreadId;
+        _threadId = Environment.CurrentManagedThreadId;
         SetSynchronizationContext(this);
         try
         {
             // One timer, then one post, in turn: neither can keep the other waiting forever.
-            while (!_isOver)
+            while (!_isStopped)
             {
                 if (_timers.Peek() is { } timer && timer.Due <= Now)
                 {
@@ -35,7 +35,8 @@ internal sealed class EventLoop : SynchronizationContext
                     timer.Happen();
                 }
 
-                if (NextPosted() is { } code) code();
+                var postedCode = WaitForPostedCode();
+                postedCode?.Invoke();
             }
         }
         finally
@@ -52,8 +53,8 @@ internal sealed class EventLoop : SynchronizationContext
     {
         lock (_gate)
         {
-            _isOver = true;
-            _posted.Clear();
+            _isStopped = true;
+            _postedActions.Clear();
             Monitor.Pulse(_gate);
         }
     }
@@ -65,24 +66,24 @@ internal sealed class EventLoop : SynchronizationContext
     {
         lock (_gate)
         {
-            if (_isOver) return;
-            _posted.Enqueue(code);
+            if (_isStopped) return;
+            _postedActions.Enqueue(code);
             Monitor.Pulse(_gate);
         }
     }
 
     /// <summary>
-    /// Like <see cref="Post(Action)"/>; the task completes, elsewhere, when the code has run.
+    /// Like <see cref="Post(Action)"/>. The task completes when the code has run.
     /// </summary>
     public Task PostAndWait(Action code)
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Post(() =>
         {
             code();
-            done.SetResult();
+            completion.SetResult();
         });
-        return done.Task;
+        return completion.Task;
     }
 
     public override void Post(SendOrPostCallback code, object? state) => Post(() => code(state));
@@ -90,21 +91,21 @@ internal sealed class EventLoop : SynchronizationContext
     public override void Send(SendOrPostCallback code, object? state) =>
         throw new NotSupportedException("A process has one thread; nothing can be run on it from outside.");
 
-    /// <summary>Plans something; only on the loop's own thread.</summary>
+    /// <summary>Schedules an event. Only the loop's own thread may call it.</summary>
     public void Schedule(TimeSpan delay, SimEvent simEvent)
     {
         RequireOwnThread();
         _timers.Add(Now + delay, simEvent);
     }
 
-    /// <summary>Plans something anew, whether it has happened or not.</summary>
-    public void Replan(TimeSpan delay, SimEvent simEvent)
+    /// <summary>Schedules an event again, whether it has happened or not.</summary>
+    public void Reschedule(TimeSpan delay, SimEvent simEvent)
     {
         RequireOwnThread();
         _timers.Replan(Now + delay, simEvent);
     }
 
-    /// <summary>Cancels a planned event.</summary>
+    /// <summary>Cancels a scheduled event.</summary>
     public void Cancel(SimEvent simEvent)
     {
         RequireOwnThread();
@@ -114,26 +115,27 @@ internal sealed class EventLoop : SynchronizationContext
     /// <summary>Throws if the process's code is running on another thread.</summary>
     public void RequireOwnThread()
     {
-        if (Environment.CurrentManagedThreadId == _thread) return;
+        if (Environment.CurrentManagedThreadId == _threadId) return;
         throw new InvalidOperationException(
             "A process reached out from a thread that is not its own. Await what runs elsewhere, without ConfigureAwait(false), "
                 + "and go on from there.");
     }
 
     /// <summary>Waits for a post, but not past the next timer; null when there is none.</summary>
-    private Action? NextPosted()
+    private Action? WaitForPostedCode()
     {
         lock (_gate)
         {
-            if (_posted.Count == 0 && !_isOver) Monitor.Wait(_gate, UntilNextTimer());
-            return _posted.TryDequeue(out var code) ? code : null;
+            if (_postedActions.Count == 0 && !_isStopped) Monitor.Wait(_gate, GetMillisecondsToNextTimer());
+            return _postedActions.TryDequeue(out var code) ? code : null;
         }
     }
 
-    private int UntilNextTimer()
+    private int GetMillisecondsToNextTimer()
     {
         if (_timers.Peek() is not { } next) return Timeout.Infinite;
-        return (int)Math.Clamp(Math.Ceiling((next.Due - Now).TotalMilliseconds), 0, int.MaxValue);
+        var milliseconds = Math.Ceiling((next.Due - Now).TotalMilliseconds);
+        return (int)Math.Clamp(milliseconds, 0, int.MaxValue);
     }
 }
 
@@ -151,7 +153,7 @@ internal sealed class LiveTimer(EventLoop loop, Action action) : SimEvent
 
         public override void Cancel() => timer.Cancel();
 
-        public override void Restart(TimeSpan delay) => timer._loop.Replan(SimulatedHost.Ahead(delay), timer);
+        public override void Restart(TimeSpan delay) => timer._loop.Reschedule(SimulatedHost.Ahead(delay), timer);
     }
 
     public void Cancel()

@@ -15,25 +15,26 @@ namespace Workbook.Live;
 internal static class FileNames
 {
     /// <summary>Held by the node that uses the folder.</summary>
-    public const string Lock = ".lock";
+    public const string LockFile = ".lock";
 
     /// <summary>The temporary file that is written before it replaces an older one.</summary>
-    public const string Unfinished = ".unfinished";
+    public const string TemporaryFile = ".unfinished";
 
-    private const string Empty = "%";
+    private const string EncodedEmptyName = "%";
 
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    public static string Write(string file)
+    public static string Encode(string file)
     {
         ArgumentNullException.ThrowIfNull(file);
-        if (file.Length == 0) return Empty;
+        if (file.Length == 0) return EncodedEmptyName;
+
         var name = new StringBuilder(file.Length);
         var bytes = Utf8.GetBytes(file);
         for (var index = 0; index < bytes.Length; index++)
         {
             var isInner = index > 0 && index < bytes.Length - 1;
-            if (IsPlain(bytes[index]) || (bytes[index] == '.' && isInner)) name.Append((char)bytes[index]);
+            if (IsSafeCharacter(bytes[index]) || (bytes[index] == '.' && isInner)) name.Append((char)bytes[index]);
             else name.Append(CultureInfo.InvariantCulture, $"%{bytes[index]:x2}");
         }
 
@@ -41,18 +42,19 @@ internal static class FileNames
     }
 
     /// <summary>
-    /// The node's name for a file of the folder; null for a file that is none of the node's.
+    /// The node's name for a file of the folder; null if the node did not write that file.
     /// </summary>
-    public static string? Read(string name)
+    public static string? Decode(string name)
     {
-        if (name == Empty) return "";
+        if (name == EncodedEmptyName) return "";
+
         var bytes = new List<byte>(name.Length);
         for (var index = 0; index < name.Length; index++)
         {
             var value = (byte)name[index];
             if (name[index] == '%')
             {
-                if (!TryHex(name, index, out value)) return null;
+                if (!TryParseEscape(name, index, out value)) return null;
                 index += 2;
             }
 
@@ -62,7 +64,9 @@ internal static class FileNames
         try
         {
             var file = Utf8.GetString([.. bytes]);
-            return file.Length > 0 && Write(file) == name ? file : null;
+
+            // Each name has only one encoding, so we did not write any other spelling.
+            return file.Length > 0 && Encode(file) == name ? file : null;
         }
         catch (DecoderFallbackException)
         {
@@ -70,14 +74,15 @@ internal static class FileNames
         }
     }
 
-    private static bool TryHex(string name, int percent, out byte value)
+    private static bool TryParseEscape(string name, int percentIndex, out byte value)
     {
         value = 0;
-        return percent + 2 < name.Length
-            && byte.TryParse(
-                name.AsSpan(percent + 1, 2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
+        if (percentIndex + 2 >= name.Length) return false;
+
+        var digits = name.AsSpan(percentIndex + 1, 2);
+        return byte.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
     }
 
-    private static bool IsPlain(byte letter) =>
+    private static bool IsSafeCharacter(byte letter) =>
         (char)letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_';
 }

@@ -8,35 +8,36 @@ namespace Workbook.Live;
 /// </summary>
 internal static partial class FolderFlush
 {
-    private const int ReadOnly = 0;
-    private const int CannotBeFlushed = 22;
+    private const int ReadOnlyFlag = 0;
+    private const int InvalidArgumentError = 22;
 
     public static void Flush(string folder)
     {
         if (OperatingSystem.IsWindows()) return;
-        var file = Open(folder, ReadOnly);
-        if (file < 0) throw Failure(folder);
+        var descriptor = Open(folder, ReadOnlyFlag);
+        if (descriptor < 0) throw CreateError(folder);
         try
         {
             // Some network file systems refuse to flush folders (EINVAL): they do it at once, or
             // never.
-            if (Fsync(file) != 0 && Marshal.GetLastPInvokeError() != CannotBeFlushed) throw Failure(folder);
+            var isFlushed = Fsync(descriptor) == 0;
+            if (!isFlushed && Marshal.GetLastPInvokeError() != InvalidArgumentError) throw CreateError(folder);
         }
         finally
         {
-            _ = Close(file);
+            _ = Close(descriptor);
         }
     }
 
-    private static IOException Failure(string folder) =>
+    private static IOException CreateError(string folder) =>
         new($"The folder {folder} could not be flushed: {Marshal.GetLastPInvokeErrorMessage()}.");
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int Fsync(int file);
+    private static partial int Fsync(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
-    private static partial int Close(int file);
+    private static partial int Close(int descriptor);
 }

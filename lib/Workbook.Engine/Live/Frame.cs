@@ -11,30 +11,35 @@ internal static class Frame
     public const int LengthBytes = 4;
 
     /// <summary>The most bytes that a frame may hold.</summary>
-    public const int Longest = 256 << 20;
+    public const int MaxBytes = 256 << 20;
 
-    private const int FirstPiece = 64 << 10;
+    private const int InitialBufferBytes = 64 << 10;
+    private const long GrowthFactor = 4;
 
-    /// <summary>The next frame, or null where the connection ends between two.</summary>
+    /// <summary>The next frame, or null if the connection ends between two frames.</summary>
     /// <exception cref="MalformedException">The length makes no sense.</exception>
     /// <exception cref="EndOfStreamException">The connection ends within a frame.</exception>
-    public static async Task<byte[]?> Read(Stream stream, int longest, CancellationToken cancellation)
+    public static async Task<byte[]?> Read(Stream stream, int maxBytes, CancellationToken cancellation)
     {
         var prefix = new byte[LengthBytes];
-        var got = await stream.ReadAtLeastAsync(prefix, LengthBytes, throwOnEndOfStream: false, cancellation)
+        var bytesRead = await stream.ReadAtLeastAsync(prefix, LengthBytes, throwOnEndOfStream: false, cancellation)
             .ConfigureAwait(false);
-        if (got == 0) return null;
-        if (got < LengthBytes) throw new EndOfStreamException();
+        if (bytesRead == 0) return null;
+        if (bytesRead < LengthBytes) throw new EndOfStreamException();
+
         var length = BinaryPrimitives.ReadUInt32BigEndian(prefix);
-        if (length > longest) throw new MalformedException($"a frame of {length} bytes, where {longest} are the most");
+        if (length > maxBytes)
+            throw new MalformedException($"a frame of {length} bytes, where {maxBytes} are the most");
 
         // The buffer grows as bytes arrive, so a false length can't claim memory.
-        var frame = new byte[Math.Min(length, FirstPiece)];
-        for (var filled = 0; filled < length;)
+        var frame = new byte[Math.Min(length, InitialBufferBytes)];
+        var bytesFilled = 0;
+        while (bytesFilled < length)
         {
-            if (filled == frame.Length) Array.Resize(ref frame, (int)Math.Min(length, frame.Length * 4L));
-            await stream.ReadExactlyAsync(frame.AsMemory(filled), cancellation).ConfigureAwait(false);
-            filled = frame.Length;
+            if (bytesFilled == frame.Length)
+                Array.Resize(ref frame, (int)Math.Min(length, frame.Length * GrowthFactor));
+            await stream.ReadExactlyAsync(frame.AsMemory(bytesFilled), cancellation).ConfigureAwait(false);
+            bytesFilled = frame.Length;
         }
 
         return frame;
@@ -42,4 +47,4 @@ internal static class Frame
 }
 
 /// <summary>Bytes that no correct node sends. The message says what is wrong with them.</summary>
-internal sealed class MalformedException(string what, Exception? inner = null) : Exception(what, inner);
+internal sealed class MalformedException(string problem, Exception? inner = null) : Exception(problem, inner);

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Live;
 
-/// <summary>A node's disk in a folder of a real one: a file for each of the node's files.</summary>
+/// <summary>A node's disk, which keeps its files in a real folder.</summary>
 /// <remarks>
 /// A file is replaced by writing a temporary file and renaming it, so a killed process leaves
 /// either the old bytes or the new. Only <see cref="Flush"/> makes them survive a power cut. One
@@ -11,9 +11,9 @@ namespace Workbook.Live;
 public sealed class LiveDisk : IDisk, IDisposable
 {
     private readonly string _folder;
-    private readonly FileStream _lock;
-    private readonly HashSet<string> _unflushed = new(StringComparer.Ordinal);
-    private bool _hasNewNames;
+    private readonly FileStream _lockFile;
+    private readonly HashSet<string> _unflushedFiles = new(StringComparer.Ordinal);
+    private bool _hasUnflushedNames;
 
     /// <summary>Opens the folder, or makes it.</summary>
     /// <exception cref="IOException">Another node uses the folder, or it cannot be written
@@ -24,9 +24,9 @@ public sealed class LiveDisk : IDisk, IDisposable
         try
         {
             Directory.CreateDirectory(_folder);
-            _lock = new FileStream(
-                Path.Combine(_folder, FileNames.Lock), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            File.Delete(Path.Combine(_folder, FileNames.Unfinished));
+            _lockFile = new FileStream(
+                Path.Combine(_folder, FileNames.LockFile), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            File.Delete(Path.Combine(_folder, FileNames.TemporaryFile));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -36,24 +36,25 @@ public sealed class LiveDisk : IDisk, IDisposable
         }
     }
 
-    public byte[]? Read(string file) => Try(file, path => File.Exists(path) ? File.ReadAllBytes(path) : null);
+    public byte[]? Read(string file) => AccessFile(file, path => File.Exists(path) ? File.ReadAllBytes(path) : null);
 
     public void Write(string file, ReadOnlySpan<byte> bytes)
     {
-        var (path, unfinished) = (PathOf(file), Path.Combine(_folder, FileNames.Unfinished));
+        var path = PathOf(file);
+        var temporaryPath = Path.Combine(_folder, FileNames.TemporaryFile);
         try
         {
-            File.WriteAllBytes(unfinished, bytes);
-            BusyFiles.MoveFile(unfinished, path);
+            File.WriteAllBytes(temporaryPath, bytes);
+            BusyFiles.MoveFile(temporaryPath, path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            File.Delete(unfinished);
-            throw Refused(file, exception);
+            File.Delete(temporaryPath);
+            throw CreateError(file, exception);
         }
 
-        _unflushed.Add(file);
-        _hasNewNames = true;
+        _unflushedFiles.Add(file);
+        _hasUnflushedNames = true;
     }
 
     public void Append(string file, ReadOnlySpan<byte> bytes)
@@ -63,55 +64,53 @@ public sealed class LiveDisk : IDisk, IDisposable
         {
             using var stream = new FileStream(
                 path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read, bufferSize: 0);
-            var length = stream.Seek(0, SeekOrigin.End);
+            var oldLength = stream.Seek(0, SeekOrigin.End);
             try
             {
                 stream.Write(bytes);
             }
             catch (IOException)
             {
-                stream.SetLength(length);
+                // A failed append must not leave a part of its bytes behind.
+                stream.SetLength(oldLength);
                 throw;
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw Refused(file, exception);
+            throw CreateError(file, exception);
         }
 
-        _unflushed.Add(file);
-        _hasNewNames = true;
+        _unflushedFiles.Add(file);
+        _hasUnflushedNames = true;
     }
 
     public void Rename(string file, string newName)
     {
-        var to = PathOf(newName);
-        Try(file, path =>
+        var newPath = PathOf(newName);
+        AccessFile(file, path =>
         {
             if (!File.Exists(path)) throw new FileNotFoundException($"There is no file {file} to rename in {_folder}.");
-            BusyFiles.MoveFile(path, to);
-            return true;
+            BusyFiles.MoveFile(path, newPath);
         });
-        if (_unflushed.Remove(file)) _unflushed.Add(newName);
-        else _unflushed.Remove(newName);
-        _hasNewNames = true;
+
+        var needsFlush = _unflushedFiles.Remove(file);
+        if (needsFlush) _unflushedFiles.Add(newName);
+        else _unflushedFiles.Remove(newName);
+        _hasUnflushedNames = true;
     }
 
     public void Delete(string file)
     {
-        Try(file, path =>
-        {
-            File.Delete(path);
-            return true;
-        });
-        _unflushed.Remove(file);
-        _hasNewNames = true;
+        AccessFile(file, File.Delete);
+        _unflushedFiles.Remove(file);
+        _hasUnflushedNames = true;
     }
 
     public IReadOnlyList<string> Files() =>
     [
         .. Directory.EnumerateFiles(_folder)
-            .Select(path => FileNames.Read(Path.GetFileName(path)))
+            .Select(path => FileNames.Decode(Path.GetFileName(path)))
             .OfType<string>()
             .Order(StringComparer.Ordinal),
     ];
@@ -119,27 +118,33 @@ public sealed class LiveDisk : IDisk, IDisposable
     /// <summary>Waits until the device has stored all writes and file names.</summary>
     public void Flush()
     {
-        foreach (var file in _unflushed)
+        foreach (var file in _unflushedFiles)
         {
-            Try(file, path =>
+            AccessFile(file, path =>
             {
                 using var handle = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
                 RandomAccess.FlushToDisk(handle);
-                return true;
             });
         }
 
-        if (_hasNewNames) FolderFlush.Flush(_folder);
-        _unflushed.Clear();
-        _hasNewNames = false;
+        if (_hasUnflushedNames) FolderFlush.Flush(_folder);
+        _unflushedFiles.Clear();
+        _hasUnflushedNames = false;
     }
 
     /// <summary>Leaves the folder to the next node.</summary>
-    public void Dispose() => _lock.Dispose();
+    public void Dispose() => _lockFile.Dispose();
 
-    private string PathOf(string file) => Path.Combine(_folder, FileNames.Write(file));
+    private string PathOf(string file) => Path.Combine(_folder, FileNames.Encode(file));
 
-    private T Try<T>(string file, Func<string, T> action)
+    private void AccessFile(string file, Action<string> action) => AccessFile(file, path =>
+    {
+        action(path);
+        return true;
+    });
+
+    /// <summary>Runs an action on a file's path, and adds the file's name to its errors.</summary>
+    private T AccessFile<T>(string file, Func<string, T> action)
     {
         try
         {
@@ -148,10 +153,10 @@ public sealed class LiveDisk : IDisk, IDisposable
         catch (Exception exception) when (exception is UnauthorizedAccessException
             or (IOException and not FileNotFoundException))
         {
-            throw Refused(file, exception);
+            throw CreateError(file, exception);
         }
     }
 
-    private IOException Refused(string file, Exception exception) =>
+    private IOException CreateError(string file, Exception exception) =>
         new($"The disk in {_folder} refused the file {file}: {exception.Message}", exception);
 }

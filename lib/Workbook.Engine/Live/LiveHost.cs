@@ -6,15 +6,18 @@ namespace Workbook.Live;
 /// <summary>The host of a process in the real world: real time, sockets and files.</summary>
 internal sealed class LiveHost : IHost
 {
+    /// <summary>The call number of a message that expects no reply.</summary>
+    private const long NoCall = 0;
+
     private readonly OpenCalls<PendingCall> _calls = new();
     private readonly EventLoop _loop;
     private readonly LiveNetwork _network;
     private readonly LiveDisk? _disk;
     private readonly Process _process;
-    private readonly Action<TraceKind, string> _note;
+    private readonly Action<TraceKind, string> _log;
 
     // It starts at random, so that a late reply to a dead node matches no call of its successor.
-    private long _lastCall = System.Random.Shared.NextInt64(long.MaxValue / 2);
+    private long _lastCallNumber = System.Random.Shared.NextInt64(long.MaxValue / 2);
 
     public LiveHost(
         EventLoop loop,
@@ -22,9 +25,13 @@ internal sealed class LiveHost : IHost
         LiveDisk? disk,
         Rng random,
         Process process,
-        Action<TraceKind, string> note)
+        Action<TraceKind, string> log)
     {
-        (_loop, _network, _disk, _process, _note) = (loop, network, disk, process, note);
+        _loop = loop;
+        _network = network;
+        _disk = disk;
+        _process = process;
+        _log = log;
         Random = random;
         network.Deliver = Deliver;
     }
@@ -62,18 +69,18 @@ internal sealed class LiveHost : IHost
         }
     }
 
-    public void Send(NodeId to, Message message) => Send(to, message, DeliveryKind.Message, 0);
+    public void Send(NodeId to, Message message) => Send(to, message, DeliveryKind.Message, NoCall);
 
     public void Reply(NodeId to, long call, Message reply) =>
-        Send(to, reply, call == 0 ? DeliveryKind.Message : DeliveryKind.Reply, call);
+        Send(to, reply, call == NoCall ? DeliveryKind.Message : DeliveryKind.Reply, call);
 
     public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null)
     {
-        if (attempts?.TakeLate() is { } late) return Task.FromResult<Message?>(late);
-        var number = attempts is { Number: > 0 } ? attempts.Number : ++_lastCall;
-        if (attempts is not null) attempts.Number = number;
+        if (attempts?.TakeLate() is { } lateReply) return Task.FromResult<Message?>(lateReply);
+
+        var number = AssignCallNumber(attempts);
         var call = new PendingCall(to, attempts);
-        call.Timeout = new LiveTimer(_loop, () => GiveUp(number, call));
+        call.Timeout = new LiveTimer(_loop, () => TimeOutCall(number, call));
         if (timeout < TimeSpan.MaxValue) _loop.Schedule(SimulatedHost.Ahead(timeout), call.Timeout);
         _calls.Add(number, call);
         Send(to, request, DeliveryKind.Request, number);
@@ -87,7 +94,7 @@ internal sealed class LiveHost : IHost
     {
         var timer = new LiveTimer(_loop, () =>
         {
-            if (name is not null) _note(TraceKind.Timer, name);
+            if (name is not null) _log(TraceKind.Timer, name);
             action();
         });
         _loop.Schedule(SimulatedHost.Ahead(delay), timer);
@@ -96,9 +103,9 @@ internal sealed class LiveHost : IHost
 
     public Task Sleep(TimeSpan length)
     {
-        var awake = new TaskCompletionSource();
-        _loop.Schedule(SimulatedHost.Ahead(length), new LiveTimer(_loop, awake.SetResult));
-        return awake.Task;
+        var wakeUp = new TaskCompletionSource();
+        _loop.Schedule(SimulatedHost.Ahead(length), new LiveTimer(_loop, wakeUp.SetResult));
+        return wakeUp.Task;
     }
 
     /// <summary>
@@ -107,6 +114,7 @@ internal sealed class LiveHost : IHost
     /// </summary>
     public Task Work(TimeSpan cpuTime)
     {
+        // This call only validates the time.
         SimulatedHost.Ahead(cpuTime);
         return Sleep(TimeSpan.Zero);
     }
@@ -121,17 +129,27 @@ internal sealed class LiveHost : IHost
     public void Spawn(Func<Task> code)
     {
         _loop.RequireOwnThread();
-        Observe(code);
+        RunAndRethrow(code);
     }
 
     public void Note(TraceKind kind, string text, TraceEvent? happened = null)
     {
         _loop.RequireOwnThread();
-        _note(kind, text);
+        _log(kind, text);
+    }
+
+    /// <summary>All attempts of a call share one number, so a late reply still counts.</summary>
+    private long AssignCallNumber(RetriedCall? attempts)
+    {
+        if (attempts is { Number: > 0 }) return attempts.Number;
+
+        _lastCallNumber++;
+        if (attempts is not null) attempts.Number = _lastCallNumber;
+        return _lastCallNumber;
     }
 
     // The code's exception propagates out of the loop, and ends the node.
-    private static async void Observe(Func<Task> code) => await code();
+    private static async void RunAndRethrow(Func<Task> code) => await code();
 
     private void Send(NodeId to, Message message, DeliveryKind kind, long call)
     {
@@ -142,17 +160,17 @@ internal sealed class LiveHost : IHost
 
     private void Deliver(NodeId from, Message message, DeliveryKind kind, long call)
     {
-        if (kind == DeliveryKind.Reply) Complete(from, call, message);
+        if (kind == DeliveryKind.Reply) CompleteCall(from, call, message);
         else _process.Deliver(message, new Sender(this, from, call));
     }
 
-    private void GiveUp(long number, PendingCall call)
+    private void TimeOutCall(long number, PendingCall call)
     {
         _calls.GiveUp(number, call);
         call.Reply.SetResult(null);
     }
 
-    private void Complete(NodeId from, long number, Message reply)
+    private void CompleteCall(NodeId from, long number, Message reply)
     {
         if (_calls.CompletedBy(from, number, reply) is not { } call) return;
         call.Timeout!.Cancel();

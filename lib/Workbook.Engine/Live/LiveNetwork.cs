@@ -12,16 +12,17 @@ namespace Workbook.Live;
 /// </summary>
 internal sealed class LiveNetwork : IDisposable
 {
-    private static readonly TimeSpan TimeToFinish = 1.Seconds();
+    private static readonly TimeSpan DrainTimeout = 1.Seconds();
+    private static readonly TimeSpan AcceptRetryDelay = 100.Milliseconds();
 
-    private readonly Dictionary<IPEndPoint, Outbox> _outboxes = [];
-    private readonly CancellationTokenSource _end = new();
+    private readonly Dictionary<IPEndPoint, Outbox> _outboxByAddress = [];
+    private readonly CancellationTokenSource _shutdown = new();
     private readonly Socket _listener;
     private readonly AddressBook _addresses;
     private readonly MessageCodec _codec;
     private readonly EventLoop _loop;
-    private readonly Action<string> _complain;
-    private readonly byte[] _hello;
+    private readonly Action<string> _logError;
+    private readonly byte[] _helloFrame;
 
     public LiveNetwork(
         NodeId self,
@@ -29,11 +30,14 @@ internal sealed class LiveNetwork : IDisposable
         AddressBook addresses,
         MessageCodec codec,
         EventLoop loop,
-        Action<string> complain)
+        Action<string> logError)
     {
-        (_listener, _addresses, _codec, _loop) = (listener, addresses, codec, loop);
-        _complain = text => loop.Post(() => complain(text));
-        _hello = codec.Encode(new Hello(Hello.ThisProtocol, self.Name, listener.LocalEndPoint!.ToString()!));
+        _listener = listener;
+        _addresses = addresses;
+        _codec = codec;
+        _loop = loop;
+        _logError = text => loop.Post(() => logError(text));
+        _helloFrame = codec.Encode(new Hello(Hello.CurrentProtocol, self.Name, listener.LocalEndPoint!.ToString()!));
         Self = self;
     }
 
@@ -41,7 +45,7 @@ internal sealed class LiveNetwork : IDisposable
 
     public NodeId Self { get; }
 
-    /// <summary>Takes what arrives, on the loop's thread.</summary>
+    /// <summary>Handles each message that arrives, on the loop's thread.</summary>
     public Receiver Deliver { get; set; } = (_, _, _, _) => { };
 
     /// <summary>Sends and does not wait; only on the loop's thread.</summary>
@@ -55,50 +59,51 @@ internal sealed class LiveNetwork : IDisposable
 
         if (_addresses.Find(to) is not { } address)
         {
-            _complain(
+            _logError(
                 $"what is sent to {to} is lost: nobody knows where on this machine it listens. Name it by its address (127.0.0.1:4711), "
                     + "or give its address when this node starts");
             return;
         }
 
-        if (!_outboxes.TryGetValue(address, out var outbox))
+        if (!_outboxByAddress.TryGetValue(address, out var outbox))
         {
-            outbox = new Outbox(to, address, _hello, _complain, _end.Token);
-            _outboxes.Add(address, outbox);
-            _ = Watched(outbox.Done);
+            outbox = new Outbox(to, address, _helloFrame, _logError, _shutdown.Token);
+            _outboxByAddress.Add(address, outbox);
+            _ = ForwardErrorToLoop(outbox.Completion);
         }
 
         outbox.Add(_codec.Encode(kind, call, message));
     }
 
-    /// <summary>Takes the connections that others make, until the end.</summary>
-    public Task Accept() => Watched(AcceptAll());
+    /// <summary>Accepts connections from other nodes, until the network is disposed.</summary>
+    public Task AcceptConnections() => ForwardErrorToLoop(RunAcceptLoop());
 
     /// <summary>Waits up to a second for queued messages to go out.</summary>
-    public async Task Finish()
+    public async Task DrainOutboxes()
     {
-        foreach (var outbox in _outboxes.Values) outbox.Close();
-        var all = Task.WhenAll(_outboxes.Values.Select(outbox => outbox.Done));
-        await Task.WhenAny(all, Task.Delay(TimeToFinish)).ConfigureAwait(false);
+        foreach (var outbox in _outboxByAddress.Values) outbox.Close();
+        var allSent = Task.WhenAll(_outboxByAddress.Values.Select(outbox => outbox.Completion));
+        await Task.WhenAny(allSent, Task.Delay(DrainTimeout)).ConfigureAwait(false);
     }
 
-    public void Dispose() => _end.Cancel();
+    public void Dispose() => _shutdown.Cancel();
 
-    private async Task AcceptAll()
+    private async Task RunAcceptLoop()
     {
-        while (!_end.IsCancellationRequested)
+        while (!_shutdown.IsCancellationRequested)
         {
             try
             {
-                var socket = await _listener.AcceptAsync(_end.Token).ConfigureAwait(false);
-                _ = Watched(new Inbox(this, socket).Read());
+                var socket = await _listener.AcceptAsync(_shutdown.Token).ConfigureAwait(false);
+                _ = ForwardErrorToLoop(new Inbox(this, socket).ReadMessages());
             }
             catch (SocketException exception)
             {
                 // Sockets may have run out. Existing connections go on, and the next attempt may
                 // succeed.
-                _complain($"a connection could not be taken: {exception.Message}");
-                await Task.Delay(100, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                _logError($"a connection could not be taken: {exception.Message}");
+                await Task.Delay(AcceptRetryDelay, _shutdown.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
             {
@@ -108,7 +113,7 @@ internal sealed class LiveNetwork : IDisposable
     }
 
     /// <summary>An unexpected exception in a background task ends the node too.</summary>
-    private async Task Watched(Task task)
+    private async Task ForwardErrorToLoop(Task task)
     {
         try
         {
@@ -123,36 +128,41 @@ internal sealed class LiveNetwork : IDisposable
     /// <summary>A connection that another node made.</summary>
     private sealed class Inbox(LiveNetwork network, Socket socket)
     {
-        private const int LongestHello = 4096;
+        private const int MaxHelloBytes = 4096;
+        private const int BufferBytes = 64 << 10;
 
-        private NodeId _from;
+        private NodeId _sender;
 
         /// <summary>
         /// Reads until either side closes. Malformed bytes end only this connection.
         /// </summary>
-        public async Task Read()
+        public async Task ReadMessages()
         {
-            var end = network._end.Token;
+            var shutdown = network._shutdown.Token;
             try
             {
-                await using var stream = new BufferedStream(new NetworkStream(socket, ownsSocket: true), 64 << 10);
-                if (await Frame.Read(stream, LongestHello, end).ConfigureAwait(false) is not { } hello) return;
-                Greet(network._codec.DecodeHello(hello));
+                await using var stream = new BufferedStream(new NetworkStream(socket, ownsSocket: true), BufferBytes);
+                var hello = await Frame.Read(stream, MaxHelloBytes, shutdown).ConfigureAwait(false);
+                if (hello is null) return;
+                OnHello(network._codec.DecodeHello(hello));
 
                 // One message is read ahead while the process handles the previous one. TCP slows a
                 // faster sender down.
-                var delivered = Task.CompletedTask;
-                while (await Frame.Read(stream, Frame.Longest, end).ConfigureAwait(false) is { } frame)
+                var previousDelivery = Task.CompletedTask;
+                while (true)
                 {
+                    var frame = await Frame.Read(stream, Frame.MaxBytes, shutdown).ConfigureAwait(false);
+                    if (frame is null) return;
+
                     var (kind, call, message) = network._codec.Decode(frame);
-                    await delivered.WaitAsync(end).ConfigureAwait(false);
-                    delivered = network._loop.PostAndWait(() => network.Deliver(_from, message, kind, call));
+                    await previousDelivery.WaitAsync(shutdown).ConfigureAwait(false);
+                    previousDelivery = network._loop.PostAndWait(() => network.Deliver(_sender, message, kind, call));
                 }
             }
             catch (MalformedException exception)
             {
-                var from = _from.Name is null ? "" : $" from {_from}";
-                network._complain($"a connection{from} was dropped: it brought {exception.Message}");
+                var from = _sender.Name is null ? "" : $" from {_sender}";
+                network._logError($"a connection{from} was dropped: it brought {exception.Message}");
             }
             catch (Exception exception) when (exception is IOException
                 or OperationCanceledException
@@ -163,22 +173,22 @@ internal sealed class LiveNetwork : IDisposable
             }
         }
 
-        private void Greet(Hello hello)
+        private void OnHello(Hello hello)
         {
-            if (!AddressBook.TryParse(hello.Listens, out var address) || !AddressBook.IsHere(address))
+            if (!AddressBook.TryParse(hello.Listens, out var address) || !AddressBook.IsLoopback(address))
                 throw new MalformedException($"a greeting from {hello.Listens}, which is no address on this machine");
 
             // A node that is named by an address listens there; and this one does not call itself.
-            if (hello.Name.Length == 0
-                || hello.Name == network.Self.Name
-                || (AddressBook.TryParse(hello.Name, out var named) && !named.Equals(address)))
+            var namesOtherAddress =
+                AddressBook.TryParse(hello.Name, out var namedAddress) && !namedAddress.Equals(address);
+            if (hello.Name.Length == 0 || hello.Name == network.Self.Name || namesOtherAddress)
             {
                 throw new MalformedException(
                     $"a greeting from {hello.Listens} in the name of “{hello.Name}”, which is not its own");
             }
 
-            _from = hello.Name;
-            network._loop.Post(() => network._addresses.Learn(hello.Name, address));
+            _sender = hello.Name;
+            network._loop.Post(() => network._addresses.LearnAddress(hello.Name, address));
         }
     }
 }

@@ -9,12 +9,12 @@ namespace Workbook.Live;
 public sealed record LiveOptions
 {
     /// <summary>
-    /// The node's name; its address (<c>127.0.0.1:4711</c>) when left out, by which any other node
-    /// finds it.
+    /// The node's name. The default is its address (<c>127.0.0.1:4711</c>), by which any other node
+    /// can find it.
     /// </summary>
     public NodeId? Self { get; init; }
 
-    /// <summary>The port it listens on, of 127.0.0.1; 0 takes any that is free.</summary>
+    /// <summary>The port on 127.0.0.1 where it listens; 0 takes any free port.</summary>
     public int Port { get; init; }
 
     /// <summary>
@@ -24,14 +24,13 @@ public sealed record LiveOptions
     public IReadOnlyDictionary<NodeId, IPEndPoint> Addresses { get; init; } = new Dictionary<NodeId, IPEndPoint>();
 
     /// <summary>
-    /// The folder that is the node's disk, of its own; without one the process must not use its
-    /// disk.
+    /// The node's own folder, which is its disk. Without one, the process must not use its disk.
     /// </summary>
     public string? Folder { get; init; }
 
     /// <summary>
-    /// Decides the process's random numbers, which are those of its first boot in a simulation of
-    /// that seed; drawn when left out.
+    /// The process gets the same random numbers as on its first boot in a simulation with this
+    /// seed. The default is a random seed.
     /// </summary>
     public ulong? Seed { get; init; }
 
@@ -53,15 +52,18 @@ public sealed record LiveOptions
 /// several.
 /// </summary>
 /// <example><code>
-/// using var node = new LiveNode(new LiveOptions { Port = 4711, Folder = "s1", Log =
-/// Console.WriteLine }); await node.RunAsync(new EchoServer(), stop.Token);
+/// var options = new LiveOptions { Port = 4711, Folder = "s1", Log = Console.WriteLine };
+/// using var node = new LiveNode(options);
+/// await node.RunAsync(new EchoServer(), stop.Token);
 /// </code></example>
 public sealed class LiveNode : IDisposable
 {
+    private const int FirstBoot = 1;
+
     private readonly LiveOptions _options;
     private readonly AddressBook _addresses;
     private readonly Socket _listener;
-    private int _runs;
+    private bool _hasRun;
 
     /// <summary>
     /// Binds the port. Others can connect from now on, and are heard once the node runs.
@@ -79,10 +81,14 @@ public sealed class LiveNode : IDisposable
         _listener = Listen(options.Port);
         Address = (IPEndPoint)_listener.LocalEndPoint!;
         Self = options.Self ?? Address.ToString();
-        if (!AddressBook.TryParse(Self.Name, out var named) || named.Equals(Address)) return;
-        _listener.Dispose();
-        throw new ArgumentException(
-            $"A node named {Self} would be looked for there, but it listens on {Address}; leave its name out, or give it another.");
+
+        if (AddressBook.TryParse(Self.Name, out var namedAddress) && !namedAddress.Equals(Address))
+        {
+            _listener.Dispose();
+            throw new ArgumentException(
+                $"A node named {Self} would be looked for there, but it listens on {Address}; "
+                    + "leave its name out, or give it another.");
+        }
     }
 
     /// <summary>The node's name.</summary>
@@ -92,56 +98,68 @@ public sealed class LiveNode : IDisposable
     public IPEndPoint Address { get; }
 
     /// <summary>
-    /// Runs the process until canceled; then lets what was sent go out, for a second at the most,
-    /// and completes.
+    /// Runs the process until canceled. Then it waits up to a second for queued messages to go out.
     /// </summary>
     /// <exception cref="LiveNodeException">The process threw; the message is one line that names
     /// the node.</exception>
     /// <exception cref="IOException">The folder cannot be used.</exception>
     public async Task RunAsync(Process process, CancellationToken cancellation = default)
     {
-        if (Interlocked.Exchange(ref _runs, 1) != 0)
-            throw new InvalidOperationException($"{Self} has run already; make a new node.");
-        using var _ = this;
+        var hasRunBefore = Interlocked.Exchange(ref _hasRun, true);
+        if (hasRunBefore) throw new InvalidOperationException($"{Self} has run already; make a new node.");
+
+        // The port is given back when the run ends.
+        using var listener = _listener;
         using var disk = _options.Folder is { } folder ? new LiveDisk(folder) : null;
         var loop = new EventLoop();
         var codec = new MessageCodec([process.GetType().Assembly, .. _options.MessagesFrom]);
         using var network = new LiveNetwork(
             Self, _listener, _addresses, codec, loop, text => Log(loop, TraceKind.Fault, text));
-        var random = new Rng(_options.Seed ?? (ulong)Random.Shared.NextInt64()).Fork(Self.Name).Fork(1);
+        var seed = _options.Seed ?? (ulong)Random.Shared.NextInt64();
+        var random = new Rng(seed).Fork(Self.Name).Fork(FirstBoot);
         var host = new LiveHost(loop, network, disk, random, process, (kind, text) => Log(loop, kind, text));
+
         loop.Post(() => process.Boot(host));
-        var accepting = network.Accept();
-        using (cancellation.Register(loop.Stop)) await OnItsOwnThread(loop).ConfigureAwait(false);
-        await network.Finish().ConfigureAwait(false);
+        var acceptLoop = network.AcceptConnections();
+        using (cancellation.Register(loop.Stop))
+        {
+            await RunOnNewThread(loop).ConfigureAwait(false);
+        }
+
+        await network.DrainOutboxes().ConfigureAwait(false);
         network.Dispose();
-        await accepting.ConfigureAwait(false);
+        await acceptLoop.ConfigureAwait(false);
     }
 
     /// <summary>Gives the port back.</summary>
     public void Dispose() => _listener.Dispose();
 
-    private Task OnItsOwnThread(EventLoop loop)
+    private Task RunOnNewThread(EventLoop loop)
     {
-        var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        new Thread(() =>
+        var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var thread = new Thread(RunLoop) { IsBackground = true, Name = $"node {Self}" };
+        thread.Start();
+        return completion.Task;
+
+        void RunLoop()
         {
             try
             {
                 loop.Run();
-                end.SetResult();
+                completion.SetResult();
             }
             catch (Exception exception)
             {
-                end.SetException(new LiveNodeException(Self, loop.Now, exception));
+                completion.SetException(new LiveNodeException(Self, loop.Now, exception));
             }
-        })
-        { IsBackground = true, Name = $"node {Self}" }.Start();
-        return end.Task;
+        }
     }
 
-    private void Log(EventLoop loop, TraceKind kind, string text) =>
-        _options.Log?.Invoke(new TraceRecord(0, loop.Now, kind, Self, default, 0, null, text).ToString());
+    private void Log(EventLoop loop, TraceKind kind, string text)
+    {
+        var record = new TraceRecord(Index: 0, loop.Now, kind, Self, Peer: default, MessageId: 0, Message: null, text);
+        _options.Log?.Invoke(record.ToString());
+    }
 
     private static Socket Listen(int port)
     {

@@ -10,8 +10,8 @@ using Workbook.Sim;
 namespace Workbook.Live;
 
 /// <summary>
-/// Messages as bytes: JSON with the type's name in it, and behind the JSON all arrays of bytes as
-/// they are.
+/// Encodes a message as JSON, which includes the name of its type. Its byte arrays follow the JSON
+/// unchanged.
 /// </summary>
 /// <remarks>
 /// A frame holds: kind (1 byte), call (8), length of the JSON (4), JSON, bytes. Only types that the
@@ -19,14 +19,17 @@ namespace Workbook.Live;
 /// </remarks>
 internal sealed class MessageCodec
 {
-    private const int Head = 1 + sizeof(long) + sizeof(int);
+    private const int KindOffset = 0;
+    private const int CallOffset = KindOffset + sizeof(byte);
+    private const int JsonLengthOffset = CallOffset + sizeof(long);
+    private const int HeaderBytes = JsonLengthOffset + sizeof(int);
 
     private readonly JsonSerializerOptions _options;
-    private readonly NamedTypes _named;
+    private readonly NamedTypes _namedTypes;
 
     public MessageCodec(IEnumerable<Assembly> assemblies)
     {
-        _named = new NamedTypes(assemblies);
+        _namedTypes = new NamedTypes(assemblies);
         _options = new JsonSerializerOptions
         {
             TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { MessageShapes.Adjust } },
@@ -35,8 +38,8 @@ internal sealed class MessageCodec
                 new ByteTail.ArrayConverter(),
                 new ByteTail.MemoryConverter(),
                 new StoredShape.NodeNames(),
-                new NamedValues(),
-                _named,
+                new EnumNameConverter(),
+                _namedTypes,
             },
             IncludeFields = true,
             NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
@@ -48,46 +51,50 @@ internal sealed class MessageCodec
     }
 
     /// <summary>The whole frame, its length included.</summary>
-    /// <exception cref="ArgumentException">The message holds what cannot travel, or is too
+    /// <exception cref="ArgumentException">The message can't be serialized, or is too
     /// long.</exception>
     public byte[] Encode(DeliveryKind kind, long call, Message message)
     {
         var json = new ArrayBufferWriter<byte>();
         var tail = Serialize(message, json);
-        var length = Head + json.WrittenCount + tail.Length;
-        if (length > Frame.Longest)
+        var length = HeaderBytes + json.WrittenCount + tail.Length;
+        if (length > Frame.MaxBytes)
             throw new ArgumentException(
-                $"{message.GetType().Name} takes {length} bytes, where {Frame.Longest} are the most; send it in parts.");
+                $"{message.GetType().Name} takes {length} bytes, where {Frame.MaxBytes} are the most; "
+                    + "send it in parts.");
 
         var frame = GC.AllocateUninitializedArray<byte>(Frame.LengthBytes + (int)length);
-        var rest = frame.AsSpan();
-        BinaryPrimitives.WriteUInt32BigEndian(rest, (uint)length);
-        rest = rest[Frame.LengthBytes..];
-        rest[0] = (byte)kind;
-        BinaryPrimitives.WriteInt64BigEndian(rest[1..], call);
-        BinaryPrimitives.WriteInt32BigEndian(rest[(1 + sizeof(long))..], json.WrittenCount);
-        json.WrittenSpan.CopyTo(rest[Head..]);
-        tail.CopyTo(rest[(Head + json.WrittenCount)..]);
+        BinaryPrimitives.WriteUInt32BigEndian(frame, (uint)length);
+
+        var payload = frame.AsSpan(Frame.LengthBytes);
+        payload[KindOffset] = (byte)kind;
+        BinaryPrimitives.WriteInt64BigEndian(payload[CallOffset..], call);
+        BinaryPrimitives.WriteInt32BigEndian(payload[JsonLengthOffset..], json.WrittenCount);
+        json.WrittenSpan.CopyTo(payload[HeaderBytes..]);
+        tail.CopyTo(payload[(HeaderBytes + json.WrittenCount)..]);
         return frame;
     }
 
-    /// <exception cref="MalformedException">This is no message, or none of a type known
-    /// here.</exception>
+    /// <exception cref="MalformedException">The frame holds no message of a known type.</exception>
     public (DeliveryKind Kind, long Call, Message Message) Decode(ReadOnlyMemory<byte> frame)
     {
-        if (frame.Length < Head) throw new MalformedException($"a frame of {frame.Length} bytes, which is no message");
-        var head = frame.Span;
-        var kind = (DeliveryKind)head[0];
-        var call = BinaryPrimitives.ReadInt64BigEndian(head[1..]);
-        var length = BinaryPrimitives.ReadInt32BigEndian(head[(1 + sizeof(long))..]);
-        var body = frame[Head..];
-        if (kind > DeliveryKind.Reply || length < 0 || length > body.Length)
+        if (frame.Length < HeaderBytes)
+            throw new MalformedException($"a frame of {frame.Length} bytes, which is no message");
+
+        var header = frame.Span;
+        var kind = (DeliveryKind)header[KindOffset];
+        var call = BinaryPrimitives.ReadInt64BigEndian(header[CallOffset..]);
+        var jsonLength = BinaryPrimitives.ReadInt32BigEndian(header[JsonLengthOffset..]);
+        var body = frame[HeaderBytes..];
+        if (kind > DeliveryKind.Reply || jsonLength < 0 || jsonLength > body.Length)
             throw new MalformedException("a frame that is no message");
+
         try
         {
-            using var _ = new ByteTail(body[length..]).Use();
-            var message = JsonSerializer.Deserialize<Message>(body.Span[..length], _options);
-            return (kind, call, message ?? throw new MalformedException("no message"));
+            using var _ = new ByteTail(body[jsonLength..]).MakeCurrent();
+            var message = JsonSerializer.Deserialize<Message>(body.Span[..jsonLength], _options);
+            if (message is null) throw new MalformedException("no message");
+            return (kind, call, message);
         }
         catch (Exception exception) when (exception is not (MalformedException or OutOfMemoryException))
         {
@@ -112,8 +119,8 @@ internal sealed class MessageCodec
         try
         {
             var hello = JsonSerializer.Deserialize<Hello>(frame, _options);
-            if (hello?.Protocol == Hello.ThisProtocol) return hello;
-            throw new MalformedException($"protocol {hello?.Protocol}, not {Hello.ThisProtocol}");
+            if (hello?.Protocol == Hello.CurrentProtocol) return hello;
+            throw new MalformedException($"protocol {hello?.Protocol}, not {Hello.CurrentProtocol}");
         }
         catch (Exception exception) when (exception is not (MalformedException or OutOfMemoryException))
         {
@@ -121,18 +128,18 @@ internal sealed class MessageCodec
         }
     }
 
-    /// <summary>Throws unless messages of that type, and all they hold, can travel.</summary>
+    /// <summary>Throws unless messages of that type, and all they hold, can be sent.</summary>
     /// <exception cref="NotSupportedException">
     /// The type, or something in it, can't be serialized.
     /// </exception>
-    public void Check(Type type) => MessageShapes.Check(_options, _named, type);
+    public void CheckSendable(Type type) => MessageShapes.CheckSendable(_options, _namedTypes, type);
 
     private ByteTail Serialize(Message message, ArrayBufferWriter<byte> json)
     {
         var tail = new ByteTail();
         try
         {
-            using var _ = tail.Use();
+            using var _ = tail.MakeCurrent();
             using var writer = new Utf8JsonWriter(
                 json, new JsonWriterOptions { Encoder = _options.Encoder, SkipValidation = true });
             JsonSerializer.Serialize(writer, message, _options);
@@ -153,5 +160,5 @@ internal sealed class MessageCodec
 /// <param name="Listens">The node's address, such as <c>127.0.0.1:4711</c>.</param>
 internal sealed record Hello(string Protocol, string Name, string Listens)
 {
-    public const string ThisProtocol = "workbook 1";
+    public const string CurrentProtocol = "workbook 1";
 }

@@ -12,52 +12,54 @@ internal static class MessageShapes
 {
     public static void Adjust(JsonTypeInfo info)
     {
-        if (info.Type.IsDefined(typeof(InProcessAttribute), false))
+        if (info.Type.IsDefined(typeof(InProcessAttribute), inherit: false))
             throw new NotSupportedException($"{info.Type} holds what only the process has that made it.");
 
         StoredValues.Guard(info);
 
         // A nullable value is written as its underlying type.
         if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(info.Type) is not null) return;
-        LeaveOutWhatIsComputed(info);
+        RemoveComputedProperties(info);
     }
 
     /// <summary>
-    /// Throws unless that type, and all it holds, can travel. Messages in it are checked by
+    /// Throws unless that type, and all it holds, can be sent. Messages in it are checked by
     /// themselves.
     /// </summary>
     /// <exception cref="NotSupportedException">
     /// The type, or something in it, can't be serialized.
     /// </exception>
     /// <exception cref="ArgumentException">Some member would not arrive as it was.</exception>
-    public static void Check(JsonSerializerOptions options, NamedTypes named, Type type)
+    public static void CheckSendable(JsonSerializerOptions options, NamedTypes namedTypes, Type rootType)
     {
-        var (waiting, seen) = (new Stack<Type>([type]), new HashSet<Type> { typeof(Message) });
-        while (waiting.TryPop(out var place))
+        var pendingTypes = new Stack<Type>([rootType]);
+        var visitedTypes = new HashSet<Type> { typeof(Message) };
+        while (pendingTypes.TryPop(out var declaredType))
         {
-            var next = Nullable.GetUnderlyingType(place) ?? place;
-            if (!seen.Add(next)) continue;
-            if (named.CanConvert(next))
+            var type = Nullable.GetUnderlyingType(declaredType) ?? declaredType;
+            if (!visitedTypes.Add(type)) continue;
+            if (namedTypes.CanConvert(type))
             {
-                foreach (var candidate in named.For(next)) waiting.Push(candidate);
+                foreach (var candidate in namedTypes.ListConcreteTypes(type)) pendingTypes.Push(candidate);
                 continue;
             }
 
-            var info = StoredShape.Check(next, options);
-            foreach (var property in info.Properties) waiting.Push(property.PropertyType);
-            if (info.ElementType is { } element) waiting.Push(element);
-            if (info is { Kind: JsonTypeInfoKind.Object, Type.IsSealed: false } && HasHeirs(next))
-                throw new NotSupportedException($"A member of type {next} might hold a subclass; make it abstract.");
+            var info = StoredShape.Check(type, options);
+            foreach (var property in info.Properties) pendingTypes.Push(property.PropertyType);
+            if (info.ElementType is { } element) pendingTypes.Push(element);
+            if (info is { Kind: JsonTypeInfoKind.Object, Type.IsSealed: false } && HasSubclasses(type))
+                throw new NotSupportedException($"A member of type {type} might hold a subclass; make it abstract.");
         }
     }
 
-    private static bool HasHeirs(Type type) => type.Assembly.GetTypes().Any(other => other.IsSubclassOf(type));
+    private static bool HasSubclasses(Type type) => type.Assembly.GetTypes().Any(other => other.IsSubclassOf(type));
 
-    private static void LeaveOutWhatIsComputed(JsonTypeInfo info)
+    private static void RemoveComputedProperties(JsonTypeInfo info)
     {
         for (var index = info.Properties.Count - 1; index >= 0; index--)
         {
-            if (info.Properties[index] is { Set: null, AssociatedParameter: null }) info.Properties.RemoveAt(index);
+            var isComputed = info.Properties[index] is { Set: null, AssociatedParameter: null };
+            if (isComputed) info.Properties.RemoveAt(index);
         }
     }
 }

@@ -16,70 +16,89 @@ namespace Workbook.Live;
 internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConverterFactory
 {
     /// <summary>Parsing a name takes many times its length in memory.</summary>
-    private const int LongestName = 1024;
+    private const int MaxNameLength = 1024;
 
     private readonly List<Assembly> _assemblies =
-        [.. assemblies.SelectMany(WithLibrary).Prepend(typeof(Message).Assembly).Distinct()];
+        [.. assemblies.SelectMany(WithCourseLibrary).Prepend(typeof(Message).Assembly).Distinct()];
 
-    private readonly ConcurrentDictionary<string, Type> _byName = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<Type, JsonTypeInfo> _shapes = [];
+    private readonly ConcurrentDictionary<string, Type> _typeByName = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Type, JsonTypeInfo> _shapeByType = [];
 
     public override bool CanConvert(Type type) => type.IsAbstract && _assemblies.Contains(type.Assembly);
 
     /// <summary>The concrete types that fit a declared type.</summary>
-    public IEnumerable<Type> For(Type place) => _assemblies.SelectMany(assembly => assembly.GetTypes())
-        .Where(type => place.IsAssignableFrom(type) && Named(type.FullName) == type);
+    public IEnumerable<Type> ListConcreteTypes(Type declaredType) => _assemblies
+        .SelectMany(assembly => assembly.GetTypes())
+        .Where(type => declaredType.IsAssignableFrom(type) && FindType(type.FullName) == type);
 
     public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options) =>
         (JsonConverter)Activator.CreateInstance(typeof(Converter<>).MakeGenericType(type), this)!;
 
     /// <summary>An assembly that uses the course's library may send its messages, too.</summary>
-    private static IEnumerable<Assembly> WithLibrary(Assembly assembly) => assembly.GetReferencedAssemblies()
-        .Where(used => used.Name == CodePlace.CourseLibrary)
-        .Select(AssemblyLoadContext.GetLoadContext(assembly)!.LoadFromAssemblyName)
-        .Where(CodePlace.IsLibrarys)
-        .Append(assembly);
+    private static IEnumerable<Assembly> WithCourseLibrary(Assembly assembly)
+    {
+        var context = AssemblyLoadContext.GetLoadContext(assembly)!;
+        return assembly.GetReferencedAssemblies()
+            .Where(reference => reference.Name == CodePlace.CourseLibrary)
+            .Select(context.LoadFromAssemblyName)
+            .Where(CodePlace.IsLibrarys)
+            .Append(assembly);
+    }
 
     private JsonTypeInfo ShapeOf(Type type, JsonSerializerOptions options) =>
-        _shapes.GetOrAdd(type, static (type, options) => StoredShape.Check(type, options), options);
+        _shapeByType.GetOrAdd(type, static (type, options) => StoredShape.Check(type, options), options);
 
-    private string NameOf(Type type) => Named(type.FullName) == type
+    private string NameOf(Type type) => FindType(type.FullName) == type
         ? type.FullName!
         : throw new NotSupportedException(
             $"nobody would know the type {type}; name its assembly when the node starts (MessagesFrom).");
 
-    private Type Find(string? name, Type place) =>
-        Named(name) is { } type && place.IsAssignableFrom(type)
+    private Type ResolveType(string? name, Type declaredType) =>
+        FindType(name) is { } type && declaredType.IsAssignableFrom(type)
             ? type
-            : throw new JsonException($"“{name}” is no {place.Name}.");
+            : throw new JsonException($"“{name}” is no {declaredType.Name}.");
 
     /// <summary>
     /// The concrete type of a name; null when there is none. Types are loaded one by one, because
     /// loading all of them would delay each node's start.
     /// </summary>
-    private Type? Named(string? name)
+    private Type? FindType(string? name)
     {
+        if (string.IsNullOrEmpty(name) || name.Length > MaxNameLength) return null;
+
         // With brackets or commas, a name could make the runtime load another assembly.
-        if (name is not { Length: > 0 and <= LongestName } || name.AsSpan().ContainsAny("[],*&\\")) return null;
-        if (_byName.TryGetValue(name, out var known)) return known;
-        var found = _assemblies.Select(assembly => assembly.GetType(name)).FirstOrDefault(type =>
-            type is { IsAbstract: false, ContainsGenericParameters: false }
-            && type.FullName == name
-            && _assemblies.Contains(type.Assembly));
-        return found is null ? null : _byName[name] = found;
+        if (name.AsSpan().ContainsAny("[],*&\\")) return null;
+        if (_typeByName.TryGetValue(name, out var cachedType)) return cachedType;
+
+        foreach (var assembly in _assemblies)
+        {
+            var type = assembly.GetType(name);
+            if (type is null || type.IsAbstract || type.ContainsGenericParameters) continue;
+            if (type.FullName != name || !_assemblies.Contains(type.Assembly)) continue;
+
+            _typeByName[name] = type;
+            return type;
+        }
+
+        return null;
     }
 
     private sealed class Converter<T>(NamedTypes types) : JsonConverter<T> where T : class
     {
         public override T Read(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options)
         {
-            Require(reader.TokenType == JsonTokenType.StartArray
-                && reader.Read()
-                && reader.TokenType == JsonTokenType.String);
-            var named = types.Find(reader.GetString(), type);
-            Require(reader.Read());
-            var value = JsonSerializer.Deserialize(ref reader, types.ShapeOf(named, options)) as T;
-            Require(value is not null && reader.Read() && reader.TokenType == JsonTokenType.EndArray);
+            RequireSyntax(reader.TokenType == JsonTokenType.StartArray);
+
+            ReadNextToken(ref reader);
+            RequireSyntax(reader.TokenType == JsonTokenType.String);
+            var concreteType = types.ResolveType(reader.GetString(), type);
+
+            ReadNextToken(ref reader);
+            var value = JsonSerializer.Deserialize(ref reader, types.ShapeOf(concreteType, options)) as T;
+            RequireSyntax(value is not null);
+
+            ReadNextToken(ref reader);
+            RequireSyntax(reader.TokenType == JsonTokenType.EndArray);
             return value!;
         }
 
@@ -91,17 +110,19 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
             {
                 JsonSerializer.Serialize(writer, value, types.ShapeOf(value.GetType(), options));
             }
-            catch (LostValueException lost)
+            catch (LostValueException error)
             {
-                throw lost.ToRefusal(value.GetType().Name);
+                throw error.ToRefusal(value.GetType().Name);
             }
 
             writer.WriteEndArray();
         }
 
-        private static void Require(bool isRight)
+        private static void ReadNextToken(ref Utf8JsonReader reader) => RequireSyntax(reader.Read());
+
+        private static void RequireSyntax(bool isWellFormed)
         {
-            if (!isRight) throw new JsonException($"A {typeof(T).Name} stands as [type, value].");
+            if (!isWellFormed) throw new JsonException($"A {typeof(T).Name} stands as [type, value].");
         }
     }
 }

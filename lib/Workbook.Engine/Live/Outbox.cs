@@ -14,52 +14,57 @@ namespace Workbook.Live;
 /// </remarks>
 internal sealed class Outbox
 {
-    private const long MaxWaiting = Frame.Longest;
+    private const long MaxQueuedBytes = Frame.MaxBytes;
 
     private readonly Channel<byte[]> _frames = Channel.CreateUnbounded<byte[]>();
-    private readonly NodeId _to;
+    private readonly NodeId _receiver;
     private readonly IPEndPoint _address;
-    private readonly byte[] _hello;
-    private readonly Action<string> _complain;
-    private readonly CancellationToken _end;
+    private readonly byte[] _helloFrame;
+    private readonly Action<string> _logError;
+    private readonly CancellationToken _shutdown;
     private NetworkStream? _stream;
-    private long _waiting;
-    private bool _isLosing;
+    private long _queuedBytes;
+    private bool _hasReportedLoss;
 
-    public Outbox(NodeId to, IPEndPoint address, byte[] hello, Action<string> complain, CancellationToken end)
+    public Outbox(
+        NodeId receiver, IPEndPoint address, byte[] helloFrame, Action<string> logError, CancellationToken shutdown)
     {
-        (_to, _address, _hello, _complain, _end) = (to, address, hello, complain, end);
-        Done = Task.Run(SendAll, CancellationToken.None);
+        _receiver = receiver;
+        _address = address;
+        _helloFrame = helloFrame;
+        _logError = logError;
+        _shutdown = shutdown;
+        Completion = Task.Run(SendAll, CancellationToken.None);
     }
 
     /// <summary>Completes when it is closed and nothing is left to send.</summary>
-    public Task Done { get; }
+    public Task Completion { get; }
 
-    /// <summary>Takes a frame, whole, and never waits.</summary>
+    /// <summary>Queues a frame, or drops it if the queue is full. It never waits.</summary>
     public void Add(byte[] frame)
     {
-        var waiting = Interlocked.Read(ref _waiting);
-        if (waiting > 0 && waiting + frame.Length > MaxWaiting)
+        var queuedBytes = Interlocked.Read(ref _queuedBytes);
+        if (queuedBytes > 0 && queuedBytes + frame.Length > MaxQueuedBytes)
         {
-            Lose($"{waiting} bytes wait for it already");
+            ReportLoss($"{queuedBytes} bytes wait for it already");
             return;
         }
 
-        Interlocked.Add(ref _waiting, frame.Length);
+        Interlocked.Add(ref _queuedBytes, frame.Length);
         _frames.Writer.TryWrite(frame);
     }
 
-    /// <summary>Takes nothing more.</summary>
+    /// <summary>Accepts no more frames.</summary>
     public void Close() => _frames.Writer.TryComplete();
 
     private async Task SendAll()
     {
         try
         {
-            await foreach (var frame in _frames.Reader.ReadAllAsync(_end).ConfigureAwait(false))
+            await foreach (var frame in _frames.Reader.ReadAllAsync(_shutdown).ConfigureAwait(false))
             {
                 await Send(frame).ConfigureAwait(false);
-                Interlocked.Add(ref _waiting, -frame.Length);
+                Interlocked.Add(ref _queuedBytes, -frame.Length);
             }
         }
         catch (OperationCanceledException)
@@ -68,7 +73,7 @@ internal sealed class Outbox
         }
         finally
         {
-            HangUp(_stream);
+            Disconnect(_stream);
         }
     }
 
@@ -78,13 +83,13 @@ internal sealed class Outbox
         try
         {
             stream ??= await Connect().ConfigureAwait(false);
-            await stream.WriteAsync(frame, _end).ConfigureAwait(false);
-            _isLosing = false;
+            await stream.WriteAsync(frame, _shutdown).ConfigureAwait(false);
+            _hasReportedLoss = false;
         }
         catch (Exception exception) when (exception is IOException or SocketException or ObjectDisposedException)
         {
-            HangUp(stream);
-            Lose(exception.Message);
+            Disconnect(stream);
+            ReportLoss(exception.Message);
         }
     }
 
@@ -93,16 +98,17 @@ internal sealed class Outbox
         var socket = new Socket(_address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(_address, _end).ConfigureAwait(false);
+            await socket.ConnectAsync(_address, _shutdown).ConfigureAwait(false);
 
             // If nobody listens, TCP may connect a socket to itself, when it happens to get the
             // port that it calls.
             if (socket.LocalEndPoint!.Equals(socket.RemoteEndPoint))
                 throw new SocketException((int)SocketError.ConnectionRefused);
+
             var stream = new NetworkStream(socket, ownsSocket: true);
-            await stream.WriteAsync(_hello, _end).ConfigureAwait(false);
+            await stream.WriteAsync(_helloFrame, _shutdown).ConfigureAwait(false);
             Volatile.Write(ref _stream, stream);
-            _ = Watch(stream);
+            _ = WatchForClose(stream);
             return stream;
         }
         catch
@@ -115,33 +121,36 @@ internal sealed class Outbox
     /// <summary>
     /// Waits for the other node to close the connection. The next message then needs a new one.
     /// </summary>
-    private async Task Watch(NetworkStream stream)
+    private async Task WatchForClose(NetworkStream stream)
     {
         try
         {
-            await stream.ReadAsync(new byte[1], _end).ConfigureAwait(false);
+            await stream.ReadAsync(new byte[1], _shutdown).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is IOException
             or OperationCanceledException
             or ObjectDisposedException)
         {
+            // The connection has ended in each of these cases, too.
         }
 
-        HangUp(stream);
+        Disconnect(stream);
     }
 
-    private void HangUp(NetworkStream? stream)
+    private void Disconnect(NetworkStream? stream)
     {
         if (stream is null) return;
+
+        // A newer connection may have replaced this one, and must stay.
         Interlocked.CompareExchange(ref _stream, null, stream);
         stream.Dispose();
     }
 
     /// <summary>Reports a loss once, until a message gets through again.</summary>
-    private void Lose(string why)
+    private void ReportLoss(string reason)
     {
-        if (_isLosing) return;
-        _isLosing = true;
-        _complain($"what is sent to {_to} is lost: {why}");
+        if (_hasReportedLoss) return;
+        _hasReportedLoss = true;
+        _logError($"what is sent to {_receiver} is lost: {reason}");
     }
 }

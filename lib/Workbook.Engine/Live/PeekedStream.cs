@@ -7,14 +7,15 @@ internal sealed class PeekedStream : Stream
 
     private readonly Stream _input;
     private readonly ReadOnlyMemory<byte> _head;
-    private int _taken;
-    private bool _padded;
+    private int _headBytesRead;
+    private bool _wasPaddingRead;
 
     public PeekedStream(Stream input)
     {
         var head = new byte[HeadBytes];
         _input = input;
-        _head = head.AsMemory(0, input.ReadAtLeast(head, head.Length, throwOnEndOfStream: false));
+        var headLength = input.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
+        _head = head.AsMemory(0, headLength);
     }
 
     public ReadOnlySpan<byte> Head => _head.Span;
@@ -22,7 +23,7 @@ internal sealed class PeekedStream : Stream
     public bool IsGzip => Head is [0x1F, 0x8B, ..];
 
     /// <summary>The gzip data that these bytes come from, if any.</summary>
-    public PeekedStream? Compressed { get; init; }
+    public PeekedStream? CompressedSource { get; init; }
 
     public override bool CanRead => true;
 
@@ -32,31 +33,27 @@ internal sealed class PeekedStream : Stream
 
     public override long Length => throw new NotSupportedException();
 
-    public override long Position { get => throw new NotSupportedException(); set => Seek(value, SeekOrigin.Begin); }
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     public override int Read(Span<byte> buffer)
     {
-        if (_taken < Head.Length || buffer.IsEmpty)
-        {
-            var count = Math.Min(buffer.Length, Head.Length - _taken);
-            Head.Slice(_taken, count).CopyTo(buffer);
-            _taken += count;
-            return count;
-        }
+        if (_headBytesRead < Head.Length || buffer.IsEmpty) return ReadFromHead(buffer);
 
-        var read = _input.Read(buffer);
+        var count = _input.Read(buffer);
+        if (count > 0) return count;
 
-        // GZipStream stops without a word at anything that doesn't begin like a gzip member.
-        if (read == 0 && Compressed is { _padded: false }) throw new InvalidDataException("Other data follows gzip.");
-        if (read > 0 || !IsGzip) return read;
+        // GZipStream stops silently at anything that doesn't begin like a gzip member. Then it
+        // never reaches the padding at the end of its input.
+        if (CompressedSource is not null && !CompressedSource._wasPaddingRead)
+            throw new InvalidDataException("Other data follows gzip.");
 
-        // GZipStream accepts half a file without a word. So we add one byte of padding. After a
-        // whole file, GZipStream stops at that byte; otherwise it asks for more.
-        if (_padded) throw new InvalidDataException("The gzip data ends too early.");
-        (buffer[0], _padded) = (0, true);
-        return 1;
+        return IsGzip ? ReadPadding(buffer) : 0;
     }
 
     public override void Flush()
@@ -73,5 +70,26 @@ internal sealed class PeekedStream : Stream
     {
         if (disposing) _input.Dispose();
         base.Dispose(disposing);
+    }
+
+    private int ReadFromHead(Span<byte> buffer)
+    {
+        var count = Math.Min(buffer.Length, Head.Length - _headBytesRead);
+        Head.Slice(_headBytesRead, count).CopyTo(buffer);
+        _headBytesRead += count;
+        return count;
+    }
+
+    /// <summary>
+    /// GZipStream silently accepts half a file. So we add one byte of padding. After a whole file,
+    /// GZipStream stops at that byte; otherwise it asks for more.
+    /// </summary>
+    private int ReadPadding(Span<byte> buffer)
+    {
+        if (_wasPaddingRead) throw new InvalidDataException("The gzip data ends too early.");
+
+        buffer[0] = 0;
+        _wasPaddingRead = true;
+        return 1;
     }
 }

@@ -7,20 +7,25 @@ using System.Text.Unicode;
 namespace Workbook.Live;
 
 /// <summary>Turns the bytes of a file into UTF-8, and refuses those that are not text.</summary>
-/// <param name="refuse">Creates the exception from a sentence and its cause.</param>
+/// <param name="createError">Creates the exception from a sentence and its cause.</param>
 /// <param name="encoding">The encoding that the user has named, if any.</param>
 /// <param name="option">How the user names an encoding; null if there is no way.</param>
 internal sealed class TextFormat(
-    Func<string, Exception?, Exception> refuse, string? encoding = null, string? option = null)
+    Func<string, Exception?, Exception> createError, string? encoding = null, string? option = null)
 {
-    private const int MaxBytes = 1 << 29;
-    private const string Unpack = "unpack it first, because only gzip is read directly";
+    private const int MaxBytes = 512 << 20;
+    private const int BufferBytes = 64 << 10;
+    private const int TarHeaderBytes = 512;
+    private const int TarSignatureOffset = 256;
+    private const string UnpackAdvice = "unpack it first, because only gzip is read directly";
 
     /// <summary>A file's bytes, or those inside it if it is compressed with gzip.</summary>
-    public PeekedStream Decompress(Stream input, string file) => Reading(file, () =>
+    public PeekedStream Decompress(Stream input, string file) => TranslateErrors(file, () =>
     {
         var bytes = new PeekedStream(input);
-        return bytes.IsGzip ? new(new GZipStream(bytes, CompressionMode.Decompress)) { Compressed = bytes } : bytes;
+        if (!bytes.IsGzip) return bytes;
+
+        return new PeekedStream(new GZipStream(bytes, CompressionMode.Decompress)) { CompressedSource = bytes };
     });
 
     /// <summary>
@@ -30,20 +35,23 @@ internal sealed class TextFormat(
     public (Stream Text, bool IsPlain) Decode(Stream input, string file)
     {
         var bytes = Decompress(input, file);
-        if (OtherFormat(bytes.Head) is { } format) throw Refuse($"The file {file} is {format}.");
-        var found = EncodingOf(bytes.Head, file);
-        return found is UTF8Encoding
-            ? (bytes, bytes.Compressed is null)
-            : (Encoding.CreateTranscodingStream(bytes, found, Encoding.UTF8), false);
+        if (DescribeOtherFormat(bytes.Head) is { } format) throw CreateError($"The file {file} is {format}.");
+
+        var fileEncoding = ChooseEncoding(bytes.Head, file);
+        if (fileEncoding is UTF8Encoding) return (bytes, IsPlain: bytes.CompressedSource is null);
+        return (Encoding.CreateTranscodingStream(bytes, fileEncoding, Encoding.UTF8), IsPlain: false);
     }
 
     /// <summary>Reads a stream into memory, up to a limit, because some never end.</summary>
-    public byte[] ReadToEnd(Stream input, string file) => Reading(file, () =>
+    public byte[] ReadToEnd(Stream input, string file) => TranslateErrors(file, () =>
     {
         using var bytes = new MemoryStream();
-        var buffer = new byte[1 << 16];
-        while (input.Read(buffer) is var count and > 0)
+        var buffer = new byte[BufferBytes];
+        while (true)
         {
+            var count = input.Read(buffer);
+            if (count == 0) break;
+
             if (bytes.Length + count > MaxBytes)
                 throw new IOException("it has more than 512 MB; split it into independent parts");
             bytes.Write(buffer, 0, count);
@@ -53,7 +61,7 @@ internal sealed class TextFormat(
     });
 
     /// <summary>Runs code that opens or reads a file, and turns its errors into refusals.</summary>
-    public T Reading<T>(string file, Func<T> read)
+    public T TranslateErrors<T>(string file, Func<T> read)
     {
         try
         {
@@ -62,17 +70,18 @@ internal sealed class TextFormat(
         catch (Exception error) when (
             error is IOException or UnauthorizedAccessException or InvalidDataException or DecoderFallbackException)
         {
-            throw Refuse(CannotBeRead(file, error), error);
+            throw CreateError(DescribeReadError(file, error), error);
         }
     }
 
-    public Exception HasZeros(string file) => Refuse(
+    public Exception CreateNulBytesError(string file) => CreateError(
         $"The file {file} contains NUL bytes, so it is binary data, or UTF-16 without a byte order mark: "
-        + $"{Advice("utf-16")}.");
+        + $"{SuggestEncoding("utf-16")}.");
 
-    public Exception IsNotUtf8(string place) => Refuse($"{place} is not UTF-8: {Advice("windows-1252")}.");
+    public Exception CreateNotUtf8Error(string place) =>
+        CreateError($"{place} is not UTF-8: {SuggestEncoding("windows-1252")}.");
 
-    public static string CannotBeRead(string file, Exception error) => error switch
+    public static string DescribeReadError(string file, Exception error) => error switch
     {
         InvalidDataException => $"The gzip file {file} is damaged or incomplete: download or compress it again.",
         DecoderFallbackException =>
@@ -81,7 +90,7 @@ internal sealed class TextFormat(
     };
 
     /// <summary>The encoding that a byte order mark names; null without a mark.</summary>
-    public static string? MarkedEncoding(ReadOnlySpan<byte> head) => head switch
+    public static string? DetectByteOrderMark(ReadOnlySpan<byte> head) => head switch
     {
         [0xEF, 0xBB, 0xBF, ..] => "utf-8",
         [0xFF, 0xFE, 0, 0, ..] => "utf-32LE",
@@ -91,50 +100,78 @@ internal sealed class TextFormat(
         _ => null,
     };
 
-    private static string? OtherFormat(ReadOnlySpan<byte> head) => head switch
+    /// <summary>Recognizes other formats than text by their first bytes; null for text.</summary>
+    private static string? DescribeOtherFormat(ReadOnlySpan<byte> head) => head switch
     {
         _ when head.StartsWith("%PDF-"u8) => "a PDF document: save it as plain text first",
         _ when head.StartsWith(@"{\rtf"u8) => "an RTF document: save it as plain text first",
         [0x50, 0x4B, 3, 4, ..] => "a zip archive, or a document such as .docx: unpack it, or save it as plain text",
-        [0x42, 0x5A, 0x68, _, 0x31, 0x41, 0x59, ..] => $"compressed with bzip2: {Unpack}",
-        [0xFD, 0x37, 0x7A, 0x58, 0x5A, ..] => $"compressed with xz: {Unpack}",
-        [0x28, 0xB5, 0x2F, 0xFD, ..] => $"compressed with zstd: {Unpack}",
+        [0x42, 0x5A, 0x68, _, 0x31, 0x41, 0x59, ..] => $"compressed with bzip2: {UnpackAdvice}",
+        [0xFD, 0x37, 0x7A, 0x58, 0x5A, ..] => $"compressed with xz: {UnpackAdvice}",
+        [0x28, 0xB5, 0x2F, 0xFD, ..] => $"compressed with zstd: {UnpackAdvice}",
         [0x1F, 0x8B, ..] => "compressed twice: unpack it first",
-        { Length: >= 512 } when head[256..].StartsWith("\0ustar"u8) => "a tar archive: unpack it first",
+        _ when IsTarArchive(head) => "a tar archive: unpack it first",
         _ => null,
     };
 
-    private Encoding EncodingOf(ReadOnlySpan<byte> head, string file)
-    {
-        var named = encoding is null ? null : Named(encoding, file);
-        if (MarkedEncoding(head) is { } marked) return Named(marked, file);
+    private static bool IsTarArchive(ReadOnlySpan<byte> head) =>
+        head.Length >= TarHeaderBytes && head[TarSignatureOffset..].StartsWith("\0ustar"u8);
 
-        var (isWide, hasZeros) = (named is UnicodeEncoding or UTF32Encoding, head.Contains((byte)0));
-        if (hasZeros && !isWide) throw HasZeros(file);
+    /// <summary>A byte order mark wins over the user's encoding. The default is UTF-8.</summary>
+    private Encoding ChooseEncoding(ReadOnlySpan<byte> head, string file)
+    {
+        var userEncoding = encoding is null ? null : GetEncoding(encoding, file);
+        if (DetectByteOrderMark(head) is { } markName) return GetEncoding(markName, file);
+
+        var isUtf16Or32 = userEncoding is UnicodeEncoding or UTF32Encoding;
+        var hasZeros = head.Contains((byte)0);
+        if (hasZeros && !isUtf16Or32) throw CreateNulBytesError(file);
 
         // These encodings switch alphabets by escape sequences, so their bytes are valid UTF-8.
-        if (named is null && head.IndexOf("\e$"u8) >= 0)
-            throw Refuse($"The file {file} has the escape sequences of ISO 2022: {Advice("iso-2022-jp")}.");
-        if (named is null or UTF8Encoding) return Encoding.UTF8;
+        if (userEncoding is null && head.IndexOf("\e$"u8) >= 0)
+            throw CreateError(
+                $"The file {file} has the escape sequences of ISO 2022: {SuggestEncoding("iso-2022-jp")}.");
+        if (userEncoding is null or UTF8Encoding) return Encoding.UTF8;
 
-        // Many encodings accept any bytes, but their texts are hardly ever valid UTF-8 by chance.
-        var status = Utf8.ToUtf16(
-            head, new char[head.Length], out var valid, out _, replaceInvalidSequences: false, isFinalBlock: false);
-        if (status != OperationStatus.InvalidData && (isWide ? valid > 0 && !hasZeros : !Ascii.IsValid(head[..valid])))
-            throw Refuse($"The file {file} looks like UTF-8, not {encoding}: read it without naming an encoding.");
+        if (LooksLikeUtf8(head, isUtf16Or32))
+            throw CreateError($"The file {file} looks like UTF-8, not {encoding}: read it without naming an encoding.");
 
-        // In the wrong byte order, each space becomes U+2000 and each line feed becomes U+0A00.
-        if (named is UnicodeEncoding && Encoding.GetEncoding(named.CodePage).GetString(head) is var text
-            && text.AsSpan().ContainsAny('\u2000', '\u0A00') && !text.AsSpan().ContainsAny(' ', '\n'))
+        if (userEncoding is UnicodeEncoding && HasWrongByteOrder(head, userEncoding))
         {
-            var other = named.CodePage == Encoding.Unicode.CodePage ? "utf-16BE" : "utf-16LE";
-            throw Refuse($"The file {file} doesn't have the byte order of {encoding}: {Advice(other)}.");
+            var otherOrder = userEncoding.CodePage == Encoding.Unicode.CodePage ? "utf-16BE" : "utf-16LE";
+            throw CreateError(
+                $"The file {file} doesn't have the byte order of {encoding}: {SuggestEncoding(otherOrder)}.");
         }
 
-        return named;
+        return userEncoding;
     }
 
-    private Encoding Named(string name, string file)
+    /// <summary>
+    /// Many encodings accept any bytes, but their texts are hardly ever valid UTF-8 by chance.
+    /// </summary>
+    private static bool LooksLikeUtf8(ReadOnlySpan<byte> head, bool expectsUtf16Or32)
+    {
+        var characters = new char[head.Length];
+        var status = Utf8.ToUtf16(
+            head, characters, out var validBytes, out _, replaceInvalidSequences: false, isFinalBlock: false);
+        if (status == OperationStatus.InvalidData) return false;
+        if (expectsUtf16Or32) return validBytes > 0 && !head.Contains((byte)0);
+
+        // ASCII proves nothing, because it is the same in most encodings.
+        return !Ascii.IsValid(head[..validBytes]);
+    }
+
+    private static bool HasWrongByteOrder(ReadOnlySpan<byte> head, Encoding utf16)
+    {
+        const char SwappedSpace = '\u2000';
+        const char SwappedLineFeed = '\u0A00';
+
+        var lenientEncoding = Encoding.GetEncoding(utf16.CodePage);
+        var text = lenientEncoding.GetString(head).AsSpan();
+        return text.ContainsAny(SwappedSpace, SwappedLineFeed) && !text.ContainsAny(' ', '\n');
+    }
+
+    private Encoding GetEncoding(string name, string file)
     {
         try
         {
@@ -142,7 +179,7 @@ internal sealed class TextFormat(
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
-            return CodePage(name) ?? throw Refuse(
+            return FindCodePage(name) ?? throw CreateError(
                 $"The encoding '{name}' for {file} is unknown: "
                 + "use a name such as utf-8, utf-16, latin1, windows-1252 or shift_jis.");
         }
@@ -150,11 +187,14 @@ internal sealed class TextFormat(
 
     // This is a separate method, so that a page fetches the code pages only when it needs them.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static Encoding? CodePage(string name) => CodePagesEncodingProvider.Instance
+    private static Encoding? FindCodePage(string name) => CodePagesEncodingProvider.Instance
         .GetEncoding(name, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
 
-    private Exception Refuse(string sentence, Exception? cause = null) => refuse(sentence, cause);
+    private Exception CreateError(string sentence, Exception? cause = null) => createError(sentence, cause);
 
-    private string Advice(string example) =>
-        "save the file as UTF-8 text" + (option is null ? "" : $", or name its encoding, as in {option} \"{example}\"");
+    private string SuggestEncoding(string example)
+    {
+        var alternative = option is null ? "" : $", or name its encoding, as in {option} \"{example}\"";
+        return $"save the file as UTF-8 text{alternative}";
+    }
 }

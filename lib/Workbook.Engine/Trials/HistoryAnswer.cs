@@ -105,7 +105,8 @@ public sealed record HistoryAnswer : IDisplay
     /// <summary>A recording has its own verdict, which also weighs and draws the faults.</summary>
     private static Func<SearchLimits, HistoryAnswer> Read(Recording recording, string file, string? name, string? start)
     {
-        var (calls, transactions) = (recording.History, recording.Transactions);
+        var calls = recording.History;
+        var transactions = recording.Transactions;
         if (name is null && transactions.Transactions.Count > 0)
         {
             name = calls.Operations.Count == 0 ? Serializable : throw new InvalidDataException(
@@ -207,7 +208,8 @@ public sealed record HistoryAnswer : IDisplay
     private static HistoryAnswer Of(History history, string text, Model? model, bool isStartKnown, SearchLimits limits)
     {
         var verdict = history.IsLinearizable(model, limits);
-        var (operations, clients) = (history.Operations.Count, history.Clients.Count);
+        var operations = history.Operations.Count;
+        var clients = history.Clients.Count;
         var what =
             $"{Words.Count(operations, "operation")} of {Words.Count(clients, "client")}, model {verdict.Model?.Name}";
         return new HistoryAnswer(verdict.Verdict, Said(verdict.ToString(), what), verdict)
@@ -227,7 +229,8 @@ public sealed record HistoryAnswer : IDisplay
     private static HistoryAnswer Of(
         History history, SequentialConsistency verdict, Func<IReadOnlyList<Operation>, string> excerpt)
     {
-        var (operations, clients) = (history.Operations.Count, history.Clients.Count);
+        var operations = history.Operations.Count;
+        var clients = history.Clients.Count;
         var what = $"{Words.Count(operations, "operation")} of {Words.Count(clients, "client")}, {Sequential}";
         return new HistoryAnswer(verdict.Verdict, Said(verdict.ToString(), what), verdict)
         {
@@ -260,8 +263,8 @@ public sealed record HistoryAnswer : IDisplay
 
     private static HistoryAnswer Of(CausalHistory history)
     {
-        var (verdict, sessions) =
-            (history.IsCausal(), history.Operations.Select(step => step.Session).Distinct().Count());
+        var verdict = history.IsCausal();
+        var sessions = history.Operations.Select(step => step.Session).Distinct().Count();
         var what =
             $"{Words.Count(history.Operations.Count, "operation")} of {Words.Count(sessions, "session")}, {Causal}";
         var said = verdict.Verdict == Verdict.Yes ? "yes"

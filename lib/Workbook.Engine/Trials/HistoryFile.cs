@@ -73,15 +73,15 @@ public static partial class HistoryFile
                 ? $"{name} is in Jepsen's binary format; use the run's history.edn."
                 : sentence,
             cause));
-        using var stream = format.Reading(name, open);
+        using var stream = format.TranslateErrors(name, open);
         using var decoded = format.Decode(stream, name).Text;
         var bytes = format.ReadToEnd(decoded, name);
-        if (bytes.AsSpan().Contains((byte)0)) throw format.HasZeros(name);
+        if (bytes.AsSpan().Contains((byte)0)) throw format.CreateNulBytesError(name);
         if (Utf8.IsValid(bytes)) return Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF');
 
         // Java may write a log in the system's code page. Latin-1 keeps all bytes apart.
         var text = Encoding.Latin1.GetString(bytes);
-        return LogEvents.IsLog(text) ? text : throw format.IsNotUtf8($"The file {name}");
+        return LogEvents.IsLog(text) ? text : throw format.CreateNotUtf8Error($"The file {name}");
     }
 
     /// <summary>Advice for the command, <c>--initially 0</c>, becomes advice for C#.</summary>

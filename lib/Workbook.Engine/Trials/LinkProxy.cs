@@ -41,7 +41,8 @@ internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int po
         try
         {
             near.NoDelay = true;
-            var (from, to) = (((IPEndPoint)near.RemoteEndPoint!).Port, TrialNetwork.PortOf(near));
+            var from = ((IPEndPoint)near.RemoteEndPoint!).Port;
+            var to = TrialNetwork.PortOf(near);
             // The search takes a while, so nobody waits for it while all links are well.
             var sender = caller is { } known ? Task.FromResult(known) : Task.Run(() => Owner(from, to));
             var receiver = Task.FromResult(node);

@@ -16,7 +16,8 @@ internal static partial class NodeProcesses
     public static HashSet<int> Of(int shell, string folder)
     {
         var mark = Encoding.UTF8.GetBytes($"{TrialFolder.Mark}={folder}\0");
-        var (found, others) = (new HashSet<int> { shell }, new List<(int Id, int Parent, int Session)>());
+        var found = new HashSet<int> { shell };
+        var others = new List<(int Id, int Parent, int Session)>();
         foreach (var path in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(path), out var id) || Status(id) is not { } status) continue;
@@ -60,7 +61,8 @@ internal static partial class NodeProcesses
     /// </summary>
     public static string? Socket(int from, int to)
     {
-        var (local, remote) = ($":{from:X4}", $":{to:X4}");
+        var local = $":{from:X4}";
+        var remote = $":{to:X4}";
         return Sockets()
             .Where(words => words[1].EndsWith(local, StringComparison.Ordinal)
                 && words[2].EndsWith(remote, StringComparison.Ordinal) && words[9] != "0")

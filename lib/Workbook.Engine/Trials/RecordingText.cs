@@ -34,8 +34,9 @@ internal static class RecordingText
 
     public static Recording Read(string text)
     {
-        var (calls, faults, date) =
-            (new List<(int Line, Operation Call)>(), new List<RecordedFault>(), (DateOnly?)null);
+        var calls = new List<(int Line, Operation Call)>();
+        var faults = new List<RecordedFault>();
+        var date = (DateOnly?)null;
         var lines = text.Split('\n', StringSplitOptions.TrimEntries);
         foreach (var (index, line) in lines.Index())
         {

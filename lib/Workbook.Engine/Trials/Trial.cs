@@ -201,7 +201,8 @@ public sealed partial class Trial : IAsyncDisposable
 
     private async Task Wait(Func<Task<bool>> condition, TimeSpan? atMost, Func<string> missed)
     {
-        var (limit, began) = (atMost ?? 60.Seconds(), Now);
+        var limit = atMost ?? 60.Seconds();
+        var began = Now;
         Exception? last = null;
         do
         {

@@ -123,7 +123,8 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
 
         FaultEvidence Count(RecordedFault fault)
         {
-            var (from, to) = (fault.From.Ticks, fault.To?.Ticks ?? Operation.Never);
+            var from = fault.From.Ticks;
+            var to = fault.To?.Ticks ?? Operation.Never;
             return new(
                 fault,
                 calls.Count(call => call.From <= to && call.To >= from),

@@ -42,7 +42,8 @@ internal static class TrialPicture
     private static IEnumerable<TimelineBar> Faults(IReadOnlyList<RecordedFault> faults, List<TimelineBar> bars)
     {
         if (bars.Count == 0) return [];
-        var (from, to) = (bars.Min(bar => bar.From), bars.Max(bar => bar.To ?? bar.From));
+        var from = bars.Min(bar => bar.From);
+        var to = bars.Max(bar => bar.To ?? bar.From);
         // A fault before the first call may be the cause, so the latest of those is drawn, too.
         var earlier = faults.LastOrDefault(fault => fault.To?.Ticks < from);
         return faults.Where(fault => fault == earlier || (fault.From.Ticks <= to && !(fault.To?.Ticks < from)))
@@ -75,7 +76,8 @@ internal static class TrialPicture
         if (verdict.Linearizability is { } found)
             return found.Core.Count == 0 && found.Stuck is { } stuck ? [stuck] : found.Core;
         // The steps of a causal chain have no times. The last read comes after its client's others.
-        var (calls, core) = (verdict.Recording.History.Operations, new List<Operation>());
+        var calls = verdict.Recording.History.Operations;
+        var core = new List<Operation>();
         foreach (var step in verdict.Causality!.Evidence)
         {
             var after = core.FindLast(call => call.Client == step.Session)?.Invoked ?? -1;

@@ -16,7 +16,9 @@ public sealed class TrialVerdict : IDisplay
 
     internal TrialVerdict(Recording recording, TrialEvidence evidence, string property, Verdict found, string reason)
     {
-        (Recording, Evidence, _property) = (recording, evidence, property);
+        Recording = recording;
+        Evidence = evidence;
+        _property = property;
         _isUntested = evidence.Answers == 0 || (found == Verdict.Yes && evidence.Gap is not null);
         Verdict = _isUntested ? Verdict.Unknown : found;
         Reason = _isUntested ? string.Join('\n', [evidence.Gap, .. recording.CommonFailures]) : reason;

@@ -186,13 +186,13 @@ public sealed class MessageTravelTests
         foreach (var type in library.Concat(ours))
         {
             if (type.IsDefined(typeof(InProcessAttribute), false))
-                Assert.Throws<NotSupportedException>(() => Codec.Check(type));
+                Assert.Throws<NotSupportedException>(() => Codec.CheckSendable(type));
             else
-                Codec.Check(type);
+                Codec.CheckSendable(type);
         }
 
-        Assert.Throws<ArgumentException>(() => Codec.Check(typeof(Secretive)));
-        Assert.Throws<ArgumentException>(() => Codec.Check(typeof(Vague)));
+        Assert.Throws<ArgumentException>(() => Codec.CheckSendable(typeof(Secretive)));
+        Assert.Throws<ArgumentException>(() => Codec.CheckSendable(typeof(Vague)));
     }
 
     private static Message Traveled(Message message)

@@ -13,7 +13,7 @@ public sealed class WireTests : IAsyncLifetime
 {
     private static readonly TimeSpan Timeout = LiveCluster.Timeout;
     private static readonly MessageCodec Codec = new([typeof(WireTests).Assembly]);
-    private static readonly byte[] GoodHello = Codec.Encode(new Hello(Hello.ThisProtocol, "mallory", "127.0.0.1:1"));
+    private static readonly byte[] GoodHello = Codec.Encode(new Hello(Hello.CurrentProtocol, "mallory", "127.0.0.1:1"));
 
     private readonly LiveCluster _cluster = new();
 
@@ -43,12 +43,13 @@ public sealed class WireTests : IAsyncLifetime
             (Codec.Encode(new Hello("workbook 99", "x", "127.0.0.1:1")), "protocol workbook 99, not workbook 1"),
         ["no greeting"] = (Framed("[1, 2"u8), "no greeting of a node"),
         ["a greeting from afar"] =
-            (Codec.Encode(new Hello(Hello.ThisProtocol, "x", "192.0.2.1:80")), "no address on this machine"),
-        ["a name from afar"] = (Codec.Encode(new Hello(Hello.ThisProtocol, "192.0.2.1:80", "127.0.0.1:1")),
+            (Codec.Encode(new Hello(Hello.CurrentProtocol, "x", "192.0.2.1:80")), "no address on this machine"),
+        ["a name from afar"] = (Codec.Encode(new Hello(Hello.CurrentProtocol, "192.0.2.1:80", "127.0.0.1:1")),
             "in the name of “192.0.2.1:80”"),
         ["another one's name"] =
-            (Codec.Encode(new Hello(Hello.ThisProtocol, "127.0.0.1:2", "127.0.0.1:1")), "in the name of “127.0.0.1:2”"),
-        ["no name"] = (Codec.Encode(new Hello(Hello.ThisProtocol, "", "127.0.0.1:1")), "in the name of “”"),
+            (Codec.Encode(new Hello(Hello.CurrentProtocol, "127.0.0.1:2", "127.0.0.1:1")),
+                "in the name of “127.0.0.1:2”"),
+        ["no name"] = (Codec.Encode(new Hello(Hello.CurrentProtocol, "", "127.0.0.1:1")), "in the name of “”"),
         ["a frame that is too long"] = ([.. GoodHello, 0xff, 0xff, 0xff, 0xff], "a frame of 4294967295 bytes"),
         ["an empty frame"] = ([.. GoodHello, .. Framed([])], "a frame of 0 bytes"),
         ["an unknown type"] =
@@ -94,7 +95,7 @@ public sealed class WireTests : IAsyncLifetime
     public async Task Whichever_bit_of_a_greeting_is_flipped_the_node_goes_on()
     {
         var node = _cluster.Start(new PongServer());
-        var hello = Codec.Encode(new Hello(Hello.ThisProtocol, "127.0.0.1:1", "127.0.0.1:1"));
+        var hello = Codec.Encode(new Hello(Hello.CurrentProtocol, "127.0.0.1:1", "127.0.0.1:1"));
         byte[] said = [.. hello, .. Codec.Encode(DeliveryKind.Request, 1, new Ping(1))];
         for (var bit = 0; bit < 8 * hello.Length; bit++)
         {
@@ -139,7 +140,7 @@ public sealed class WireTests : IAsyncLifetime
         for (var count = 0; count < 5; count++) outbox.Add(frame);
         Assert.Equal(["what is sent to deaf is lost: 209715200 bytes wait for it already"], complaints);
         await end.CancelAsync();
-        await outbox.Done.WaitAsync(Timeout);
+        await outbox.Completion.WaitAsync(Timeout);
     }
 
     /// <summary>Sends bytes, and waits until the node hangs up.</summary>

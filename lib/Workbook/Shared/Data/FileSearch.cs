@@ -22,7 +22,7 @@ internal static class FileSearch
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw refuse(TextFormat.CannotBeRead(path, error), error);
+            throw refuse(TextFormat.DescribeReadError(path, error), error);
         }
 
         throw refuse(problem);

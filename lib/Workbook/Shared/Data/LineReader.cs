@@ -76,8 +76,8 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
         (Offset, NextOffset, _start) = (NextOffset, NextOffset + taken, _start + taken);
         _lines++;
         if (Format is null) return true;
-        if (Current.Span.Contains((byte)0)) throw Format.HasZeros(File);
-        return Utf8.IsValid(Current.Span) ? true : throw Format.IsNotUtf8($"Line {LineNumber()} of {File}");
+        if (Current.Span.Contains((byte)0)) throw Format.CreateNulBytesError(File);
+        return Utf8.IsValid(Current.Span) ? true : throw Format.CreateNotUtf8Error($"Line {LineNumber()} of {File}");
     }
 
     public void Dispose() => input.Dispose();
@@ -104,7 +104,7 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
         }
         catch (Exception error) when (error is IOException or InvalidDataException or DecoderFallbackException)
         {
-            throw refuse(TextFormat.CannotBeRead(File, error), error);
+            throw refuse(TextFormat.DescribeReadError(File, error), error);
         }
     }
 }

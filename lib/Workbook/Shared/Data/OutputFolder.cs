@@ -20,7 +20,8 @@ internal sealed class OutputFolder : IDisposable
     /// <param name="refuse">Creates the exception for a folder that can't be created.</param>
     public OutputFolder(string output, Action<string> check, Refusal refuse)
     {
-        (_output, _check) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(output)), check);
+        _output = Path.TrimEndingDirectorySeparator(Path.GetFullPath(output));
+        _check = check;
         if (File.Exists(_output)) throw refuse($"The output folder {_output} is a file; name another folder.");
         check(_output);
         var parent = Path.GetDirectoryName(_output)

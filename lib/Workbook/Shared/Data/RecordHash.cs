@@ -86,7 +86,8 @@ internal static class RecordHash
     /// <summary>Compiles <c>Add(Add(count, Part(key.A)), Part(key.B))…</c>.</summary>
     private static Func<T, ulong> Fields<T>()
     {
-        var (key, fields) = (Expression.Parameter(typeof(T)), RecordType.FieldsOf(typeof(T)));
+        var key = Expression.Parameter(typeof(T));
+        var fields = RecordType.FieldsOf(typeof(T));
         Expression hash = Expression.Constant((ulong)fields.Length);
         foreach (var field in fields)
         {

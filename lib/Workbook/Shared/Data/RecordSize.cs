@@ -36,7 +36,8 @@ internal static class RecordSize
     private static long Sum<T>(ReadOnlySpan<T> items, int depth)
     {
         if (Sizer<T>.Fixed is { } each) return (long)each * items.Length;
-        var (measure, bytes) = (Sizer<T>.Measure, 0L);
+        var measure = Sizer<T>.Measure;
+        var bytes = 0L;
         foreach (var item in items) bytes += measure(item, depth);
         return bytes;
     }
@@ -92,7 +93,8 @@ internal static class RecordSize
     /// <summary>Compiles <c>Part(record.A) + Part(record.B) + …</c> over all fields.</summary>
     private static Func<T, int, long> Fields<T>()
     {
-        var (record, depth) = (Expression.Parameter(typeof(T)), Expression.Parameter(typeof(int)));
+        var record = Expression.Parameter(typeof(T));
+        var depth = Expression.Parameter(typeof(int));
         Expression sum = Expression.Constant(typeof(T).IsValueType ? 0L : 1L);
         foreach (var field in RecordType.FieldsOf(typeof(T)))
         {
