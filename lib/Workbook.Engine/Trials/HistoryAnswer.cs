@@ -14,8 +14,15 @@ public sealed record HistoryAnswer : IDisplay
     internal const string Sequential = "sequential";
     internal const string Causal = "causal";
 
-    private HistoryAnswer(Verdict verdict, string text, IDisplay? picture) =>
-        (Verdict, Text, Picture) = (verdict, text, picture);
+    private const string RegisterStore = "store with registers";
+    private const int MaxListedMembers = 10;
+
+    private HistoryAnswer(Verdict verdict, string text, IDisplay? picture)
+    {
+        Verdict = verdict;
+        Text = text;
+        Picture = picture;
+    }
 
     /// <summary>Yes, no or unknown.</summary>
     public Verdict Verdict { get; private init; }
@@ -56,41 +63,24 @@ public sealed record HistoryAnswer : IDisplay
     /// </summary>
     /// <param name="text">The history.</param>
     /// <param name="file">The file's name, for error messages.</param>
-    /// <param name="name">The model or property that was asked for.</param>
-    /// <param name="start">The initial state; null if none was given.</param>
-    internal static Func<SearchLimits, HistoryAnswer> Read(string text, string file, string? name, string? start)
+    /// <param name="modelName">The model or property that was asked for.</param>
+    /// <param name="initialState">The initial state; null if none was given.</param>
+    internal static Func<SearchLimits, HistoryAnswer> Read(
+        string text, string file, string? modelName, string? initialState)
     {
-        string[] names = [.. Model.All.Select(model => model.Name), .. Levels, Sequential];
-        if (name is not (null or Causal) && !names.Contains(name) && Model.Named(name) is null)
-            throw new InvalidDataException(
-                $"There is no model '{name}'; choose from {string.Join(", ", names)} and {Causal}.");
+        RefuseUnknownModel(modelName);
         try
         {
-            if (RecordingText.Looks(text)) return Read(Recording.Parse(text), file, name, start);
-            if (Mismatch(text, file, name) is { } mismatch)
+            if (RecordingText.IsRecording(text))
+                return PrepareRecordingCheck(Recording.Parse(text), file, modelName, initialState);
+            if (DescribeMismatch(text, file, modelName) is { } mismatch)
                 throw new InvalidDataException($"{file} holds {mismatch}.");
-            if (name == Causal || (name == Sequential && CausalHistory.IsIn(text)))
-            {
-                var sessions = CausalHistory.Parse(text);
-                return start is null ? limits => name == Causal ? Of(sessions) : SequentialOf(sessions, limits)
-                    : throw new InvalidDataException(
-                        "--initially does not apply to sessions: they always start empty.");
-            }
 
-            if (Levels.Contains(name) || (name is null && TransactionHistory.LooksTransactional(text)))
-            {
-                var transactions = TransactionHistory.Parse(text);
-                if (start is not null) transactions = Beginning("store with registers", start, transactions.StartingAt);
-                return limits => Of(transactions, text, file, name, isStartKnown: start is not null, limits);
-            }
-
-            var history = History.Parse(text);
-            RefuseUnknownWorkload(history, file);
-            if (name is null or Sequential && start is null) RefuseOnlyReads(history, file);
-            var model = name is null or Sequential ? Model.Guess(history) : Model.Named(name);
-            if (start is not null && model is not null) model = Beginning(model.Name, start, model.StartingAt);
-            if (name == Sequential) return limits => SequentialOf(history, text, model, limits);
-            return limits => Of(history, text, model, isStartKnown: start is not null, limits);
+            if (modelName == Causal || (modelName == Sequential && CausalHistory.IsIn(text)))
+                return PrepareSessionCheck(text, modelName, initialState);
+            if (Levels.Contains(modelName) || (modelName is null && TransactionHistory.LooksTransactional(text)))
+                return PrepareTransactionCheck(text, file, modelName, initialState);
+            return PrepareOperationCheck(text, file, modelName, initialState);
         }
         catch (HistoryFormatException error)
         {
@@ -102,96 +92,170 @@ public sealed record HistoryAnswer : IDisplay
         }
     }
 
+    private static Func<SearchLimits, HistoryAnswer> PrepareSessionCheck(
+        string text, string modelName, string? initialState)
+    {
+        var sessions = CausalHistory.Parse(text);
+        if (initialState is not null)
+            throw new InvalidDataException("--initially does not apply to sessions: they always start empty.");
+
+        if (modelName == Causal) return _ => CheckCausal(sessions);
+        return limits => CheckSequential(sessions, limits);
+    }
+
+    private static Func<SearchLimits, HistoryAnswer> PrepareTransactionCheck(
+        string text, string file, string? level, string? initialState)
+    {
+        var transactions = TransactionHistory.Parse(text);
+        if (initialState is not null)
+            transactions = ApplyInitialState(RegisterStore, initialState, transactions.StartingAt);
+
+        var isStartKnown = initialState is not null;
+        return limits => CheckTransactions(transactions, text, file, level, isStartKnown, limits);
+    }
+
+    private static Func<SearchLimits, HistoryAnswer> PrepareOperationCheck(
+        string text, string file, string? modelName, string? initialState)
+    {
+        var history = History.Parse(text);
+        var mustGuessModel = modelName is null or Sequential;
+        RefuseUnknownWorkload(history, file);
+        if (mustGuessModel && initialState is null) RefuseOnlyReads(history, file);
+
+        var model = mustGuessModel ? Model.Guess(history) : Model.Named(modelName!);
+        if (initialState is not null && model is not null)
+            model = ApplyInitialState(model.Name, initialState, model.StartingAt);
+
+        if (modelName == Sequential) return limits => CheckSequential(history, text, model, limits);
+        return limits => CheckLinearizable(history, text, model, isStartKnown: initialState is not null, limits);
+    }
+
     /// <summary>A recording has its own verdict, which also weighs and draws the faults.</summary>
-    private static Func<SearchLimits, HistoryAnswer> Read(Recording recording, string file, string? name, string? start)
+    private static Func<SearchLimits, HistoryAnswer> PrepareRecordingCheck(
+        Recording recording, string file, string? modelName, string? initialState)
     {
         var calls = recording.History;
         var transactions = recording.Transactions;
-        if (name is null && transactions.Transactions.Count > 0)
+        var hasTransactions = transactions.Transactions.Count > 0;
+        if (modelName is null && hasTransactions)
         {
-            name = calls.Operations.Count == 0 ? Serializable : throw new InvalidDataException(
-                $"{file} holds both calls and transactions; name a model, as in --model {Serializable}.");
+            if (calls.Operations.Count > 0)
+                throw new InvalidDataException(
+                    $"{file} holds both calls and transactions; name a model, as in --model {Serializable}.");
+            modelName = Serializable;
         }
 
-        if (name is Serializable or StrictlySerializable)
+        if (modelName is Serializable or StrictlySerializable)
         {
-            if (start is not null) transactions = Beginning("store with registers", start, transactions.StartingAt);
-            var started = recording with { Transactions = transactions };
-            return limits => Of(started.JudgeSerializable(name == StrictlySerializable, limits), limits);
+            if (initialState is not null)
+                transactions = ApplyInitialState(RegisterStore, initialState, transactions.StartingAt);
+            var initializedRecording = recording with { Transactions = transactions };
+            var isStrict = modelName == StrictlySerializable;
+            return limits => FromTrialVerdict(initializedRecording.JudgeSerializable(isStrict, limits), limits);
         }
 
         RefuseUnknownWorkload(calls, file);
-        var advice = transactions.Transactions.Count > 0 ? $"use --model {Serializable}" : "leave out --model";
-        var model = name is null ? Model.Guess(calls) : Model.Named(name) ?? throw new InvalidDataException(
-            $"{file} is a recording, which cannot be checked against the model {name}; {advice}.");
-        if (start is not null && model is not null) model = Beginning(model.Name, start, model.StartingAt);
-        return limits => Of(recording.JudgeLinearizable(model, limits), limits);
+        var model = modelName is null ? Model.Guess(calls) : Model.Named(modelName);
+        if (modelName is not null && model is null)
+        {
+            var advice = hasTransactions ? $"use --model {Serializable}" : "leave out --model";
+            throw new InvalidDataException(
+                $"{file} is a recording, which cannot be checked against the model {modelName}; {advice}.");
+        }
+
+        if (initialState is not null && model is not null)
+            model = ApplyInitialState(model.Name, initialState, model.StartingAt);
+        return limits => FromTrialVerdict(recording.JudgeLinearizable(model, limits), limits);
     }
 
-    private static HistoryAnswer Of(TrialVerdict verdict, SearchLimits limits) =>
-        new(verdict.Verdict, Said($"{verdict}", $"{verdict.Recording}"), verdict)
+    private static HistoryAnswer FromTrialVerdict(TrialVerdict verdict, SearchLimits limits)
+    {
+        var isUnsupported = verdict.Linearizability is { IsUnsupported: true }
+            || verdict.Serializability is { IsUnsupported: true };
+        return new(verdict.Verdict, FormatVerdict($"{verdict}", $"{verdict.Recording}"), verdict)
         {
-            Refusal = verdict is { Linearizability.IsUnsupported: true } or { Serializability.IsUnsupported: true }
-                ? verdict.Reason
-                : null,
-            Smallest = () => (verdict.Recording with
-            {
-                History = new(verdict.Linearizability?.Smallest(limits) ?? []),
-                Transactions = new(verdict.Serializability?.Smallest(limits) ?? []),
-            }).ToText(),
+            Refusal = isUnsupported ? verdict.Reason : null,
+            Smallest = () => ShrinkRecording(verdict, limits).ToText(),
         };
+    }
+
+    private static Recording ShrinkRecording(TrialVerdict verdict, SearchLimits limits) => verdict.Recording with
+    {
+        History = new(verdict.Linearizability?.Smallest(limits) ?? []),
+        Transactions = new(verdict.Serializability?.Smallest(limits) ?? []),
+    };
+
+    private static void RefuseUnknownModel(string? modelName)
+    {
+        if (modelName is null or Causal) return;
+
+        string[] knownNames = [.. Model.All.Select(model => model.Name), .. Levels, Sequential];
+        if (knownNames.Contains(modelName) || Model.Named(modelName) is not null) return;
+        throw new InvalidDataException(
+            $"There is no model '{modelName}'; choose from {string.Join(", ", knownNames)} and {Causal}.");
+    }
 
     private static void RefuseUnknownWorkload(History history, string file)
     {
-        var (index, call) = history.Operations.Index().FirstOrDefault(at => !FunctionNames.IsKnown(at.Item.Function));
-        if (call is not null)
+        foreach (var (index, call) in history.Operations.Index())
+        {
+            if (FunctionNames.IsKnown(call.Function)) continue;
+
+            var location = history.Where(index);
             throw new InvalidDataException(
-                $"{file}, {history.Where(index)}no built-in model has the function '{Texts.Shown(call.Function)}'; "
+                $"{file}, {location}no built-in model has the function '{Texts.Shown(call.Function)}'; "
                     + "write a model for this workload in C#, with Model.Of.");
+        }
     }
 
     /// <summary>A bank's or a set's reads alone would pass for a broken register.</summary>
     private static void RefuseOnlyReads(History history, string file)
     {
-        if (history.Operations.All(call => FunctionNames.IsRead(FunctionNames.Name(call)))
-            && history.Operations.Any(read => read.Result is ['[' or '{', ..] or ['#', '{', ..]))
-        {
-            var fitting = history.Operations.Any(read => read.Result is ['{', ..]) ? Model.Register : Model.Set;
-            throw new InvalidDataException(
-                $"{file} has only reads, and they return collections, so its workload is unclear; "
-                    + $"name a model, as in --model {fitting.Name}, or write one in C#, with Model.Of.");
-        }
+        var calls = history.Operations;
+        if (!calls.All(call => FunctionNames.IsRead(FunctionNames.Name(call)))) return;
+        if (!calls.Any(read => IsMap(read.Result) || IsListOrSet(read.Result))) return;
+
+        var likelyModel = calls.Any(read => IsMap(read.Result)) ? Model.Register : Model.Set;
+        throw new InvalidDataException(
+            $"{file} has only reads, and they return collections, so its workload is unclear; "
+                + $"name a model, as in --model {likelyModel.Name}, or write one in C#, with Model.Of.");
+
+        static bool IsMap(string? value) => value is ['{', ..];
+
+        static bool IsListOrSet(string? value) => value is ['[', ..] or ['#', '{', ..];
     }
 
     /// <summary>
-    /// The kind of history in a text and the models for it, if the model that was asked for judges
-    /// another kind; else null. The reader of sessions has its own sentence for other texts.
+    /// If the model is for another kind of history, this says what the text holds and which models
+    /// fit. Otherwise it returns null. The parser of sessions reports a wrong text itself.
     /// </summary>
-    private static string? Mismatch(string text, string file, string? name)
+    private static string? DescribeMismatch(string text, string file, string? modelName)
     {
-        if (name == Causal) return null;
-        if (CausalHistory.IsIn(text) && Reads(CausalHistory.Parse))
-            return name == Sequential ? null : $"sessions without times; use --model {Sequential} or {Causal}";
-        if (name is null) return null;
+        if (modelName == Causal) return null;
+        if (CausalHistory.IsIn(text) && CanParseWith(CausalHistory.Parse))
+            return modelName == Sequential ? null : $"sessions without times; use --model {Sequential} or {Causal}";
+        if (modelName is null) return null;
         if (TransactionHistory.LooksTransactional(text))
         {
-            if (Levels.Contains(name) || !Reads(TransactionHistory.Parse) || HasPlainValues()) return null;
-            return $"transactions, but {name} is about single operations; "
+            if (Levels.Contains(modelName) || !CanParseWith(TransactionHistory.Parse) || HasPlainValues()) return null;
+            return $"transactions, but {modelName} is about single operations; "
                 + $"use --model {Serializable} or {SnapshotIsolated}";
         }
 
-        if (!Levels.Contains(name) || !Reads(History.Parse)) return null;
+        if (!Levels.Contains(modelName) || !CanParseWith(History.Parse)) return null;
+
         // The advice below would only lead to these refusals.
         var history = History.Parse(text);
         RefuseUnknownWorkload(history, file);
         RefuseOnlyReads(history, file);
-        return $"single operations, but {name} is about transactions; leave out --model, or use --model {Sequential}";
+        return $"single operations, but {modelName} is about transactions; "
+            + $"leave out --model, or use --model {Sequential}";
 
         // A register may hold a value that looks like a transaction.
-        bool HasPlainValues() => name != Sequential && Reads(History.Parse)
+        bool HasPlainValues() => modelName != Sequential && CanParseWith(History.Parse)
             && History.Parse(text).Operations.All(call => FunctionNames.IsKnown(call.Function));
 
-        bool Reads(Func<string, object> parse)
+        bool CanParseWith(Func<string, object> parse)
         {
             try
             {
@@ -205,80 +269,106 @@ public sealed record HistoryAnswer : IDisplay
         }
     }
 
-    private static HistoryAnswer Of(History history, string text, Model? model, bool isStartKnown, SearchLimits limits)
+    private static HistoryAnswer CheckLinearizable(
+        History history, string text, Model? model, bool isStartKnown, SearchLimits limits)
     {
         var verdict = history.IsLinearizable(model, limits);
-        var operations = history.Operations.Count;
-        var clients = history.Clients.Count;
-        var what =
-            $"{Words.Count(operations, "operation")} of {Words.Count(clients, "client")}, model {verdict.Model?.Name}";
-        return new HistoryAnswer(verdict.Verdict, Said(verdict.ToString(), what), verdict)
+        var subject = $"{DescribeSize(history)}, model {verdict.Model?.Name}";
+        var answer = new HistoryAnswer(verdict.Verdict, FormatVerdict(verdict.ToString(), subject), verdict)
         {
-            Notes = Hint(isStartKnown ? null : verdict.PossibleStart(limits)),
+            Notes = isStartKnown ? "" : SuggestInitialState(verdict.PossibleStart(limits)),
             Refusal = verdict.IsUnsupported ? verdict.Reason : null,
             Smallest = () => history.Excerpt(text, verdict.Smallest(limits)),
-        }.WithEvidence(what, HistoryGaps.Of(history), Checked(history));
+        };
+        return answer.WithEvidence(subject, HistoryGaps.Of(history), DescribeEvidence(history));
     }
 
-    private static HistoryAnswer SequentialOf(History history, string text, Model? model, SearchLimits limits) =>
-        Of(history, history.IsSequentiallyConsistent(model, limits), core => history.Excerpt(text, core));
-
-    private static HistoryAnswer SequentialOf(CausalHistory sessions, SearchLimits limits) =>
-        Of(sessions.AsHistory(), sessions.IsSequentiallyConsistent(limits), core => $"{sessions.Only(core)}\n");
-
-    private static HistoryAnswer Of(
-        History history, SequentialConsistency verdict, Func<IReadOnlyList<Operation>, string> excerpt)
+    private static HistoryAnswer CheckSequential(History history, string text, Model? model, SearchLimits limits)
     {
-        var operations = history.Operations.Count;
-        var clients = history.Clients.Count;
-        var what = $"{Words.Count(operations, "operation")} of {Words.Count(clients, "client")}, {Sequential}";
-        return new HistoryAnswer(verdict.Verdict, Said(verdict.ToString(), what), verdict)
+        var verdict = history.IsSequentiallyConsistent(model, limits);
+        return FromSequentialVerdict(history, verdict, operations => history.Excerpt(text, operations));
+    }
+
+    private static HistoryAnswer CheckSequential(CausalHistory sessions, SearchLimits limits)
+    {
+        var history = sessions.AsHistory();
+        var verdict = sessions.IsSequentiallyConsistent(limits);
+        return FromSequentialVerdict(history, verdict, operations => $"{sessions.Only(operations)}\n");
+    }
+
+    private static HistoryAnswer FromSequentialVerdict(
+        History history, SequentialConsistency verdict, Func<IReadOnlyList<Operation>, string> writeExcerpt)
+    {
+        var subject = $"{DescribeSize(history)}, {Sequential}";
+        var answer = new HistoryAnswer(verdict.Verdict, FormatVerdict(verdict.ToString(), subject), verdict)
         {
             Refusal = verdict.IsRefused ? verdict.Reason : null,
-            Smallest = () => excerpt(verdict.Core),
-        }.WithEvidence(what, HistoryGaps.Of(history), Checked(history));
+            Smallest = () => writeExcerpt(verdict.Core),
+        };
+        return answer.WithEvidence(subject, HistoryGaps.Of(history), DescribeEvidence(history));
     }
 
-    private static string Checked(History history)
+    private static string DescribeSize(History history) =>
+        $"{Words.Count(history.Operations.Count, "operation")} of {Words.Count(history.Clients.Count, "client")}";
+
+    private static string DescribeEvidence(History history)
     {
-        var outcomes = history.Operations.ToLookup(call => call.Outcome);
+        var callsByOutcome = history.Operations.ToLookup(call => call.Outcome);
         var reads = history.Operations.Count(HistoryGaps.Observes);
-        var counts = Checked(
+        var counts = FormatCounts(
             (reads, "that returned a value"),
-            (outcomes[Outcome.Ok].Count() - reads, "acknowledged"),
-            (outcomes[Outcome.Failed].Count(), "failed"),
-            (outcomes[Outcome.Unknown].Count(), "without an answer"));
-        return history.LeftOut.Count == 0
-            ? counts
-            : $"{counts} These members were not read: {string.Join(", ", history.LeftOut.Take(10))}.";
+            (callsByOutcome[Outcome.Ok].Count() - reads, "acknowledged"),
+            (callsByOutcome[Outcome.Failed].Count(), "failed"),
+            (callsByOutcome[Outcome.Unknown].Count(), "without an answer"));
+        if (history.LeftOut.Count == 0) return counts;
+
+        var ignoredMembers = string.Join(", ", history.LeftOut.Take(MaxListedMembers));
+        return $"{counts} These members were not read: {ignoredMembers}.";
     }
 
-    private static string Checked(params (int Count, string What)[] counts) =>
-        $"Checked: {Words.List(counts.Where(part => part.Count > 0).Select(part => $"{part.Count} {part.What}"))}.";
+    private static string FormatCounts(params (int Count, string Label)[] counts)
+    {
+        var phrases = counts.Where(part => part.Count > 0).Select(part => $"{part.Count} {part.Label}");
+        return $"Checked: {Words.List(phrases)}.";
+    }
 
-    /// <summary>A yes says what it rests on, and becomes unknown if that is nothing.</summary>
-    private HistoryAnswer WithEvidence(string what, string? gap, string evidence) => Verdict != Verdict.Yes ? this
-        : gap is null ? this with { Notes = $"{Notes}\n{evidence}" }
-        : this with { Verdict = Verdict.Unknown, Text = $"unknown ({what})\n{gap}", Notes = "", Picture = null };
+    /// <summary>Adds the evidence to a yes. If it has a gap, the yes becomes unknown.</summary>
+    private HistoryAnswer WithEvidence(string subject, string? gap, string evidence)
+    {
+        if (Verdict != Verdict.Yes) return this;
+        if (gap is null) return this with { Notes = $"{Notes}\n{evidence}" };
+        return this with
+        {
+            Verdict = Verdict.Unknown,
+            Text = $"unknown ({subject})\n{gap}",
+            Notes = "",
+            Picture = null,
+        };
+    }
 
-    private static HistoryAnswer Of(CausalHistory history)
+    private static HistoryAnswer CheckCausal(CausalHistory history)
     {
         var verdict = history.IsCausal();
+        var operations = history.Operations.Count;
         var sessions = history.Operations.Select(step => step.Session).Distinct().Count();
-        var what =
-            $"{Words.Count(history.Operations.Count, "operation")} of {Words.Count(sessions, "session")}, {Causal}";
-        var said = verdict.Verdict == Verdict.Yes ? "yes"
-            : verdict.Verdict == Verdict.Unknown ? verdict.ToString()
-            : $"no: {verdict.Headline} ({verdict.Anomaly})\n{verdict.Reason}";
+        var subject = $"{Words.Count(operations, "operation")} of {Words.Count(sessions, "session")}, {Causal}";
+        var verdictText = verdict.Verdict switch
+        {
+            Verdict.Yes => "yes",
+            Verdict.Unknown => verdict.ToString(),
+            _ => $"no: {verdict.Headline} ({verdict.Anomaly})\n{verdict.Reason}",
+        };
+
         var puts = history.Operations.Count(step => step.IsPut);
-        var evidence = Checked((history.Operations.Count - puts, "that returned a value"), (puts, "acknowledged"));
-        return new HistoryAnswer(verdict.Verdict, Said(said, what), verdict)
+        var evidence = FormatCounts((operations - puts, "that returned a value"), (puts, "acknowledged"));
+        var answer = new HistoryAnswer(verdict.Verdict, FormatVerdict(verdictText, subject), verdict)
         {
             Smallest = () => $"{history.Smallest()}\n",
-        }.WithEvidence(what, HistoryGaps.Of(history), evidence);
+        };
+        return answer.WithEvidence(subject, HistoryGaps.Of(history), evidence);
     }
 
-    private static HistoryAnswer Of(
+    private static HistoryAnswer CheckTransactions(
         TransactionHistory history, string text, string file, string? level, bool isStartKnown, SearchLimits limits)
     {
         try
@@ -291,11 +381,14 @@ public sealed record HistoryAnswer : IDisplay
                 _ => history.IsSerializable(limits),
             };
             var clients = history.Transactions.Select(transaction => transaction.Client).Distinct().Count();
-            var what =
-                $"{Words.Count(history.Transactions.Count, "transaction")} of {Words.Count(clients, "client")}, {level ?? Serializable}";
-            var said = Said(verdict.Verdict == Verdict.No ? $"no: {Anomaly(verdict)}" : verdict.ToString(), what);
+            var size = $"{Words.Count(history.Transactions.Count, "transaction")} of {Words.Count(clients, "client")}";
+            var subject = $"{size}, {level ?? Serializable}";
+            var verdictText = verdict.Verdict == Verdict.No ? $"no: {DescribeAnomaly(verdict)}" : verdict.ToString();
+
             // Without quotes, the value "x 1" would mean that x begins with 1.
-            var notes = !isStartKnown && verdict.PossibleStart(limits) is { } start ? Hint(Texts.Quoted(start)) : "";
+            var possibleStart = isStartKnown ? null : verdict.PossibleStart(limits);
+            var notes = possibleStart is null ? "" : SuggestInitialState(Texts.Quoted(possibleStart));
+
             // A user who names no level probably expects strict serializability, so mention it if
             // it fails.
             if (level is null
@@ -305,58 +398,73 @@ public sealed record HistoryAnswer : IDisplay
                 notes += $"\nNo such order agrees with real time: --model {StrictlySerializable} says why.";
             }
 
-            var evidence = Checked(
-                (Count(TransactionOutcome.Committed), "committed"),
-                (Count(TransactionOutcome.Aborted), "aborted"),
-                (Count(TransactionOutcome.Unknown), "without an answer"));
-            var gap = HistoryGaps.Of(history) ?? (verdict.IsInRealTime ? HistoryGaps.OfTimes(history) : null);
-            return new HistoryAnswer(verdict.Verdict, said, verdict)
+            var evidence = FormatCounts(
+                (CountWithOutcome(TransactionOutcome.Committed), "committed"),
+                (CountWithOutcome(TransactionOutcome.Aborted), "aborted"),
+                (CountWithOutcome(TransactionOutcome.Unknown), "without an answer"));
+            var gap = HistoryGaps.Of(history);
+            if (gap is null && verdict.IsInRealTime) gap = HistoryGaps.OfTimes(history);
+
+            var answer = new HistoryAnswer(verdict.Verdict, FormatVerdict(verdictText, subject), verdict)
             {
                 Notes = notes,
                 Refusal = verdict.IsUnsupported ? verdict.Reason : null,
                 Smallest = () => history.Excerpt(text, verdict.Smallest(limits)),
-            }.WithEvidence(what, gap, evidence);
+            };
+            return answer.WithEvidence(subject, gap, evidence);
         }
         catch (ArgumentException error)
         {
             throw new InvalidDataException($"{file}, {error.Message}");
         }
 
-        int Count(TransactionOutcome outcome) =>
+        int CountWithOutcome(TransactionOutcome outcome) =>
             history.Transactions.Count(transaction => transaction.Outcome == outcome);
     }
 
-    private static T Beginning<T>(string what, string start, Func<string, T> begin)
+    private static T ApplyInitialState<T>(string modelName, string initialState, Func<string, T> apply)
     {
         try
         {
-            return begin(start);
+            return apply(initialState);
         }
         catch (ArgumentException)
         {
-            throw new InvalidDataException($"--initially: a {what} cannot begin with '{start}'.");
+            throw new InvalidDataException($"--initially: a {modelName} cannot begin with '{initialState}'.");
         }
     }
 
-    private static string Hint(string? start) => start is null ? ""
-        : $"\nA valid order exists if the initial state was {start}: try --initially {QuoteForShell(start)}.";
+    private static string SuggestInitialState(string? initialState) => initialState is null
+        ? ""
+        : $"\nA valid order exists if the initial state was {initialState}: "
+            + $"try --initially {QuoteForShell(initialState)}.";
 
-    private static string QuoteForShell(string word) =>
-        word.Length > 0 && word.All(letter => char.IsLetterOrDigit(letter) || letter == '-')
-            ? word
-            : $"'{word.Replace("'", @"'\''")}'";
+    private static string QuoteForShell(string word)
+    {
+        var isSafe = word.Length > 0 && word.All(letter => char.IsLetterOrDigit(letter) || letter == '-');
+        if (isSafe) return word;
+
+        var escapedWord = word.Replace("'", @"'\''");
+        return $"'{escapedWord}'";
+    }
 
     /// <summary>
     /// Lists a cycle with one sentence per line, and then its transactions with their lines in the
     /// file.
     /// </summary>
-    private static string Anomaly(TransactionVerdict no)
+    private static string DescribeAnomaly(TransactionVerdict violation)
     {
-        var headline = $"{no.Headline} ({no.Anomaly})";
-        return string.Join('\n', [headline, .. no.Sentences, .. no.Core.OrderBy(transaction => transaction.Line)
-            .Select(transaction => $"line {transaction.Line}: {transaction}")]);
+        var headline = $"{violation.Headline} ({violation.Anomaly})";
+        var transactionLines = violation.Core
+            .OrderBy(transaction => transaction.Line)
+            .Select(transaction => $"line {transaction.Line}: {transaction}");
+        return string.Join('\n', [headline, .. violation.Sentences, .. transactionLines]);
     }
 
-    private static string Said(string verdict, string what) =>
-        (verdict.Split(": ", 2) is [var word, var text] ? $"{word} ({what})\n{text}" : $"{verdict} ({what})").TrimEnd();
+    /// <summary>Turns "no: reason" into "no (subject)", with the reason on the next line.</summary>
+    private static string FormatVerdict(string verdict, string subject)
+    {
+        if (verdict.Split(": ", 2) is [var word, var reason]) return $"{word} ({subject})\n{reason}".TrimEnd();
+        return $"{verdict} ({subject})";
+    }
 }

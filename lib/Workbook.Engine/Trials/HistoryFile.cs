@@ -12,6 +12,8 @@ namespace Workbook.Trials;
 /// </summary>
 public static partial class HistoryFile
 {
+    private const char ByteOrderMark = '\uFEFF';
+
     /// <summary>The files of one of Jepsen's runs, the most complete first.</summary>
     private static readonly string[] RunFiles = ["history.edn", "history.txt", "jepsen.log"];
 
@@ -30,14 +32,14 @@ public static partial class HistoryFile
         try
         {
             var file = Find(path);
-            var answer = HistoryAnswer.Read(ReadText(file), file, model, initially)(new());
-            return answer.Refusal is { } refusal
-                ? throw new InvalidDataException($"{file}, {refusal}")
-                : answer with { Notes = AsArguments(answer.Notes) };
+            var check = HistoryAnswer.Read(ReadText(file), file, model, initially);
+            var answer = check(new SearchLimits());
+            if (answer.Refusal is { } refusal) throw new InvalidDataException($"{file}, {refusal}");
+            return answer with { Notes = RewriteOptionsForCSharp(answer.Notes) };
         }
-        catch (InvalidDataException error) when (Option().IsMatch(error.Message))
+        catch (InvalidDataException error) when (OptionRegex().IsMatch(error.Message))
         {
-            throw new InvalidDataException(AsArguments(error.Message));
+            throw new InvalidDataException(RewriteOptionsForCSharp(error.Message));
         }
     }
 
@@ -68,30 +70,42 @@ public static partial class HistoryFile
 
     internal static string ReadText(Func<Stream> open, string name)
     {
-        var format = new TextFormat((sentence, cause) => new InvalidDataException(
-            cause is null && Path.GetExtension(name) is ".jepsen" or ".fressian"
-                ? $"{name} is in Jepsen's binary format; use the run's history.edn."
-                : sentence,
-            cause));
+        var format = new TextFormat(CreateError);
         using var stream = format.TranslateErrors(name, open);
-        using var decoded = format.Decode(stream, name).Text;
-        var bytes = format.ReadToEnd(decoded, name);
+        using var utf8Stream = format.Decode(stream, name).Text;
+        var bytes = format.ReadToEnd(utf8Stream, name);
         if (bytes.AsSpan().Contains((byte)0)) throw format.CreateNulBytesError(name);
-        if (Utf8.IsValid(bytes)) return Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF');
+        if (Utf8.IsValid(bytes)) return Encoding.UTF8.GetString(bytes).TrimStart(ByteOrderMark);
 
         // Java may write a log in the system's code page. Latin-1 keeps all bytes apart.
         var text = Encoding.Latin1.GetString(bytes);
         return LogEvents.IsLog(text) ? text : throw format.CreateNotUtf8Error($"The file {name}");
+
+        Exception CreateError(string message, Exception? cause)
+        {
+            var hasBinaryExtension = Path.GetExtension(name) is ".jepsen" or ".fressian";
+            if (cause is null && hasBinaryExtension)
+                return new InvalidDataException($"{name} is in Jepsen's binary format; use the run's history.edn.");
+            return new InvalidDataException(message, cause);
+        }
     }
 
     /// <summary>Advice for the command, <c>--initially 0</c>, becomes advice for C#.</summary>
-    private static string AsArguments(string advice) => Option().Replace(advice, option =>
+    private static string RewriteOptionsForCSharp(string advice) => OptionRegex().Replace(advice, option =>
     {
-        if (!option.Groups["value"].Success) return option.Groups["name"].Value;
-        var value = option.Groups["value"].Value.Replace(@"'\''", "'").Replace(@"\", @"\\").Replace("\"", "\\\"");
-        return $"{option.Groups["name"]}: \"{value}\"";
+        var name = option.Groups["name"].Value;
+        var shellValue = option.Groups["value"];
+        if (!shellValue.Success) return name;
+
+        var plainValue = shellValue.Value.Replace(@"'\''", "'");
+        var csharpValue = plainValue.Replace(@"\", @"\\").Replace("\"", "\\\"");
+        return $"{name}: \"{csharpValue}\"";
     });
 
+    /// <summary>
+    /// Matches an option and its value, which may be quoted, bare or missing. The verb in
+    /// "--initially does not apply" is no value.
+    /// </summary>
     [GeneratedRegex(@"--(?<name>model|initially)( '(?<value>('\\''|[^'])*)'| (?!does )(?<value>\S*[^\s.,]))?")]
-    private static partial Regex Option();
+    private static partial Regex OptionRegex();
 }

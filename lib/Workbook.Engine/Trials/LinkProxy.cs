@@ -10,19 +10,23 @@ namespace Workbook.Trials;
 /// <param name="caller">The only caller; null if all nodes share this proxy.</param>
 /// <param name="node">The node that is called.</param>
 /// <param name="port">The port where it listens.</param>
-/// <param name="closed">The end of the trial.</param>
-internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int port, CancellationToken closed)
+/// <param name="trialEnd">The end of the trial.</param>
+internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int port, CancellationToken trialEnd)
 {
+    private const int MaxChunkBytes = 16 << 10;
+    private const int MaxQueuedChunks = 256;
+
     /// <summary>The name of every caller that is neither a node nor a recorded client.</summary>
     internal static readonly NodeId Outside = "outside";
 
-    public async Task Serve(Socket listener)
+    public async Task AcceptConnections(Socket listener)
     {
-        while (!closed.IsCancellationRequested)
+        while (!trialEnd.IsCancellationRequested)
         {
             try
             {
-                _ = Connect(await listener.AcceptAsync(closed));
+                var connection = await listener.AcceptAsync(trialEnd);
+                _ = RelayConnection(connection);
             }
             catch (SocketException error)
             {
@@ -33,83 +37,117 @@ internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int po
         }
     }
 
-    private async Task Connect(Socket accepted)
+    private async Task RelayConnection(Socket connection)
     {
-        using var near = accepted;
-        using var far = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(closed);
+        using var callerSocket = connection;
+        using var nodeSocket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        nodeSocket.NoDelay = true;
+        using var connectionEnd = CancellationTokenSource.CreateLinkedTokenSource(trialEnd);
         try
         {
-            near.NoDelay = true;
-            var from = ((IPEndPoint)near.RemoteEndPoint!).Port;
-            var to = TrialNetwork.PortOf(near);
-            // The search takes a while, so nobody waits for it while all links are well.
-            var sender = caller is { } known ? Task.FromResult(known) : Task.Run(() => Owner(from, to));
+            callerSocket.NoDelay = true;
+            var callerPort = ((IPEndPoint)callerSocket.RemoteEndPoint!).Port;
+            var proxyPort = TrialNetwork.PortOf(callerSocket);
+
+            // Finding the caller takes a while, so we wait for it only if some link has a fault.
+            var sender = caller is { } knownCaller
+                ? Task.FromResult(knownCaller)
+                : Task.Run(() => FindCaller(callerPort, proxyPort));
             var receiver = Task.FromResult(node);
-            if (!trial.Network.IsWell) await trial.Network.WaitForLink(await sender, node, over.Token);
-            await far.ConnectAsync(IPAddress.Loopback, port, over.Token);
-            trial.Nodes.First(known => known.Id == node).WasReached = true;
-            Task[] ways =
-                [Carry(near, far, sender, receiver, over.Token), Carry(far, near, receiver, sender, over.Token)];
+            if (!trial.Network.IsHealthy) await trial.Network.WaitForLink(await sender, node, connectionEnd.Token);
+
+            await nodeSocket.ConnectAsync(IPAddress.Loopback, port, connectionEnd.Token);
+            var calledNode = trial.Nodes.First(candidate => candidate.Id == node);
+            calledNode.WasReached = true;
+
+            var requests = ForwardBytes(callerSocket, nodeSocket, sender, receiver, connectionEnd.Token);
+            var replies = ForwardBytes(nodeSocket, callerSocket, receiver, sender, connectionEnd.Token);
+
             // If one direction breaks, the other ends with it.
-            await await Task.WhenAny(ways);
-            await Task.WhenAll(ways);
+            var firstToEnd = await Task.WhenAny(requests, replies);
+            await firstToEnd;
+            await Task.WhenAll(requests, replies);
         }
-        catch (Exception broken) when (broken is SocketException or OperationCanceledException)
+        catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
-            near.Close(timeout: 0);
+            callerSocket.Close(timeout: 0);
         }
         finally
         {
-            await over.CancelAsync();
+            await connectionEnd.CancelAsync();
         }
     }
 
-    /// <summary>Reading goes on while earlier pieces wait, so their delays do not add up.</summary>
-    private async Task Carry(Socket source, Socket target, Task<NodeId> from, Task<NodeId> to, CancellationToken end)
+    /// <summary>Reading goes on while earlier chunks wait, so their delays do not add up.</summary>
+    private async Task ForwardBytes(
+        Socket source, Socket target, Task<NodeId> from, Task<NodeId> to, CancellationToken cancel)
     {
-        var pieces = Channel.CreateBounded<(Instant Sent, byte[]? Bytes)>(256);
-        _ = Receive(source, pieces.Writer, end);
+        var chunks = Channel.CreateBounded<(Instant SentAt, byte[]? Bytes)>(MaxQueuedChunks);
+        _ = ReceiveChunks(source, chunks.Writer, cancel);
         while (true)
         {
-            var (sent, bytes) = await pieces.Reader.ReadAsync(end);
-            if (!trial.Network.IsWell)
+            var (sentAt, bytes) = await chunks.Reader.ReadAsync(cancel);
+            if (!trial.Network.IsHealthy)
             {
-                var due = sent + trial.Network.Delay(await from, await to);
-                while (due - trial.Now is { Ticks: > 0 } rest) await Task.Delay(rest + 1.Milliseconds(), end);
-                await trial.Network.WaitForLink(await from, await to, end);
+                var delay = trial.Network.GetDelayAndMarkUsed(await from, await to);
+                await SleepUntil(sentAt + delay, cancel);
+                await trial.Network.WaitForLink(await from, await to, cancel);
             }
 
             if (bytes is null) throw new SocketException((int)SocketError.ConnectionReset);
             if (bytes.Length == 0) break;
-            for (var done = 0; done < bytes.Length;) done += await target.SendAsync(bytes.AsMemory(done), end);
+            await SendAll(target, bytes, cancel);
         }
 
         target.Shutdown(SocketShutdown.Send);
     }
 
-    /// <summary>The last piece is empty after a clean close, and null after a reset.</summary>
-    private async Task Receive(Socket source, ChannelWriter<(Instant, byte[]?)> pieces, CancellationToken end)
+    private async Task SleepUntil(Instant time, CancellationToken cancel)
     {
-        var buffer = new byte[1 << 14];
+        var timeLeft = time - trial.Now;
+        while (timeLeft > TimeSpan.Zero)
+        {
+            await Task.Delay(timeLeft + 1.Milliseconds(), cancel);
+            timeLeft = time - trial.Now;
+        }
+    }
+
+    private static async Task SendAll(Socket target, byte[] bytes, CancellationToken cancel)
+    {
+        var bytesSent = 0;
+        while (bytesSent < bytes.Length) bytesSent += await target.SendAsync(bytes.AsMemory(bytesSent), cancel);
+    }
+
+    /// <summary>The last chunk is empty after a clean close, and null after a reset.</summary>
+    private async Task ReceiveChunks(Socket source, ChannelWriter<(Instant, byte[]?)> chunks, CancellationToken cancel)
+    {
+        var buffer = new byte[MaxChunkBytes];
         try
         {
-            for (var count = -1; count != 0;)
+            while (true)
             {
-                count = await source.ReceiveAsync(buffer, end);
-                await pieces.WriteAsync((trial.Now, buffer[..count]), end);
+                var count = await source.ReceiveAsync(buffer, cancel);
+                await chunks.WriteAsync((trial.Now, buffer[..count]), cancel);
+                if (count == 0) return;
             }
         }
         catch (SocketException)
         {
-            await pieces.WriteAsync((trial.Now, null), end);
+            await chunks.WriteAsync((trial.Now, null), cancel);
         }
     }
 
     /// <summary>Linux knows which process holds the other end of a connection.</summary>
-    private NodeId Owner(int from, int to) =>
-        NodeProcesses.Socket(from, to) is { } socket && !NodeProcesses.Holds(Environment.ProcessId, socket)
-            ? trial.Nodes.FirstOrDefault(
-                other => other.Processes().Any(process => NodeProcesses.Holds(process, socket)))?.Id ?? Outside
-            : Outside;
+    private NodeId FindCaller(int callerPort, int proxyPort)
+    {
+        var socket = NodeProcesses.FindSocket(callerPort, proxyPort);
+        if (socket is null || NodeProcesses.HasSocket(Environment.ProcessId, socket)) return Outside;
+
+        foreach (var candidate in trial.Nodes)
+        {
+            if (candidate.ListProcesses().Any(process => NodeProcesses.HasSocket(process, socket))) return candidate.Id;
+        }
+
+        return Outside;
+    }
 }

@@ -7,114 +7,166 @@ namespace Workbook.Trials;
 /// <summary>Finds the processes of a node in <c>/proc</c>, and sends them signals.</summary>
 internal static partial class NodeProcesses
 {
-    public const int Kill = 9, Continue = 18, Stop = 19;
+    public const int KillSignal = 9;
+    public const int ContinueSignal = 18;
+    public const int StopSignal = 19;
 
     /// <summary>
-    /// The node's shell, the processes with its mark, and their descendants and sessions. It takes
-    /// all three: Redis overwrites its environment, and a daemon leaves parent and session.
+    /// The node's shell, the processes whose environment names its folder, and their descendants
+    /// and sessions. It takes all three: Redis overwrites its environment, and a daemon leaves its
+    /// parent and its session.
     /// </summary>
-    public static HashSet<int> Of(int shell, string folder)
+    public static HashSet<int> Of(int shellId, string folder)
     {
-        var mark = Encoding.UTF8.GetBytes($"{TrialFolder.Mark}={folder}\0");
-        var found = new HashSet<int> { shell };
-        var others = new List<(int Id, int Parent, int Session)>();
+        var environmentEntry = Encoding.UTF8.GetBytes($"{TrialFolder.NodeFolderVariable}={folder}\0");
+        var nodeProcesses = new HashSet<int> { shellId };
+        var otherProcesses = new List<ProcessStatus>();
         foreach (var path in Directory.EnumerateDirectories("/proc"))
         {
-            if (!int.TryParse(Path.GetFileName(path), out var id) || Status(id) is not { } status) continue;
-            if (Read($"{path}/environ").AsSpan().IndexOf(mark) >= 0) found.Add(id);
-            else others.Add((id, Number(status[1]), Number(status[3])));
+            if (!int.TryParse(Path.GetFileName(path), out var id)) continue;
+            if (ReadStatus(id) is not { } status) continue;
+
+            var environment = ReadOrEmpty($"{path}/environ");
+            if (environment.AsSpan().IndexOf(environmentEntry) >= 0) nodeProcesses.Add(id);
+            else otherProcesses.Add(status);
         }
 
-        for (var before = 0; before < found.Count;)
+        int countBefore;
+        do
         {
-            before = found.Count;
-            foreach (var (id, parent, session) in others)
+            countBefore = nodeProcesses.Count;
+            foreach (var process in otherProcesses)
             {
-                if (found.Contains(parent) || found.Contains(session)) found.Add(id);
+                if (nodeProcesses.Contains(process.Parent) || nodeProcesses.Contains(process.Session))
+                    nodeProcesses.Add(process.Id);
             }
         }
+        while (nodeProcesses.Count > countBefore);
 
-        return found;
-
-        static int Number(string word) => int.Parse(word, CultureInfo.InvariantCulture);
+        return nodeProcesses;
     }
 
-    /// <summary>Stops all of them, also those that are born meanwhile.</summary>
-    public static HashSet<int> StopAll(int shell, string folder)
+    /// <summary>Stops all processes of a node, including those that start meanwhile.</summary>
+    public static HashSet<int> StopAll(int shellId, string folder)
     {
-        var stopped = new HashSet<int>();
-        while (Of(shell, folder).Where(stopped.Add).ToList() is { Count: > 0 } more) Send(more, Stop);
-        return stopped;
+        var stoppedProcesses = new HashSet<int>();
+        while (true)
+        {
+            var runningProcesses = Of(shellId, folder).Except(stoppedProcesses).ToList();
+            if (runningProcesses.Count == 0) return stoppedProcesses;
+
+            SendSignal(runningProcesses, StopSignal);
+            stoppedProcesses.UnionWith(runningProcesses);
+        }
     }
 
-    public static void Send(IEnumerable<int> processes, int signal)
+    public static void SendSignal(IEnumerable<int> processes, int signal)
     {
-        foreach (var process in processes) _ = Signal(process, signal);
+        foreach (var process in processes) _ = SendSignalToProcess(process, signal);
     }
 
     /// <summary>A zombie whose threads have all ended holds no port and no file.</summary>
-    public static bool IsGone(int process) =>
-        Status(process) is not { } status || (status[0] is "Z" or "X" && status[17] is "0" or "1");
+    public static bool IsGone(int process)
+    {
+        var status = ReadStatus(process);
+        return status is null || (status.IsZombieOrDead && status.ThreadCount <= 1);
+    }
 
     /// <summary>
-    /// The inode of the socket that has called from one port to another; null if it is closed.
+    /// The name of the socket that has called from one port to another; null if it is closed.
     /// </summary>
-    public static string? Socket(int from, int to)
+    public static string? FindSocket(int localPort, int remotePort)
     {
-        var local = $":{from:X4}";
-        var remote = $":{to:X4}";
-        return Sockets()
-            .Where(words => words[1].EndsWith(local, StringComparison.Ordinal)
-                && words[2].EndsWith(remote, StringComparison.Ordinal) && words[9] != "0")
-            .Select(words => $"socket:[{words[9]}]")
-            .FirstOrDefault();
+        var match = ListSockets().FirstOrDefault(
+            socket => socket.IsOpen && socket.HasLocalPort(localPort) && socket.HasRemotePort(remotePort));
+        return match?.Name;
     }
 
     /// <summary>
     /// Whether the processes hold a connection, or one to their ports has ended in the last minute.
     /// </summary>
-    public static bool AreConnected(HashSet<int> processes, List<int> ports) => Sockets()
-        .Where(words => !words[2].EndsWith(":0000", StringComparison.Ordinal) && words[2].Contains(':'))
-        .Any(words => ports.Exists(port => $"{words[1]} {words[2]} ".Contains($":{port:X4} ", StringComparison.Ordinal))
-            || (words[9] != "0" && processes.Any(process => Holds(process, $"socket:[{words[9]}]"))));
+    public static bool AreConnected(HashSet<int> processes, List<int> ports)
+    {
+        foreach (var socket in ListSockets().Where(socket => socket.HasPeer))
+        {
+            if (ports.Exists(port => socket.HasLocalPort(port) || socket.HasRemotePort(port))) return true;
+            if (socket.IsOpen && processes.Any(process => HasSocket(process, socket.Name))) return true;
+        }
 
-    public static bool Holds(int process, string socket)
+        return false;
+    }
+
+    public static bool HasSocket(int process, string socket)
     {
         try
         {
             return Directory.EnumerateFileSystemEntries($"/proc/{process}/fd")
                 .Any(file => new FileInfo(file).LinkTarget == socket);
         }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return false;
         }
     }
 
-    /// <summary>The fields of each TCP socket: number, local end, remote end … inode.</summary>
-    private static IEnumerable<string[]> Sockets() =>
-        new[] { "/proc/net/tcp", "/proc/net/tcp6" }.Where(File.Exists).SelectMany(File.ReadLines)
-            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+    private static IEnumerable<TcpSocket> ListSockets()
+    {
+        string[] tables = ["/proc/net/tcp", "/proc/net/tcp6"];
+        foreach (var line in tables.Where(File.Exists).SelectMany(File.ReadLines))
+        {
+            var fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            yield return new TcpSocket(LocalAddress: fields[1], RemoteAddress: fields[2], Inode: fields[9]);
+        }
+    }
 
-    /// <summary>The fields after the name: state, parent, group, session … (see proc(5)).</summary>
-    private static string[]? Status(int process) =>
-        Encoding.UTF8.GetString(Read($"/proc/{process}/stat")) is { Length: > 0 } line
-            ? line[(line.LastIndexOf(')') + 2)..].Split(' ')
-            : null;
+    /// <summary>Null if the process has ended. The format is in proc(5).</summary>
+    private static ProcessStatus? ReadStatus(int process)
+    {
+        var line = Encoding.UTF8.GetString(ReadOrEmpty($"/proc/{process}/stat"));
+        if (line.Length == 0) return null;
+
+        // The fields follow the program's name, which is in parentheses and may contain spaces.
+        var fieldsStart = line.LastIndexOf(')') + ") ".Length;
+        var fields = line[fieldsStart..].Split(' ');
+        return new ProcessStatus(
+            process,
+            IsZombieOrDead: fields[0] is "Z" or "X",
+            Parent: int.Parse(fields[1], CultureInfo.InvariantCulture),
+            Session: int.Parse(fields[3], CultureInfo.InvariantCulture),
+            ThreadCount: int.Parse(fields[17], CultureInfo.InvariantCulture));
+    }
 
     /// <summary>The file is empty if its process has ended or belongs to another user.</summary>
-    private static byte[] Read(string file)
+    private static byte[] ReadOrEmpty(string file)
     {
         try
         {
             return File.ReadAllBytes(file);
         }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return [];
         }
     }
 
     [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Signal(int process, int signal);
+    private static partial int SendSignalToProcess(int process, int signal);
+
+    private sealed record ProcessStatus(int Id, bool IsZombieOrDead, int Parent, int Session, int ThreadCount);
+
+    /// <summary>A row of Linux's table of sockets. An address is "host:port", in hex.</summary>
+    private sealed record TcpSocket(string LocalAddress, string RemoteAddress, string Inode)
+    {
+        /// <summary>The target of the socket's link in <c>/proc/PID/fd</c>.</summary>
+        public string Name => $"socket:[{Inode}]";
+
+        public bool IsOpen => Inode != "0";
+
+        /// <summary>False for the table's header, and for a socket that only listens.</summary>
+        public bool HasPeer => RemoteAddress.Contains(':') && !HasRemotePort(0);
+
+        public bool HasLocalPort(int port) => LocalAddress.EndsWith($":{port:X4}", StringComparison.Ordinal);
+
+        public bool HasRemotePort(int port) => RemoteAddress.EndsWith($":{port:X4}", StringComparison.Ordinal);
+    }
 }

@@ -10,7 +10,10 @@ namespace Workbook.Trials;
 /// <param name="From">The time when it began.</param>
 public sealed record RecordedFault(string Where, string What, Instant From)
 {
-    internal const string Down = "down", Paused = "paused";
+    internal const string Down = "down";
+    internal const string Paused = "paused";
+    internal const string Cut = "cut";
+    internal const string CutOff = "cut off";
 
     /// <summary>The time when it ended; null if it lasted to the end.</summary>
     public Instant? To { get; init; }
@@ -19,6 +22,9 @@ public sealed record RecordedFault(string Where, string What, Instant From)
     /// Whether it touched nothing: no bytes waited at the link, or nobody talked to the node.
     /// </summary>
     public bool IsIdle { get; init; }
+
+    /// <summary>Whether it is a crash or a pause, and not a fault of the network.</summary>
+    internal bool IsNodeFault => What is Down or Paused;
 
     /// <summary><c>r1 was down</c>.</summary>
     public override string ToString() => $"{Where} was {What}";
@@ -34,13 +40,16 @@ public sealed record RecordedFault(string Where, string What, Instant From)
 public sealed record Recording(
     History History, TransactionHistory Transactions, IReadOnlyList<RecordedFault> Faults, DateOnly Date)
 {
+    /// <summary>The name of the only object, in a history whose calls have no keys.</summary>
+    internal const string DefaultKey = "x";
+
     /// <summary>The most frequent reasons why calls failed; files do not keep them.</summary>
     internal IReadOnlyList<string> CommonFailures { get; init; } = [];
 
     /// <summary>
     /// Whether the trial was judged before a plan had begun; files do not keep it.
     /// </summary>
-    internal bool IsEarly { get; init; }
+    internal bool HasUnstartedPlans { get; init; }
 
     /// <summary>Reads a file that <see cref="Save"/> wrote.</summary>
     /// <exception cref="HistoryFormatException">A line is wrong; the message names it.</exception>
@@ -66,12 +75,12 @@ public sealed record Recording(
     /// <param name="limits">The limits of the search; 30 seconds if not given.</param>
     public TrialVerdict JudgeLinearizable(Model? model = null, SearchLimits? limits = null)
     {
-        var found = History.IsLinearizable(model, limits);
-        var reason = MissedWrite(found.Cycle) + found.Reason;
-        var evidence = TrialEvidence.Of(this, found.Verdict == Verdict.Yes ? found.Model : null);
-        return new(this, evidence, "linearizable", found.Verdict, reason)
+        var result = History.IsLinearizable(model, limits);
+        var reason = DescribeStaleRead(result.Cycle) + result.Reason;
+        var evidence = TrialEvidence.Of(this, result.Verdict == Verdict.Yes ? result.Model : null);
+        return new(this, evidence, "linearizable", result.Verdict, reason)
         {
-            Linearizability = found,
+            Linearizability = result,
         };
     }
 
@@ -80,11 +89,11 @@ public sealed record Recording(
     /// <param name="limits">The limits of the search; 30 seconds if not given.</param>
     public TrialVerdict JudgeSerializable(bool strictly = false, SearchLimits? limits = null)
     {
-        var found = strictly ? Transactions.IsStrictlySerializable(limits) : Transactions.IsSerializable(limits);
+        var result = strictly ? Transactions.IsStrictlySerializable(limits) : Transactions.IsSerializable(limits);
         var property = strictly ? "strictly serializable" : "serializable";
-        return new(this, TrialEvidence.OfTransactions(this), property, found.Verdict, found.Reason)
+        return new(this, TrialEvidence.OfTransactions(this), property, result.Verdict, result.Reason)
         {
-            Serializability = found,
+            Serializability = result,
         };
     }
 
@@ -92,35 +101,45 @@ public sealed record Recording(
     /// <exception cref="InvalidOperationException">The history has other operations.</exception>
     public TrialVerdict JudgeCausal()
     {
-        var found = new CausalHistory(CausalSteps()).IsCausal();
-        return new(this, TrialEvidence.Of(this, null), "causally consistent", found.Verdict, found.Reason)
+        var result = new CausalHistory(ToCausalOperations()).IsCausal();
+        return new(this, TrialEvidence.Of(this, model: null), "causally consistent", result.Verdict, result.Reason)
         {
-            Causality = found,
+            Causality = result,
         };
     }
 
     /// <summary><c>120 calls, 0 transactions and 2 faults, recorded on 2026-12-25</c>.</summary>
-    public override string ToString() =>
-        $"{Words.Count(History.Operations.Count, "call")}, {Words.Count(Transactions.Transactions.Count, "transaction")}"
-        + $" and {Words.Count(Faults.Count, "fault")}, recorded on {Date:O}";
+    public override string ToString()
+    {
+        var calls = Words.Count(History.Operations.Count, "call");
+        var transactions = Words.Count(Transactions.Transactions.Count, "transaction");
+        var faults = Words.Count(Faults.Count, "fault");
+        return $"{calls}, {transactions} and {faults}, recorded on {Date:O}";
+    }
 
     /// <summary>
-    /// Tells the most common mistake of a server in plain words; empty for others.
+    /// Explains the most common violation in plain words; empty for any other cycle.
     /// </summary>
-    private static string MissedWrite(IReadOnlyList<Constraint> cycle) =>
-        cycle.Count == 2
-        && cycle.FirstOrDefault(step => step.Kind == ConstraintKind.Time) is { First: var write, Second: var read }
-        && FunctionNames.IsWrite(write.Function)
-        && FunctionNames.IsRead(read.Function)
-            ? $"The write of {write.Key ?? "x"} = {write.Argument} was acknowledged, but a later read returned "
-                + $"{(read.Result is null ? "nothing" : $"the older value {read.Result}")}. "
-            : "";
+    private static string DescribeStaleRead(IReadOnlyList<Constraint> cycle)
+    {
+        if (cycle.Count != 2) return "";
+        var realTimeOrder = cycle.FirstOrDefault(step => step.Kind == ConstraintKind.Time);
+        if (realTimeOrder is null) return "";
+
+        var write = realTimeOrder.First;
+        var read = realTimeOrder.Second;
+        if (!FunctionNames.IsWrite(write.Function) || !FunctionNames.IsRead(read.Function)) return "";
+
+        var key = write.Key ?? DefaultKey;
+        var staleResult = read.Result is null ? "nothing" : $"the older value {read.Result}";
+        return $"The write of {key} = {write.Argument} was acknowledged, but a later read returned {staleResult}. ";
+    }
 
     /// <summary>
     /// A write without an answer may happen at any later time or never. So it gets a session of its
     /// own: its client's later reads need not see it.
     /// </summary>
-    private IEnumerable<CausalOperation> CausalSteps()
+    private IEnumerable<CausalOperation> ToCausalOperations()
     {
         foreach (var (number, call) in History.Operations.OrderBy(call => call.Invoked).Index())
         {
@@ -131,9 +150,12 @@ public sealed record Recording(
                     $"JudgeCausal knows only reads and writes: judge {call} with JudgeLinearizable.");
             }
 
-            (string, string?)[] values = [(call.Key ?? "x", isWrite ? call.Argument : call.Result)];
+            var key = call.Key ?? DefaultKey;
+            var value = isWrite ? call.Argument : call.Result;
+            (string, string?)[] values = [(key, value)];
             if (call.Outcome == Outcome.Ok) yield return new(call.Client, isWrite, values);
-            if (call.Outcome == Outcome.Unknown && isWrite) yield return new($"{call.Client}/{number}", true, values);
+            if (call.Outcome == Outcome.Unknown && isWrite)
+                yield return new(Session: $"{call.Client}/{number}", IsPut: true, values);
         }
     }
 }

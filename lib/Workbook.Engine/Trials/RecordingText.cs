@@ -1,14 +1,22 @@
 using System.Globalization;
 using Workbook.Check;
+using Workbook.Sim;
 
 namespace Workbook.Trials;
 
 /// <summary>Writes and reads the text of a <see cref="Recording"/>.</summary>
 internal static class RecordingText
 {
-    private const string Transaction = "transaction ";
+    private const string TransactionPrefix = "transaction ";
 
-    private static readonly string[] Outcomes = ["ok", "failed", "unknown"];
+    /// <summary>A call has a key, an argument and an expected value, at most.</summary>
+    private const int MaxOperands = 3;
+
+    /// <summary>Any time below this limit fits into a long as ticks.</summary>
+    private const decimal MillisecondsLimit = 1e14m;
+
+    /// <summary>The words are in the order of <see cref="Outcome"/>'s values.</summary>
+    private static readonly string[] OutcomeWords = ["ok", "failed", "unknown"];
 
     public static string Write(Recording recording)
     {
@@ -16,42 +24,44 @@ internal static class RecordingText
         [
             "# A trial of real servers. Times are milliseconds.",
             $"recorded {recording.Date:O}",
-            .. recording.Faults.Select(fault =>
-                $"fault {Span(fault.From.Ticks, fault.To?.Ticks ?? Operation.Never)} {Texts.Quoted(fault.Where)} {Texts.Quoted(fault.What)}"
-                    + (fault.IsIdle ? " idle" : "")),
-            .. recording.History.Operations.Select(Line),
-            .. recording.Transactions.Transactions.Select(transaction =>
-                $"{Transaction}{Texts.Quoted(transaction.Name)} {Texts.Quoted(transaction.Client)} {Span(transaction.Invoked, transaction.Returned)}: "
-                + $"{string.Join(", ", transaction.Operations)}{transaction.Ending}".Trim()),
+            .. recording.Faults.Select(FormatFault),
+            .. recording.History.Operations.Select(FormatCall),
+            .. recording.Transactions.Transactions.Select(FormatTransaction),
         ];
         return string.Concat(lines.Select(line => $"{line.TrimEnd()}\n"));
     }
 
     /// <summary>Whether the first line after the comments is a recording's date.</summary>
-    public static bool Looks(string text) => Texts.Lines(text).Select(line => line.Line.Trim())
-        .FirstOrDefault(line => line.Span is not ([] or ['#', ..]))
-        .Span.StartsWith("recorded ", StringComparison.Ordinal);
+    public static bool IsRecording(string text)
+    {
+        foreach (var (_, line) in Texts.Lines(text))
+        {
+            var content = line.Span.Trim();
+            if (!IsBlankOrComment(content)) return content.StartsWith("recorded ", StringComparison.Ordinal);
+        }
+
+        return false;
+    }
 
     public static Recording Read(string text)
     {
         var calls = new List<(int Line, Operation Call)>();
         var faults = new List<RecordedFault>();
-        var date = (DateOnly?)null;
+        DateOnly? date = null;
         var lines = text.Split('\n', StringSplitOptions.TrimEntries);
         foreach (var (index, line) in lines.Index())
         {
-            if (line is "" or ['#', ..] || IsTransaction(line)) continue;
+            if (IsBlankOrComment(line) || IsTransaction(line)) continue;
+
             switch (Texts.Pieces(line, " ").ToArray())
             {
-                case ["recorded", var day] when DateOnly.TryParseExact(day, "O", out var read):
-                    date = read;
+                case ["recorded", var day] when DateOnly.TryParseExact(day, "O", out var parsedDate):
+                    date = parsedDate;
                     break;
-                case ["fault", var span, var where, var what, .. ([] or ["idle"]) and var rest]
-                    when Span(span) is var (from, to):
-                    var begun = new RecordedFault(Name(where), Name(what), new(from)) { IsIdle = rest.Length > 0 };
-                    faults.Add(to == Operation.Never ? begun : begun with { To = new(to) });
+                case ["fault", .. var words] when ParseFault(words) is { } fault:
+                    faults.Add(fault);
                     break;
-                case ["call", .. var words] when Call(words) is { } call:
+                case ["call", .. var words] when ParseCall(words) is { } call:
                     calls.Add((index + 1, call));
                     break;
                 default:
@@ -62,65 +72,120 @@ internal static class RecordingText
         }
 
         var operations = calls.ConvertAll(call => call.Call);
-        if (History.FindError(operations) is { } flaw)
-            throw new HistoryFormatException(calls[flaw.Index].Line, flaw.Message);
-        return new(new(operations), Transactions(lines), faults, date
-            ?? throw new HistoryFormatException(1, "The date is missing: add a line such as “recorded 2026-01-31”."));
+        if (History.FindError(operations) is { } error)
+            throw new HistoryFormatException(calls[error.Index].Line, error.Message);
+
+        var history = new History(operations);
+        var transactions = ParseTransactions(lines);
+        if (date is null)
+            throw new HistoryFormatException(1, "The date is missing: add a line such as “recorded 2026-01-31”.");
+        return new(history, transactions, faults, date.Value);
     }
 
-    private static bool IsTransaction(string line) => line.StartsWith(Transaction, StringComparison.Ordinal);
+    private static bool IsBlankOrComment(ReadOnlySpan<char> line) => line.IsEmpty || line[0] == '#';
+
+    private static bool IsTransaction(string line) => line.StartsWith(TransactionPrefix, StringComparison.Ordinal);
 
     /// <summary>All other lines stay as blank ones, so errors name the right line.</summary>
-    private static TransactionHistory Transactions(string[] lines) => lines.Any(IsTransaction)
-        ? TransactionHistory.Parse(
-            string.Join('\n', lines.Select(line => IsTransaction(line) ? line[Transaction.Length..] : "")))
-        : new([]);
+    private static TransactionHistory ParseTransactions(string[] lines)
+    {
+        if (!lines.Any(IsTransaction)) return new([]);
 
-    private static string Line(Operation call)
+        var transactionLines = lines.Select(line => IsTransaction(line) ? line[TransactionPrefix.Length..] : "");
+        return TransactionHistory.Parse(string.Join('\n', transactionLines));
+    }
+
+    private static string FormatFault(RecordedFault fault)
+    {
+        var interval = FormatInterval(fault.From.Ticks, fault.To?.Ticks ?? Operation.Never);
+        var line = $"fault {interval} {Texts.Quoted(fault.Where)} {Texts.Quoted(fault.What)}";
+        return fault.IsIdle ? $"{line} idle" : line;
+    }
+
+    private static string FormatTransaction(RecordedTransaction transaction)
+    {
+        var name = Texts.Quoted(transaction.Name);
+        var client = Texts.Quoted(transaction.Client);
+        var interval = FormatInterval(transaction.Invoked, transaction.Returned);
+        var steps = string.Join(", ", transaction.Operations) + transaction.Ending;
+        return $"{TransactionPrefix}{name} {client} {interval}: {steps.Trim()}";
+    }
+
+    private static string FormatCall(Operation call)
     {
         List<string?> words = [call.Function, call.Key, call.Argument, call.Expected];
         while (words[^1] is null) words.RemoveAt(words.Count - 1);
-        return $"call {Texts.Quoted(call.Client)} {Span(call.Invoked, call.Returned)} {Outcomes[(int)call.Outcome]} "
-            + string.Join(' ', words.Select(Texts.Quoted))
-            + (call.Result is null ? "" : $" = {Texts.Quoted(call.Result)}");
+
+        var interval = FormatInterval(call.Invoked, call.Returned);
+        var outcome = OutcomeWords[(int)call.Outcome];
+        var request = string.Join(' ', words.Select(Texts.Quoted));
+        var line = $"call {Texts.Quoted(call.Client)} {interval} {outcome} {request}";
+        return call.Result is null ? line : $"{line} = {Texts.Quoted(call.Result)}";
     }
 
-    private static Operation? Call(string[] words)
+    private static RecordedFault? ParseFault(string[] words)
     {
-        var (asked, result) = words is [.. var before, "=", var last] ? (before, Texts.Unquoted(last)) : (words, null);
-        if (asked is not [var client, var span, var outcome, var function, .. { Length: <= 3 } rest]
-            || Span(span) is not var (from, to) || !Outcomes.Contains(outcome) || rest.Contains("="))
+        if (words is not [var intervalText, var where, var what, .. var flags]) return null;
+        if (ParseInterval(intervalText) is not { } interval) return null;
+
+        var isIdle = flags is ["idle"];
+        if (flags.Length > 0 && !isIdle) return null;
+
+        return new(ParseName(where), ParseName(what), new Instant(interval.From))
         {
-            return null;
+            To = interval.To == Operation.Never ? null : new Instant(interval.To),
+            IsIdle = isIdle,
+        };
+    }
+
+    private static Operation? ParseCall(string[] words)
+    {
+        string? result = null;
+        if (words is [.. var requestWords, "=", var resultText])
+        {
+            words = requestWords;
+            result = Texts.Unquoted(resultText);
         }
 
-        var values = rest.Select(Texts.Unquoted).ToList();
-        return new(Name(client), Name(function), from, to)
+        if (words is not [var client, var intervalText, var outcome, var function, .. var operands]) return null;
+        if (operands.Length > MaxOperands || operands.Contains("=")) return null;
+        if (ParseInterval(intervalText) is not { } interval) return null;
+        if (!OutcomeWords.Contains(outcome)) return null;
+
+        var values = operands.Select(Texts.Unquoted).ToList();
+        return new(ParseName(client), ParseName(function), interval.From, interval.To)
         {
             Key = values.ElementAtOrDefault(0),
             Argument = values.ElementAtOrDefault(1),
             Expected = values.ElementAtOrDefault(2),
             Result = result,
-            Outcome = (Outcome)Array.IndexOf(Outcomes, outcome),
+            Outcome = (Outcome)Array.IndexOf(OutcomeWords, outcome),
         };
     }
 
-    private static string Name(string word) => Texts.Unquoted(word) ?? word;
+    private static string ParseName(string word) => Texts.Unquoted(word) ?? word;
 
-    private static string Span(long from, long to) => $"{Time(from)}-{(to == Operation.Never ? "" : Time(to))}";
+    private static string FormatInterval(long from, long to) =>
+        to == Operation.Never ? $"{FormatTime(from)}-" : $"{FormatTime(from)}-{FormatTime(to)}";
 
-    private static (long From, long To)? Span(string word) =>
-        word.Split('-') is [var first, var last] && Ticks(first) is { } from
-        && (last.Length == 0 ? Operation.Never : Ticks(last)) is { } to && from <= to
-            ? (from, to)
-            : null;
+    private static (long From, long To)? ParseInterval(string word)
+    {
+        if (word.Split('-') is not [var fromText, var toText]) return null;
 
-    private static string Time(long ticks) =>
+        var from = ParseTime(fromText);
+        var to = toText.Length == 0 ? Operation.Never : ParseTime(toText);
+        if (from is null || to is null || from > to) return null;
+        return (from.Value, to.Value);
+    }
+
+    private static string FormatTime(long ticks) =>
         (ticks / (decimal)TimeSpan.TicksPerMillisecond).ToString("0.####", CultureInfo.InvariantCulture);
 
-    private static long? Ticks(string word) =>
-        decimal.TryParse(word, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var time)
-        && time < 1e14m
-            ? (long)(time * TimeSpan.TicksPerMillisecond)
-            : null;
+    private static long? ParseTime(string word)
+    {
+        if (!decimal.TryParse(word, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var milliseconds))
+            return null;
+        if (milliseconds >= MillisecondsLimit) return null;
+        return (long)(milliseconds * TimeSpan.TicksPerMillisecond);
+    }
 }

@@ -6,16 +6,16 @@ namespace Workbook.Trials;
 // before the node goes on.
 public sealed partial class Trial
 {
-    private int _unbegunPlans;
+    private int _unstartedPlanCount;
 
     /// <summary>Kills a node with all its processes (<c>kill -9</c>). Its files stay.</summary>
     /// <exception cref="ArgumentException">No such node was added.</exception>
     public Trial Crash(NodeId node)
     {
-        var isIdle = !Added(node).IsConnected;
-        Added(node).Kill();
-        Recorder.End(node.Name, RecordedFault.Paused);
-        Recorder.Begin(node.Name, RecordedFault.Down, isIdle);
+        var isIdle = !GetAddedNode(node).IsConnected;
+        GetAddedNode(node).Kill();
+        Recorder.EndFault(node.Name, RecordedFault.Paused);
+        Recorder.BeginFault(node.Name, RecordedFault.Down, isIdle);
         return this;
     }
 
@@ -23,8 +23,8 @@ public sealed partial class Trial
     /// <exception cref="ArgumentException">No such node was added.</exception>
     public Trial Restart(NodeId node)
     {
-        Recorder.End(node.Name, RecordedFault.Down);
-        Added(node).Boot();
+        Recorder.EndFault(node.Name, RecordedFault.Down);
+        GetAddedNode(node).Boot();
         return this;
     }
 
@@ -34,7 +34,9 @@ public sealed partial class Trial
     /// <exception cref="ArgumentException">No such node was added.</exception>
     public Trial Pause(NodeId node)
     {
-        if (Added(node).Pause()) Recorder.Begin(node.Name, RecordedFault.Paused, isIdle: !Added(node).IsConnected);
+        var trialNode = GetAddedNode(node);
+        var isPaused = trialNode.TryPause();
+        if (isPaused) Recorder.BeginFault(node.Name, RecordedFault.Paused, isIdle: !trialNode.IsConnected);
         return this;
     }
 
@@ -42,8 +44,8 @@ public sealed partial class Trial
     /// <exception cref="ArgumentException">No such node was added.</exception>
     public Trial Resume(NodeId node)
     {
-        Recorder.End(node.Name, RecordedFault.Paused);
-        Added(node).Resume();
+        Recorder.EndFault(node.Name, RecordedFault.Paused);
+        GetAddedNode(node).Resume();
         return this;
     }
 
@@ -65,9 +67,9 @@ public sealed partial class Trial
     /// <exception cref="ArgumentException">No other node is given.</exception>
     public Trial Cut(NodeId node, params IEnumerable<NodeId> others)
     {
-        var ends = Simulation.OtherEnds(node, others);
-        CheckNames(ends);
-        foreach (var other in ends) CutOneWay(node, other).CutOneWay(other, node);
+        var peers = Simulation.OtherEnds(node, others);
+        CheckNames(peers);
+        foreach (var other in peers) CutOneWay(node, other).CutOneWay(other, node);
         return this;
     }
 
@@ -107,60 +109,69 @@ public sealed partial class Trial
     }
 
     /// <summary>Does something later, unless the trial is over by then.</summary>
-    public Trial After(TimeSpan length, Action action) => Later([(length, action)]);
+    public Trial After(TimeSpan length, Action action) => ScheduleSteps([(length, action)]);
 
     /// <summary>
     /// Plans the simulator's crashes, restarts, cuts, partitions and slow links. Their times count
     /// from now.
     /// </summary>
     /// <exception cref="NotSupportedException">Another kind of fault is among them.</exception>
-    public Trial Plan(params IEnumerable<PlannedFault> faults) =>
-        Later([.. faults.Select(WithKnownNames).SelectMany(Steps).OrderBy(step => step.At)]);
+    public Trial Plan(params IEnumerable<PlannedFault> faults)
+    {
+        var steps = new List<(TimeSpan At, Action Action)>();
+        foreach (var fault in faults)
+        {
+            CheckNames(NodesOf(fault));
+            steps.AddRange(ToSteps(fault));
+        }
+
+        return ScheduleSteps([.. steps.OrderBy(step => step.At)]);
+    }
 
     /// <summary>A client may be named before it is added, because it begins at once.</summary>
-    internal void CheckNames(params IEnumerable<NodeId> ends)
+    internal void CheckNames(params IEnumerable<NodeId> names)
     {
-        foreach (var id in ends.Where(id => id != LinkProxy.Outside && !_nodes.ContainsKey(id)))
+        foreach (var id in names)
         {
-            if (id.Name is not ['c', _, ..] || !id.Name.Skip(1).All(char.IsAsciiDigit)) throw NoSuchNode(id);
+            var isKnown = id == LinkProxy.Outside || _nodeById.ContainsKey(id) || IsClientName(id.Name);
+            if (!isKnown) throw CreateNoSuchNodeError(id);
         }
     }
 
     /// <summary>
-    /// A node that is known. The trial fails otherwise, because a recorded call or a condition
+    /// Finds a node. An unknown name also fails the trial, because a recorded call or a condition
     /// would swallow the exception.
     /// </summary>
-    internal TrialNode Named(NodeId id)
+    internal TrialNode GetKnownNode(NodeId id)
     {
-        if (_nodes.TryGetValue(id, out var node)) return node;
-        Fail(NoSuchNode(id));
-        throw NoSuchNode(id);
+        if (_nodeById.TryGetValue(id, out var node)) return node;
+        Fail(CreateNoSuchNodeError(id));
+        throw CreateNoSuchNodeError(id);
     }
 
-    private PlannedFault WithKnownNames(PlannedFault fault)
-    {
-        CheckNames(fault switch
-        {
-            CrashFault crash => [crash.Node],
-            RestartFault restart => [restart.Node],
-            OneWayCutFault cut => [cut.From, cut.To],
-            PartitionFault split => split.Side,
-            SlowLinkFault slow => [slow.From, slow.To],
-            _ => [],
-        });
-        return fault;
-    }
+    private static bool IsClientName(string? name) =>
+        name is ['c', .. var number] && number.Length > 0 && number.All(char.IsAsciiDigit);
 
-    private (TimeSpan At, Action Action)[] Steps(PlannedFault fault) => fault switch
+    private static IEnumerable<NodeId> NodesOf(PlannedFault fault) => fault switch
+    {
+        CrashFault crash => [crash.Node],
+        RestartFault restart => [restart.Node],
+        OneWayCutFault cut => [cut.From, cut.To],
+        PartitionFault partition => partition.Side,
+        SlowLinkFault slow => [slow.From, slow.To],
+        _ => [],
+    };
+
+    private (TimeSpan At, Action Action)[] ToSteps(PlannedFault fault) => fault switch
     {
         CrashFault crash => [(crash.At, () => Crash(crash.Node))],
         RestartFault restart => [(restart.At, () => Restart(restart.Node))],
         OneWayCutFault cut =>
             [(cut.At, () => CutOneWay(cut.From, cut.To)), (cut.Ends, () => HealOneWay(cut.From, cut.To))],
-        PartitionFault split =>
+        PartitionFault partition =>
         [
-            (split.At, () => Network.Partition($"{split}", [.. split.Side])),
-            (split.Ends, () => Network.Heal($"{split}")),
+            (partition.At, () => Network.Partition($"{partition}", [.. partition.Side])),
+            (partition.Ends, () => Network.Heal($"{partition}")),
         ],
         SlowLinkFault slow =>
         [
@@ -172,35 +183,38 @@ public sealed partial class Trial
     };
 
     /// <summary>One task takes all steps, so a busy machine cannot change their order.</summary>
-    private Trial Later((TimeSpan At, Action Action)[] steps)
+    private Trial ScheduleSteps((TimeSpan At, Action Action)[] steps)
     {
-        var began = Now;
-        if (steps.Length > 0) Interlocked.Increment(ref _unbegunPlans);
-        Watch(Task.Run(async () =>
-        {
-            foreach (var (index, (at, action)) in steps.Index())
-            {
-                await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (began + at - Now).Ticks)), _end.Token);
-                if (index == 0) Interlocked.Decrement(ref _unbegunPlans);
-                action();
-            }
-        }));
+        var startTime = Now;
+        if (steps.Length > 0) Interlocked.Increment(ref _unstartedPlanCount);
+        FailOnError(Task.Run(RunSteps));
         return this;
+
+        async Task RunSteps()
+        {
+            foreach (var (index, step) in steps.Index())
+            {
+                var timeLeft = startTime + step.At - Now;
+                await Task.Delay(timeLeft > TimeSpan.Zero ? timeLeft : TimeSpan.Zero, _shutdown.Token);
+                if (index == 0) Interlocked.Decrement(ref _unstartedPlanCount);
+                step.Action();
+            }
+        }
     }
 
-    private TrialNode Added(NodeId id) => _nodes.TryGetValue(id, out var node) && node.Command is not null
+    private TrialNode GetAddedNode(NodeId id) => _nodeById.TryGetValue(id, out var node) && node.Command is not null
         ? node
-        : throw NoSuchNode(id);
+        : throw CreateNoSuchNodeError(id);
 
     /// <summary>
-    /// Whether the trial's traffic went past this node. If no proxy is used at all, nobody knows.
+    /// Whether nobody has talked to this node. False if no proxy was used, because we can't tell.
     /// </summary>
-    private bool IsAlone(NodeId id) => Nodes.Any(node => node.WasReached) && !_nodes[id].IsConnected;
+    private bool IsUnused(NodeId id) => Nodes.Any(node => node.WasReached) && !_nodeById[id].IsConnected;
 
-    private ArgumentException NoSuchNode(NodeId id)
+    private ArgumentException CreateNoSuchNodeError(NodeId id)
     {
-        string[] added = [.. Nodes.Where(node => node.Command is not null).Select(node => node.Id.Name).Order()];
-        var choice = added.Length == 0 ? "" : $", or choose from {string.Join(", ", added)}";
+        string[] names = [.. Nodes.Where(node => node.Command is not null).Select(node => node.Id.Name).Order()];
+        var choice = names.Length == 0 ? "" : $", or choose from {string.Join(", ", names)}";
         return new($"The trial has no node {id}: call Add first{choice}.");
     }
 }

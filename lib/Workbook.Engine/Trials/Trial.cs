@@ -22,13 +22,17 @@ namespace Workbook.Trials;
 /// </code></example>
 public sealed partial class Trial : IAsyncDisposable
 {
+    private static readonly TimeSpan DefaultWaitLimit = 60.Seconds();
+    private static readonly TimeSpan AttemptTimeout = 2.Seconds();
+    private static readonly TimeSpan PollInterval = 10.Milliseconds();
+
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private readonly ConcurrentDictionary<NodeId, TrialNode> _nodes = [];
-    private readonly CancellationTokenSource _end = new();
-    private readonly TaskCompletionSource _mistake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentDictionary<NodeId, TrialNode> _nodeById = [];
+    private readonly CancellationTokenSource _shutdown = new();
+    private readonly TaskCompletionSource _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private TrialFolder? _folder;
-    private int _clients;
+    private int _clientCount;
 
     /// <param name="seed">The seed decides what clients try. It cannot decide what happens.</param>
     /// <exception cref="PlatformNotSupportedException">The code runs in a browser.</exception>
@@ -40,7 +44,9 @@ public sealed partial class Trial : IAsyncDisposable
                 "A browser cannot start servers: run this cell on your own machine, or judge a Recording here.");
         }
 
-        (Random, Network, Recorder) = (new Rng(seed), new TrialNetwork(this), new TrialRecorder(() => Now));
+        Random = new Rng(seed);
+        Network = new TrialNetwork(this);
+        Recorder = new TrialRecorder(() => Now);
     }
 
     /// <summary>Random numbers from the seed.</summary>
@@ -59,10 +65,7 @@ public sealed partial class Trial : IAsyncDisposable
     public TransactionHistory Transactions => Recorder.Transactions.ToHistory();
 
     /// <summary>The faults so far, in the order in which they began.</summary>
-    public IReadOnlyList<RecordedFault> Mishaps => [.. Recorder.Mishaps.Select(fault =>
-        fault is { IsIdle: true, What: RecordedFault.Down or RecordedFault.Paused }
-            ? fault with { IsIdle = IsAlone(fault.Where) }
-            : fault)];
+    public IReadOnlyList<RecordedFault> Faults => [.. Recorder.Faults.Select(RecheckIdleFault)];
 
     /// <summary>
     /// The reasons why calls failed, the most frequent first. Look here when a history is full of
@@ -71,11 +74,12 @@ public sealed partial class Trial : IAsyncDisposable
     public IEnumerable<(string Why, int Times)> Failures => Recorder.Failures;
 
     /// <summary>A copy of the calls, transactions and faults so far.</summary>
-    public Recording Recording => Recorder.ToRecording() with { Faults = Mishaps, IsEarly = _unbegunPlans > 0 };
+    public Recording Recording =>
+        Recorder.ToRecording() with { Faults = Faults, HasUnstartedPlans = _unstartedPlanCount > 0 };
 
     internal TrialRecorder Recorder { get; }
 
-    internal ICollection<TrialNode> Nodes => _nodes.Values;
+    internal ICollection<TrialNode> Nodes => _nodeById.Values;
 
     /// <summary>
     /// The node of that name. Its ports are known before it is added, so the members of a group can
@@ -86,10 +90,14 @@ public sealed partial class Trial : IAsyncDisposable
     {
         get
         {
-            using var held = _gate.EnterScope();
-            if (_nodes.TryGetValue(id, out var node)) return node;
-            ObjectDisposedException.ThrowIf(_end.IsCancellationRequested, this);
-            return _nodes[id] = new(id, this, _folder ??= new());
+            using var lockScope = _gate.EnterScope();
+            if (_nodeById.TryGetValue(id, out var node)) return node;
+            ObjectDisposedException.ThrowIf(_shutdown.IsCancellationRequested, this);
+
+            _folder ??= new TrialFolder();
+            node = new TrialNode(id, this, _folder);
+            _nodeById[id] = node;
+            return node;
         }
     }
 
@@ -117,10 +125,11 @@ public sealed partial class Trial : IAsyncDisposable
     /// </summary>
     public Trial Clients(int count, Func<TrialClient, Task> script)
     {
-        for (var added = 0; added < count; added++)
+        for (var index = 0; index < count; index++)
         {
-            var client = new TrialClient($"c{Interlocked.Increment(ref _clients)}", this, _end.Token);
-            Watch(Task.Run(() => script(client)));
+            var number = Interlocked.Increment(ref _clientCount);
+            var client = new TrialClient($"c{number}", this, _shutdown.Token);
+            FailOnError(Task.Run(() => script(client)));
         }
 
         return this;
@@ -128,7 +137,7 @@ public sealed partial class Trial : IAsyncDisposable
 
     /// <summary>An HTTP client that is not recorded, for example to wait for a node.</summary>
     /// <exception cref="ArgumentException">The trial has no such node.</exception>
-    public HttpClient Http(NodeId node) => Network.Http(Named(node).Address());
+    public HttpClient Http(NodeId node) => Network.CreateHttpClient(GetKnownNode(node).Address());
 
     /// <summary>Waits until a condition holds. An exception from it means: not yet.</summary>
     /// <param name="condition">It is asked again and again; each attempt may take 2 s.</param>
@@ -137,12 +146,16 @@ public sealed partial class Trial : IAsyncDisposable
     /// <exception cref="TimeoutException">The time is over. The message has the nodes' last words
     /// and the clients' failures.</exception>
     public Task RunUntil(Func<Task<bool>> condition, TimeSpan? atMost = null) =>
-        Wait(condition, atMost, () => "The condition did not come true");
+        PollUntil(condition, atMost, () => "The condition did not come true");
 
     /// <summary>Lets time pass. Clients go on meanwhile, and planned faults happen.</summary>
     /// <exception cref="TrialException">A node ended by itself.</exception>
     /// <exception cref="Exception">A client's script threw outside a recorded call.</exception>
-    public async Task RunFor(TimeSpan length) => await await Task.WhenAny(_mistake.Task, Task.Delay(length));
+    public async Task RunFor(TimeSpan length)
+    {
+        var failureOrDelay = await Task.WhenAny(_failure.Task, Task.Delay(length));
+        await failureOrDelay;
+    }
 
     /// <summary>
     /// Waits until the clients have that many more answers or commits. Unlike a number of seconds,
@@ -152,89 +165,106 @@ public sealed partial class Trial : IAsyncDisposable
     /// <exception cref="TrialException">A node ended by itself.</exception>
     public Task RunFor(int answers)
     {
-        var before = Recorder.Answers;
-        return Wait(
-            () => Task.FromResult(Recorder.Answers - before >= answers),
-            null,
-            () => $"Only {Recorder.Answers - before} of {answers} answers came");
+        var answersBefore = Recorder.AnswerCount;
+        return PollUntil(
+            () => Task.FromResult(Recorder.AnswerCount - answersBefore >= answers),
+            atMost: null,
+            () => $"Only {Recorder.AnswerCount - answersBefore} of {answers} answers came");
     }
 
     /// <inheritdoc cref="Recording.JudgeLinearizable"/>
-    public TrialVerdict JudgeLinearizable(Model? model = null) => Judged().JudgeLinearizable(model);
+    public TrialVerdict JudgeLinearizable(Model? model = null) => GetRecordingToJudge().JudgeLinearizable(model);
 
     /// <inheritdoc cref="Recording.JudgeSerializable"/>
-    public TrialVerdict JudgeSerializable(bool strictly = false) => Judged().JudgeSerializable(strictly);
+    public TrialVerdict JudgeSerializable(bool strictly = false) => GetRecordingToJudge().JudgeSerializable(strictly);
 
     /// <inheritdoc cref="Recording.JudgeCausal"/>
-    public TrialVerdict JudgeCausal() => Judged().JudgeCausal();
+    public TrialVerdict JudgeCausal() => GetRecordingToJudge().JudgeCausal();
 
     /// <summary>Stops the clients, kills all nodes and removes their files.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_gate)
         {
-            if (_end.IsCancellationRequested) return;
-            _end.Cancel();
+            if (_shutdown.IsCancellationRequested) return;
+            _shutdown.Cancel();
         }
 
-        foreach (var node in Nodes) node.End();
+        foreach (var node in Nodes) node.ShutDown();
         Network.Close();
         if (_folder is not null) await _folder.DisposeAsync();
     }
 
     /// <summary>Makes the current wait throw, and all later ones.</summary>
-    internal void Fail(Exception mistake) => _mistake.TrySetException(mistake);
+    internal void Fail(Exception error) => _failure.TrySetException(error);
+
+    /// <summary>A crash or a pause is not idle if somebody has talked to the node since.</summary>
+    private RecordedFault RecheckIdleFault(RecordedFault fault) =>
+        fault.IsIdle && fault.IsNodeFault ? fault with { IsIdle = IsUnused(fault.Where) } : fault;
 
     /// <summary>A trial with a broken script or a dead node must not pass.</summary>
-    private Recording Judged()
+    private Recording GetRecordingToJudge()
     {
-        ThrowMistake();
-        if (Nodes.FirstOrDefault(node => node is { Command: null, HasPorts: true, WasReached: false }) is { } missing)
-            throw new TrialException($"Somebody was given a port of {missing.Id}. {NoSuchNode(missing.Id).Message}");
+        ThrowIfFailed();
+
+        var missingNode = Nodes.FirstOrDefault(node => node.Command is null && node.HasPorts && !node.WasReached);
+        if (missingNode is not null)
+        {
+            var advice = CreateNoSuchNodeError(missingNode.Id).Message;
+            throw new TrialException($"Somebody was given a port of {missingNode.Id}. {advice}");
+        }
+
         return Recording;
     }
 
-    private void ThrowMistake()
+    private void ThrowIfFailed()
     {
-        if (_mistake.Task.IsCompleted) _mistake.Task.GetAwaiter().GetResult();
+        if (_failure.Task.IsCompleted) _failure.Task.GetAwaiter().GetResult();
     }
 
-    private async Task Wait(Func<Task<bool>> condition, TimeSpan? atMost, Func<string> missed)
+    private async Task PollUntil(Func<Task<bool>> condition, TimeSpan? atMost, Func<string> describeTimeout)
     {
-        var limit = atMost ?? 60.Seconds();
-        var began = Now;
-        Exception? last = null;
+        var limit = atMost ?? DefaultWaitLimit;
+        var startTime = Now;
+        Exception? lastError = null;
         do
         {
-            ThrowMistake();
+            ThrowIfFailed();
             try
             {
-                if (await condition().WaitAsync(2.Seconds())) return;
-                last = null;
+                if (await condition().WaitAsync(AttemptTimeout)) return;
+                lastError = null;
             }
-            catch (Exception refusal)
+            catch (Exception error)
             {
-                last = refusal;
+                lastError = error;
             }
 
-            await RunFor(10.Milliseconds());
+            await RunFor(PollInterval);
         }
-        while (Now - began < limit);
+        while (Now - startTime < limit);
 
-        string[] lines =
-        [
-            $"{missed()} within {limit.TotalSeconds:0.###} s. {last?.Message}".TrimEnd(),
-            .. Recorder.CommonFailures,
-            .. Nodes.Where(node => Failures.Any() && node is { IsUp: true, HasPorts: true, WasReached: false })
-                .Select(node => $"Nobody has reached {node.Id}. Check that it listens on 127.0.0.1, at node.Port()."),
-            .. Nodes.OrderBy(node => node.Id.Name).Select(node => $"{node.Id}: {node.LastOutput}"),
-        ];
-        throw new TimeoutException(string.Join('\n', lines), last);
+        var headline = $"{describeTimeout()} within {limit.TotalSeconds:0.###} s. {lastError?.Message}".TrimEnd();
+        throw new TimeoutException(string.Join('\n', [headline, .. ListDiagnostics()]), lastError);
     }
 
-    private void Watch(Task work) => work.ContinueWith(
-        done => Fail(done.Exception!.InnerException!),
-        _end.Token,
+    /// <summary>Lines that may explain why a wait has timed out.</summary>
+    private List<string> ListDiagnostics()
+    {
+        var lines = Recorder.CommonFailures.ToList();
+        if (Failures.Any())
+        {
+            foreach (var node in Nodes.Where(node => node.IsUp && node.HasPorts && !node.WasReached))
+                lines.Add($"Nobody has reached {node.Id}. Check that it listens on 127.0.0.1, at node.Port().");
+        }
+
+        foreach (var node in Nodes.OrderBy(node => node.Id.Name)) lines.Add($"{node.Id}: {node.LastOutput}");
+        return lines;
+    }
+
+    private void FailOnError(Task work) => work.ContinueWith(
+        failedTask => Fail(failedTask.Exception!.InnerException!),
+        _shutdown.Token,
         TaskContinuationOptions.OnlyOnFaulted,
         TaskScheduler.Default);
 }

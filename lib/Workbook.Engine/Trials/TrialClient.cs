@@ -12,12 +12,22 @@ namespace Workbook.Trials;
 /// </summary>
 public sealed class TrialClient
 {
-    private readonly Trial _trial;
-    private readonly ConcurrentDictionary<(NodeId Node, string Port), TrialAddress> _addresses = [];
-    private readonly CancellationToken _end;
+    // These are SQLSTATE codes. The first two characters of a code are its class.
+    private const string SerializationFailure = "40001";
+    private const string DeadlockDetected = "40P01";
+    private const string ConstraintViolationClass = "23";
 
-    internal TrialClient(string name, Trial trial, CancellationToken end) =>
-        (Name, _trial, Random, _end) = (name, trial, trial.Random.Fork(name), end);
+    private readonly Trial _trial;
+    private readonly ConcurrentDictionary<(NodeId Node, string Port), TrialAddress> _proxyByPort = [];
+    private readonly CancellationToken _trialEnd;
+
+    internal TrialClient(string name, Trial trial, CancellationToken trialEnd)
+    {
+        Name = name;
+        Random = trial.Random.Fork(name);
+        _trial = trial;
+        _trialEnd = trialEnd;
+    }
 
     /// <summary>The client's name: c1, c2 and so on.</summary>
     public string Name { get; }
@@ -26,7 +36,7 @@ public sealed class TrialClient
     public Rng Random { get; }
 
     /// <summary>True until the trial is disposed.</summary>
-    public bool IsRunning => !_end.IsCancellationRequested;
+    public bool IsRunning => !_trialEnd.IsCancellationRequested;
 
     /// <summary>The longest wait for an answer; 1 s if not set.</summary>
     public TimeSpan Timeout { get; set; } = 1.Seconds();
@@ -41,26 +51,26 @@ public sealed class TrialClient
     /// a refused connection, a serialization failure, a deadlock and a broken constraint. Add only
     /// what you are sure of, because one wrong guess invents a violation.
     /// </summary>
-    public Func<Exception, bool> IsRefusal { get; set; } = exception => exception
-        is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
-        or HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }
-        or DbException { SqlState: "40001" or "40P01" or ['2', '3', ..] };
+    public Func<Exception, bool> IsRefusal { get; set; } = IsKnownRefusal;
 
     /// <summary>This client's own address for a node's port. Its link can be cut alone.</summary>
     /// <exception cref="ArgumentException">The trial has no such node.</exception>
-    public TrialAddress Address(NodeId node, string port = "") =>
-        _addresses.GetOrAdd((node, port), _ => _trial.Network.Open(Name, node, _trial.Named(node).Port(port)));
+    public TrialAddress Address(NodeId node, string port = "") => _proxyByPort.GetOrAdd((node, port), _ =>
+    {
+        var portNumber = _trial.GetKnownNode(node).Port(port);
+        return _trial.Network.OpenProxy(Name, node, portNumber);
+    });
 
     /// <summary>An HTTP client for a node. The trial disposes of it.</summary>
     /// <exception cref="ArgumentException">The trial has no such node.</exception>
-    public HttpClient Http(NodeId node) => _trial.Network.Http(Address(node));
+    public HttpClient Http(NodeId node) => _trial.Network.CreateHttpClient(Address(node));
 
     /// <summary>
     /// Reads a key. The function returns null if the key has no value yet. An
     /// <see cref="HttpRequestException"/> with status 404 means the same.
     /// </summary>
     /// <returns>The value; null also if the read failed.</returns>
-    public Task<string?> Read(string key, Func<Task<string?>> read) => Call("read", key, null, read);
+    public Task<string?> Read(string key, Func<Task<string?>> read) => Call("read", key, argument: null, read);
 
     /// <summary>
     /// Writes a number that nobody else writes, so every read shows which write it saw. The
@@ -72,10 +82,17 @@ public sealed class TrialClient
         var value = _trial.Recorder.NextValue();
         return Call("write", key, value, async () =>
         {
-            var written = write(value);
-            await written;
+            var writeTask = write(value);
+            await writeTask;
+
             // HttpClient.PutAsync does not throw for status 500, which is no acknowledgment.
-            if (written is Task<HttpResponseMessage> request) (await request).EnsureSuccessStatusCode().Dispose();
+            if (writeTask is Task<HttpResponseMessage> request)
+            {
+                var response = await request;
+                response.EnsureSuccessStatusCode();
+                response.Dispose();
+            }
+
             return null;
         });
     }
@@ -93,19 +110,19 @@ public sealed class TrialClient
     {
         // A class that answers at once must not keep a thread of the pool forever.
         await Task.Yield();
-        var recorded = Begin(() => _trial.Recorder.Calls.Invoke(Name, function, key, argument, expected));
+        var openCall = BeginRecording(() => _trial.Recorder.Calls.Invoke(Name, function, key, argument, expected));
         try
         {
-            var result = await TrialHttp.Checked(function, call).WaitAsync(Timeout);
-            recorded.Return(result);
-            _trial.Recorder.Answered();
+            var result = await TrialHttp.CallAndCheckStatus(function, call).WaitAsync(Timeout);
+            openCall.Return(result);
+            _trial.Recorder.RecordAnswer();
             return result;
         }
         catch (Exception exception)
         {
-            if (FunctionNames.IsRead(function) || IsRefusal(exception)) recorded.Fail();
-            else recorded.GiveUp();
-            await Failed(exception);
+            if (FunctionNames.IsRead(function) || IsRefusal(exception)) openCall.Fail();
+            else openCall.GiveUp();
+            await RecordFailureAndWait(exception);
             return null;
         }
     }
@@ -118,27 +135,36 @@ public sealed class TrialClient
     public async Task Transaction(Func<TrialTransaction, Task> transaction)
     {
         await Task.Yield();
-        var recorded = Begin(() => _trial.Recorder.Transactions.Begin(Name));
+        var openTransaction = BeginRecording(() => _trial.Recorder.Transactions.Begin(Name));
         try
         {
-            await transaction(new(recorded, _trial.Recorder)).WaitAsync(Timeout);
-            recorded.Commit();
-            _trial.Recorder.Answered();
+            await transaction(new TrialTransaction(openTransaction, _trial.Recorder)).WaitAsync(Timeout);
+            openTransaction.Commit();
+            _trial.Recorder.RecordAnswer();
         }
         catch (Exception exception)
         {
-            if (IsRefusal(exception)) recorded.Abort();
-            else recorded.GiveUp();
-            await Failed(exception);
+            if (IsRefusal(exception)) openTransaction.Abort();
+            else openTransaction.GiveUp();
+            await RecordFailureAndWait(exception);
         }
     }
 
     /// <summary>Waits that long, or until the trial ends.</summary>
     public async Task Sleep(TimeSpan length) =>
-        await Task.Delay(length, _end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(length, _trialEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private static bool IsKnownRefusal(Exception exception) => exception switch
+    {
+        SocketException error => error.SocketErrorCode == SocketError.ConnectionRefused,
+        HttpRequestException { InnerException: SocketException cause } => IsKnownRefusal(cause),
+        DbException { SqlState: SerializationFailure or DeadlockDetected } => true,
+        DbException { SqlState: { } code } => code.StartsWith(ConstraintViolationClass, StringComparison.Ordinal),
+        _ => false,
+    };
 
     /// <summary>Nobody sees the exception of an unawaited call, so the trial fails.</summary>
-    private T Begin<T>(Func<T> record)
+    private T BeginRecording<T>(Func<T> record)
     {
         try
         {
@@ -146,16 +172,16 @@ public sealed class TrialClient
         }
         catch (ArgumentException)
         {
-            var mistake = new TrialException(
+            var error = new TrialException(
                 $"Client {Name} began a call before its last one ended: await each call, or add more clients.");
-            _trial.Fail(mistake);
-            throw mistake;
+            _trial.Fail(error);
+            throw error;
         }
     }
 
-    private Task Failed(Exception exception)
+    private Task RecordFailureAndWait(Exception exception)
     {
-        _trial.Recorder.Failed(exception);
+        _trial.Recorder.RecordFailure(exception);
         return Sleep(Retry);
     }
 }
@@ -163,18 +189,23 @@ public sealed class TrialClient
 /// <summary>A transaction of a <see cref="TrialClient"/>. Tell it each read and write.</summary>
 public sealed class TrialTransaction
 {
-    private readonly TransactionRecorder.Open _recorded;
+    private readonly TransactionRecorder.Open _transaction;
     private readonly TrialRecorder _recorder;
 
-    internal TrialTransaction(TransactionRecorder.Open recorded, TrialRecorder recorder) =>
-        (_recorded, _recorder) = (recorded, recorder);
+    internal TrialTransaction(TransactionRecorder.Open transaction, TrialRecorder recorder)
+    {
+        _transaction = transaction;
+        _recorder = recorder;
+    }
 
     /// <summary>A number that nobody else writes.</summary>
     public string NextValue() => _recorder.NextValue();
 
     /// <summary>Records the value that a read returned.</summary>
-    public void Read(string key, string? value) => _recorded.AddEvenIfLate(new(TransactionFunction.Read, key, value));
+    public void Read(string key, string? value) =>
+        _transaction.AddEvenIfLate(new(TransactionFunction.Read, key, value));
 
     /// <summary>Records a write. Call it before you send the write.</summary>
-    public void Write(string key, string? value) => _recorded.AddEvenIfLate(new(TransactionFunction.Write, key, value));
+    public void Write(string key, string? value) =>
+        _transaction.AddEvenIfLate(new(TransactionFunction.Write, key, value));
 }

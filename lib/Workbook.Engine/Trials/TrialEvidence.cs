@@ -24,7 +24,7 @@ public sealed record FaultEvidence(RecordedFault Fault, int Calls, int Answers, 
     {
         { Calls: 0, Fault.What: not RecordedFault.Down } =>
             $"No client made a call while {Fault}. Let the fault last longer.",
-        { Fault: { IsIdle: true, What: RecordedFault.Down or RecordedFault.Paused } } =>
+        { Fault.IsIdle: true, Fault.IsNodeFault: true } =>
             $"Nobody had a connection with {Fault.Where}, so nothing changed while {Fault}. Give its Address() to a client or a node.",
         { Fault.IsIdle: true } =>
             $"No bytes waited at a proxy while {Fault}. Give nodes each other's Address(), not Port(), and let the fault last longer.",
@@ -58,7 +58,7 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
         { Reads: 0 } => "Clients only wrote, so they could not see a mistake. Let a client read.",
         { HasWrite: false } => "No write was acknowledged, so the reads had nothing to miss. Let a client write.",
         { SeesWrite: false } => "No read saw a write. Read the keys that were written.",
-        { IsEarly: true } => "The faults that were planned have not begun. Wait for them before you judge.",
+        { HasUnstartedPlans: true } => "The faults that were planned have not begun. Wait for them before you judge.",
         _ => Faults.Select(fault => fault.Gap).FirstOrDefault(gap => gap is not null),
     };
 
@@ -66,77 +66,91 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
 
     private bool SeesWrite { get; init; }
 
-    private bool IsEarly { get; init; }
+    private bool HasUnstartedPlans { get; init; }
 
     /// <summary>One line for the whole trial, then one per fault.</summary>
-    public override string ToString() => string.Join('\n', [
-        $"{Words.Count(Calls, "call")}, {Words.Count(Answers, "answer")}{(Faults.Count == 0 ? ", no faults" : "")}.",
-        .. Faults.Select(fault => fault.ToString())]);
+    public override string ToString()
+    {
+        var totals = $"{Words.Count(Calls, "call")}, {Words.Count(Answers, "answer")}";
+        if (Faults.Count == 0) return $"{totals}, no faults.";
+        return $"{totals}.\n" + string.Join('\n', Faults);
+    }
 
     /// <param name="recording">The recording, whose calls are counted.</param>
     /// <param name="model">
     /// The model; without one, every read that finds a value sees a write.
     /// </param>
-    internal static TrialEvidence Of(Recording recording, Model? model) => Of(
-        [
-            .. recording.History.Operations.Select(call => new Exchange(
-                call.Invoked,
-                call.Returned,
-                call.Outcome == Outcome.Ok,
-                HistoryGaps.Observes(call),
-                HistoryGaps.Changes(call),
-                () => model is null ? call.Result is not null : HistoryGaps.ShowsWrite(call, model))),
-        ],
-        recording);
+    internal static TrialEvidence Of(Recording recording, Model? model)
+    {
+        var calls = recording.History.Operations.Select(call => SummarizeCall(call, model));
+        return Of([.. calls], recording);
+    }
 
-    internal static TrialEvidence OfTransactions(Recording recording) => Of(
-        [
-            .. recording.Transactions.Transactions.Select(transaction => new Exchange(
-                transaction.Invoked,
-                transaction.Returned,
-                transaction.Outcome == TransactionOutcome.Committed,
-                transaction.Operations.Any(IsRead),
-                !transaction.Operations.All(IsRead),
-                () => ReadsOthers(transaction, recording.Transactions))),
-        ],
-        recording);
+    internal static TrialEvidence OfTransactions(Recording recording)
+    {
+        var history = recording.Transactions;
+        var calls = history.Transactions.Select(transaction => SummarizeTransaction(transaction, history));
+        return Of([.. calls], recording);
+    }
+
+    private static CallSummary SummarizeCall(Operation call, Model? model) => new(
+        call.Invoked,
+        call.Returned,
+        IsAnswered: call.Outcome == Outcome.Ok,
+        IsRead: HistoryGaps.Observes(call),
+        IsWrite: HistoryGaps.Changes(call),
+        SeesWrite: () => model is null ? call.Result is not null : HistoryGaps.ShowsWrite(call, model));
+
+    private static CallSummary SummarizeTransaction(RecordedTransaction transaction, TransactionHistory history) => new(
+        transaction.Invoked,
+        transaction.Returned,
+        IsAnswered: transaction.Outcome == TransactionOutcome.Committed,
+        IsRead: transaction.Operations.Any(IsRead),
+        IsWrite: !transaction.Operations.All(IsRead),
+        SeesWrite: () => HasReadOthersWrite(transaction, history));
 
     private static bool IsRead(TransactionOperation step) => step.Function == TransactionFunction.Read;
 
     /// <summary>Whether it read a value that another transaction wrote.</summary>
-    private static bool ReadsOthers(RecordedTransaction transaction, TransactionHistory history) =>
-        transaction.Operations.DistinctBy(step => step.Key).Where(IsRead)
-            .Any(read => read.Elements is { } list ? list.Count > 0 : read.Value != history.Initial(read.Key));
-
-    private static TrialEvidence Of(List<Exchange> calls, Recording recording)
+    private static bool HasReadOthersWrite(RecordedTransaction transaction, TransactionHistory history)
     {
-        var answered = calls.FindAll(call => call.IsAnswered);
-        var reads = answered.FindAll(call => call.IsRead);
-        var firstWrite = answered.Where(call => call.IsWrite).Min(call => (long?)call.To);
-        var lastSight = reads.OrderByDescending(read => read.From).FirstOrDefault(read => read.SeesWrite())?.From;
-        return new(calls.Count, answered.Count, reads.Count, [.. recording.Faults.Select(Count)])
+        // A later step may only see the transaction's own write.
+        var firstStepPerKey = transaction.Operations.DistinctBy(step => step.Key);
+        return firstStepPerKey.Where(IsRead).Any(HasWrittenValue);
+
+        bool HasWrittenValue(TransactionOperation read) =>
+            read.Elements is { } list ? list.Count > 0 : read.Value != history.Initial(read.Key);
+    }
+
+    private static TrialEvidence Of(List<CallSummary> calls, Recording recording)
+    {
+        var answeredCalls = calls.FindAll(call => call.IsAnswered);
+        var reads = answeredCalls.FindAll(call => call.IsRead);
+        var firstWriteTime = answeredCalls.Where(call => call.IsWrite).Min(call => (long?)call.To);
+        var lastReadOfWrite = reads.OrderByDescending(read => read.From).FirstOrDefault(read => read.SeesWrite());
+        return new(calls.Count, answeredCalls.Count, reads.Count, [.. recording.Faults.Select(CollectFaultEvidence)])
         {
-            HasWrite = firstWrite is not null,
-            SeesWrite = lastSight is not null,
-            IsEarly = recording.IsEarly,
+            HasWrite = firstWriteTime is not null,
+            SeesWrite = lastReadOfWrite is not null,
+            HasUnstartedPlans = recording.HasUnstartedPlans,
         };
 
-        FaultEvidence Count(RecordedFault fault)
+        FaultEvidence CollectFaultEvidence(RecordedFault fault)
         {
             var from = fault.From.Ticks;
             var to = fault.To?.Ticks ?? Operation.Never;
             return new(
                 fault,
-                calls.Count(call => call.From <= to && call.To >= from),
-                answered.Count(call => call.To >= from && call.To <= to),
-                reads.Count(call => call.From >= from))
+                Calls: calls.Count(call => call.From <= to && call.To >= from),
+                Answers: answeredCalls.Count(call => call.To >= from && call.To <= to),
+                Reads: reads.Count(call => call.From >= from))
             {
-                FollowsWrite = firstWrite <= to,
-                SeesWrite = lastSight >= from,
+                FollowsWrite = firstWriteTime <= to,
+                SeesWrite = lastReadOfWrite?.From >= from,
             };
         }
     }
 
-    private sealed record Exchange(
+    private sealed record CallSummary(
         long From, long To, bool IsAnswered, bool IsRead, bool IsWrite, Func<bool> SeesWrite);
 }

@@ -4,52 +4,80 @@ using Program = System.Diagnostics.Process;
 namespace Workbook.Trials;
 
 /// <summary>
-/// The temporary folder of a trial, and its keeper: a shell that waits for its input to close. The
-/// system closes it when our process ends, even by <c>kill -9</c>. The keeper then kills every
-/// process of the trial and removes the folder.
+/// The temporary folder of a trial, and its watchdog: a shell that waits for its input to close.
+/// The system closes it when our process ends, even by <c>kill -9</c>. The watchdog then kills
+/// every process of the trial and removes the folder.
 /// </summary>
 internal sealed class TrialFolder : IAsyncDisposable
 {
     /// <summary>The environment variable that holds the folder of a process's node.</summary>
-    public const string Mark = "WORKBOOK_TRIAL_NODE";
+    public const string NodeFolderVariable = "WORKBOOK_TRIAL_NODE";
 
     private const string Prefix = "workbook-trial-";
 
     /// <summary>
-    /// The keeper locks its folder, so an old folder without a lock has lost its keeper, too. The
-    /// search for processes is that of <see cref="NodeProcesses"/>, which is dead by then. It
-    /// begins with the nodes' shells, because their sessions stay when somebody has killed them.
+    /// The watchdog repeats the search of <see cref="NodeProcesses"/>, because our process may be
+    /// dead by then. It begins with the nodes' shells, whose sessions stay even if they are killed.
     /// </summary>
-    private const string Keeper = $$"""
+    private const string WatchdogScript = $$"""
+        # Keep the output open as file 8 until the end, and lock the folder as file 9.
         exec 8>&1 >/dev/null 2>&1 9<"$1"
         folder=$1
         flock 9
+
+        # An old folder without a lock has lost its watchdog, so remove it.
         find "${folder%/*}" -maxdepth 1 -type d -name '{{Prefix}}*' -user "$(id -u)" -mmin +10 \
             -exec flock -n {} rm -rf {} \;
-        all=' ' more=1
+
+        # The list of process ids has a space before and after each id.
+        ids=' '
+        is_listed() {
+            case $ids in *" $1 "*) return 0 ;; esac
+            return 1
+        }
+        stop_and_list() {
+            is_listed "$1" && return
+            kill -STOP "$1"
+            ids="$ids$1 "
+            has_grown=1
+        }
+
+        # Until the input closes, "+ id" adds a shell to the list, and "- id" removes it.
         while read -r change id; do
-            case $change$all in +*) all="$all$id " ;; *" $id "*) all="${all%% $id *} ${all#* $id }" ;; esac
+            if [ "$change" = + ]; then
+                ids="$ids$id "
+            elif is_listed "$id"; then
+                ids_before=${ids%% $id *}
+                ids_after=${ids#* $id }
+                ids="$ids_before $ids_after"
+            fi
         done
-        while [ -n "$more" ]; do
-            more=
-            for id in $(grep -lzF "{{Mark}}=$folder/" /proc/[0-9]*/environ | cut -d/ -f3); do
-                case $all in *" $id "*) ;; *) kill -STOP "$id"; all="$all$id " more=1 ;; esac
+
+        has_grown=1
+        while [ -n "$has_grown" ]; do
+            has_grown=
+            for id in $(grep -lzF "{{NodeFolderVariable}}=$folder/" /proc/[0-9]*/environ | cut -d/ -f3); do
+                stop_and_list "$id"
             done
             for file in /proc/[0-9]*/stat; do
+                # The line is: id (name) state parent group session ...
                 read -r line <"$file" || continue
                 id=${line%% *}
                 set -- ${line##*) }
-                case $all in *" $id "*) ;; *" $2 "* | *" $4 "*) kill -STOP "$id"; all="$all$id " more=1 ;; esac
+                parent=$2
+                session=$4
+                if is_listed "$parent" || is_listed "$session"; then stop_and_list "$id"; fi
             done
         done
-        kill -KILL $all
+
+        kill -KILL $ids
         rm -rf "$folder" || { sleep 1; rm -rf "$folder"; }
         """;
 
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly string _path;
-    private readonly Program _keeper;
+    private readonly Program _watchdog;
     private readonly Lock _gate = new();
     private bool _isClosed;
 
@@ -62,54 +90,56 @@ internal sealed class TrialFolder : IAsyncDisposable
         }
 
         // A program that cleans up after us finds our children, and those with our environment. It
-        // must not find the keeper, which would die before its work is done.
-        var start = Shell($"exec 7<&0\n(\n{Keeper}\n) <&7 &");
-        start.RedirectStandardOutput = true;
-        start.Environment.Clear();
-        start.Environment["PATH"] = string.Join(':', [.. TrialProgram.Folders(), "/bin"]);
+        // must not find the watchdog, which would die before its work is done. So the script runs
+        // in the background, and gets our input by way of file 7.
+        var startInfo = PrepareShell($"exec 7<&0\n(\n{WatchdogScript}\n) <&7 &");
+        startInfo.RedirectStandardOutput = true;
+        startInfo.Environment.Clear();
+        startInfo.Environment["PATH"] = string.Join(':', [.. TrialProgram.ListSearchFolders(), "/bin"]);
+
         _path = Directory.CreateTempSubdirectory(Prefix).FullName;
         // Root may hand a node's folder to the server's own user, who must be able to reach it.
-        if (Environment.IsPrivilegedProcess) File.SetUnixFileMode(_path, Private | UnixFileMode.OtherExecute);
-        start.ArgumentList.Add(_path);
-        _keeper = Program.Start(start)!;
+        if (Environment.IsPrivilegedProcess) File.SetUnixFileMode(_path, OwnerOnly | UnixFileMode.OtherExecute);
+        startInfo.ArgumentList.Add(_path);
+        _watchdog = Program.Start(startInfo)!;
     }
 
     /// <summary>
     /// A script in a session of its own, where signals to our process group do not reach it.
     /// </summary>
-    public static ProcessStartInfo Shell(string script) =>
+    public static ProcessStartInfo PrepareShell(string script) =>
         new(TrialProgram.Find("setsid"), ["/bin/sh", "-c", script, "sh"]) { RedirectStandardInput = true };
 
     /// <summary>Makes a folder inside that only its owner can enter.</summary>
-    public string Add(string name)
+    public string CreateSubfolder(string name)
     {
         var path = Path.Combine(_path, name);
-        if (OperatingSystem.IsLinux()) Directory.CreateDirectory(path, Private);
+        if (OperatingSystem.IsLinux()) Directory.CreateDirectory(path, OwnerOnly);
         return path;
     }
 
-    /// <summary>Tells the keeper of a node's shell.</summary>
-    public void Watch(int shell) => Tell($"+ {shell}");
+    /// <summary>Tells the watchdog about a node's shell.</summary>
+    public void RegisterShell(int shellId) => SendToWatchdog($"+ {shellId}");
 
     /// <summary>The shell has ended, so the system may give its id to a stranger.</summary>
-    public void Forget(int shell) => Tell($"- {shell}");
+    public void UnregisterShell(int shellId) => SendToWatchdog($"- {shellId}");
 
     public async ValueTask DisposeAsync()
     {
         lock (_gate)
         {
             _isClosed = true;
-            _keeper.StandardInput.Close();
+            _watchdog.StandardInput.Close();
         }
 
-        // The keeper is no child of ours, but its output closes when it ends.
-        await _keeper.StandardOutput.ReadToEndAsync();
-        _keeper.Dispose();
+        // The watchdog is not our child, but its output closes when it ends.
+        await _watchdog.StandardOutput.ReadToEndAsync();
+        _watchdog.Dispose();
     }
 
-    private void Tell(string line)
+    private void SendToWatchdog(string line)
     {
-        using var held = _gate.EnterScope();
-        if (!_isClosed) _keeper.StandardInput.WriteLine(line);
+        using var lockScope = _gate.EnterScope();
+        if (!_isClosed) _watchdog.StandardInput.WriteLine(line);
     }
 }

@@ -15,17 +15,24 @@ internal sealed class TrialHttp() : DelegatingHandler(new HttpClientHandler { Us
     /// Status 404 answers a read: the key has no value. Other functions may give their own meaning
     /// to a status below 500, as a compare-and-set does to 409.
     /// </summary>
-    public static async Task<string?> Checked(string function, Func<Task<string?>> call)
+    public static async Task<string?> CallAndCheckStatus(string function, Func<Task<string?>> call)
     {
-        var last = LastStatus.Value = new();
+        // SendAsync fills this box. An AsyncLocal alone would not carry its value back to us.
+        var statusBox = new StrongBox<HttpStatusCode?>();
+        LastStatus.Value = statusBox;
+
         var isRead = FunctionNames.IsRead(function);
         try
         {
             var result = await call();
-            if (isRead && last.Value == HttpStatusCode.NotFound) return result is "" ? null : result;
-            return (int?)last.Value is { } status && status >= (isRead || FunctionNames.IsWrite(function) ? 400 : 500)
-                ? throw new HttpRequestException($"The server answered with status {status}.", null, last.Value)
-                : result;
+            if (statusBox.Value is not { } status) return result;
+            if (isRead && status == HttpStatusCode.NotFound) return result is "" ? null : result;
+
+            var isReadOrWrite = isRead || FunctionNames.IsWrite(function);
+            var lowestError = isReadOrWrite ? HttpStatusCode.BadRequest : HttpStatusCode.InternalServerError;
+            if (status >= lowestError)
+                throw new HttpRequestException($"The server answered with status {(int)status}.", inner: null, status);
+            return result;
         }
         catch (HttpRequestException error) when (isRead && error.StatusCode == HttpStatusCode.NotFound)
         {
@@ -40,7 +47,7 @@ internal sealed class TrialHttp() : DelegatingHandler(new HttpClientHandler { Us
         if (request.Method != HttpMethod.Get && request.Method != HttpMethod.Head)
             request.Content ??= new ByteArrayContent([]);
         var response = await base.SendAsync(request, cancellationToken);
-        if (LastStatus.Value is { } last) last.Value = response.StatusCode;
+        if (LastStatus.Value is { } statusBox) statusBox.Value = response.StatusCode;
         return response;
     }
 }

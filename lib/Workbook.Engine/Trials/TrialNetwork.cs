@@ -16,174 +16,181 @@ public sealed class TrialNetwork
     private readonly Trial _trial;
     private readonly Lock _gate = new();
     private readonly HashSet<(NodeId From, NodeId To)> _cuts = [];
-    private readonly Dictionary<(NodeId From, NodeId To), TimeSpan> _delays = [];
-    private readonly Dictionary<string, NodeId[][]> _partitions = [];
-    private readonly HashSet<string> _named = [];
-    private readonly List<IDisposable> _owned = [];
-    private readonly CancellationTokenSource _closed = new();
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Dictionary<(NodeId From, NodeId To), TimeSpan> _delayByLink = [];
+    private readonly Dictionary<string, NodeId[][]> _partitionByName = [];
+    private readonly HashSet<string> _usedPartitionNames = [];
+    private readonly List<IDisposable> _resources = [];
+    private readonly CancellationTokenSource _shutdown = new();
+    private TaskCompletionSource _nextChange = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     internal TrialNetwork(Trial trial) => _trial = trial;
 
     /// <summary>True while no link is cut or slow.</summary>
-    internal bool IsWell
+    internal bool IsHealthy
     {
-        get { lock (_gate) return _cuts.Count + _partitions.Count + _delays.Count == 0; }
+        get { lock (_gate) return _cuts.Count + _partitionByName.Count + _delayByLink.Count == 0; }
     }
 
     /// <summary>Cuts a link in one direction.</summary>
-    internal void CutOneWay(NodeId from, NodeId to) => Change(() =>
+    internal void CutOneWay(NodeId from, NodeId to) => ChangeLinks(() =>
     {
-        _cuts.Add(Known(from, to));
-        _trial.Recorder.Begin(Link(from, to), "cut");
+        _trial.CheckNames(from, to);
+        _cuts.Add((from, to));
+        _trial.Recorder.BeginFault(FormatLink(from, to), RecordedFault.Cut);
     });
 
     /// <summary>Heals a link in one direction. The bytes that were held back arrive.</summary>
-    internal void HealOneWay(NodeId from, NodeId to) => Change(() =>
+    internal void HealOneWay(NodeId from, NodeId to) => ChangeLinks(() =>
     {
-        _trial.Recorder.End(Link(from, to), "cut");
-        _cuts.Remove(Known(from, to));
+        _trial.Recorder.EndFault(FormatLink(from, to), RecordedFault.Cut);
+        _trial.CheckNames(from, to);
+        _cuts.Remove((from, to));
     });
 
     /// <summary>Adds to a link's delay in one direction; a negative time takes it back.</summary>
-    internal void SlowOneWay(NodeId from, NodeId to, TimeSpan by) => Change(() =>
+    internal void SlowOneWay(NodeId from, NodeId to, TimeSpan by) => ChangeLinks(() =>
     {
-        if (_delays.Remove(Known(from, to), out var before))
-            _trial.Recorder.End(Link(from, to), $"slow by {Words.Time(before)}");
-        if (before + by <= TimeSpan.Zero) return;
-        _delays[(from, to)] = before + by;
-        _trial.Recorder.Begin(Link(from, to), $"slow by {Words.Time(before + by)}");
+        _trial.CheckNames(from, to);
+        var wasSlow = _delayByLink.Remove((from, to), out var oldDelay);
+        if (wasSlow) _trial.Recorder.EndFault(FormatLink(from, to), DescribeDelay(oldDelay));
+
+        var newDelay = oldDelay + by;
+        if (newDelay <= TimeSpan.Zero) return;
+        _delayByLink[(from, to)] = newDelay;
+        _trial.Recorder.BeginFault(FormatLink(from, to), DescribeDelay(newDelay));
     });
 
     /// <summary>
     /// Divides nodes and clients into groups that cannot reach each other. All that are not named
     /// form one more group.
     /// </summary>
-    public void Partition(string name, params NodeId[][] groups) => Change(() =>
+    public void Partition(string name, params NodeId[][] groups) => ChangeLinks(() =>
     {
         foreach (var group in groups) _trial.CheckNames(group);
-        _named.Add(name);
+        _usedPartitionNames.Add(name);
         Heal(name);
-        _partitions[name] = groups;
-        _trial.Recorder.Begin(Sides(groups), "cut off");
+        _partitionByName[name] = groups;
+        _trial.Recorder.BeginFault(FormatGroups(groups), RecordedFault.CutOff);
     });
 
     /// <summary>Ends the partition of that name.</summary>
     /// <exception cref="ArgumentException">No partition ever had that name.</exception>
-    public void Heal(string name) => Change(() =>
+    public void Heal(string name) => ChangeLinks(() =>
     {
-        if (!_named.Contains(name))
+        if (!_usedPartitionNames.Contains(name))
             throw new ArgumentException(
                 $"The trial has no partition “{name}”: use the name that it was given, or call trial.Heal().");
-        if (_partitions.Remove(name, out var groups)) _trial.Recorder.End(Sides(groups), "cut off");
+        if (_partitionByName.Remove(name, out var groups))
+            _trial.Recorder.EndFault(FormatGroups(groups), RecordedFault.CutOff);
     });
 
     /// <summary>Ends all cuts and partitions.</summary>
-    internal void HealAll() => Change(() =>
+    internal void HealAll() => ChangeLinks(() =>
     {
-        _partitions.Keys.ToList().ForEach(Heal);
+        _partitionByName.Keys.ToList().ForEach(Heal);
         foreach (var (from, to) in _cuts.ToList()) HealOneWay(from, to);
     });
 
     /// <summary>True if the bytes that one node sends reach the other.</summary>
     public bool Connects(NodeId from, NodeId to)
     {
-        using var held = _gate.EnterScope();
+        using var lockScope = _gate.EnterScope();
         _trial.CheckNames(from, to);
-        return !Obstacles(from, to).Any();
+        return !FindBlockingFaults(from, to).Any();
     }
 
     internal static int PortOf(Socket socket) => ((IPEndPoint)socket.LocalEndPoint!).Port;
 
     /// <summary>A socket on a free port of 127.0.0.1, until the trial ends.</summary>
-    internal Socket Bind()
+    internal Socket BindFreePort()
     {
-        var socket = Own(new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var socket = DisposeOnClose(new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
+        socket.Bind(new IPEndPoint(IPAddress.Loopback, port: 0));
         return socket;
     }
 
-    internal HttpClient Http(TrialAddress address) =>
-        Own(new HttpClient(new TrialHttp()) { BaseAddress = new($"http://{address}") });
+    internal HttpClient CreateHttpClient(TrialAddress address) =>
+        DisposeOnClose(new HttpClient(new TrialHttp()) { BaseAddress = new($"http://{address}") });
 
     /// <summary>Opens a proxy to a node's port, for one caller or, without one, for all.</summary>
-    internal TrialAddress Open(NodeId? caller, NodeId node, int port)
+    internal TrialAddress OpenProxy(NodeId? caller, NodeId node, int port)
     {
-        var listener = Bind();
+        var listener = BindFreePort();
         listener.Listen();
-        var proxy = new LinkProxy(_trial, caller, node, port, _closed.Token);
-        _ = Task.Run(() => proxy.Serve(listener));
+        var proxy = new LinkProxy(_trial, caller, node, port, _shutdown.Token);
+        _ = Task.Run(() => proxy.AcceptConnections(listener));
         return new(PortOf(listener));
     }
 
-    internal TimeSpan Delay(NodeId from, NodeId to)
+    internal TimeSpan GetDelayAndMarkUsed(NodeId from, NodeId to)
     {
-        using var held = _gate.EnterScope();
-        if (_delays.TryGetValue((from, to), out var delay))
-            _trial.Recorder.Touch(Link(from, to), $"slow by {Words.Time(delay)}");
+        using var lockScope = _gate.EnterScope();
+        if (_delayByLink.TryGetValue((from, to), out var delay))
+            _trial.Recorder.MarkFaultUsed(FormatLink(from, to), DescribeDelay(delay));
         return delay;
     }
 
-    internal async Task WaitForLink(NodeId from, NodeId to, CancellationToken end)
+    internal async Task WaitForLink(NodeId from, NodeId to, CancellationToken cancel)
     {
         while (true)
         {
-            Task changed;
+            Task nextChange;
             lock (_gate)
             {
-                if (!Obstacles(from, to).Any()) return;
-                foreach (var (where, what) in Obstacles(from, to)) _trial.Recorder.Touch(where, what);
+                if (!FindBlockingFaults(from, to).Any()) return;
+                foreach (var (where, what) in FindBlockingFaults(from, to)) _trial.Recorder.MarkFaultUsed(where, what);
 
                 // A held request gets no reply, so it is evidence for both directions of a cut.
-                if (_cuts.Contains((from, to))) _trial.Recorder.Touch(Link(to, from), "cut");
-                changed = _changed.Task;
+                if (_cuts.Contains((from, to))) _trial.Recorder.MarkFaultUsed(FormatLink(to, from), RecordedFault.Cut);
+                nextChange = _nextChange.Task;
             }
 
-            await changed.WaitAsync(end);
+            await nextChange.WaitAsync(cancel);
         }
     }
 
     internal void Close()
     {
-        _closed.Cancel();
-        lock (_gate) _owned.ForEach(owned => owned.Dispose());
+        _shutdown.Cancel();
+        lock (_gate) _resources.ForEach(resource => resource.Dispose());
     }
 
-    private static string Link(NodeId from, NodeId to) => $"{from} → {to}";
+    private static string FormatLink(NodeId from, NodeId to) => $"{from} → {to}";
 
-    private static string Sides(NodeId[][] groups) =>
+    private static string FormatGroups(NodeId[][] groups) =>
         string.Join(" | ", groups.Select(group => string.Join(' ', group)));
 
-    private (NodeId, NodeId) Known(NodeId from, NodeId to)
-    {
-        _trial.CheckNames(from, to);
-        return (from, to);
-    }
+    private static string DescribeDelay(TimeSpan delay) => $"slow by {Words.Time(delay)}";
 
     /// <summary>The faults that hold back the bytes of a link.</summary>
-    private IEnumerable<(string Where, string What)> Obstacles(NodeId from, NodeId to)
+    private IEnumerable<(string Where, string What)> FindBlockingFaults(NodeId from, NodeId to)
     {
-        if (from != to && _cuts.Contains((from, to))) yield return (Link(from, to), "cut");
-        foreach (var groups in _partitions.Values.Where(groups => Side(groups, from) != Side(groups, to)))
-            yield return (Sides(groups), "cut off");
+        if (from != to && _cuts.Contains((from, to))) yield return (FormatLink(from, to), RecordedFault.Cut);
+        foreach (var groups in _partitionByName.Values)
+        {
+            if (GroupIndexOf(groups, from) != GroupIndexOf(groups, to))
+                yield return (FormatGroups(groups), RecordedFault.CutOff);
+        }
 
-        static int Side(NodeId[][] groups, NodeId node) => Array.FindIndex(groups, group => group.Contains(node));
+        static int GroupIndexOf(NodeId[][] groups, NodeId node) =>
+            Array.FindIndex(groups, group => group.Contains(node));
     }
 
-    private T Own<T>(T thing)
+    private T DisposeOnClose<T>(T resource)
         where T : IDisposable
     {
-        using var held = _gate.EnterScope();
-        if (_closed.IsCancellationRequested) thing.Dispose();
-        else _owned.Add(thing);
-        return thing;
+        using var lockScope = _gate.EnterScope();
+        if (_shutdown.IsCancellationRequested) resource.Dispose();
+        else _resources.Add(resource);
+        return resource;
     }
 
-    private void Change(Action change)
+    /// <summary>Makes a change under the lock, and wakes all that wait for a link.</summary>
+    private void ChangeLinks(Action change)
     {
-        using var held = _gate.EnterScope();
+        using var lockScope = _gate.EnterScope();
         change();
-        _changed.SetResult();
-        _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _nextChange.SetResult();
+        _nextChange = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

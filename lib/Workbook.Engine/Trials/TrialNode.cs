@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Workbook.Sim;
 using Program = System.Diagnostics.Process;
@@ -7,23 +8,32 @@ namespace Workbook.Trials;
 /// <summary>A program in a <see cref="Trial"/>, with a folder that survives its crashes.</summary>
 public sealed partial class TrialNode
 {
-    /// <summary>The shell stays, as the parent and session leader of all that it starts.</summary>
+    private const int CommandNotFoundExitCode = 127;
+
+    /// <summary>
+    /// Runs the command $1, and appends its output to the file $2. The shell stays, as the parent
+    /// and session leader of all that it starts.
+    /// </summary>
     private const string Script = """umask 077; exec </dev/null >>"$2" 2>&1; eval "$1"; exit $?""";
 
     private readonly Trial _trial;
     private readonly TrialFolder _folder;
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, (int Number, TrialAddress Address)> _ports = [];
+    private readonly Dictionary<string, (int Number, TrialAddress Address)> _portByName = [];
     private Program? _shell;
-    private bool _hasEnded;
+    private bool _isShutDown;
 
     internal TrialNode(NodeId id, Trial trial, TrialFolder folder)
     {
         var name = id.Name ?? "";
         if (name.Length == 0 || !name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_'))
             throw new ArgumentException($"“{id}” cannot name a node: use letters, digits, - and _.");
-        (Id, _trial, _folder, Folder) = (id, trial, folder, folder.Add(name));
-        folder.Add(Path.GetFileName(Temporary));
+
+        Id = id;
+        _trial = trial;
+        _folder = folder;
+        Folder = folder.CreateSubfolder(name);
+        folder.CreateSubfolder(Path.GetFileName(TemporaryFolder));
     }
 
     /// <summary>The node's name.</summary>
@@ -42,8 +52,8 @@ public sealed partial class TrialNode
     }
 
     /// <summary>The last five lines that the program printed.</summary>
-    public string LastOutput => File.Exists(Log)
-        ? string.Join('\n', File.ReadLines(Log).Where(line => line.Length > 0).TakeLast(5))
+    public string LastOutput => File.Exists(LogFile)
+        ? string.Join('\n', File.ReadLines(LogFile).Where(line => line.Length > 0).TakeLast(5))
         : "";
 
     internal string? Command { get; set; }
@@ -51,120 +61,150 @@ public sealed partial class TrialNode
     /// <summary>Whether a proxy has ever connected to it.</summary>
     internal bool WasReached { get; set; }
 
-    internal bool HasPorts => Ports().Count > 0;
+    internal bool HasPorts => ListPorts().Count > 0;
 
     /// <summary>
     /// Whether anybody talks to it, or has lately. A node without ports may work through files.
     /// </summary>
-    internal bool IsConnected => WasReached || !HasPorts || NodeProcesses.AreConnected(Processes(), Ports());
+    internal bool IsConnected =>
+        WasReached || !HasPorts || NodeProcesses.AreConnected(ListProcesses(), ListPorts());
 
-    private string Log => $"{Folder}.log";
+    private string LogFile => $"{Folder}.log";
 
-    private string Temporary => $"{Folder}.tmp";
+    private string TemporaryFolder => $"{Folder}.tmp";
 
     /// <summary>
     /// The port on 127.0.0.1 where the program must listen. It is reserved for the whole trial, so
     /// the program must set SO_REUSEADDR, as nearly all servers do.
     /// </summary>
     /// <param name="name">A name of your choice, if the program has several ports.</param>
-    public int Port(string name = "") => Ports(name).Number;
+    public int Port(string name = "") => GetOrReservePort(name).Number;
 
     /// <summary>
     /// The address to give to others. It leads to <see cref="Port"/> over links that can be cut.
     /// </summary>
     /// <param name="name">The name of the port.</param>
-    public TrialAddress Address(string name = "") => Ports(name).Address;
+    public TrialAddress Address(string name = "") => GetOrReservePort(name).Address;
 
     internal void Boot()
     {
-        using var held = _gate.EnterScope();
-        if (IsUp || _hasEnded) return;
+        using var lockScope = _gate.EnterScope();
+        if (IsUp || _isShutDown) return;
         Kill();
-        var start = TrialFolder.Shell(Script);
-        start.ArgumentList.Add(Command!);
-        start.ArgumentList.Add(Log);
-        start.WorkingDirectory = Folder;
-        // A notebook's runner kills all that has its mark, and would hide the rest from the keeper.
-        foreach (var name in start.Environment.Keys.Where(IsOurs).ToList()) start.Environment.Remove(name);
-        start.Environment[TrialFolder.Mark] = Folder;
-        // A program that is killed can't remove its temporary files.
-        start.Environment["TMPDIR"] = Temporary;
-        start.Environment["PATH"] = string.Join(':', TrialProgram.Folders());
-        _shell = Program.Start(start)!;
-        _folder.Watch(_shell.Id);
-        _ = Watch(_shell);
 
-        static bool IsOurs(string name) => name.StartsWith("WORKBOOK_", StringComparison.Ordinal);
+        _shell = Program.Start(CreateStartInfo())!;
+        _folder.RegisterShell(_shell.Id);
+        _ = WatchForExit(_shell);
+    }
+
+    private ProcessStartInfo CreateStartInfo()
+    {
+        var startInfo = TrialFolder.PrepareShell(Script);
+        startInfo.ArgumentList.Add(Command!);
+        startInfo.ArgumentList.Add(LogFile);
+        startInfo.WorkingDirectory = Folder;
+
+        // A notebook's runner kills each process that has its variables. The watchdog could then
+        // no longer find the children of those processes.
+        var workbookVariables = startInfo.Environment.Keys.Where(IsWorkbookVariable).ToList();
+        foreach (var name in workbookVariables) startInfo.Environment.Remove(name);
+        startInfo.Environment[TrialFolder.NodeFolderVariable] = Folder;
+
+        // A program that is killed can't remove its temporary files.
+        startInfo.Environment["TMPDIR"] = TemporaryFolder;
+        startInfo.Environment["PATH"] = string.Join(':', TrialProgram.ListSearchFolders());
+        return startInfo;
+
+        static bool IsWorkbookVariable(string name) => name.StartsWith("WORKBOOK_", StringComparison.Ordinal);
     }
 
     /// <summary>All processes stop before the first dies, so none sees another's death.</summary>
     internal void Kill()
     {
-        using var held = _gate.EnterScope();
+        using var lockScope = _gate.EnterScope();
         if (_shell is not { } shell) return;
         _shell = null;
+
         // The system may have given the id of a dead shell to a stranger.
         if (shell.HasExited) return;
-        var all = NodeProcesses.StopAll(shell.Id, Folder);
-        NodeProcesses.Send(all, NodeProcesses.Kill);
+        var processes = NodeProcesses.StopAll(shell.Id, Folder);
+        NodeProcesses.SendSignal(processes, NodeProcesses.KillSignal);
+
         // A restart needs the ports and file locks that dying processes still hold.
-        SpinWait.SpinUntil(() => all.All(NodeProcesses.IsGone), 30.Seconds());
+        SpinWait.SpinUntil(() => processes.All(NodeProcesses.IsGone), 30.Seconds());
     }
 
-    internal bool Pause() => Process is > 0 and var shell && NodeProcesses.StopAll(shell, Folder).Count > 0;
-
-    internal void Resume() => NodeProcesses.Send(Processes(), NodeProcesses.Continue);
-
-    internal HashSet<int> Processes() => Process is > 0 and var shell ? NodeProcesses.Of(shell, Folder) : [];
-
-    internal void End()
+    internal bool TryPause()
     {
-        using var held = _gate.EnterScope();
-        _hasEnded = true;
+        var shellId = Process;
+        if (shellId == 0) return false;
+
+        var stoppedProcesses = NodeProcesses.StopAll(shellId, Folder);
+        return stoppedProcesses.Count > 0;
+    }
+
+    internal void Resume() => NodeProcesses.SendSignal(ListProcesses(), NodeProcesses.ContinueSignal);
+
+    internal HashSet<int> ListProcesses()
+    {
+        var shellId = Process;
+        return shellId == 0 ? [] : NodeProcesses.Of(shellId, Folder);
+    }
+
+    internal void ShutDown()
+    {
+        using var lockScope = _gate.EnterScope();
+        _isShutDown = true;
         Kill();
     }
 
-    private async Task Watch(Program shell)
+    private async Task WatchForExit(Program shell)
     {
         await shell.WaitForExitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        using var held = _gate.EnterScope();
+        using var lockScope = _gate.EnterScope();
         if (_shell == shell)
         {
             _shell = null;
-            _trial.Fail(new TrialException(Obituary(shell.ExitCode, LastOutput)));
+            _trial.Fail(new TrialException(DescribeExit(shell.ExitCode, LastOutput)));
         }
 
-        _folder.Forget(shell.Id);
+        _folder.UnregisterShell(shell.Id);
         shell.StandardInput.Dispose();
         shell.Dispose();
     }
 
-    private string Obituary(int code, string words) => (code, NotFound().Match(words)) switch
+    private string DescribeExit(int exitCode, string output)
     {
-        (127, { Success: true } missing) => TrialProgram.Advice(missing.Groups[1].Value),
-        (0, _) => $"Node {Id} ended by itself, but a server must stay in the foreground. {Quote(words)}",
-        _ => $"Node {Id} ended by itself with exit code {code}. {Quote(words)}",
-    };
-
-    private static string Quote(string words) =>
-        words.Length == 0 ? "It printed nothing." : $"Its last words:\n{words}";
-
-    private List<int> Ports()
-    {
-        lock (_gate) return [.. _ports.Values.Select(port => port.Number)];
+        var notFound = NotFoundRegex().Match(output);
+        if (exitCode == CommandNotFoundExitCode && notFound.Success)
+            return TrialProgram.DescribeMissingProgram(notFound.Groups["program"].Value);
+        if (exitCode == 0)
+            return $"Node {Id} ended by itself, but a server must stay in the foreground. {QuoteOutput(output)}";
+        return $"Node {Id} ended by itself with exit code {exitCode}. {QuoteOutput(output)}";
     }
 
-    private (int Number, TrialAddress Address) Ports(string name)
+    private static string QuoteOutput(string output) =>
+        output.Length == 0 ? "It printed nothing." : $"Its last words:\n{output}";
+
+    private List<int> ListPorts()
     {
-        using var held = _gate.EnterScope();
-        if (_ports.TryGetValue(name, out var known)) return known;
+        lock (_gate) return [.. _portByName.Values.Select(port => port.Number)];
+    }
+
+    private (int Number, TrialAddress Address) GetOrReservePort(string name)
+    {
+        using var lockScope = _gate.EnterScope();
+        if (_portByName.TryGetValue(name, out var port)) return port;
+
         // A bound socket that never listens keeps the system from giving the port to anybody else.
-        var reserved = TrialNetwork.PortOf(_trial.Network.Bind());
-        return _ports[name] = (reserved, _trial.Network.Open(null, Id, reserved));
+        var portNumber = TrialNetwork.PortOf(_trial.Network.BindFreePort());
+        var proxyAddress = _trial.Network.OpenProxy(caller: null, Id, portNumber);
+        _portByName[name] = (portNumber, proxyAddress);
+        return _portByName[name];
     }
 
-    [GeneratedRegex(@"([^\s:]+): (?:(?:command )?not found|No such file or directory)$")]
-    private static partial Regex NotFound();
+    [GeneratedRegex(@"(?<program>[^\s:]+): (?:(?:command )?not found|No such file or directory)$")]
+    private static partial Regex NotFoundRegex();
 }
 
 /// <summary>An address on this machine, written as <c>127.0.0.1:21342</c>.</summary>

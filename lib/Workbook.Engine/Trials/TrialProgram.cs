@@ -10,17 +10,19 @@ namespace Workbook.Trials;
 /// <summary>Finds the programs of servers, and builds a reader's own.</summary>
 public static class TrialProgram
 {
-    private const string Postgres = "/usr/lib/postgresql";
+    private const string PostgresFolder = "/usr/lib/postgresql";
+    private const int FolderNameLength = 16;
 
     /// <summary>
     /// The full path of a program such as <c>redis-server</c>, <c>etcd</c> or <c>initdb</c>: on the
     /// PATH, or where Debian puts it. A node's command searches the same folders.
     /// </summary>
     /// <exception cref="TrialException">It is missing; the message says how to get it.</exception>
-    public static string Find(string name) => Search(name) ?? throw new TrialException(Advice(name));
+    public static string Find(string name) =>
+        FindOrNull(name) ?? throw new TrialException(DescribeMissingProgram(name));
 
     /// <summary>True if <see cref="Find"/> would find the program.</summary>
-    public static bool IsInstalled(string name) => Search(name) is not null;
+    public static bool IsInstalled(string name) => FindOrNull(name) is not null;
 
     /// <summary>
     /// Builds a program of one file, as <c>dotnet run app.cs</c> takes it. The result is kept in
@@ -34,34 +36,44 @@ public static class TrialProgram
     {
         if (OperatingSystem.IsBrowser())
             throw new PlatformNotSupportedException("A browser cannot build this: run the cell on your own machine.");
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Environment.Version.Major}\n{source}"));
-        var folder = Path.Combine(Programs(), Convert.ToHexStringLower(hash)[..16]);
-        if (!Directory.Exists(folder)) await Publish(source, folder);
-        return $"{Quoted(Find("dotnet"))} {Quoted(Path.Combine(folder, "server.dll"))}";
 
-        static string Quoted(string path) => path.All(letter => char.IsLetterOrDigit(letter) || "/._-".Contains(letter))
-            ? path
-            : $"'{path.Replace("'", @"'\''")}'";
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Environment.Version.Major}\n{source}"));
+        var folder = Path.Combine(CreateCacheFolder(), Convert.ToHexStringLower(hash)[..FolderNameLength]);
+        if (!Directory.Exists(folder)) await Publish(source, folder);
+
+        var dotnet = QuoteForShell(Find("dotnet"));
+        var server = QuoteForShell(Path.Combine(folder, "server.dll"));
+        return $"{dotnet} {server}";
     }
 
     /// <summary>The PATH, then Debian's folders; the newest PostgreSQL comes first.</summary>
-    internal static IEnumerable<string> Folders() =>
-    [
-        .. (Environment.GetEnvironmentVariable("PATH") ?? "")
-            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries).Select(Path.GetFullPath)
-            .Where(Directory.Exists),
-        "/usr/bin",
-        "/usr/sbin",
-        .. (Directory.Exists(Postgres) ? Directory.GetDirectories(Postgres) : [])
-            .OrderDescending(Comparer<string>.Create(Words.CompareNaturally)).Select(version => $"{version}/bin"),
-        .. Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } root ? [root] : Array.Empty<string>(),
-    ];
+    internal static IEnumerable<string> ListSearchFolders()
+    {
+        var pathVariable = Environment.GetEnvironmentVariable("PATH") ?? "";
+        var folders = pathVariable.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .Select(Path.GetFullPath)
+            .Where(Directory.Exists)
+            .ToList();
+        folders.Add("/usr/bin");
+        folders.Add("/usr/sbin");
 
-    internal static string Advice(string name) => Package(name) is { } package
+        if (Directory.Exists(PostgresFolder))
+        {
+            var naturalOrder = Comparer<string>.Create(Words.CompareNaturally);
+            var versions = Directory.GetDirectories(PostgresFolder).OrderDescending(naturalOrder);
+            folders.AddRange(versions.Select(version => $"{version}/bin"));
+        }
+
+        var dotnetRoot = Environment.GetEnvironmentVariable("DOTNET_ROOT");
+        if (!string.IsNullOrEmpty(dotnetRoot)) folders.Add(dotnetRoot);
+        return folders;
+    }
+
+    internal static string DescribeMissingProgram(string name) => DebianPackageOf(name) is { } package
         ? $"{name} is not installed: on Debian or Ubuntu, run “sudo apt install {package}”."
         : $"{name} was not found: install it, or give its full path.";
 
-    private static string? Package(string name) => name switch
+    private static string? DebianPackageOf(string name) => name switch
     {
         "redis-server" or "redis-cli" => "redis-server",
         "etcd" => "etcd-server",
@@ -71,17 +83,26 @@ public static class TrialProgram
         _ => null,
     };
 
-    private static string? Search(string name) =>
-        Folders().Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
+    private static string QuoteForShell(string path)
+    {
+        var isSafe = path.All(letter => char.IsLetterOrDigit(letter) || "/._-".Contains(letter));
+        if (isSafe) return path;
+
+        var escapedPath = path.Replace("'", @"'\''");
+        return $"'{escapedPath}'";
+    }
+
+    private static string? FindOrNull(string name) =>
+        ListSearchFolders().Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
 
     /// <summary>In the shared temporary folder, another user could plant a program.</summary>
-    private static string Programs()
+    private static string CreateCacheFolder()
     {
         try
         {
-            var data = Environment.GetFolderPath(
+            var dataFolder = Environment.GetFolderPath(
                 Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
-            return Directory.CreateDirectory(Path.Combine(data, "workbook", "programs")).FullName;
+            return Directory.CreateDirectory(Path.Combine(dataFolder, "workbook", "programs")).FullName;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -92,25 +113,27 @@ public static class TrialProgram
     /// <summary>The folder appears in one step, so a build that is cut short leaves none.</summary>
     private static async Task Publish(string source, string folder)
     {
-        var work = Directory.CreateDirectory($"{folder}-{Guid.NewGuid():N}").FullName;
+        var workFolder = Directory.CreateDirectory($"{folder}-{Guid.NewGuid():N}").FullName;
         try
         {
-            await File.WriteAllTextAsync(Path.Combine(work, "server.cs"), source);
+            await File.WriteAllTextAsync(Path.Combine(workFolder, "server.cs"), source);
             string[] arguments =
             [
                 "publish", "server.cs", "-o", "out", "-v", "q", "-p:PublishAot=false", "--disable-build-servers",
             ];
             using var build = Program.Start(new ProcessStartInfo(Find("dotnet"), arguments)
             {
-                WorkingDirectory = work,
+                WorkingDirectory = workFolder,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             })!;
-            var words = await Task.WhenAll(build.StandardOutput.ReadToEndAsync(), build.StandardError.ReadToEndAsync());
+            var outputs = await Task.WhenAll(
+                build.StandardOutput.ReadToEndAsync(), build.StandardError.ReadToEndAsync());
             await build.WaitForExitAsync();
-            var errors = string.Concat(words).Replace($"{work}/", "").Trim();
+
+            var errors = string.Concat(outputs).Replace($"{workFolder}/", "").Trim();
             if (build.ExitCode != 0) throw new TrialException($"The program does not compile:\n{errors}");
-            BusyFiles.MoveFolder(Path.Combine(work, "out"), folder);
+            BusyFiles.MoveFolder(Path.Combine(workFolder, "out"), folder);
         }
         catch (IOException) when (Directory.Exists(folder))
         {
@@ -118,7 +141,7 @@ public static class TrialProgram
         }
         finally
         {
-            Directory.Delete(work, recursive: true);
+            Directory.Delete(workFolder, recursive: true);
         }
     }
 }

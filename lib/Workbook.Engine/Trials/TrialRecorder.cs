@@ -7,61 +7,75 @@ namespace Workbook.Trials;
 /// <summary>Collects the calls, transactions and faults of a trial, from any thread.</summary>
 internal sealed class TrialRecorder(Func<Instant> now)
 {
+    /// <summary>With fewer, the failures after a crash could hide a wrong route.</summary>
+    private const int MaxCommonFailures = 5;
+
     private readonly Lock _gate = new();
-    private readonly List<RecordedFault> _mishaps = [];
-    private readonly ConcurrentDictionary<string, int> _failures = [];
-    private int _answers;
-    private long _value;
+    private readonly List<RecordedFault> _faults = [];
+    private readonly ConcurrentDictionary<string, int> _failureCountByReason = [];
+    private int _answerCount;
+    private long _lastValue;
 
     public HistoryRecorder Calls { get; } = new(now);
 
     public TransactionRecorder Transactions { get; } = new(now);
 
-    public int Answers => Volatile.Read(ref _answers);
+    public int AnswerCount => Volatile.Read(ref _answerCount);
 
-    public IReadOnlyList<RecordedFault> Mishaps
+    public IReadOnlyList<RecordedFault> Faults
     {
-        get { lock (_gate) return [.. _mishaps]; }
+        get { lock (_gate) return [.. _faults]; }
     }
 
-    public IEnumerable<(string Why, int Times)> Failures =>
-        _failures.ToArray().OrderByDescending(failure => failure.Value).Select(failure => (failure.Key, failure.Value));
+    public IEnumerable<(string Why, int Times)> Failures => _failureCountByReason.ToArray()
+        .OrderByDescending(failure => failure.Value)
+        .Select(failure => (failure.Key, failure.Value));
 
-    /// <summary>Five, so that the failures after a crash can't hide a wrong route.</summary>
-    public IEnumerable<string> CommonFailures => Failures.Take(5).Select(failure => $"{failure.Times} × {failure.Why}");
+    public IEnumerable<string> CommonFailures =>
+        Failures.Take(MaxCommonFailures).Select(failure => $"{failure.Times} × {failure.Why}");
 
-    public string NextValue() => $"{Interlocked.Increment(ref _value)}";
-
-    public void Answered() => Interlocked.Increment(ref _answers);
-
-    public void Failed(Exception why) =>
-        _failures.AddOrUpdate($"{why.GetType().Name}: {why.Message.Split('\n')[0]}", 1, (_, times) => times + 1);
-
-    public void Begin(string where, string what, bool isIdle = true)
+    public string NextValue()
     {
-        using var held = _gate.EnterScope();
-        if (Open(where, what) < 0) _mishaps.Add(new(where, what, now()) { IsIdle = isIdle });
+        var value = Interlocked.Increment(ref _lastValue);
+        return $"{value}";
+    }
+
+    public void RecordAnswer() => Interlocked.Increment(ref _answerCount);
+
+    public void RecordFailure(Exception error)
+    {
+        var firstLine = error.Message.Split('\n')[0];
+        var reason = $"{error.GetType().Name}: {firstLine}";
+        _failureCountByReason.AddOrUpdate(reason, addValue: 1, (_, count) => count + 1);
+    }
+
+    public void BeginFault(string where, string what, bool isIdle = true)
+    {
+        using var lockScope = _gate.EnterScope();
+        if (IndexOfOngoingFault(where, what) < 0) _faults.Add(new(where, what, now()) { IsIdle = isIdle });
     }
 
     /// <summary>Notes that a fault, which still lasts, has held something up.</summary>
-    public void Touch(string where, string what)
+    public void MarkFaultUsed(string where, string what)
     {
-        using var held = _gate.EnterScope();
-        if (Open(where, what) is >= 0 and var at) _mishaps[at] = _mishaps[at] with { IsIdle = false };
+        using var lockScope = _gate.EnterScope();
+        var index = IndexOfOngoingFault(where, what);
+        if (index >= 0) _faults[index] = _faults[index] with { IsIdle = false };
     }
 
-    public void End(string where, string what)
+    public void EndFault(string where, string what)
     {
-        using var held = _gate.EnterScope();
-        if (Open(where, what) is >= 0 and var at) _mishaps[at] = _mishaps[at] with { To = now() };
+        using var lockScope = _gate.EnterScope();
+        var index = IndexOfOngoingFault(where, what);
+        if (index >= 0) _faults[index] = _faults[index] with { To = now() };
     }
 
     public Recording ToRecording() =>
-        new(Calls.ToHistory(), Transactions.ToHistory(), Mishaps, DateOnly.FromDateTime(DateTime.UtcNow))
+        new(Calls.ToHistory(), Transactions.ToHistory(), Faults, DateOnly.FromDateTime(DateTime.UtcNow))
         {
             CommonFailures = [.. CommonFailures],
         };
 
-    private int Open(string where, string what) =>
-        _mishaps.FindIndex(fault => fault.Where == where && fault.What == what && fault.To is null);
+    private int IndexOfOngoingFault(string where, string what) =>
+        _faults.FindIndex(fault => fault.Where == where && fault.What == what && fault.To is null);
 }

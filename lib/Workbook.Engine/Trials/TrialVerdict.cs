@@ -14,13 +14,14 @@ public sealed class TrialVerdict : IDisplay
     private readonly string _property;
     private readonly bool _isUntested;
 
-    internal TrialVerdict(Recording recording, TrialEvidence evidence, string property, Verdict found, string reason)
+    internal TrialVerdict(
+        Recording recording, TrialEvidence evidence, string property, Verdict checkerVerdict, string reason)
     {
         Recording = recording;
         Evidence = evidence;
         _property = property;
-        _isUntested = evidence.Answers == 0 || (found == Verdict.Yes && evidence.Gap is not null);
-        Verdict = _isUntested ? Verdict.Unknown : found;
+        _isUntested = evidence.Answers == 0 || (checkerVerdict == Verdict.Yes && evidence.Gap is not null);
+        Verdict = _isUntested ? Verdict.Unknown : checkerVerdict;
         Reason = _isUntested ? string.Join('\n', [evidence.Gap, .. recording.CommonFailures]) : reason;
     }
 
@@ -71,10 +72,12 @@ public sealed class TrialVerdict : IDisplay
     public void AssertYes(string? folder = null, [CallerMemberName] string name = "trial")
     {
         if (Verdict == Verdict.Yes) return;
+
         // The cases of one test run under one name, and must not overwrite each other's files.
-        var file = string.Concat(name.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'))
-            + $"-{Guid.NewGuid().ToString()[..6]}";
-        var path = Path.GetFullPath(Path.Combine(folder ?? Path.Combine(AppContext.BaseDirectory, "trials"), file));
+        var safeName = string.Concat(name.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'));
+        var uniqueSuffix = Guid.NewGuid().ToString()[..6];
+        folder ??= Path.Combine(AppContext.BaseDirectory, "trials");
+        var path = Path.GetFullPath(Path.Combine(folder, $"{safeName}-{uniqueSuffix}"));
         try
         {
             Recording.Save($"{path}.txt");
@@ -93,14 +96,18 @@ public sealed class TrialVerdict : IDisplay
     {
         var picture = Drawing();
         // The picture has the headline as its title.
-        var top = picture.Bars.Count > 0
+        var mainHtml = picture.Bars.Count > 0
             ? picture.ToMimeBundle().Html
             : $"<p style=\"margin:4px 12px\"><b>{WebUtility.HtmlEncode(Headline)}</b></p>{MimeBundle.Caption(Reason)}";
         var evidence = $"Recorded on {Recording.Date:O}: {Evidence}".Split('\n').Select(MimeBundle.Caption);
-        return new(top + string.Concat(evidence), ToString());
+        return new(mainHtml + string.Concat(evidence), ToString());
     }
 
     /// <summary>The verdict with its headline, the reason and the evidence, in lines.</summary>
-    public override string ToString() =>
-        $"{Verdict.ToString().ToLowerInvariant()}: {Headline}.\n{(Reason.Length > 0 ? $"{Reason}\n" : "")}{Evidence}";
+    public override string ToString()
+    {
+        var verdictWord = Verdict.ToString().ToLowerInvariant();
+        var reasonLine = Reason.Length > 0 ? $"{Reason}\n" : "";
+        return $"{verdictWord}: {Headline}.\n{reasonLine}{Evidence}";
+    }
 }

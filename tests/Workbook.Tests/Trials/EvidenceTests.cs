@@ -33,7 +33,7 @@ public sealed class EvidenceTests
             "The trial has no node primary: call Add first, or choose from s.",
             Assert.Throws<ArgumentException>(verb).Message));
         Assert.Throws<ArgumentException>(() => trial.Network.Heal("split"));
-        Assert.Empty(trial.Mishaps);
+        Assert.Empty(trial.Faults);
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class EvidenceTests
 
         Assert.Equal(gap == "" ? Verdict.Yes : Verdict.Unknown, verdict.Verdict);
         Assert.StartsWith(gap, verdict.Reason);
-        Assert.Equal(trial.Mishaps, Recording.Parse(trial.Recording.ToText()).Faults);
+        Assert.Equal(trial.Faults, Recording.Parse(trial.Recording.ToText()).Faults);
     }
 
     [Fact]
@@ -92,9 +92,9 @@ public sealed class EvidenceTests
         await using var trial = TinyServer.NewTrial();
         await Task.WhenAll(trial.Start("a"), trial.Start("s"));
         var held = trial.Cut("a", "s").Http("a").GetStringAsync($"ask/{trial["s"].Address().Port}");
-        await trial.RunUntil(() => Task.FromResult(!trial.Mishaps[0].IsIdle));
+        await trial.RunUntil(() => Task.FromResult(!trial.Faults[0].IsIdle));
 
-        Assert.Equal([false, false], trial.Heal().Mishaps.Select(fault => fault.IsIdle));
+        Assert.Equal([false, false], trial.Heal().Faults.Select(fault => fault.IsIdle));
         Assert.Equal("0", await held);
     }
 

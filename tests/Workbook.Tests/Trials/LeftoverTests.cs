@@ -75,8 +75,9 @@ public sealed class LeftoverTests
         }
         finally
         {
-            // A notebook's runner cleans up in these ways, and must not hit the keeper.
-            if (how == "with all that have its environment") NodeProcesses.Send(Heirs(report), NodeProcesses.Kill);
+            // A notebook's runner cleans up in these ways, and must not hit the watchdog.
+            if (how == "with all that have its environment")
+                NodeProcesses.SendSignal(Heirs(report), NodeProcesses.KillSignal);
             victim.Kill(entireProcessTree: how == "with its descendants");
         }
 

@@ -125,10 +125,10 @@ public sealed class TrialTests
         await using var trial = new Trial();
         trial.Plan(
             new OneWayCutFault(default, default, "c1", "c2"), new PartitionFault(1.Milliseconds(), 1.Hours(), ["c1"]));
-        await trial.RunUntil(() => Task.FromResult(trial.Mishaps.Count == 2));
+        await trial.RunUntil(() => Task.FromResult(trial.Faults.Count == 2));
 
         Assert.Equal(
-            [("c1 → c2", true), ("c1", false)], trial.Mishaps.Select(fault => (fault.Where, fault.To.HasValue)));
+            [("c1 → c2", true), ("c1", false)], trial.Faults.Select(fault => (fault.Where, fault.To.HasValue)));
         Assert.False(trial.Network.Connects("c2", "c1"));
         trial.Heal();
         Assert.True(trial.Network.Connects("c1", "c2"));
