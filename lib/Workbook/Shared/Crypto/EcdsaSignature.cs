@@ -18,7 +18,8 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     {
         ArgumentOutOfRangeException.ThrowIfNegative(r);
         ArgumentOutOfRangeException.ThrowIfNegative(s);
-        (R, S) = (r, s);
+        R = r;
+        S = s;
         IsInRange = !r.IsZero && r < Secp256k1.Order && !s.IsZero && s < Secp256k1.Order;
     }
 
@@ -32,10 +33,10 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     public bool IsInRange { get; }
 
     /// <summary>
-    /// Whether s is at most n / 2. Of s and n - s, which verify alike, nodes relay only this one
+    /// Whether s is at most n / 2. Both s and n - s verify, but nodes relay only the lower one
     /// (BIP 62, BIP 146); blocks may hold either.
     /// </summary>
-    public bool IsLowS => S <= (Secp256k1.Order >> 1);
+    public bool IsLowS => S <= Secp256k1.Order / 2;
 
     /// <summary>
     /// The same signature with n - s instead of s. Anyone can compute it, and it verifies too. This
@@ -54,10 +55,12 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     /// <param name="bytes">All of the signature.</param>
     /// <exception cref="KeyException">The bytes are no such signature; the message says what is
     /// wrong.</exception>
-    public static EcdsaSignature ParseDer(ReadOnlySpan<byte> bytes) =>
-        DerSignature.Read(bytes, out var signature) is { } complaint
-            ? throw new KeyException(complaint)
-            : signature!;
+    public static EcdsaSignature ParseDer(ReadOnlySpan<byte> bytes)
+    {
+        var error = DerSignature.Read(bytes, out var signature);
+        if (error is not null) throw new KeyException(error);
+        return signature!;
+    }
 
     /// <summary>Reads DER as <see cref="ParseDer"/> does; false where that would throw.</summary>
     public static bool TryParseDer(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out EcdsaSignature? signature) =>
@@ -66,7 +69,7 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     /// <summary>Reads the compact form: 32 bytes of r, 32 of s, the highest first.</summary>
     /// <exception cref="KeyException">There are not exactly 64 bytes.</exception>
     public static EcdsaSignature ParseCompact(ReadOnlySpan<byte> bytes) => bytes.Length == 64
-        ? new EcdsaSignature(Secp256k1.Number(bytes[..32]), Secp256k1.Number(bytes[32..]))
+        ? new EcdsaSignature(Secp256k1.ToNumber(bytes[..32]), Secp256k1.ToNumber(bytes[32..]))
         : throw new KeyException($"A compact signature has 64 bytes, and this one has {bytes.Length}.");
 
     /// <summary>The signature in DER, as BIP 66 wants it: 70 to 72 bytes as a rule.</summary>
@@ -77,7 +80,7 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     /// <summary>The compact form: 32 bytes of r, 32 of s.</summary>
     /// <exception cref="InvalidOperationException">A number has more than 32 bytes.</exception>
     public byte[] ToCompact() => R.GetBitLength() <= 256 && S.GetBitLength() <= 256
-        ? [.. Secp256k1.Bytes(R), .. Secp256k1.Bytes(S)]
+        ? [.. Secp256k1.ToBytes(R), .. Secp256k1.ToBytes(S)]
         : throw new InvalidOperationException(
             "The compact form has room for numbers of 32 bytes, and one of this signature's has more.");
 
@@ -89,8 +92,8 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     public override int GetHashCode() => R.GetHashCode() ^ S.GetHashCode();
 
     /// <summary>r and s in hexadecimal.</summary>
-    public override string ToString() => $"r = {Hexadecimal(R)}, s = {Hexadecimal(S)}";
+    public override string ToString() => $"r = {FormatHex(R)}, s = {FormatHex(S)}";
 
-    private static string Hexadecimal(BigInteger number) =>
+    private static string FormatHex(BigInteger number) =>
         Convert.ToHexStringLower(number.ToByteArray(isUnsigned: true, isBigEndian: true));
 }

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace Workbook.Crypto;
 
-/// <summary>A SHA-256 hash.</summary>
+/// <summary>A SHA-256 hash, as four words of 64 bits. A holds its first bytes.</summary>
 public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
 {
     /// <summary>The length in bytes.</summary>
@@ -13,7 +13,7 @@ public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
     /// <summary>Reads it from its bytes.</summary>
     /// <exception cref="ArgumentException">There are not exactly 32 bytes.</exception>
     public static TreeHash Of(ReadOnlySpan<byte> bytes) => bytes.Length == Length
-        ? new(Part(bytes, 0), Part(bytes, 8), Part(bytes, 16), Part(bytes, 24))
+        ? new(ReadWord(bytes, 0), ReadWord(bytes, 8), ReadWord(bytes, 16), ReadWord(bytes, 24))
         : throw new ArgumentException($"A hash has {Length} bytes, not {bytes.Length}.");
 
     /// <summary>Its first eight digits.</summary>
@@ -27,7 +27,8 @@ public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
         BinaryPrimitives.WriteUInt64BigEndian(bytes[24..], D);
     }
 
-    private static ulong Part(ReadOnlySpan<byte> bytes, int at) => BinaryPrimitives.ReadUInt64BigEndian(bytes[at..]);
+    private static ulong ReadWord(ReadOnlySpan<byte> bytes, int offset) =>
+        BinaryPrimitives.ReadUInt64BigEndian(bytes[offset..]);
 }
 
 /// <summary>
@@ -39,10 +40,10 @@ public sealed class HashTree
 {
     // Height h, place i holds the root of the 2^h entries from i · 2^h on. Every complete subtree
     // is kept.
-    private readonly List<List<TreeHash>> _whole = [[]];
+    private readonly List<List<TreeHash>> _hashesByHeight = [[]];
 
     /// <summary>The number of entries.</summary>
-    public long Count => _whole[0].Count;
+    public long Count => _hashesByHeight[0].Count;
 
     /// <summary>The root hash over all entries.</summary>
     public TreeHash Root => RootOf(Count);
@@ -52,7 +53,7 @@ public sealed class HashTree
     {
         var bytes = new byte[1 + entry.Length];
         entry.CopyTo(bytes.AsSpan(1));
-        return Hash(bytes);
+        return HashBytes(bytes);
     }
 
     /// <summary>The hash of two hashes: SHA-256 of a one byte and both.</summary>
@@ -62,7 +63,7 @@ public sealed class HashTree
         bytes[0] = 1;
         left.Write(bytes[1..]);
         right.Write(bytes[(1 + TreeHash.Length)..]);
-        return Hash(bytes);
+        return HashBytes(bytes);
     }
 
     /// <summary>Adds an entry at the end.</summary>
@@ -71,11 +72,14 @@ public sealed class HashTree
     /// <summary>Adds an entry of which only the hash is known.</summary>
     public void Add(TreeHash leaf)
     {
-        _whole[0].Add(leaf);
-        for (var height = 0; _whole[height].Count % 2 == 0; height++)
+        _hashesByHeight[0].Add(leaf);
+
+        // Each pair that is now complete gets its parent on the next level.
+        for (var height = 0; _hashesByHeight[height].Count % 2 == 0; height++)
         {
-            if (_whole.Count == height + 1) _whole.Add([]);
-            _whole[height + 1].Add(Node(_whole[height][^2], _whole[height][^1]));
+            var level = _hashesByHeight[height];
+            if (_hashesByHeight.Count == height + 1) _hashesByHeight.Add([]);
+            _hashesByHeight[height + 1].Add(Node(level[^2], level[^1]));
         }
     }
 
@@ -85,7 +89,7 @@ public sealed class HashTree
         if (count < 0 || count > Count)
             throw new ArgumentOutOfRangeException(
                 nameof(count), count, $"The tree has {Count} entries; give 0 to {Count}.");
-        return count == 0 ? Hash([]) : Part(0, count);
+        return count == 0 ? HashBytes([]) : HashSubtree(0, count);
     }
 
     /// <summary>
@@ -103,7 +107,7 @@ public sealed class HashTree
             throw new ArgumentOutOfRangeException(nameof(index), index,
                 $"Give an entry from 0 on, below the {size} of which it is one; the tree has {Count}.");
         var path = new List<TreeHash>();
-        Path(0, size, index, path);
+        AppendPath(0, size, index, path);
         return path;
     }
 
@@ -119,7 +123,7 @@ public sealed class HashTree
             throw new ArgumentOutOfRangeException(
                 nameof(first), first, $"Give two sizes from 1 to {Count}, the smaller one first.");
         var proof = new List<TreeHash>();
-        if (first < size) Proof(0, size, first, isKnown: true, proof);
+        if (first < size) AppendProof(0, size, first, isRootKnown: true, proof);
         return proof;
     }
 
@@ -129,26 +133,20 @@ public sealed class HashTree
         ulong index, ulong count, TreeHash leaf, IReadOnlyList<TreeHash> path, TreeHash root)
     {
         if (index >= count) return $"There is no entry {index} among {count}.";
-        var (at, last, hash) = (index, count - 1, leaf);
-        foreach (var next in path)
-        {
-            if (last == 0) return "There are more hashes than the tree is high.";
-            if (at % 2 == 1 || at == last)
-            {
-                hash = Node(next, hash);
-                for (; at % 2 == 0 && at != 0; at /= 2) last /= 2;
-            }
-            else
-            {
-                hash = Node(hash, next);
-            }
 
-            (at, last) = (at / 2, last / 2);
+        var position = new NodePosition(index, LastIndex: count - 1);
+        var hash = leaf;
+        foreach (var sibling in path)
+        {
+            if (position.IsRoot) return "There are more hashes than the tree is high.";
+            position = position.SkipLevelsWithoutSibling();
+            hash = position.IsRightChild ? Node(sibling, hash) : Node(hash, sibling);
+            position = position.ToParent();
         }
 
-        return last != 0 ? "There are fewer hashes than the tree is high."
-            : hash == root ? null
-            : "The hashes lead to another root.";
+        if (!position.IsRoot) return "There are fewer hashes than the tree is high.";
+        if (hash != root) return "The hashes lead to another root.";
+        return null;
     }
 
     /// <summary>Checks that a tree is the beginning of a later one (RFC 9162, §2.1.4.2).</summary>
@@ -160,31 +158,40 @@ public sealed class HashTree
         if (first == second && proof.Count > 0) return "Trees of one size need no proof.";
         if (first == second) return firstRoot == secondRoot ? null : "Two trees of one size have different roots.";
         if (proof.Count == 0) return "There is no proof.";
-        var (hashes, at, last) = (BitOperations.IsPow2(first) ? [firstRoot, .. proof] : proof, first - 1, second - 1);
-        for (; at % 2 == 1; at /= 2) last /= 2;
-        var (old, now) = (hashes[0], hashes[0]);
-        foreach (var next in hashes.Skip(1))
+
+        // The climb begins at the largest complete subtree that ends the first tree. If that is the
+        // whole first tree, the proof leaves its hash out.
+        var hashes = BitOperations.IsPow2(first) ? [firstRoot, .. proof] : proof;
+        var position = new NodePosition(Index: first - 1, LastIndex: second - 1);
+        while (position.IsRightChild) position = position.ToParent();
+
+        // Both trees have the siblings on the left. Only the second has those on the right.
+        var firstHash = hashes[0];
+        var secondHash = hashes[0];
+        foreach (var sibling in hashes.Skip(1))
         {
-            if (last == 0) return "There are more hashes than the tree is high.";
-            if (at % 2 == 1 || at == last)
+            if (position.IsRoot) return "There are more hashes than the tree is high.";
+            position = position.SkipLevelsWithoutSibling();
+            if (position.IsRightChild)
             {
-                (old, now) = (Node(next, old), Node(next, now));
-                for (; at % 2 == 0 && at != 0; at /= 2) last /= 2;
+                firstHash = Node(sibling, firstHash);
+                secondHash = Node(sibling, secondHash);
             }
             else
             {
-                now = Node(now, next);
+                secondHash = Node(secondHash, sibling);
             }
 
-            (at, last) = (at / 2, last / 2);
+            position = position.ToParent();
         }
 
-        return last != 0 ? "There are fewer hashes than the tree is high." : old != firstRoot
-            ? "The hashes lead to another first root."
-            : now != secondRoot ? "The hashes lead to another second root." : null;
+        if (!position.IsRoot) return "There are fewer hashes than the tree is high.";
+        if (firstHash != firstRoot) return "The hashes lead to another first root.";
+        if (secondHash != secondRoot) return "The hashes lead to another second root.";
+        return null;
     }
 
-    private static TreeHash Hash(ReadOnlySpan<byte> bytes)
+    private static TreeHash HashBytes(ReadOnlySpan<byte> bytes)
     {
         Span<byte> hash = stackalloc byte[TreeHash.Length];
         SHA256.HashData(bytes, hash);
@@ -192,42 +199,70 @@ public sealed class HashTree
     }
 
     /// <summary>The largest power of two below a number.</summary>
-    private static long Half(long count) => 1L << BitOperations.Log2((ulong)count - 1);
+    private static long LeftSubtreeSizeOf(long count) => 1L << BitOperations.Log2((ulong)count - 1);
 
-    private TreeHash Part(long start, long count)
+    private TreeHash HashSubtree(long start, long count)
     {
-        if (BitOperations.IsPow2(count)) return _whole[BitOperations.Log2((ulong)count)][(int)(start / count)];
-        var half = Half(count);
-        return Node(Part(start, half), Part(start + half, count - half));
-    }
-
-    private void Path(long start, long count, long index, List<TreeHash> path)
-    {
-        if (count == 1) return;
-        var half = Half(count);
-        var isLeft = index < half;
-        Path(isLeft ? start : start + half, isLeft ? half : count - half, isLeft ? index : index - half, path);
-        path.Add(isLeft ? Part(start + half, count - half) : Part(start, half));
-    }
-
-    private void Proof(long start, long count, long first, bool isKnown, List<TreeHash> proof)
-    {
-        if (first == count)
+        if (BitOperations.IsPow2(count))
         {
-            if (!isKnown) proof.Add(Part(start, count));
-            return;
+            var height = BitOperations.Log2((ulong)count);
+            return _hashesByHeight[height][(int)(start / count)];
         }
 
-        var half = Half(count);
-        if (first <= half)
+        var leftSize = LeftSubtreeSizeOf(count);
+        return Node(HashSubtree(start, leftSize), HashSubtree(start + leftSize, count - leftSize));
+    }
+
+    private void AppendPath(long start, long count, long index, List<TreeHash> path)
+    {
+        if (count == 1) return;
+        var leftSize = LeftSubtreeSizeOf(count);
+        if (index < leftSize)
         {
-            Proof(start, half, first, isKnown, proof);
-            proof.Add(Part(start + half, count - half));
+            AppendPath(start, leftSize, index, path);
+            path.Add(HashSubtree(start + leftSize, count - leftSize));
         }
         else
         {
-            Proof(start + half, count - half, first - half, isKnown: false, proof);
-            proof.Add(Part(start, half));
+            AppendPath(start + leftSize, count - leftSize, index - leftSize, path);
+            path.Add(HashSubtree(start, leftSize));
         }
+    }
+
+    private void AppendProof(long start, long count, long first, bool isRootKnown, List<TreeHash> proof)
+    {
+        if (first == count)
+        {
+            if (!isRootKnown) proof.Add(HashSubtree(start, count));
+            return;
+        }
+
+        var leftSize = LeftSubtreeSizeOf(count);
+        if (first <= leftSize)
+        {
+            AppendProof(start, leftSize, first, isRootKnown, proof);
+            proof.Add(HashSubtree(start + leftSize, count - leftSize));
+        }
+        else
+        {
+            AppendProof(start + leftSize, count - leftSize, first - leftSize, isRootKnown: false, proof);
+            proof.Add(HashSubtree(start, leftSize));
+        }
+    }
+
+    /// <summary>A node's index in its level, and the level's last: fn and sn in RFC 9162.</summary>
+    private readonly record struct NodePosition(ulong Index, ulong LastIndex)
+    {
+        public bool IsRoot => LastIndex == 0;
+
+        public bool IsRightChild => Index % 2 == 1;
+
+        private bool HasSibling => IsRightChild || Index < LastIndex;
+
+        public NodePosition ToParent() => new(Index / 2, LastIndex / 2);
+
+        /// <summary>A level's last node may lack a sibling. Its hash moves up unchanged.</summary>
+        public NodePosition SkipLevelsWithoutSibling() =>
+            IsRoot || HasSibling ? this : ToParent().SkipLevelsWithoutSibling();
     }
 }

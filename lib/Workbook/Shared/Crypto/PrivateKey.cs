@@ -13,7 +13,11 @@ public sealed class PrivateKey : IEquatable<PrivateKey>
 {
     private readonly byte[] _bytes;
 
-    private PrivateKey(byte[] bytes) => (_bytes, PublicKey) = (bytes, new PublicKey(Secp256k1.PointOf(bytes)));
+    private PrivateKey(byte[] bytes)
+    {
+        _bytes = bytes;
+        PublicKey = new PublicKey(Secp256k1.PointOf(bytes));
+    }
 
     /// <summary>The point d·G, which others use to verify this key's signatures.</summary>
     public PublicKey PublicKey { get; }
@@ -21,8 +25,12 @@ public sealed class PrivateKey : IEquatable<PrivateKey>
     /// <summary>Reads a key of 32 bytes, the highest first.</summary>
     /// <exception cref="KeyException">The bytes are not 32, or the number is 0 or not below
     /// n.</exception>
-    public static PrivateKey Parse(ReadOnlySpan<byte> bytes) =>
-        Read(bytes, out var key) is { } complaint ? throw new KeyException(complaint) : key!;
+    public static PrivateKey Parse(ReadOnlySpan<byte> bytes)
+    {
+        var error = Read(bytes, out var key);
+        if (error is not null) throw new KeyException(error);
+        return key!;
+    }
 
     /// <summary>Reads a key as <see cref="Parse"/> does; false where that would throw.</summary>
     public static bool TryParse(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out PrivateKey? key) =>
@@ -78,13 +86,16 @@ public sealed class PrivateKey : IEquatable<PrivateKey>
     /// <summary>Names the key by its public key: a private key is not shown by accident.</summary>
     public override string ToString() => $"private key of {PublicKey}";
 
+    /// <summary>Returns null on success, and otherwise the error.</summary>
     private static string? Read(ReadOnlySpan<byte> bytes, out PrivateKey? key)
     {
         key = null;
         if (bytes.Length != 32) return $"A private key has 32 bytes, and this one has {bytes.Length}.";
-        var d = Secp256k1.Number(bytes);
-        if (d.IsZero || d >= Secp256k1.Order)
-            return $"A private key is from 1 to n - 1, and this one is {(d.IsZero ? "0" : "not below n")}.";
+
+        var number = Secp256k1.ToNumber(bytes);
+        if (number.IsZero) return "A private key is from 1 to n - 1, and this one is 0.";
+        if (number >= Secp256k1.Order) return "A private key is from 1 to n - 1, and this one is not below n.";
+
         key = new PrivateKey(bytes.ToArray());
         return null;
     }

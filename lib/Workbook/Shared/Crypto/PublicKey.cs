@@ -10,16 +10,29 @@ namespace Workbook.Crypto;
 /// </summary>
 public sealed class PublicKey : IEquatable<PublicKey>
 {
-    /// <summary>04, x and y.</summary>
+    // The first byte of a key names its form.
+    internal const byte CompressedEvenY = 2;
+    private const byte CompressedOddY = 3;
+    private const byte Uncompressed = 4;
+    private const byte HybridEvenY = 6;
+    private const byte HybridOddY = 7;
+
+    private const int CompressedLength = 33;
+    private const int UncompressedLength = 65;
+
+    private static readonly Range XBytes = 1..33;
+    private static readonly Range YBytes = 33..65;
+
+    /// <summary>The uncompressed form: 04, x and y.</summary>
     private readonly byte[] _point;
 
     internal PublicKey(byte[] point) => _point = point;
 
     /// <summary>The point's x, from 0 to p - 1.</summary>
-    public BigInteger X => Secp256k1.Number(_point.AsSpan(1..33));
+    public BigInteger X => Secp256k1.ToNumber(_point.AsSpan(XBytes));
 
     /// <summary>The point's y, from 1 to p - 1.</summary>
-    public BigInteger Y => Secp256k1.Number(_point.AsSpan(33..));
+    public BigInteger Y => Secp256k1.ToNumber(_point.AsSpan(YBytes));
 
     /// <summary>
     /// Reads a key of 33 bytes (02 or 03 for an even or odd y, then x) or of 65 (04, x, y). The
@@ -28,8 +41,12 @@ public sealed class PublicKey : IEquatable<PublicKey>
     /// </summary>
     /// <exception cref="KeyException">The bytes are no point of the curve; the message says
     /// why.</exception>
-    public static PublicKey Parse(ReadOnlySpan<byte> bytes) =>
-        Read(bytes, out var key) is { } complaint ? throw new KeyException(complaint) : key!;
+    public static PublicKey Parse(ReadOnlySpan<byte> bytes)
+    {
+        var error = Read(bytes, out var key);
+        if (error is not null) throw new KeyException(error);
+        return key!;
+    }
 
     /// <summary>Reads a key as <see cref="Parse"/> does; false where that would throw.</summary>
     public static bool TryParse(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out PublicKey? key) =>
@@ -68,15 +85,21 @@ public sealed class PublicKey : IEquatable<PublicKey>
     }
 
     /// <summary>The key as 33 bytes, or as 65 with both coordinates.</summary>
-    public byte[] ToBytes(bool compressed = true) =>
-        compressed ? [(byte)(2 + (_point[^1] & 1)), .. _point.AsSpan(1..33)] : [.. _point];
+    public byte[] ToBytes(bool compressed = true)
+    {
+        if (!compressed) return [.. _point];
+
+        var isYEven = _point[^1] % 2 == 0;
+        var prefix = isYEven ? CompressedEvenY : CompressedOddY;
+        return [prefix, .. _point.AsSpan(XBytes)];
+    }
 
     /// <summary>The same point.</summary>
     public bool Equals(PublicKey? other) => other is not null && _point.AsSpan().SequenceEqual(other._point);
 
     public override bool Equals(object? obj) => Equals(obj as PublicKey);
 
-    public override int GetHashCode() => BinaryPrimitives.ReadInt32BigEndian(_point.AsSpan(29..33));
+    public override int GetHashCode() => BinaryPrimitives.ReadInt32BigEndian(_point.AsSpan(XBytes)[^sizeof(int)..]);
 
     /// <summary>The 33 bytes in hexadecimal.</summary>
     public override string ToString() => Convert.ToHexStringLower(ToBytes());
@@ -88,32 +111,37 @@ public sealed class PublicKey : IEquatable<PublicKey>
                 $"A hash of 32 bytes is signed, and this one has {hash.Length}: hash the message first.", nameof(hash));
     }
 
+    /// <summary>Returns null on success, and otherwise the error.</summary>
     private static string? Read(ReadOnlySpan<byte> bytes, out PublicKey? key)
     {
         key = null;
-        if (bytes is not ([2 or 3, ..] or [4 or 6 or 7, ..]))
-        {
-            return bytes.IsEmpty
-                ? "A public key has 33 or 65 bytes, and this one has none."
-                : $"A public key begins with 02, 03, 04, 06 or 07, and this one with {bytes[0]:x2}.";
-        }
+        if (bytes.IsEmpty) return "A public key has 33 or 65 bytes, and this one has none.";
 
-        var wanted = bytes[0] < 4 ? 33 : 65;
-        if (bytes.Length != wanted)
-            return $"A public key that begins with {bytes[0]:x2} has {wanted} bytes, and this one has {bytes.Length}.";
-        if (Secp256k1.ReadPoint(bytes) is not { } point) return WhyNoPoint(bytes);
+        var prefix = bytes[0];
+        var isCompressed = prefix is CompressedEvenY or CompressedOddY;
+        var hasY = prefix is Uncompressed or HybridEvenY or HybridOddY;
+        if (!isCompressed && !hasY)
+            return $"A public key begins with 02, 03, 04, 06 or 07, and this one with {prefix:x2}.";
+
+        var length = isCompressed ? CompressedLength : UncompressedLength;
+        if (bytes.Length != length)
+            return $"A public key that begins with {prefix:x2} has {length} bytes, and this one has {bytes.Length}.";
+
+        if (Secp256k1.ReadPoint(bytes) is not { } point) return ExplainInvalidPoint(bytes);
         key = new PublicKey(point);
         return null;
     }
 
     /// <summary>Says why a key with the right first byte and length is refused.</summary>
-    private static string WhyNoPoint(ReadOnlySpan<byte> bytes)
+    private static string ExplainInvalidPoint(ReadOnlySpan<byte> bytes)
     {
-        if (Secp256k1.Number(bytes[1..33]) >= Secp256k1.Prime) return "The key's x is not below p.";
-        if (bytes.Length == 33) return "No point of the curve has the key's x.";
-        if (Secp256k1.Number(bytes[33..]) >= Secp256k1.Prime) return "The key's y is not below p.";
-        if (Secp256k1.ReadPoint([4, .. bytes[1..]]) is null) return "The key's point (x, y) is not on the curve.";
-        var parity = bytes[0] == 6 ? "even" : "odd";
+        if (Secp256k1.ToNumber(bytes[XBytes]) >= Secp256k1.Prime) return "The key's x is not below p.";
+        if (bytes.Length == CompressedLength) return "No point of the curve has the key's x.";
+        if (Secp256k1.ToNumber(bytes[YBytes]) >= Secp256k1.Prime) return "The key's y is not below p.";
+        if (Secp256k1.ReadPoint([Uncompressed, .. bytes[1..]]) is null)
+            return "The key's point (x, y) is not on the curve.";
+
+        var parity = bytes[0] == HybridEvenY ? "even" : "odd";
         return $"The key begins with {bytes[0]:x2}, which says that y is {parity}, and it is not.";
     }
 }

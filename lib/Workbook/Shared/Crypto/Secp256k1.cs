@@ -18,13 +18,13 @@ internal static class Secp256k1
 
     /// <summary>n, the order of the generator G.</summary>
     public static readonly BigInteger Order =
-        Number(Convert.FromHexString("FFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFEBAAEDCE6AF48A03BBFD25E8CD0364141"));
+        ToNumber(Convert.FromHexString("FFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFEBAAEDCE6AF48A03BBFD25E8CD0364141"));
 
-    /// <summary>The number of some bytes, the highest first.</summary>
-    public static BigInteger Number(ReadOnlySpan<byte> bytes) => new(bytes, isUnsigned: true, isBigEndian: true);
+    /// <summary>Reads bytes as an unsigned number, the highest byte first.</summary>
+    public static BigInteger ToNumber(ReadOnlySpan<byte> bytes) => new(bytes, isUnsigned: true, isBigEndian: true);
 
     /// <summary>The 32 bytes of a number below 2²⁵⁶, the highest first.</summary>
-    public static byte[] Bytes(BigInteger number)
+    public static byte[] ToBytes(BigInteger number)
     {
         var digits = number.ToByteArray(isUnsigned: true, isBigEndian: true);
         return [.. new byte[32 - digits.Length], .. digits];
@@ -46,15 +46,19 @@ internal static class Secp256k1
         // RFC 6979 derives the nonce from the hash modulo n (§2.3.4), and NBitcoin from the hash as
         // it is. By default, NBitcoin also tries further nonces until r is short.
         using var key = new Key(privateKey);
-        var signed = key.SignCompact(new uint256(Bytes(Number(hash) % Order)), forceLowR: false);
-        return (EcdsaSignature.ParseCompact(signed.Signature), signed.RecoveryId);
+        var reducedHash = ToBytes(ToNumber(hash) % Order);
+        var compactSignature = key.SignCompact(new uint256(reducedHash), forceLowR: false);
+        return (EcdsaSignature.ParseCompact(compactSignature.Signature), compactSignature.RecoveryId);
     }
 
     /// <summary>Verifies a signature whose r and s are in range.</summary>
-    public static bool Verify(byte[] point, ReadOnlySpan<byte> hash, EcdsaSignature signature) =>
+    public static bool Verify(byte[] point, ReadOnlySpan<byte> hash, EcdsaSignature signature)
+    {
+        if (!ECDSASignature.TryParseFromCompact(signature.ToCompact(), out var parsedSignature)) return false;
+
         // NBitcoin accepts only the lower s, but blocks may hold either.
-        ECDSASignature.TryParseFromCompact(signature.ToCompact(), out var parsed)
-        && new PubKey(point).Verify(new uint256(hash), parsed.MakeCanonical());
+        return new PubKey(point).Verify(new uint256(hash), parsedSignature.MakeCanonical());
+    }
 
     /// <summary>
     /// The x of the nonce's point is r, or r + n for the recovery ids 2 and 3. Returns the signer's
@@ -62,11 +66,11 @@ internal static class Secp256k1
     /// </summary>
     public static byte[] Recover(ReadOnlySpan<byte> hash, EcdsaSignature signature, int recoveryId)
     {
-        const string NoNonce = "No point of the curve has the x that the signature's r and the recovery id say.";
+        const string NoNonceMessage = "No point of the curve has the x that the signature's r and the recovery id say.";
 
         // NBitcoin does not refuse an x that is too large, and would return a wrong key.
         var x = recoveryId < 2 ? signature.R : signature.R + Order;
-        if (x >= Prime) throw new KeyException(NoNonce);
+        if (x >= Prime) throw new KeyException(NoNonceMessage);
         try
         {
             var compact = new CompactSignature(recoveryId, signature.ToCompact());
@@ -74,8 +78,9 @@ internal static class Secp256k1
         }
         catch (InvalidOperationException)
         {
-            throw new KeyException(
-                ReadPoint([2, .. Bytes(x)]) is null ? NoNonce : "The signature's key would be the point at infinity.");
+            var noncePoint = ReadPoint([PublicKey.CompressedEvenY, .. ToBytes(x)]);
+            if (noncePoint is null) throw new KeyException(NoNonceMessage);
+            throw new KeyException("The signature's key would be the point at infinity.");
         }
     }
 }
