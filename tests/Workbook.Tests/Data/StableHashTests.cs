@@ -75,7 +75,7 @@ public sealed class StableHashTests
         {
             var padded = new byte[8];
             bytes.AsSpan(0, length).CopyTo(padded);
-            Assert.Equal(BitConverter.ToUInt64(padded), StableHash.Word(bytes.AsSpan(0, length)));
+            Assert.Equal(BitConverter.ToUInt64(padded), StableHash.PackWord(bytes.AsSpan(0, length)));
         }
     }
 }

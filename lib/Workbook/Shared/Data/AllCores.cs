@@ -21,12 +21,12 @@ internal static class AllCores
         Exception? failure = null;
         if (OperatingSystem.IsBrowser())
         {
-            Work(0);
+            RunWorker(worker: 0);
         }
         else
         {
             var threads = Enumerable.Range(0, workers)
-                .Select(worker => new Thread(() => Work(worker), stackBytes) { IsBackground = true })
+                .Select(worker => new Thread(() => RunWorker(worker), stackBytes) { IsBackground = true })
                 .ToList();
             threads.ForEach(thread => thread.Start());
             threads.ForEach(thread => thread.Join());
@@ -34,7 +34,7 @@ internal static class AllCores
 
         if (failure is not null) ExceptionDispatchInfo.Throw(failure);
 
-        void Work(int worker)
+        void RunWorker(int worker)
         {
             try
             {
@@ -43,7 +43,7 @@ internal static class AllCores
             catch (Exception error)
             {
                 // Only the first failure counts, because it makes the other workers stop.
-                Interlocked.CompareExchange(ref failure, error, null);
+                Interlocked.CompareExchange(ref failure, error, comparand: null);
                 stop.Cancel();
             }
         }

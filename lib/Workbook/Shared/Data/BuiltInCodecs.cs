@@ -8,7 +8,7 @@ namespace Workbook.Data;
 /// <summary>Finds the codec for a string, a number, or a tuple of these.</summary>
 internal static class BuiltInCodecs
 {
-    private static readonly Dictionary<Type, object> Simple = new()
+    private static readonly Dictionary<Type, object> CodecByType = new()
     {
         [typeof(string)] = new StringCodec(),
         [typeof(ByteString)] = new ByteStringCodec(),
@@ -22,23 +22,31 @@ internal static class BuiltInCodecs
 
     private static object? For(Type type)
     {
-        if (Simple.TryGetValue(type, out var simple)) return simple;
-        if (!type.IsGenericType) return null;
-        var open = type.GetGenericTypeDefinition();
-        var tuple = open == typeof(ValueTuple<,>) ? typeof(PairCodec<,>) : open == typeof(ValueTuple<,,>)
-            ? typeof(TripleCodec<,,>) : null;
-        var parts = type.GetGenericArguments();
-        var codecs = parts.Select(For).ToArray();
-        return tuple is null || codecs.Contains(null) ? null
-            : Activator.CreateInstance(tuple.MakeGenericType(parts), codecs);
+        if (CodecByType.TryGetValue(type, out var codec)) return codec;
+        if (RecordType.Is(type, typeof(ValueTuple<,>))) return CreateTupleCodec(typeof(PairCodec<,>), type);
+        if (RecordType.Is(type, typeof(ValueTuple<,,>))) return CreateTupleCodec(typeof(TripleCodec<,,>), type);
+        return null;
+    }
+
+    private static object? CreateTupleCodec(Type genericCodec, Type tuple)
+    {
+        var itemTypes = tuple.GetGenericArguments();
+        var itemCodecs = itemTypes.Select(For).ToArray();
+        if (itemCodecs.Contains(null)) return null;
+        return Activator.CreateInstance(genericCodec.MakeGenericType(itemTypes), itemCodecs);
     }
 }
 
 /// <summary>UTF-8, whose byte order is the order of code points.</summary>
 internal sealed class StringCodec : Codec<string>
 {
-    public override void Encode(string value, IBufferWriter<byte> to) =>
-        Encoding.UTF8.GetBytes(value ?? throw new ArgumentNullException(nameof(value)), to);
+    private const int MaxBytesPerChar = 3;
+
+    public override void Encode(string value, IBufferWriter<byte> to)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        Encoding.UTF8.GetBytes(value, to);
+    }
 
     public override string Decode(ReadOnlySpan<byte> bytes) => Encoding.UTF8.GetString(bytes);
 
@@ -48,8 +56,9 @@ internal sealed class StringCodec : Codec<string>
     {
         ArgumentNullException.ThrowIfNull(value);
         scratch.ResetWrittenCount();
-        MemoryMarshal.TryGetArray<byte>(scratch.GetMemory(3 * value.Length), out var room);
-        return new ByteString(room.Array!, room.Offset, Encoding.UTF8.GetBytes(value, room));
+        MemoryMarshal.TryGetArray<byte>(scratch.GetMemory(MaxBytesPerChar * value.Length), out var buffer);
+        var length = Encoding.UTF8.GetBytes(value, buffer);
+        return new ByteString(buffer.Array!, buffer.Offset, length);
     }
 
     internal override string Copy(string value, ArrayBufferWriter<byte> scratch) =>
@@ -71,13 +80,15 @@ internal sealed class ByteStringCodec : Codec<ByteString>
 /// <summary>Big-endian with the sign bit flipped, so that −1 sorts before 0.</summary>
 internal sealed class IntCodec : Codec<int>
 {
+    private const int SignBit = int.MinValue;
+
     public override void Encode(int value, IBufferWriter<byte> to)
     {
-        BinaryPrimitives.WriteInt32BigEndian(to.GetSpan(4), value ^ int.MinValue);
-        to.Advance(4);
+        BinaryPrimitives.WriteInt32BigEndian(to.GetSpan(sizeof(int)), value ^ SignBit);
+        to.Advance(sizeof(int));
     }
 
-    public override int Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt32BigEndian(bytes) ^ int.MinValue;
+    public override int Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt32BigEndian(bytes) ^ SignBit;
 
     internal override int Copy(int value, ArrayBufferWriter<byte> scratch) => value;
 }
@@ -85,13 +96,15 @@ internal sealed class IntCodec : Codec<int>
 /// <summary>Like <see cref="IntCodec"/>, in eight bytes.</summary>
 internal sealed class LongCodec : Codec<long>
 {
+    private const long SignBit = long.MinValue;
+
     public override void Encode(long value, IBufferWriter<byte> to)
     {
-        BinaryPrimitives.WriteInt64BigEndian(to.GetSpan(8), value ^ long.MinValue);
-        to.Advance(8);
+        BinaryPrimitives.WriteInt64BigEndian(to.GetSpan(sizeof(long)), value ^ SignBit);
+        to.Advance(sizeof(long));
     }
 
-    public override long Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt64BigEndian(bytes) ^ long.MinValue;
+    public override long Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt64BigEndian(bytes) ^ SignBit;
 
     internal override long Copy(long value, ArrayBufferWriter<byte> scratch) => value;
 }
@@ -102,17 +115,21 @@ internal sealed class LongCodec : Codec<long>
 /// </summary>
 internal sealed class DoubleCodec : Codec<double>
 {
+    private const long SignBit = long.MinValue;
+
     public override void Encode(double value, IBufferWriter<byte> to)
     {
         var bits = BitConverter.DoubleToInt64Bits(value);
-        BinaryPrimitives.WriteInt64BigEndian(to.GetSpan(8), bits < 0 ? ~bits : bits ^ long.MinValue);
-        to.Advance(8);
+        var sortableBits = bits < 0 ? ~bits : bits ^ SignBit;
+        BinaryPrimitives.WriteInt64BigEndian(to.GetSpan(sizeof(long)), sortableBits);
+        to.Advance(sizeof(long));
     }
 
     public override double Decode(ReadOnlySpan<byte> bytes)
     {
-        var bits = BinaryPrimitives.ReadInt64BigEndian(bytes);
-        return BitConverter.Int64BitsToDouble(bits < 0 ? bits ^ long.MinValue : ~bits);
+        var sortableBits = BinaryPrimitives.ReadInt64BigEndian(bytes);
+        var bits = sortableBits < 0 ? sortableBits ^ SignBit : ~sortableBits;
+        return BitConverter.Int64BitsToDouble(bits);
     }
 
     internal override double Copy(double value, ArrayBufferWriter<byte> scratch) => value;

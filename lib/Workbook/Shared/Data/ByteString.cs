@@ -28,8 +28,9 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     /// <exception cref="ArgumentOutOfRangeException">The part is not inside the buffer.</exception>
     public ByteString(byte[] buffer, int start, int length)
     {
+        // As a uint, a negative number is too large. So one comparison checks both bounds.
         if ((uint)start > (uint)buffer.Length || (uint)length > (uint)(buffer.Length - start))
-            ThrowOutside(start, length, buffer.Length);
+            ThrowOutOfRange(start, length, buffer.Length);
         _buffer = buffer;
         _start = start;
         _length = length;
@@ -44,7 +45,8 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     /// <summary>A view of a part of these bytes.</summary>
     public ByteString Slice(int start, int length)
     {
-        if ((uint)start > (uint)_length || (uint)length > (uint)(_length - start)) ThrowOutside(start, length, _length);
+        if ((uint)start > (uint)_length || (uint)length > (uint)(_length - start))
+            ThrowOutOfRange(start, length, _length);
         return new ByteString(_buffer ?? [], _start + start, length);
     }
 
@@ -85,10 +87,10 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     internal int Start => _start;
 
     /// <summary>A view of a writer's bytes. It stays valid until the writer is reset.</summary>
-    internal static ByteString WrittenTo(ArrayBufferWriter<byte> writer)
+    internal static ByteString FromWriter(ArrayBufferWriter<byte> writer)
     {
-        MemoryMarshal.TryGetArray(writer.WrittenMemory, out var written);
-        return new ByteString(written.Array!, written.Offset, written.Count);
+        MemoryMarshal.TryGetArray(writer.WrittenMemory, out var segment);
+        return new ByteString(segment.Array!, segment.Offset, segment.Count);
     }
 
     /// <summary>
@@ -98,11 +100,11 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     internal ByteString CopyTo(ArrayBufferWriter<byte> store)
     {
         store.Write(Span);
-        return WrittenTo(store).Slice(store.WrittenCount - Length, Length);
+        return FromWriter(store).Slice(store.WrittenCount - Length, Length);
     }
 
     // This is a separate method, so that its callers stay small enough to be inlined.
-    private static void ThrowOutside(int start, int length, int all) =>
+    private static void ThrowOutOfRange(int start, int length, int totalLength) =>
         throw new ArgumentOutOfRangeException(
-            nameof(length), $"{length} bytes from {start} do not lie inside {all} bytes.");
+            nameof(length), $"{length} bytes from {start} do not lie inside {totalLength} bytes.");
 }

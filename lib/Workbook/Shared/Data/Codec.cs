@@ -37,7 +37,7 @@ public abstract class Codec<T>
     {
         scratch.ResetWrittenCount();
         Encode(value, scratch);
-        return ByteString.WrittenTo(scratch);
+        return ByteString.FromWriter(scratch);
     }
 
     /// <summary>An equal value that stays the same when the original changes.</summary>

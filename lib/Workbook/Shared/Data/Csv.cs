@@ -8,22 +8,27 @@ internal static class Csv
     /// <summary>The trimmed fields, or null if a quoted one goes on in the next line.</summary>
     /// <param name="row">The row, which is not blank.</param>
     /// <param name="separator">A space stands for any run of spaces and tabs.</param>
-    public static string[]? Fields(string row, char separator) => (row.Contains('"'), separator) switch
+    public static string[]? Fields(string row, char separator)
     {
-        (false, ' ') => row.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries),
-        (false, _) => row.Split(separator, StringSplitOptions.TrimEntries),
-        (true, ' ') => Unquoted(row.Replace('\t', ' '), ' ')?.Where(field => field.Length > 0).ToArray(),
-        (true, _) => Unquoted(row, separator),
-    };
+        var hasQuotes = row.Contains('"');
+        if (separator != ' ')
+            return hasQuotes ? SplitQuotedRow(row, separator) : row.Split(separator, StringSplitOptions.TrimEntries);
+        if (!hasQuotes) return row.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
-    private static string[]? Unquoted(string row, char separator)
+        var fields = SplitQuotedRow(row.Replace('\t', ' '), separator);
+        return fields?.Where(field => field.Length > 0).ToArray();
+    }
+
+    private static string[]? SplitQuotedRow(string row, char separator)
     {
-        // The line break ends the row, unless an open quote takes it in.
-        using var reader = CsvReader.FromText(
-            $"{row}\nnext", new CsvReaderOptions { Separator = separator, HasHeader = false, TrimWhitespace = true });
+        // We append a second row. If a quote is still open, it swallows that row.
+        var options = new CsvReaderOptions { Separator = separator, HasHeader = false, TrimWhitespace = true };
+        using var reader = CsvReader.FromText($"{row}\nnext", options);
         reader.Read();
         var fields = new string[reader.FieldCount];
         for (var column = 0; column < fields.Length; column++) fields[column] = reader.GetString(column).Trim();
-        return reader.Read() ? fields : null;
+
+        var hasSecondRow = reader.Read();
+        return hasSecondRow ? fields : null;
     }
 }

@@ -9,6 +9,8 @@ namespace Workbook.Data;
 /// <summary>Finds the files that a path names. See <see cref="TextFiles.Find"/>.</summary>
 internal static class FileSearch
 {
+    private static bool IgnoresCase => OperatingSystem.IsWindows();
+
     public static IReadOnlyList<string> Find(string path, Refusal refuse)
     {
         ArgumentNullException.ThrowIfNull(path);
@@ -17,8 +19,9 @@ internal static class FileSearch
         try
         {
             if (new FileInfo(path).Exists) return [path];
-            (var files, problem) = Search(path);
-            if (files.Count > 0) return files;
+            var result = ExpandPath(path);
+            if (result.Files.Count > 0) return result.Files;
+            problem = result.Problem;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -29,15 +32,20 @@ internal static class FileSearch
     }
 
     /// <summary>The files of a folder or pattern, and what to say if there are none.</summary>
-    private static (List<string> Files, string Problem) Search(string path)
+    private static (List<string> Files, string Problem) ExpandPath(string path)
     {
-        if (new DirectoryInfo(path) is { Exists: true } folder)
+        var folder = new DirectoryInfo(path);
+        if (folder.Exists)
         {
+            var hasSubfolders = folder.EnumerateDirectories().Any(subfolder => !subfolder.Name.StartsWith('.'));
+            if (!hasSubfolders)
+                return (FindMatches(path, "*"), $"The folder {path} has no files to read: name another folder.");
+
             // Some users expect subfolders to be read, and others don't. So we ask.
-            return folder.EnumerateDirectories().Any(inner => !inner.Name.StartsWith('.'))
-                ? ([], $"The folder {path} has subfolders: name {Path.Join(path, "**")} to read them too, "
-                    + $"or {Path.Join(path, "*")} to leave them out.")
-                : (Matches(path, "*"), $"The folder {path} has no files to read: name another folder.");
+            var deepPattern = Path.Join(path, "**");
+            var flatPattern = Path.Join(path, "*");
+            var advice = $"name {deepPattern} to read them too, or {flatPattern} to leave them out";
+            return ([], $"The folder {path} has subfolders: {advice}.");
         }
 
         if (path is ['~', '/' or '\\', ..])
@@ -48,42 +56,67 @@ internal static class FileSearch
             return ([], $"The input {path} is a web address: download the file, and name your copy.");
         }
 
-        var wildcard = path.AsSpan().IndexOfAny('*', '?');
-        if (wildcard < 0) return ([], TextInput.IsMissing(path));
-        var root = path[..(path.AsSpan(0, wildcard).LastIndexOfAny('/', Path.DirectorySeparatorChar) + 1)];
-        return (Matches(root, path[root.Length..].Replace(Path.DirectorySeparatorChar, '/')),
-            $"No file matches {path} in {Path.GetFullPath(Path.Join(root, "."))}: "
-            + $"check the folder and the pattern, whose wildcards are ?, * and **.{TextInput.BrowserAdvice}");
+        var wildcardIndex = path.AsSpan().IndexOfAny('*', '?');
+        if (wildcardIndex < 0) return ([], TextInput.DescribeMissingFile(path));
+
+        // The search begins in the last folder before the first wildcard.
+        var rootLength = path.AsSpan(0, wildcardIndex).LastIndexOfAny('/', Path.DirectorySeparatorChar) + 1;
+        var root = path[..rootLength];
+        var pattern = path[rootLength..].Replace(Path.DirectorySeparatorChar, '/');
+        var files = FindMatches(root, pattern);
+
+        var fullRoot = Path.GetFullPath(Path.Join(root, "."));
+        var problem = $"No file matches {path} in {fullRoot}: "
+            + $"check the folder and the pattern, whose wildcards are ?, * and **.{TextInput.BrowserAdvice}";
+        return (files, problem);
     }
 
-    private static List<string> Matches(string root, string pattern)
+    private static List<string> FindMatches(string root, string pattern)
     {
         // The matcher knows no question mark. So it gets a star, and we check its matches.
-        var ignoreCase = OperatingSystem.IsWindows();
-        var matcher = new Matcher(ignoreCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal)
-            .AddInclude(Regex.Replace(pattern, @"\**\?[*?]*", "*")).AddExclude("**/.*").AddExclude("**/.*/**");
+        var starPattern = Regex.Replace(pattern, @"\**\?[*?]*", "*");
+        var matcher = new Matcher(IgnoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
+        matcher.AddInclude(starPattern);
+
+        // Hidden files and folders are left out.
+        matcher.AddExclude("**/.*");
+        matcher.AddExclude("**/.*/**");
+
         var folder = new DirectoryInfo(Path.GetFullPath(Path.Join(root, ".")));
         var files = new List<string>();
         foreach (var match in matcher.Execute(new DirectoryInfoWrapper(folder)).Files)
         {
             // As in a shell, ** enters no linked folder. Otherwise a file could count many times.
-            if (pattern.Contains("**") && IsLinked(Path.GetDirectoryName(match.Path))) continue;
-            if (!pattern.Contains('?') || Fits(pattern.Split('/'), match.Path.Split('/')))
-                files.Add(Path.Join(root, match.Path.Replace('/', Path.DirectorySeparatorChar)));
+            if (pattern.Contains("**") && IsInLinkedFolder(folder, match.Path)) continue;
+            if (pattern.Contains('?') && !IsMatch(pattern.Split('/'), match.Path.Split('/'))) continue;
+            files.Add(Path.Join(root, match.Path.Replace('/', Path.DirectorySeparatorChar)));
         }
 
         return [.. files.Order(StringComparer.Ordinal)];
+    }
 
-        bool IsLinked(string? inner) => !string.IsNullOrEmpty(inner)
-            && (new DirectoryInfo(Path.Join(folder.FullName, inner)).LinkTarget is not null
-                || IsLinked(Path.GetDirectoryName(inner)));
+    private static bool IsInLinkedFolder(DirectoryInfo root, string relativePath)
+    {
+        var parent = Path.GetDirectoryName(relativePath);
+        if (string.IsNullOrEmpty(parent)) return false;
 
-        bool Fits(string[] parts, string[] names) => (parts, names) switch
+        var isLink = new DirectoryInfo(Path.Join(root.FullName, parent)).LinkTarget is not null;
+        return isLink || IsInLinkedFolder(root, parent);
+    }
+
+    /// <summary>Compares a pattern with a path. Both are split at their slashes.</summary>
+    private static bool IsMatch(string[] pattern, string[] path)
+    {
+        if (pattern.Length == 0) return path.Length == 0;
+        if (pattern[0] == "**")
         {
-            (["**", .. var rest], _) => Fits(rest, names) || (names.Length > 0 && Fits(parts, names[1..])),
-            ([var part, ..], [var name, ..]) =>
-                FileSystemName.MatchesSimpleExpression(part, name, ignoreCase) && Fits(parts[1..], names[1..]),
-            _ => parts.Length == names.Length,
-        };
+            // Either ** ends here, or it takes one more name.
+            if (IsMatch(pattern[1..], path)) return true;
+            return path.Length > 0 && IsMatch(pattern, path[1..]);
+        }
+
+        return path.Length > 0
+            && FileSystemName.MatchesSimpleExpression(pattern[0], path[0], IgnoresCase)
+            && IsMatch(pattern[1..], path[1..]);
     }
 }

@@ -13,12 +13,16 @@ namespace Workbook.Data;
 /// <param name="refuse">Creates the exception for a line that can't be read.</param>
 internal sealed class LineReader(Stream input, Split split, Refusal refuse) : IDisposable
 {
-    private const int LongestLine = 256 << 20;
+    private const int MaxLineBytes = 256 << 20;
+    private const int MinInitialBufferBytes = 256;
+    private const int MaxInitialBufferBytes = 64 << 10;
 
-    private byte[] _buffer = new byte[Math.Clamp(split.Length, 256, 64 << 10)];
-    private int _start, _end;
-    private long _lines;
-    private bool _ended;
+    // _buffer[_start.._end] holds the bytes from NextOffset on, which no line has taken yet.
+    private byte[] _buffer = new byte[Math.Clamp(split.Length, MinInitialBufferBytes, MaxInitialBufferBytes)];
+    private int _start;
+    private int _end;
+    private long _linesRead;
+    private bool _hasInputEnded;
 
     /// <summary>Reads a stream of unknown length to its end.</summary>
     public LineReader(Stream input, string file, Refusal refuse)
@@ -27,7 +31,9 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
     }
 
     /// <summary>The byte order mark, which Windows programs often put before a text.</summary>
-    private static ReadOnlySpan<byte> Mark => "\uFEFF"u8;
+    private static ReadOnlySpan<byte> ByteOrderMark => "\uFEFF"u8;
+
+    private ReadOnlySpan<byte> PendingBytes => _buffer.AsSpan(_start.._end);
 
     public string File => split.File;
 
@@ -35,7 +41,7 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
     public ByteString Current { get; private set; }
 
     /// <summary>The line with its line break and any byte order mark.</summary>
-    public ByteString Raw { get; private set; }
+    public ByteString RawLine { get; private set; }
 
     /// <summary>Checks each line. Without a format, a line may hold any bytes.</summary>
     public TextFormat? Format { get; set; }
@@ -47,60 +53,94 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
     public long NextOffset { get; private set; } = split.Offset;
 
     /// <summary>Counts the file's lines before the first one that this reader reads.</summary>
-    public Func<long> LinesBefore { get; init; } = () => 0;
+    public Func<long> CountLinesBefore { get; init; } = () => 0;
 
     /// <summary>The line's number, from 1. This may read all earlier splits of a file.</summary>
-    public long LineNumber() => LinesBefore() + _lines;
+    public long LineNumber() => CountLinesBefore() + _linesRead;
 
     /// <summary>Reads the next line. Returns false after the split's last line.</summary>
     public bool MoveNext()
     {
         if (NextOffset - split.Offset >= split.Length) return false;
-        var searched = 0;
-        int found;
-        while ((found = _buffer.AsSpan((_start + searched).._end).IndexOfAny((byte)'\n', (byte)'\r')) < 0 && !_ended)
-        {
-            searched = _end - _start;
-            Fill();
-        }
+        var length = BufferNextLine();
+        if (PendingBytes.IsEmpty) return false;
 
-        if (_start == _end) return false;
-        var length = found < 0 ? _end - _start : searched + found;
+        var rawLength = length + BufferLineBreak(length);
+        var hasMark = NextOffset == 0 && PendingBytes.StartsWith(ByteOrderMark);
+        var markLength = hasMark ? ByteOrderMark.Length : 0;
+        Current = new ByteString(_buffer, _start + markLength, length - markLength);
+        RawLine = new ByteString(_buffer, _start, rawLength);
 
-        // The LF of a CRLF may not have been read yet.
-        if (!_ended && _buffer.AsSpan((_start + length).._end) is [(byte)'\r']) Fill();
-        var taken = length + (found < 0 ? 0 : _buffer.AsSpan((_start + length).._end).StartsWith("\r\n"u8) ? 2 : 1);
-        var mark = NextOffset == 0 && _buffer.AsSpan(_start, length).StartsWith(Mark) ? Mark.Length : 0;
-        Current = new ByteString(_buffer, _start + mark, length - mark);
-        Raw = new ByteString(_buffer, _start, taken);
-        (Offset, NextOffset, _start) = (NextOffset, NextOffset + taken, _start + taken);
-        _lines++;
-        if (Format is null) return true;
-        if (Current.Span.Contains((byte)0)) throw Format.CreateNulBytesError(File);
-        return Utf8.IsValid(Current.Span) ? true : throw Format.CreateNotUtf8Error($"Line {LineNumber()} of {File}");
+        Offset = NextOffset;
+        NextOffset += rawLength;
+        _start += rawLength;
+        _linesRead++;
+
+        ValidateLine();
+        return true;
     }
 
     public void Dispose() => input.Dispose();
 
-    private void Fill()
+    /// <summary>Reads up to a line break or the input's end. Returns the line's length.</summary>
+    private int BufferNextLine()
     {
-        _buffer.AsSpan(_start.._end).CopyTo(_buffer);
-        (_start, _end) = (0, _end - _start);
-        if (_end == LongestLine)
-            throw refuse($"Line {LineNumber() + 1} of {File} has 256 MB or more: cut the input into shorter lines.");
-        if (_end == _buffer.Length) Array.Resize(ref _buffer, Math.Min(2 * _end, LongestLine));
-        var read = Read(_buffer.AsSpan(_end));
-        _end += read;
-        _ended = read == 0;
-        if (_ended && split.Length < long.MaxValue && NextOffset + _end < split.Offset + split.Length)
-            throw refuse(TextInput.BecameShorter(File));
+        var searchedBytes = 0;
+        while (true)
+        {
+            var breakIndex = PendingBytes[searchedBytes..].IndexOfAny((byte)'\n', (byte)'\r');
+            if (breakIndex >= 0) return searchedBytes + breakIndex;
+
+            searchedBytes = PendingBytes.Length;
+            if (_hasInputEnded) return searchedBytes;
+            FillBuffer();
+        }
     }
 
-    private int Read(Span<byte> into)
+    /// <summary>Reads the whole break after a line, and returns its length: 0, 1 or 2.</summary>
+    private int BufferLineBreak(int lineLength)
+    {
+        // The LF of a CRLF may not have been read yet.
+        if (!_hasInputEnded && PendingBytes[lineLength..] is [(byte)'\r']) FillBuffer();
+
+        var rest = PendingBytes[lineLength..];
+        if (rest.IsEmpty) return 0;
+        return rest.StartsWith("\r\n"u8) ? 2 : 1;
+    }
+
+    private void ValidateLine()
+    {
+        if (Format is null) return;
+        if (Current.Span.Contains((byte)0)) throw Format.CreateNulBytesError(File);
+        if (!Utf8.IsValid(Current.Span)) throw Format.CreateNotUtf8Error($"Line {LineNumber()} of {File}");
+    }
+
+    private void FillBuffer()
+    {
+        PendingBytes.CopyTo(_buffer);
+        _end -= _start;
+        _start = 0;
+
+        if (_end == MaxLineBytes)
+            throw refuse(
+                $"Line {LineNumber() + 1} of {File} has 256 MB or more: cut the input into shorter lines.");
+        if (_end == _buffer.Length) Array.Resize(ref _buffer, Math.Min(2 * _end, MaxLineBytes));
+
+        var bytesRead = ReadInput(_buffer.AsSpan(_end));
+        _end += bytesRead;
+        _hasInputEnded = bytesRead == 0;
+
+        var isLengthKnown = split.Length < long.MaxValue;
+        var inputOffset = NextOffset + _end;
+        if (_hasInputEnded && isLengthKnown && inputOffset < split.Offset + split.Length)
+            throw refuse(TextInput.DescribeShrunkenFile(File));
+    }
+
+    private int ReadInput(Span<byte> destination)
     {
         try
         {
-            return input.Read(into);
+            return input.Read(destination);
         }
         catch (Exception error) when (error is IOException or InvalidDataException or DecoderFallbackException)
         {

@@ -9,32 +9,33 @@ namespace Workbook.Data;
 internal sealed class OutputFolder : IDisposable
 {
     private readonly string _output;
-    private readonly Action<string> _check;
-    private readonly string _root;
-    private readonly FileStream _lock;
+    private readonly Action<string> _checkReplaceable;
+    private readonly string _hiddenFolder;
+    private readonly FileStream _lockFile;
 
     /// <summary>Checks the output folder, and creates the hidden one.</summary>
     /// <param name="output">The output folder. Missing parents are created with it.</param>
-    /// <param name="check">Gets the output's full path, and throws if the job may not replace what
+    /// <param name="checkReplaceable">Gets the output's full path, and throws if the job may not replace what
     /// is there.</param>
     /// <param name="refuse">Creates the exception for a folder that can't be created.</param>
-    public OutputFolder(string output, Action<string> check, Refusal refuse)
+    public OutputFolder(string output, Action<string> checkReplaceable, Refusal refuse)
     {
         _output = Path.TrimEndingDirectorySeparator(Path.GetFullPath(output));
-        _check = check;
+        _checkReplaceable = checkReplaceable;
         if (File.Exists(_output)) throw refuse($"The output folder {_output} is a file; name another folder.");
-        check(_output);
+        checkReplaceable(_output);
+
         var parent = Path.GetDirectoryName(_output)
             ?? throw refuse($"The output folder cannot be {_output} itself; name a folder in it.");
-        while (!Path.Exists(parent) && Path.GetDirectoryName(parent) is { } outer) parent = outer;
+        parent = FindExistingAncestor(parent);
         try
         {
             var prefix = $".{Path.GetFileName(_output)}.unfinished-";
             foreach (var folder in Directory.GetDirectories(parent, $"{prefix}*")) RemoveIfAbandoned(folder);
-            _root = Path.Combine(parent, $"{prefix}{Guid.NewGuid():N}");
-            Intermediate = Directory.CreateDirectory(Path.Combine(_root, "intermediate")).FullName;
-            Finished = Directory.CreateDirectory(Path.Combine(_root, "output")).FullName;
-            _lock = new FileStream(LockOf(_root), FileMode.Create, FileAccess.Write, FileShare.None);
+            _hiddenFolder = Path.Combine(parent, $"{prefix}{Guid.NewGuid():N}");
+            Intermediate = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "intermediate")).FullName;
+            Finished = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "output")).FullName;
+            _lockFile = new FileStream(LockFileOf(_hiddenFolder), FileMode.Create, FileAccess.Write, FileShare.None);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -60,35 +61,42 @@ internal sealed class OutputFolder : IDisposable
     public void Publish()
     {
         // We check again, because the job may have taken hours.
-        _check(_output);
+        _checkReplaceable(_output);
         Directory.CreateDirectory(Path.GetDirectoryName(_output)!);
-        if (Directory.Exists(_output)) BusyFiles.MoveFolder(_output, ReplacedIn(_root));
+        if (Directory.Exists(_output)) BusyFiles.MoveFolder(_output, OldOutputOf(_hiddenFolder));
         try
         {
             BusyFiles.MoveFolder(Finished, _output);
         }
-        catch (IOException) when (Directory.Exists(ReplacedIn(_root)) && !Directory.Exists(_output))
+        catch (IOException) when (Directory.Exists(OldOutputOf(_hiddenFolder)) && !Directory.Exists(_output))
         {
-            BusyFiles.MoveFolder(ReplacedIn(_root), _output);
+            BusyFiles.MoveFolder(OldOutputOf(_hiddenFolder), _output);
             throw;
         }
     }
 
     public void Dispose()
     {
-        _lock.Dispose();
-        if (!Directory.Exists(_root)) return;
+        _lockFile.Dispose();
+        if (!Directory.Exists(_hiddenFolder)) return;
         try
         {
             // Late worker processes may still write. After the rename they can't find the folder.
-            var over = $"{_root}-over";
-            BusyFiles.MoveFolder(_root, over);
-            Directory.Delete(over, recursive: true);
+            var trashFolder = $"{_hiddenFolder}-over";
+            BusyFiles.MoveFolder(_hiddenFolder, trashFolder);
+            Directory.Delete(trashFolder, recursive: true);
         }
         catch (IOException)
         {
             // Another program has the folder open. The next job will remove it.
         }
+    }
+
+    /// <summary>The path itself if it exists, or else the nearest folder above it.</summary>
+    private static string FindExistingAncestor(string path)
+    {
+        var parent = Path.GetDirectoryName(path);
+        return Path.Exists(path) || parent is null ? path : FindExistingAncestor(parent);
     }
 
     /// <summary>Removes the folder of a killed job. A running job still holds its lock.</summary>
@@ -97,8 +105,10 @@ internal sealed class OutputFolder : IDisposable
         try
         {
             // A job that was killed between the two renames has left the old output here. Keep it.
-            if (Directory.Exists(ReplacedIn(folder)) || !File.Exists(LockOf(folder))) return;
-            new FileStream(LockOf(folder), FileMode.Open, FileAccess.Write, FileShare.None).Dispose();
+            if (Directory.Exists(OldOutputOf(folder)) || !File.Exists(LockFileOf(folder))) return;
+
+            // This throws if a job holds the lock.
+            new FileStream(LockFileOf(folder), FileMode.Open, FileAccess.Write, FileShare.None).Dispose();
             Directory.Delete(folder, recursive: true);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -107,7 +117,7 @@ internal sealed class OutputFolder : IDisposable
         }
     }
 
-    private static string ReplacedIn(string root) => Path.Combine(root, "replaced");
+    private static string OldOutputOf(string hiddenFolder) => Path.Combine(hiddenFolder, "replaced");
 
-    private static string LockOf(string root) => Path.Combine(root, "lock");
+    private static string LockFileOf(string hiddenFolder) => Path.Combine(hiddenFolder, "lock");
 }

@@ -10,7 +10,11 @@ namespace Workbook.Data;
 /// </remarks>
 public static class Prose
 {
-    private const char SoftHyphen = '\u00AD', NonJoiner = '\u200C', Joiner = '\u200D';
+    private const char SoftHyphen = '\u00AD';
+    private const char NonJoiner = '\u200C';
+    private const char Joiner = '\u200D';
+
+    private static readonly string SoftHyphenText = SoftHyphen.ToString();
 
     /// <summary>English filler words in lower case, which say nothing about a subject.</summary>
     public static IReadOnlySet<string> StopWords { get; } = Words("""
@@ -30,58 +34,90 @@ public static class Prose
     /// <example><c>Don't sail, 水手!</c> has the words <c>don't sail 水 手</c>.</example>
     public static IEnumerable<string> Words(string text)
     {
+        // An ASCII text is quicker to convert as a whole.
         var lowerAscii = Ascii.IsValid(text) ? text.ToLowerInvariant() : null;
-        for (var end = 0; NextWord(text, ref end, out var start);)
-            yield return lowerAscii?[start..end] ?? Fold(text[start..end]);
+        var word = FindWord(text, from: 0);
+        while (word is { } range)
+        {
+            yield return lowerAscii is null ? FoldCase(text[range]) : lowerAscii[range];
+            word = FindWord(text, from: range.End.Value);
+        }
     }
 
     /// <summary>The words by the rule of MIT's lab 1: runs of letters, in their own case.</summary>
     /// <example><c>Don't sail, 水手!</c> has the words <c>Don t sail 水手</c>.</example>
     public static IEnumerable<string> MitWords(string text)
     {
-        for (var at = 0; at < text.Length; at++)
+        var start = 0;
+        while (start < text.Length)
         {
-            var start = at;
-            while (RuneAt(text, at) is var rune && Rune.IsLetter(rune)) at += rune.Utf16SequenceLength;
-            if (at > start) yield return text[start..at];
+            var end = SkipLetters(text, start);
+            if (end > start) yield return text[start..end];
+            start = end + 1;
         }
     }
 
     /// <summary>Where each word is in the text.</summary>
     internal static IEnumerable<Range> Places(string text)
     {
-        for (var end = 0; NextWord(text, ref end, out var start);) yield return start..end;
+        var word = FindWord(text, from: 0);
+        while (word is { } range)
+        {
+            yield return range;
+            word = FindWord(text, from: range.End.Value);
+        }
     }
 
-    /// <summary>Finds the first word after <paramref name="end"/>, and moves to its end.</summary>
-    private static bool NextWord(string text, ref int end, out int start)
-    {
-        start = end;
-        while (start < text.Length && !Rune.IsLetterOrDigit(RuneAt(text, start))) start++;
-        if (start == text.Length) return false;
-        var first = RuneAt(text, start);
-        end = IsChinese(first) ? start + first.Utf16SequenceLength : EndOfWord(text, start);
-        return true;
-    }
-
-    private static int EndOfWord(string text, int at)
+    private static int SkipLetters(string text, int index)
     {
         while (true)
         {
-            while (at < text.Length && char.IsAsciiLetter(text[at])) at++;
-            var rune = RuneAt(text, at);
-            var joins = rune.Value is '\'' or '’' or SoftHyphen or NonJoiner or Joiner;
-            if (!IsSpelling(joins ? RuneAt(text, at + 1) : rune)) return at;
-            at += rune.Utf16SequenceLength;
+            var rune = RuneAt(text, index);
+            if (!Rune.IsLetter(rune)) return index;
+            index += rune.Utf16SequenceLength;
+        }
+    }
+
+    /// <summary>The first word at or after an index; null if there is none.</summary>
+    private static Range? FindWord(string text, int from)
+    {
+        var start = from;
+        while (start < text.Length && !Rune.IsLetterOrDigit(RuneAt(text, start))) start++;
+        if (start == text.Length) return null;
+
+        var first = RuneAt(text, start);
+        var end = IsChinese(first) ? start + first.Utf16SequenceLength : FindEndOfWord(text, start);
+        return start..end;
+    }
+
+    private static int FindEndOfWord(string text, int index)
+    {
+        while (true)
+        {
+            while (index < text.Length && char.IsAsciiLetter(text[index])) index++;
+            var rune = RuneAt(text, index);
+
+            // A joiner belongs to the word only if the word goes on after it.
+            var isJoiner = rune.Value is '\'' or '’' or SoftHyphen or NonJoiner or Joiner;
+            var decidingRune = isJoiner ? RuneAt(text, index + 1) : rune;
+            if (!CanContinueWord(decidingRune)) return index;
+            index += rune.Utf16SequenceLength;
         }
     }
 
     /// <summary>Lower case, with Greek's final ς and Turkish's İ, and one apostrophe.</summary>
-    private static string Fold(string word) => (word is [_, .., 'Σ'] ? word[..^1] + 'ς' : word)
-        .Replace('İ', 'i').Replace('’', '\'').Replace("\u00AD", "", StringComparison.Ordinal).ToLowerInvariant();
+    private static string FoldCase(string word)
+    {
+        if (word.Length > 1 && word.EndsWith('Σ')) word = word[..^1] + 'ς';
+        return word
+            .Replace('İ', 'i')
+            .Replace('’', '\'')
+            .Replace(SoftHyphenText, "", StringComparison.Ordinal)
+            .ToLowerInvariant();
+    }
 
     /// <summary>Accents, and the vowels of Hindi or Thai, are marks and not letters.</summary>
-    private static bool IsSpelling(Rune rune) => Rune.IsLetterOrDigit(rune)
+    private static bool CanContinueWord(Rune rune) => Rune.IsLetterOrDigit(rune)
         ? !IsChinese(rune)
         : Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
 
@@ -90,6 +126,6 @@ public static class Prose
         rune.Value is (>= 0x3400 and <= 0x9FFF) or (>= 0xF900 and <= 0xFAFF) or (>= 0x20000 and <= 0x3FFFF);
 
     /// <summary>The end of the text, and half a character, are no letters.</summary>
-    private static Rune RuneAt(string text, int at) =>
-        at < text.Length && Rune.TryGetRuneAt(text, at, out var rune) ? rune : Rune.ReplacementChar;
+    private static Rune RuneAt(string text, int index) =>
+        index < text.Length && Rune.TryGetRuneAt(text, index, out var rune) ? rune : Rune.ReplacementChar;
 }

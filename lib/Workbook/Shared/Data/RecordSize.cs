@@ -18,104 +18,129 @@ namespace Workbook.Data;
 internal static class RecordSize
 {
     /// <summary>The assumed size of a part that is not plain data, such as a delegate.</summary>
-    private const int Unknown = 32;
+    private const int GuessedBytes = 32;
+
+    private const int NullFlagBytes = 1;
 
     /// <summary>The total size of some records. It is a guess if one contains a cycle.</summary>
     public static long Of<T>(ReadOnlySpan<T> records)
     {
         try
         {
-            return Sum(records, depth: 0);
+            return SumSizes(records, depth: 0);
         }
         catch (InsufficientExecutionStackException)
         {
-            return records.Length * (Unsafe.SizeOf<T>() + (long)Unknown);
+            return records.Length * (Unsafe.SizeOf<T>() + (long)GuessedBytes);
         }
     }
 
-    private static long Sum<T>(ReadOnlySpan<T> items, int depth)
+    private static long SumSizes<T>(ReadOnlySpan<T> items, int depth)
     {
-        if (Sizer<T>.Fixed is { } each) return (long)each * items.Length;
+        if (Sizer<T>.FixedBytes is { } itemSize) return (long)itemSize * items.Length;
         var measure = Sizer<T>.Measure;
         var bytes = 0L;
         foreach (var item in items) bytes += measure(item, depth);
         return bytes;
     }
 
-    private static long Part<T>(T value, int depth) =>
-        depth > RecordType.MaxDepth ? throw new InsufficientExecutionStackException()
-        : Sizer<T>.Fixed ?? (value is null ? 1 : Sizer<T>.Measure(value, depth + 1));
-
-    /// <summary>The size that all values of a type share. Null if their sizes differ.</summary>
-    private static int? FixedSize(Type type)
+    private static long MeasurePart<T>(T value, int depth)
     {
-        if (RecordType.WhyNotPlain(type) is not null) return Unknown;
-        if (!type.IsValueType || type == typeof(BigInteger) || RecordType.Is(type, typeof(Nullable<>))) return null;
-        if (RecordType.IsValue(type)) return RuntimeHelpers.SizeOf(type.TypeHandle);
-        var sizes = Array.ConvertAll(RecordType.FieldsOf(type), field => FixedSize(field.FieldType));
-        return sizes.Contains(null) ? null : Math.Max(1, sizes.Sum() ?? 0);
+        if (depth > RecordType.MaxDepth) throw new InsufficientExecutionStackException();
+        if (Sizer<T>.FixedBytes is { } size) return size;
+        return value is null ? NullFlagBytes : Sizer<T>.Measure(value, depth + 1);
     }
 
-    private static Func<T, int, long> MeasureOf<T>()
+    /// <summary>The size that all values of a type share. Null if their sizes differ.</summary>
+    private static int? FixedSizeOf(Type type)
+    {
+        if (RecordType.WhyNotPlain(type) is not null) return GuessedBytes;
+        if (!type.IsValueType || type == typeof(BigInteger) || RecordType.Is(type, typeof(Nullable<>))) return null;
+        if (RecordType.IsScalar(type)) return RuntimeHelpers.SizeOf(type.TypeHandle);
+
+        var sizes = Array.ConvertAll(RecordType.FieldsOf(type), field => FixedSizeOf(field.FieldType));
+        if (sizes.Contains(null)) return null;
+        return Math.Max(1, sizes.Sum() ?? 0);
+    }
+
+    private static Func<T, int, long> CreateMeasurer<T>()
     {
         var type = typeof(T);
-        if (type == typeof(string)) return (text, _) => Text((string?)(object?)text);
-        if (type == typeof(BigInteger)) return (number, _) => 1 + ((BigInteger)(object)number!).GetByteCount();
-        if (Nullable.GetUnderlyingType(type) is { } inner) return Bind(nameof(Optional), inner);
-        if (RecordType.Is(type, typeof(ValueTuple<,>))) return Bind(nameof(Pair), type.GenericTypeArguments);
-        if (RecordType.Is(type, typeof(ImmutableArray<>))) return Bind(nameof(Immutable), type.GenericTypeArguments);
-        return RecordType.ItemOf(type) is { } item ? Bind(nameof(Items), item) : Fields<T>();
+        if (type == typeof(string)) return (text, _) => MeasureString((string?)(object?)text);
+        if (type == typeof(BigInteger)) return (number, _) => MeasureInteger((BigInteger)(object)number!);
+        if (Nullable.GetUnderlyingType(type) is { } valueType) return BindMethod(nameof(MeasureNullable), valueType);
+        if (RecordType.Is(type, typeof(ValueTuple<,>)))
+            return BindMethod(nameof(MeasurePair), type.GenericTypeArguments);
+        if (RecordType.Is(type, typeof(ImmutableArray<>)))
+            return BindMethod(nameof(MeasureImmutableArray), type.GenericTypeArguments);
+        if (RecordType.ItemTypeOf(type) is { } itemType) return BindMethod(nameof(MeasureCollection), itemType);
+        return CompileFieldMeasurer<T>();
 
-        static Func<T, int, long> Bind(string method, params Type[] types) =>
+        static Func<T, int, long> BindMethod(string method, params Type[] types) =>
             RecordType.Bind<Func<T, int, long>>(typeof(RecordSize), method, types);
     }
 
-    private static long Text(string? text) =>
-        text is null ? 1
-        : LengthBytes((2L * text.Length) + 1)
-            + (text.AsSpan().ContainsAnyExceptInRange('\0', '\u00FF') ? 2L * text.Length : text.Length);
-
-    private static long Optional<T>(T? value, int depth)
-        where T : struct => value is { } present ? 1 + Part(present, depth) : 1;
-
-    private static long Pair<T1, T2>((T1, T2) pair, int depth) => Part(pair.Item1, depth) + Part(pair.Item2, depth);
-
-    private static long Immutable<T>(ImmutableArray<T> items, int depth) =>
-        Items(ImmutableCollectionsMarshal.AsArray(items), depth);
-
-    private static long Items<T>(IEnumerable<T>? items, int depth)
+    private static long MeasureString(string? text)
     {
-        if (items is null) return 1;
-        ReadOnlySpan<T> all = items as T[] ?? [.. items];
-        return LengthBytes(all.Length + 1L) + Sum(all, depth);
+        if (text is null) return NullFlagBytes;
+
+        // The prefix holds the length, and one more bit for the characters' width.
+        var prefix = (2L * text.Length) + 1;
+        var bytesPerCharacter = text.AsSpan().ContainsAnyExceptInRange('\0', '\u00FF') ? 2L : 1L;
+        return MeasureLengthPrefix(prefix) + (bytesPerCharacter * text.Length);
     }
 
-    /// <summary>Compiles <c>Part(record.A) + Part(record.B) + …</c> over all fields.</summary>
-    private static Func<T, int, long> Fields<T>()
+    private static long MeasureInteger(BigInteger number) => 1 + number.GetByteCount();
+
+    private static long MeasureNullable<T>(T? value, int depth)
+        where T : struct => value.HasValue ? NullFlagBytes + MeasurePart(value.Value, depth) : NullFlagBytes;
+
+    private static long MeasurePair<T1, T2>((T1, T2) pair, int depth) =>
+        MeasurePart(pair.Item1, depth) + MeasurePart(pair.Item2, depth);
+
+    private static long MeasureImmutableArray<T>(ImmutableArray<T> items, int depth) =>
+        MeasureCollection(ImmutableCollectionsMarshal.AsArray(items), depth);
+
+    private static long MeasureCollection<T>(IEnumerable<T>? items, int depth)
+    {
+        if (items is null) return NullFlagBytes;
+        ReadOnlySpan<T> span = items as T[] ?? [.. items];
+        return MeasureLengthPrefix(span.Length + 1L) + SumSizes(span, depth);
+    }
+
+    /// <summary>Compiles the sum of <see cref="MeasurePart"/> over all fields.</summary>
+    private static Func<T, int, long> CompileFieldMeasurer<T>()
     {
         var record = Expression.Parameter(typeof(T));
         var depth = Expression.Parameter(typeof(int));
-        Expression sum = Expression.Constant(typeof(T).IsValueType ? 0L : 1L);
+        Expression sum = Expression.Constant(typeof(T).IsValueType ? 0L : NullFlagBytes);
         foreach (var field in RecordType.FieldsOf(typeof(T)))
         {
-            sum = Expression.Add(sum, field.FieldType.IsPointer || field.FieldType.IsFunctionPointer
-                ? Expression.Constant((long)Unknown)
-                : Expression.Call(
-                    typeof(RecordSize), nameof(Part), [field.FieldType], Expression.Field(record, field), depth));
+            var isPointer = field.FieldType.IsPointer || field.FieldType.IsFunctionPointer;
+            if (isPointer)
+            {
+                sum = Expression.Add(sum, Expression.Constant((long)GuessedBytes));
+                continue;
+            }
+
+            var fieldValue = Expression.Field(record, field);
+            var size = Expression.Call(typeof(RecordSize), nameof(MeasurePart), [field.FieldType], fieldValue, depth);
+            sum = Expression.Add(sum, size);
         }
 
         var measure = Expression.Lambda<Func<T, int, long>>(sum, record, depth).Compile();
-        return (value, level) => value is null ? 1 : measure(value, level);
+        return (value, level) => value is null ? NullFlagBytes : measure(value, level);
     }
 
     /// <summary>A length is written with seven bits per byte.</summary>
-    private static int LengthBytes(long length) => (BitOperations.Log2((ulong)length) + 7) / 7;
+    private static int MeasureLengthPrefix(long length) => (BitOperations.Log2((ulong)length) + 7) / 7;
 
     /// <summary>Remembers per type how its values are measured.</summary>
     private static class Sizer<T>
     {
-        public static readonly int? Fixed = FixedSize(typeof(T));
+        public static readonly int? FixedBytes = FixedSizeOf(typeof(T));
 
-        public static readonly Func<T, int, long> Measure = Fixed is { } bytes ? (_, _) => bytes : MeasureOf<T>();
+        public static readonly Func<T, int, long> Measure =
+            FixedBytes is { } bytes ? (_, _) => bytes : CreateMeasurer<T>();
     }
 }

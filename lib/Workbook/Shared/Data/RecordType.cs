@@ -16,40 +16,49 @@ internal static class RecordType
     public const int MaxDepth = 200;
 
     /// <summary>The members, public or not, that a type declares itself.</summary>
-    public const BindingFlags Declared =
+    public const BindingFlags DeclaredMembers =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    private static readonly Type[] Values =
+    private static readonly Type[] ScalarTypes =
     [
         typeof(string), typeof(decimal), typeof(Half), typeof(Int128), typeof(UInt128), typeof(BigInteger),
         typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
     ];
 
-    private static readonly Type[] Collections =
+    private static readonly Type[] CollectionTypes =
     [
         typeof(List<>), typeof(ImmutableArray<>), typeof(HashSet<>), typeof(IEnumerable<>),
         typeof(IReadOnlyCollection<>), typeof(IReadOnlyList<>), typeof(ICollection<>), typeof(IList<>),
     ];
 
     /// <summary>Whether the type is a single value, such as a number, a string or a time.</summary>
-    public static bool IsValue(Type type) => type.IsPrimitive || type.IsEnum || Values.Contains(type);
+    public static bool IsScalar(Type type) => type.IsPrimitive || type.IsEnum || ScalarTypes.Contains(type);
 
     /// <summary>Whether the type is a generic type such as <c>List&lt;&gt;</c>.</summary>
-    public static bool Is(Type type, Type generic) => type.IsGenericType && type.GetGenericTypeDefinition() == generic;
+    public static bool Is(Type type, Type generic) =>
+        type.IsGenericType && type.GetGenericTypeDefinition() == generic;
 
     /// <summary>Whether the type is one of .NET's tuples.</summary>
     public static bool IsTuple(Type type) => type.Namespace == nameof(System) && type.IsAssignableTo(typeof(ITuple));
 
     /// <summary>The item type of an array, list, set or dictionary. Null for other types.</summary>
-    public static Type? ItemOf(Type type) =>
-        type.IsSZArray ? type.GetElementType()
-        : Is(type, typeof(Dictionary<,>)) ? typeof(KeyValuePair<,>).MakeGenericType(type.GenericTypeArguments)
-        : Collections.Any(collection => Is(type, collection)) ? type.GenericTypeArguments[0]
-        : null;
+    public static Type? ItemTypeOf(Type type)
+    {
+        if (type.IsSZArray) return type.GetElementType();
+        if (Is(type, typeof(Dictionary<,>)))
+            return typeof(KeyValuePair<,>).MakeGenericType(type.GenericTypeArguments);
+        if (CollectionTypes.Any(collection => Is(type, collection))) return type.GenericTypeArguments[0];
+        return null;
+    }
 
     /// <summary>All fields, private ones included, with those of the base type first.</summary>
-    public static FieldInfo[] FieldsOf(Type? type) =>
-        type is null ? [] : [.. FieldsOf(type.BaseType), .. type.GetFields(Declared).OrderBy(own => own.MetadataToken)];
+    public static FieldInfo[] FieldsOf(Type? type)
+    {
+        if (type is null) return [];
+
+        var ownFields = type.GetFields(DeclaredMembers).OrderBy(field => field.MetadataToken);
+        return [.. FieldsOf(type.BaseType), .. ownFields];
+    }
 
     /// <summary>The name of a field, or of the property that the compiler made it for.</summary>
     public static string NameOf(FieldInfo field) =>
@@ -60,37 +69,42 @@ internal static class RecordType
     /// </summary>
     public static string? WhyNotPlain(Type type)
     {
-        if (IsValue(type) || ItemOf(type) is not null || IsTuple(type)) return null;
+        if (IsScalar(type) || ItemTypeOf(type) is not null || IsTuple(type)) return null;
         if (Is(type, typeof(Nullable<>)) || Is(type, typeof(KeyValuePair<,>))) return null;
         if (type.IsAssignableTo(typeof(Delegate))) return "a delegate is code, not data";
         if (type == typeof(object) || type.IsAbstract) return "its values may be of any derived type";
+
         var isBuffer = type.IsPointer || type.IsFunctionPointer
             || type.IsDefined(typeof(InlineArrayAttribute)) || type.IsDefined(typeof(UnsafeValueTypeAttribute));
-        var isOfDotNet = type.Namespace?.Split('.')[0] == nameof(System)
-            && !(type.IsValueType && type.Namespace == typeof(Complex).Namespace);
-        return isBuffer || isOfDotNet || type.IsAssignableTo(typeof(IEnumerable)) ? "it is more than plain data" : null;
+        var isFrameworkType = type.Namespace?.Split('.')[0] == nameof(System);
+        var isNumericStruct = type.IsValueType && type.Namespace == typeof(Complex).Namespace;
+        var isOtherCollection = type.IsAssignableTo(typeof(IEnumerable));
+        if (isBuffer || isOtherCollection || (isFrameworkType && !isNumericStruct)) return "it is more than plain data";
+        return null;
     }
 
     /// <summary>
-    /// Checks a type and every type inside it. Returns the first objection together with its place,
+    /// Checks a type and every type inside it. Returns the first problem together with its place,
     /// or null if there is none.
     /// </summary>
-    public static string? FirstObjection(Type root, Func<Type, string?> objection)
+    public static string? FirstObjection(Type root, Func<Type, string?> findProblem)
     {
-        var seen = new HashSet<Type>();
-        return Check(root, TypeNames.Of(root), 0);
+        var visitedTypes = new HashSet<Type>();
+        return CheckType(root, TypeNames.Of(root), depth: 0);
 
-        string? Check(Type type, string path, int depth)
+        string? CheckType(Type type, string path, int depth)
         {
             type = Nullable.GetUnderlyingType(type) ?? type;
-            if (IsValue(type) || !seen.Add(type)) return null;
+            if (IsScalar(type) || visitedTypes.Contains(type)) return null;
+            visitedTypes.Add(type);
+
             if (depth > MaxDepth) return "its types contain each other without end";
-            if (objection(type) is { } reason)
+            if (findProblem(type) is { } reason)
                 return depth == 0 ? reason : $"{path} is {TypeNames.Of(type)}, and {reason}";
-            if (ItemOf(type) is { } item) return Check(item, $"{path}[i]", depth + 1);
+            if (ItemTypeOf(type) is { } item) return CheckType(item, $"{path}[i]", depth + 1);
             return FieldsOf(type)
-                .Select(field => Check(field.FieldType, $"{path}.{NameOf(field)}", depth + 1))
-                .FirstOrDefault(found => found is not null);
+                .Select(field => CheckType(field.FieldType, $"{path}.{NameOf(field)}", depth + 1))
+                .FirstOrDefault(problem => problem is not null);
         }
     }
 

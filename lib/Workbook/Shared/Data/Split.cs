@@ -21,19 +21,22 @@ public sealed record Split(string File, long Offset, long Length)
     /// </summary>
     /// <exception cref="ArgumentException"><paramref name="size"/> is less than 1.</exception>
     public static IReadOnlyList<Split> Cut(string file, ReadOnlyMemory<byte> bytes, long size) =>
-        Cut(file, bytes.Length, size, from => LineBorder(bytes.Span, from));
+        Cut(file, bytes.Length, size, from => FindLineStart(bytes.Span, from));
 
     /// <summary>
     /// Cuts any file, given a function that finds the first start of a line at or after an offset.
     /// </summary>
-    internal static IReadOnlyList<Split> Cut(string file, long length, long size, Func<long, long> lineBorderFrom)
+    internal static IReadOnlyList<Split> Cut(string file, long length, long size, Func<long, long> findLineStart)
     {
         if (size < 1) throw new ArgumentException(TooSmall(size));
         var splits = new List<Split>();
-        for (long start = 0, end; start < length; start = end)
+        var start = 0L;
+        while (start < length)
         {
-            end = length - start <= size ? length : Math.Min(length, lineBorderFrom(start + size));
+            var isLast = length - start <= size;
+            var end = isLast ? length : Math.Min(length, findLineStart(start + size));
             splits.Add(new Split(file, start, end - start));
+            start = end;
         }
 
         return splits;
@@ -42,10 +45,10 @@ public sealed record Split(string File, long Offset, long Length)
     internal static string TooSmall(long size) =>
         $"A split of {size} bytes can hold nothing: choose a split size of 1 byte or more.";
 
-    private static long LineBorder(ReadOnlySpan<byte> bytes, long from)
+    private static long FindLineStart(ReadOnlySpan<byte> bytes, long from)
     {
         // A line starts just after a line break, so the search begins one byte before `from`.
-        var found = bytes[(int)(from - 1)..].IndexOf((byte)'\n');
-        return found < 0 ? bytes.Length : from + found;
+        var breakIndex = bytes[(int)(from - 1)..].IndexOf((byte)'\n');
+        return breakIndex < 0 ? bytes.Length : from + breakIndex;
     }
 }

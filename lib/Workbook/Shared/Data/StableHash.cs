@@ -20,46 +20,62 @@ public static class StableHash
 {
     // wyhash's constants: odd, about half of the bits set, and unrelated to each other. Others like
     // them would do as well.
-    private const ulong First = 0xA0761D6478BD642F;
-    private const ulong Second = 0xE7037ED1A0B428DB;
-    private const ulong Third = 0x8EBC6AF09C88C6E3;
+    private const ulong Mixer1 = 0xA0761D6478BD642F;
+    private const ulong Mixer2 = 0xE7037ED1A0B428DB;
+    private const ulong Mixer3 = 0x8EBC6AF09C88C6E3;
 
     /// <summary>
     /// The hash of some bytes. Another <paramref name="seed"/> gives another, unrelated hash
     /// function.
     /// </summary>
     public static ulong Of(ReadOnlySpan<byte> bytes, ulong seed = 0) =>
-        bytes.Length <= 8 ? OfWord(Word(bytes), bytes.Length, seed) : OfLong(bytes, seed);
+        bytes.Length <= 8 ? OfWord(PackWord(bytes), bytes.Length, seed) : HashLongInput(bytes, seed);
 
-    /// <summary>The hash of up to eight bytes that are already in a <see cref="Word"/>.</summary>
+    /// <summary>The hash of up to eight bytes from <see cref="PackWord"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal static ulong OfWord(ulong word, int length, ulong seed) =>
-        Fold(Fold(word ^ Second, seed ^ First) ^ Third, (ulong)length ^ Second);
+    internal static ulong OfWord(ulong word, int length, ulong seed)
+    {
+        var state = MultiplyAndFold(word ^ Mixer2, seed ^ Mixer1);
+        return MultiplyAndFold(state ^ Mixer3, (ulong)length ^ Mixer2);
+    }
 
     /// <summary>
     /// Packs up to eight bytes into one number, with the first byte lowest. The reads may overlap,
     /// which does no harm.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal static ulong Word(ReadOnlySpan<byte> bytes)
+    internal static ulong PackWord(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length == 8) return Eight(bytes);
-        if (bytes.Length >= 4) return Four(bytes) | (Four(bytes[^4..]) << (8 * (bytes.Length - 4)));
+        if (bytes.Length == 8) return ReadEightBytes(bytes);
+        if (bytes.Length >= 4)
+        {
+            var lastFourBytes = ReadFourBytes(bytes[^4..]) << (8 * (bytes.Length - 4));
+            return ReadFourBytes(bytes) | lastFourBytes;
+        }
+
         if (bytes.Length == 0) return 0;
-        var middle = bytes.Length >> 1;
-        return bytes[0] | ((ulong)bytes[middle] << (8 * middle)) | ((ulong)bytes[^1] << (8 * (bytes.Length - 1)));
+
+        var middle = bytes.Length / 2;
+        var middleByte = (ulong)bytes[middle] << (8 * middle);
+        var lastByte = (ulong)bytes[^1] << (8 * (bytes.Length - 1));
+        return bytes[0] | middleByte | lastByte;
     }
 
-    private static ulong OfLong(ReadOnlySpan<byte> bytes, ulong seed)
+    private static ulong HashLongInput(ReadOnlySpan<byte> bytes, ulong seed)
     {
         var length = (ulong)bytes.Length;
-        seed ^= First;
-        for (; bytes.Length > 16; bytes = bytes[16..]) seed = Fold(Eight(bytes) ^ Second, Eight(bytes[8..]) ^ seed);
+        var state = seed ^ Mixer1;
+        while (bytes.Length > 16)
+        {
+            state = MultiplyAndFold(ReadEightBytes(bytes) ^ Mixer2, ReadEightBytes(bytes[8..]) ^ state);
+            bytes = bytes[16..];
+        }
 
         // Up to 16 bytes are left, so the last two words may overlap.
-        var low = bytes.Length >= 8 ? Eight(bytes) : Word(bytes);
-        var high = bytes.Length >= 8 ? Eight(bytes[^8..]) : 0;
-        return Fold(Fold(low ^ Second, high ^ seed) ^ Third, length ^ Second);
+        var low = bytes.Length >= 8 ? ReadEightBytes(bytes) : PackWord(bytes);
+        var high = bytes.Length >= 8 ? ReadEightBytes(bytes[^8..]) : 0;
+        state = MultiplyAndFold(low ^ Mixer2, high ^ state);
+        return MultiplyAndFold(state ^ Mixer3, length ^ Mixer2);
     }
 
     /// <summary>The hash of a text's UTF-8 bytes.</summary>
@@ -73,15 +89,15 @@ public static class StableHash
     public static int Bucket(ulong hash, int buckets) => (int)Math.BigMul(hash, (ulong)buckets, out _);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong Fold(ulong a, ulong b)
+    private static ulong MultiplyAndFold(ulong a, ulong b)
     {
         var high = Math.BigMul(a, b, out var low);
         return high ^ low;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong Eight(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(bytes);
+    private static ulong ReadEightBytes(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(bytes);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong Four(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32LittleEndian(bytes);
+    private static ulong ReadFourBytes(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32LittleEndian(bytes);
 }

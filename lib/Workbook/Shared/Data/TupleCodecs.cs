@@ -4,19 +4,22 @@ namespace Workbook.Data;
 
 /// <summary>
 /// Encodes pairs so that they sort by the first item, then by the second. The first item is
-/// <em>marked off</em>: it ends with 00 00, and a zero byte inside it becomes 00 FF. So ("a", "z")
+/// <em>delimited</em>: it ends with 00 00, and a zero byte inside it becomes 00 FF. So ("a", "z")
 /// sorts before ("ab", "a"), although "a" is a prefix of "ab".
 /// </summary>
 internal sealed class PairCodec<T1, T2>(Codec<T1> first, Codec<T2> second) : Codec<(T1, T2)>
 {
     public override void Encode((T1, T2) value, IBufferWriter<byte> to)
     {
-        MarkedOff.Write(first, value.Item1, to);
+        DelimitedItem.Write(first, value.Item1, to);
         second.Encode(value.Item2, to);
     }
 
-    public override (T1, T2) Decode(ReadOnlySpan<byte> bytes) =>
-        (MarkedOff.Read(first, ref bytes), second.Decode(bytes));
+    public override (T1, T2) Decode(ReadOnlySpan<byte> bytes)
+    {
+        var item1 = DelimitedItem.Read(first, ref bytes);
+        return (item1, second.Decode(bytes));
+    }
 
     public override void Print((T1, T2) value, IBufferWriter<byte> to)
     {
@@ -34,13 +37,17 @@ internal sealed class TripleCodec<T1, T2, T3>(Codec<T1> first, Codec<T2> second,
 {
     public override void Encode((T1, T2, T3) value, IBufferWriter<byte> to)
     {
-        MarkedOff.Write(first, value.Item1, to);
-        MarkedOff.Write(second, value.Item2, to);
+        DelimitedItem.Write(first, value.Item1, to);
+        DelimitedItem.Write(second, value.Item2, to);
         third.Encode(value.Item3, to);
     }
 
-    public override (T1, T2, T3) Decode(ReadOnlySpan<byte> bytes) =>
-        (MarkedOff.Read(first, ref bytes), MarkedOff.Read(second, ref bytes), third.Decode(bytes));
+    public override (T1, T2, T3) Decode(ReadOnlySpan<byte> bytes)
+    {
+        var item1 = DelimitedItem.Read(first, ref bytes);
+        var item2 = DelimitedItem.Read(second, ref bytes);
+        return (item1, item2, third.Decode(bytes));
+    }
 
     public override void Print((T1, T2, T3) value, IBufferWriter<byte> to)
     {
@@ -56,31 +63,31 @@ internal sealed class TripleCodec<T1, T2, T3>(Codec<T1> first, Codec<T2> second,
 }
 
 /// <summary>Encodes an item with an end mark, and keeps its sort order.</summary>
-internal static class MarkedOff
+internal static class DelimitedItem
 {
     private static ReadOnlySpan<byte> EscapedZero => [0, 0xFF];
 
-    private static ReadOnlySpan<byte> End => [0, 0];
+    private static ReadOnlySpan<byte> EndMark => [0, 0];
 
     public static void Write<T>(Codec<T> codec, T value, IBufferWriter<byte> to)
     {
         var item = new ArrayBufferWriter<byte>();
         codec.Encode(value, item);
-        foreach (var b in item.WrittenSpan) to.Write(b == 0 ? EscapedZero : [b]);
-        to.Write(End);
+        foreach (var itemByte in item.WrittenSpan) to.Write(itemByte == 0 ? EscapedZero : [itemByte]);
+        to.Write(EndMark);
     }
 
     public static T Read<T>(Codec<T> codec, ref ReadOnlySpan<byte> bytes)
     {
         var item = new ArrayBufferWriter<byte>();
-        var at = 0;
-        while (bytes[at] != 0 || bytes[at + 1] != 0)
+        var index = 0;
+        while (!bytes[index..].StartsWith(EndMark))
         {
-            item.Write(bytes.Slice(at, 1));
-            at += bytes[at] == 0 ? 2 : 1;
+            item.Write(bytes.Slice(index, 1));
+            index += bytes[index] == 0 ? EscapedZero.Length : 1;
         }
 
-        bytes = bytes[(at + 2)..];
+        bytes = bytes[(index + EndMark.Length)..];
         return codec.Decode(item.WrittenSpan);
     }
 }

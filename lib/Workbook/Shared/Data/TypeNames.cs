@@ -5,7 +5,7 @@ namespace Workbook.Data;
 /// <summary>The names of types as C# source code spells them.</summary>
 internal static class TypeNames
 {
-    private static readonly Dictionary<Type, string> Words = new()
+    private static readonly Dictionary<Type, string> KeywordByType = new()
     {
         [typeof(bool)] = "bool",
         [typeof(byte)] = "byte",
@@ -28,32 +28,48 @@ internal static class TypeNames
 
     public static string Of(Type type)
     {
-        if (Words.TryGetValue(type, out var word)) return word;
-        if (type.IsArray) return $"{Of(type.GetElementType()!)}[{new string(',', type.GetArrayRank() - 1)}]";
-        if (Nullable.GetUnderlyingType(type) is { } inner) return $"{Of(inner)}?";
-        if (IsAnonymous(type))
-            return $"{{ {string.Join(", ", type.GetProperties().Select(property => $"{Of(property.PropertyType)} {property.Name}"))} }}";
+        if (KeywordByType.TryGetValue(type, out var keyword)) return keyword;
+        if (type.IsArray) return FormatArray(type);
+        if (Nullable.GetUnderlyingType(type) is { } underlyingType) return $"{Of(underlyingType)}?";
+        if (IsAnonymous(type)) return FormatAnonymousType(type);
         if (!type.IsGenericType) return type.Name;
-        if (type.IsValueType && typeof(ITuple).IsAssignableFrom(type) && type.GetGenericArguments().Length > 1)
-            return $"({string.Join(", ", Items(type).Select(Of))})";
-        var tick = type.Name.IndexOf('`', StringComparison.Ordinal);
-        return $"{(tick < 0 ? type.Name : type.Name[..tick])}<{string.Join(", ", type.GetGenericArguments().Select(Of))}>";
+
+        var arguments = type.GetGenericArguments();
+        var isTuple = type.IsValueType && type.IsAssignableTo(typeof(ITuple)) && arguments.Length > 1;
+        if (isTuple) return $"({FormatList(ListItemTypes(type))})";
+
+        // A generic type has a name such as List`1.
+        var name = type.Name.Split('`')[0];
+        return $"{name}<{FormatList(arguments)}>";
     }
 
     /// <summary>
-    /// The compiler's type of <c>new { Word = "a", Count = 1 }</c>, which it names as no source
-    /// could.
+    /// Whether the compiler made the type for an object such as <c>new { Word = "a" }</c>.
     /// </summary>
     public static bool IsAnonymous(Type type) =>
         type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false)
         && type.Name.Contains("AnonymousType", StringComparison.Ordinal);
 
+    private static string FormatArray(Type type)
+    {
+        var commas = new string(',', type.GetArrayRank() - 1);
+        return $"{Of(type.GetElementType()!)}[{commas}]";
+    }
+
+    private static string FormatAnonymousType(Type type)
+    {
+        var members = type.GetProperties().Select(property => $"{Of(property.PropertyType)} {property.Name}");
+        return "{ " + string.Join(", ", members) + " }";
+    }
+
+    private static string FormatList(IEnumerable<Type> types) => string.Join(", ", types.Select(Of));
+
     /// <summary>
     /// The types of a tuple's items; from the eighth on they are in a tuple inside.
     /// </summary>
-    private static IEnumerable<Type> Items(Type tuple)
+    private static IEnumerable<Type> ListItemTypes(Type tuple)
     {
         var parts = tuple.GetGenericArguments();
-        return parts.Length < 8 ? parts : parts.Take(7).Concat(Items(parts[7]));
+        return parts.Length < 8 ? parts : parts.Take(7).Concat(ListItemTypes(parts[7]));
     }
 }
