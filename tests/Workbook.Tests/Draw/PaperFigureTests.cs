@@ -20,7 +20,7 @@ public sealed class PaperFigureTests
     [Fact]
     public void A_curve_is_a_line_of_ours_and_the_papers_points_in_its_color()
     {
-        var traces = Rates.Picture().ToJsonObject()["data"]!.AsArray();
+        var traces = Rates.ToFigure().ToJsonObject()["data"]!.AsArray();
 
         Assert.Equal(["ours, reads", "paper, reads", "ours, writes"], traces.Select(trace => (string?)trace!["name"]));
         Assert.Equal([3.0, 12], traces[1]!["x"]!.AsArray().Select(x => (double)x!));
@@ -31,7 +31,7 @@ public sealed class PaperFigureTests
     [Fact]
     public void A_note_rings_our_value_on_its_curve()
     {
-        var layout = Rates.Note("reads", 12, "the most").Picture().ToJsonObject()["layout"]!;
+        var layout = Rates.Note("reads", 12, "the most").ToFigure().ToJsonObject()["layout"]!;
 
         var ring = Assert.Single(layout["shapes"]!.AsArray())!;
         Assert.Equal((12.0, 120.0), ((double)ring["xanchor"]!, (double)ring["yanchor"]!));
@@ -66,7 +66,7 @@ public sealed class PaperFigureTests
 
         Assert.Equal(
             ["paper", "ours"],
-            bars.Picture().ToJsonObject()["data"]!.AsArray().Select(trace => (string?)trace!["name"]));
+            bars.ToFigure().ToJsonObject()["data"]!.AsArray().Select(trace => (string?)trace!["name"]));
         Assert.Equal(1.1, bars["", "old", ""].Ratio!.Value, 1e-9);
         Assert.Null(bars["", "new", ""].Ratio);
         Assert.Contains("Category = new", $"{bars["", "new", ""]}", StringComparison.Ordinal);

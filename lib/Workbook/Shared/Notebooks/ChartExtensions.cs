@@ -22,23 +22,25 @@ public static class ChartExtensions
     {
         /// <summary>A line through the points (x, y), with its name in the legend.</summary>
         public static GenericChart Line<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? Name = null) =>
-            Labeled<TX, TY>(Chart.Line<IConvertible, IConvertible, string>(Coordinates(x), Coordinates(y)), Name);
+            Chart.Line<IConvertible, IConvertible, string>(ToCoordinates(x), ToCoordinates(y))
+                .WithNameAndUnits<TX, TY>(Name);
 
         /// <summary>A dot at each point (x, y), with their name in the legend.</summary>
         public static GenericChart Point<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? Name = null) =>
-            Labeled<TX, TY>(Chart.Point<IConvertible, IConvertible, string>(Coordinates(x), Coordinates(y)), Name);
+            Chart.Point<IConvertible, IConvertible, string>(ToCoordinates(x), ToCoordinates(y))
+                .WithNameAndUnits<TX, TY>(Name);
 
         /// <summary>A vertical bar for each value, above its key.</summary>
         public static GenericChart Column<TValue, TKey>(
             IEnumerable<TValue> values, IEnumerable<TKey> Keys, string? Name = null) =>
-            Labeled<TKey, TValue>(
-                Chart.Column<IConvertible, IConvertible, string>(Coordinates(values), Keys: Coordinates(Keys)), Name);
+            Chart.Column<IConvertible, IConvertible, string>(ToCoordinates(values), Keys: ToCoordinates(Keys))
+                .WithNameAndUnits<TKey, TValue>(Name);
 
         /// <summary>A horizontal bar for each value, beside its key. The first is lowest.</summary>
         public static GenericChart Bar<TValue, TKey>(
             IEnumerable<TValue> values, IEnumerable<TKey> Keys, string? Name = null) =>
-            Labeled<TValue, TKey>(
-                Chart.Bar<IConvertible, IConvertible, string>(Coordinates(values), Keys: Coordinates(Keys)), Name);
+            Chart.Bar<IConvertible, IConvertible, string>(ToCoordinates(values), Keys: ToCoordinates(Keys))
+                .WithNameAndUnits<TValue, TKey>(Name);
 
         /// <summary>A line through the points, with its name in the legend.</summary>
         public static GenericChart Line<TX, TY>(IEnumerable<(TX X, TY Y)> xy, string? Name = null)
@@ -76,7 +78,7 @@ public static class ChartExtensions
 
         /// <summary>Bars that count how many of the values fall into each range.</summary>
         public static GenericChart Histogram<TX>(IEnumerable<TX> X, string? Name = null) =>
-            Labeled<TX, int>(Chart.Histogram<IConvertible, int, string>(X: Coordinates(X)), Name);
+            Chart.Histogram<IConvertible, int, string>(X: ToCoordinates(X)).WithNameAndUnits<TX, int>(Name);
     }
 
     extension(Plotly.NET.Title)
@@ -119,8 +121,10 @@ public static class ChartExtensions
     /// <param name="name">The text, which ends above the point.</param>
     /// <param name="at">A point of the line, in the units of the axes.</param>
     /// <param name="color">A color such as <c>#c16312</c>: see <see cref="Palette"/>.</param>
-    public static GenericChart WithLabel(this GenericChart line, string name, (double X, double Y) at, string color) =>
-        line.WithTraceStyle(new { name, showlegend = false, line = new { color, width = 4 } }).WithAnnotation(new
+    public static GenericChart WithLabel(this GenericChart line, string name, (double X, double Y) at, string color)
+    {
+        line.WithTraceStyle(new { name, showlegend = false, line = new { color, width = 4 } });
+        return line.WithAnnotation(new
         {
             text = $"<b>{name}</b>",
             x = at.X,
@@ -131,10 +135,12 @@ public static class ChartExtensions
             showarrow = false,
             font = new { color, size = 15 },
         });
+    }
 
     /// <summary>Shades a range of the horizontal axis, and names it at the top.</summary>
-    public static GenericChart WithBand(this GenericChart chart, double from, double to, string text) => chart
-        .WithShape(new
+    public static GenericChart WithBand(this GenericChart chart, double from, double to, string text)
+    {
+        var band = new
         {
             x0 = from,
             x1 = to,
@@ -144,8 +150,10 @@ public static class ChartExtensions
             layer = "below",
             fillcolor = "rgba(128,128,128,0.16)",
             line = new { width = 0 },
-        })
-        .WithAnnotation(new { text, x = (from + to) / 2, yref = "paper", y = 1, showarrow = false });
+        };
+        var label = new { text, x = (from + to) / 2, yref = "paper", y = 1, showarrow = false };
+        return chart.WithShape(band).WithAnnotation(label);
+    }
 
     /// <summary>Points at (x, y) from above, with an arrow and a few words.</summary>
     public static GenericChart WithNote(this GenericChart chart, double x, double y, string text) =>
@@ -158,10 +166,10 @@ public static class ChartExtensions
     }
 
     internal static GenericChart WithAnnotation(this GenericChart chart, object attributes) =>
-        Plotly.NET.Chart.withAnnotation(SetAttributes(new Annotation(), attributes), true).Invoke(chart);
+        Plotly.NET.Chart.withAnnotation(SetAttributes(new Annotation(), attributes), Append: true).Invoke(chart);
 
     private static GenericChart WithShape(this GenericChart chart, object attributes) =>
-        Plotly.NET.Chart.withShape(SetAttributes(new Shape(), attributes), true).Invoke(chart);
+        Plotly.NET.Chart.withShape(SetAttributes(new Shape(), attributes), Append: true).Invoke(chart);
 
     /// <summary>A constraint on the type would make reflection load the package.</summary>
     private static T SetAttributes<T>(T target, object attributes)
@@ -174,28 +182,30 @@ public static class ChartExtensions
 
     private static (TX[], TY[]) Unzip<TX, TY>(IEnumerable<(TX X, TY Y)> pairs)
     {
-        var all = pairs.ToList();
-        return ([.. all.Select(pair => pair.X)], [.. all.Select(pair => pair.Y)]);
+        var pairList = pairs.ToList();
+        return ([.. pairList.Select(pair => pair.X)], [.. pairList.Select(pair => pair.Y)]);
     }
 
-    private static IConvertible[] Coordinates<T>(IEnumerable<T> values) =>
-    [
-        .. values.Select(IConvertible (value) => value switch
-        {
-            // Plotly leaves a gap.
-            null => null!,
-            IConvertible plain => plain,
-            DateTimeOffset date => date.UtcDateTime,
-            DateOnly day => day.ToDateTime(TimeOnly.MinValue),
-            TimeSpan time => time.TotalSeconds,
-            BigInteger number => (double)number,
-            _ => throw new ArgumentException(
-                $"A {value.GetType().Name} can't go on an axis; select a number, a string, a date or a TimeSpan."),
-        }),
-    ];
+    private static IConvertible[] ToCoordinates<T>(IEnumerable<T> values) => [.. values.Select(ToCoordinate)];
 
-    private static GenericChart Labeled<TX, TY>(GenericChart chart, string? name) =>
-        (name is null ? chart : chart.WithTraceInfo(name)).WithUnit<TX>("xaxis").WithUnit<TY>("yaxis");
+    private static IConvertible ToCoordinate<T>(T value) => value switch
+    {
+        // Plotly leaves a gap.
+        null => null!,
+        IConvertible convertible => convertible,
+        DateTimeOffset date => date.UtcDateTime,
+        DateOnly day => day.ToDateTime(TimeOnly.MinValue),
+        TimeSpan time => time.TotalSeconds,
+        BigInteger number => (double)number,
+        _ => throw new ArgumentException(
+            $"A {value.GetType().Name} can't go on an axis; select a number, a string, a date or a TimeSpan."),
+    };
+
+    private static GenericChart WithNameAndUnits<TX, TY>(this GenericChart chart, string? name)
+    {
+        if (name is not null) chart = chart.WithTraceInfo(name);
+        return chart.WithUnit<TX>("xaxis").WithUnit<TY>("yaxis");
+    }
 
     /// <summary>The unit goes on the ticks, where no title can replace it.</summary>
     private static GenericChart WithUnit<T>(this GenericChart chart, string axisName)

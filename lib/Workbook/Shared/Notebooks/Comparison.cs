@@ -37,7 +37,7 @@ public sealed record ComparedNumber(string Quantity, string Published, string Ou
     PreferredMimeTypes = [MimeTypes.Html, MimeTypes.Plain, ComparisonFormatters.Json])]
 public sealed record Comparison(string Source, string Figure, string About = "") : IDisplay
 {
-    private IReadOnlyList<(string Header, IReadOnlyList<string> Cells)> _columns = [];
+    private IReadOnlyList<(string Header, IReadOnlyList<string> Cells)> _extraColumns = [];
 
     /// <summary>All numbers, in the order in which they were given.</summary>
     public IReadOnlyList<ComparedNumber> Rows { get; init; } = [];
@@ -75,9 +75,20 @@ public sealed record Comparison(string Source, string Figure, string About = "")
         Draw.Figure.Wanted(quantity, "the name of the quantity");
         if (!double.IsFinite(published) || !double.IsFinite(ours))
             throw new ArgumentException($"“{quantity}” compares {published} with {ours}; give finite numbers.");
+
         if (Decimals is { } digits) ours = Math.Round(ours, digits);
-        var before = bound switch { Bound.MoreThan => "more than ", Bound.LessThan => "less than ", _ => "" };
-        return With(new(quantity, before + Number(published, unit), Number(ours, unit), GapOf(published, ours, bound)));
+        var prefix = bound switch
+        {
+            Bound.MoreThan => "more than ",
+            Bound.LessThan => "less than ",
+            _ => "",
+        };
+        var row = new ComparedNumber(
+            quantity,
+            Published: prefix + FormatNumber(published, unit),
+            Ours: FormatNumber(ours, unit),
+            Gap: DescribeGap(published, ours, bound));
+        return WithRow(row);
     }
 
     /// <summary>Explains why our numbers differ.</summary>
@@ -97,22 +108,28 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     /// <exception cref="ArgumentException">There are more or fewer numbers than rows.</exception>
     public Comparison Beside(string header, string unit, IEnumerable<double> values)
     {
-        IReadOnlyList<string> cells = [.. values.Select(value => Number(value, unit))];
+        IReadOnlyList<string> cells = [.. values.Select(value => FormatNumber(value, unit))];
         return cells.Count == Rows.Count
-            ? this with { _columns = [.. _columns, (header, cells)] }
+            ? this with { _extraColumns = [.. _extraColumns, (header, cells)] }
             : throw new ArgumentException(
                 $"“{header}” has {cells.Count} numbers for {Rows.Count} rows; give one for each row, after the rows.");
     }
 
     /// <summary>The numbers as a table.</summary>
-    public Table ToTable() => Table.Of<int>(
-        string.Join(": ", new[] { $"{Source}, {Figure}", About }.Where(part => part.Length > 0)),
-        Enumerable.Range(0, Rows.Count),
+    public Table ToTable()
+    {
+        List<(string Header, Func<int, object?> CellAt)> columns =
         [
-            ("", row => Rows[row].Quantity), ("published", row => Rows[row].Published),
-            ("ours", row => Rows[row].Ours), ("gap", row => Rows[row].Gap),
-            .. _columns.Select(column => (column.Header, (Func<int, object?>)(row => column.Cells[row]))),
-        ]);
+            ("", row => Rows[row].Quantity),
+            ("published", row => Rows[row].Published),
+            ("ours", row => Rows[row].Ours),
+            ("gap", row => Rows[row].Gap),
+        ];
+        foreach (var (header, cells) in _extraColumns) columns.Add((header, row => cells[row]));
+
+        var title = About.Length == 0 ? $"{Source}, {Figure}" : $"{Source}, {Figure}: {About}";
+        return Table.Of<int>(title, Enumerable.Range(0, Rows.Count), [.. columns]);
+    }
 
     /// <summary>
     /// The facts as JSON: source, figure, about, reason, what was fitted, the title of the figure
@@ -126,55 +143,57 @@ public sealed record Comparison(string Source, string Figure, string About = "")
         ["reason"] = Reason,
         ["fitted"] = Fitted,
         ["drawn"] = Drawn,
-        ["rows"] = new JsonArray([.. Rows.Select(row => new JsonObject
-        {
-            ["quantity"] = row.Quantity,
-            ["published"] = row.Published,
-            ["ours"] = row.Ours,
-            ["gap"] = row.Gap,
-        })]),
+        ["rows"] = new JsonArray([.. Rows.Select(ToJsonObject)]),
     }.ToJsonString();
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
-        var said = Fitted.Length == 0 ? "" : $"<p class=\"wb-reason\">Fitted: {WebUtility.HtmlEncode(Fitted)}</p>";
-        return new(ToTable().ToHtml() + said, ToString()) { Facts = (ComparisonFormatters.Json, ToJson()) };
+        var note = Fitted.Length == 0 ? "" : $"<p class=\"wb-reason\">Fitted: {WebUtility.HtmlEncode(Fitted)}</p>";
+        return new(ToTable().ToHtml() + note, ToString()) { Facts = (ComparisonFormatters.Json, ToJson()) };
     }
 
     /// <summary>The table as text, and the fitted constants below it.</summary>
     public override string ToString() => ToTable().ToText() + (Fitted.Length == 0 ? "" : $"\nFitted: {Fitted}");
 
-    private Comparison With(ComparedNumber row) => _columns.Count == 0
+    private static JsonObject ToJsonObject(ComparedNumber row) => new()
+    {
+        ["quantity"] = row.Quantity,
+        ["published"] = row.Published,
+        ["ours"] = row.Ours,
+        ["gap"] = row.Gap,
+    };
+
+    private Comparison WithRow(ComparedNumber row) => _extraColumns.Count == 0
         ? this with { Rows = [.. Rows, row] }
         : throw new InvalidOperationException(
             "This comparison has columns beside its rows already; give all rows first.");
 
-    private string Number(double value, string unit)
+    private string FormatNumber(double value, string unit)
     {
-        var digits = Decimals is { } fixedTo
-            ? value.ToString($"N{fixedTo}", CultureInfo.InvariantCulture)
+        var digits = Decimals is { } decimals
+            ? value.ToString($"N{decimals}", CultureInfo.InvariantCulture)
             : Words.Number(value);
         return unit.Length == 0 ? digits : $"{digits} {unit}";
     }
 
-    private static string GapOf(double published, double ours, Bound bound)
+    private static string DescribeGap(double published, double ours, Bound bound)
     {
-        if ((bound == Bound.MoreThan && ours > published)
-            || (bound == Bound.LessThan && ours < published)
-            || ours == published)
-        {
-            return "none";
-        }
+        if (ours == published) return "none";
+        if (bound == Bound.MoreThan && ours > published) return "none";
+        if (bound == Bound.LessThan && ours < published) return "none";
 
+        // A ratio means nothing for zero, or for numbers with different signs.
         if (published == 0 || ours / published < 0) return ours > published ? "more" : "less";
         var ratio = ours / published;
         if (ratio >= 2) return $"× {Words.Number(Math.Round(ratio, 1))}";
+
+        // A percentage that rounds to 0.0 is no gap. One that rounds to 10 or more has no decimal.
         var percent = Math.Abs(ratio - 1) * 100;
         if (percent < 0.05) return "none";
-        return (ratio > 1 ? "+" : "−")
-            + percent.ToString(percent < 9.95 ? "0.0" : "0", CultureInfo.InvariantCulture)
-            + " %";
+        var sign = ratio > 1 ? "+" : "−";
+        var format = percent < 9.95 ? "0.0" : "0";
+        return $"{sign}{percent.ToString(format, CultureInfo.InvariantCulture)} %";
     }
 }
 

@@ -9,9 +9,10 @@ internal static class ExerciseMarkup
     /// <param name="output">The verdict as the reader sees it.</param>
     /// <param name="name">Tells the checks of a lab apart: one test is not the whole part.</param>
     /// <param name="passed">Whether the check has passed.</param>
-    public static MimeBundle AsCheck(this MimeBundle output, string name, bool passed) => output with
+    public static MimeBundle AsCheck(this MimeBundle output, string name, bool passed)
     {
-        Html = $"<div data-check=\"{WebUtility.HtmlEncode(name)}\" data-passed=\"{(passed ? "true" : "false")}\">"
-            + $"{output.Html}</div>",
-    };
+        var passedText = passed ? "true" : "false";
+        var attributes = $"data-check=\"{WebUtility.HtmlEncode(name)}\" data-passed=\"{passedText}\"";
+        return output with { Html = $"<div {attributes}>{output.Html}</div>" };
+    }
 }

@@ -9,10 +9,10 @@ namespace Workbook.Notebooks;
 public sealed record ExerciseResult(bool IsRight, string Reason) : IDisplay
 {
     /// <summary>A right answer.</summary>
-    public static ExerciseResult Right(string reason) => new(true, reason);
+    public static ExerciseResult Right(string reason) => new(IsRight: true, reason);
 
     /// <summary>An answer that is not right yet.</summary>
-    public static ExerciseResult NotYet(string reason) => new(false, reason);
+    public static ExerciseResult NotYet(string reason) => new(IsRight: false, reason);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString()).AsCheck("answer", IsRight);

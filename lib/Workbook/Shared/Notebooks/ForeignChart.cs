@@ -10,8 +10,8 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class ForeignChart
 {
-    public const string PlotlyNet = "Plotly.NET.GenericChart";
-    public const string XPlot = "XPlot.Plotly.PlotlyChart";
+    public const string PlotlyNetTypeName = "Plotly.NET.GenericChart";
+    public const string XPlotTypeName = "XPlot.Plotly.PlotlyChart";
 
     /// <summary>Plotly.NET gives every chart this width and height, in pixels.</summary>
     private const int PlotlyNetSize = 600;
@@ -19,19 +19,19 @@ internal static class ForeignChart
     /// <summary>XPlot gives every chart this height, in pixels.</summary>
     private const int XPlotHeight = 500;
 
-    /// <summary>A chart's forms; null for any other value.</summary>
+    /// <summary>A chart as HTML, text and JSON; null for any other value.</summary>
     public static MimeBundle? Of(object? value)
     {
         for (var type = value?.GetType(); type is not null; type = type.BaseType)
         {
-            if (type.FullName is PlotlyNet) return Forms(FromPlotlyNet(type, value!));
-            if (type.FullName is XPlot) return Forms(FromXPlot(type, value!));
+            if (type.FullName is PlotlyNetTypeName) return ToMimeBundle(FromPlotlyNet(type, value!));
+            if (type.FullName is XPlotTypeName) return ToMimeBundle(FromXPlot(type, value!));
         }
 
         return null;
     }
 
-    private static MimeBundle Forms(JsonObject chart)
+    private static MimeBundle ToMimeBundle(JsonObject chart)
     {
         var json = FigureJson.Of(chart);
         var alt = ForeignChartAlt.Of(chart);
@@ -43,10 +43,8 @@ internal static class ForeignChart
     {
         var chart = JsonNode.Parse(Serialize(type, value))!.AsObject();
         if (chart["layout"] is not JsonObject layout) return chart;
-        foreach (var size in (string[])["width", "height"])
-        {
-            if ((double?)layout[size] == PlotlyNetSize) layout.Remove(size);
-        }
+        if ((double?)layout["width"] == PlotlyNetSize) layout.Remove("width");
+        if ((double?)layout["height"] == PlotlyNetSize) layout.Remove("height");
 
         // Without this setting of the template, a few words such as "404" make an axis numeric.
         layout["autotypenumbers"] ??= "strict";
@@ -57,13 +55,15 @@ internal static class ForeignChart
     /// <summary>Leaves out the default template, which takes a browser ten seconds.</summary>
     private static string Serialize(Type type, object chart)
     {
-        var members = GetMembers(type.GetMethod("getLayout")!.Invoke(null, [chart]));
+        var layout = type.GetMethod("getLayout")!.Invoke(obj: null, [chart]);
+        var members = GetMembers(layout);
         var template = members.GetValueOrDefault("template");
-        var usual = type.Assembly.GetType("Plotly.NET.ChartTemplates")!.GetProperty("plotly")!.GetValue(null);
-        if (Equals(GetBackground(template), GetBackground(usual))) members.Remove("template");
+        var templates = type.Assembly.GetType("Plotly.NET.ChartTemplates")!;
+        var defaultTemplate = templates.GetProperty("plotly")!.GetValue(obj: null);
+        if (Equals(GetBackground(template), GetBackground(defaultTemplate))) members.Remove("template");
         try
         {
-            return (string)type.GetMethod("toJson")!.Invoke(null, [chart])!;
+            return (string)type.GetMethod("toJson")!.Invoke(obj: null, [chart])!;
         }
         finally
         {
@@ -72,8 +72,11 @@ internal static class ForeignChart
     }
 
     /// <summary>Each chart has its own copy of a template, so this color identifies it.</summary>
-    private static object? GetBackground(object? template) =>
-        GetMembers(GetMembers(template).GetValueOrDefault("layout")).GetValueOrDefault("plot_bgcolor");
+    private static object? GetBackground(object? template)
+    {
+        var layout = GetMembers(template).GetValueOrDefault("layout");
+        return GetMembers(layout).GetValueOrDefault("plot_bgcolor");
+    }
 
     /// <summary>The dictionary behind one of Plotly.NET's dynamic objects.</summary>
     private static Dictionary<string, object> GetMembers(object? owner) =>
@@ -82,9 +85,12 @@ internal static class ForeignChart
     /// <summary>XPlot hands out its JSON only inside a script.</summary>
     private static JsonObject FromXPlot(Type type, object value)
     {
-        var script = (string)type.GetMethod("GetInlineJS")!.Invoke(value, null)!;
-        var (data, layout) = (Variable(script, "data"), Variable(script, "layout") as JsonObject ?? []);
-        if (type.GetProperty("Height")!.GetValue(value) is int height and not XPlotHeight) layout["height"] = height;
+        var script = (string)type.GetMethod("GetInlineJS")!.Invoke(value, parameters: null)!;
+        var data = ReadVariable(script, "data");
+        var layout = ReadVariable(script, "layout") as JsonObject ?? [];
+
+        var height = type.GetProperty("Height")!.GetValue(value);
+        if (height is int pixels && pixels != XPlotHeight) layout["height"] = pixels;
         if (data is JsonArray traces) LegacyPolarChart.UpgradeChart(traces, layout);
         var chart = new JsonObject { ["data"] = data, ["layout"] = layout };
         WrapTitles(layout);
@@ -92,19 +98,19 @@ internal static class ForeignChart
     }
 
     /// <summary>A JSON string has no line break, so no label can pass for a variable.</summary>
-    private static JsonNode? Variable(string script, string name)
+    private static JsonNode? ReadVariable(string script, string name)
     {
-        var start = $"var {name} = ";
+        var prefix = $"var {name} = ";
         var line = script.Split('\n').Select(text => text.TrimStart())
-            .First(text => text.StartsWith(start, StringComparison.Ordinal));
-        var json = new Utf8JsonReader(Encoding.UTF8.GetBytes(line[start.Length..]));
+            .First(text => text.StartsWith(prefix, StringComparison.Ordinal));
+        var json = new Utf8JsonReader(Encoding.UTF8.GetBytes(line[prefix.Length..]));
         return JsonNode.Parse(ref json);
     }
 
     /// <summary>Both packages allow a bare string as a title, which plotly.js ignores.</summary>
     private static void WrapTitles(JsonObject members)
     {
-        foreach (var inner in members.Select(member => member.Value).OfType<JsonObject>()) WrapTitles(inner);
+        foreach (var child in members.Select(member => member.Value).OfType<JsonObject>()) WrapTitles(child);
         if (members["title"] is JsonValue title) members["title"] = new JsonObject { ["text"] = title.ToString() };
     }
 }

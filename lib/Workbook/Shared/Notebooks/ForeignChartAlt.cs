@@ -11,28 +11,36 @@ internal static class ForeignChartAlt
 {
     private const int MaxSeries = 8;
     private const int MaxLabels = 12;
+    private const string StyleTagPattern = "</?(b|i|span)( [^>]*)?>";
 
     public static string Of(JsonObject chart)
     {
         var traces = (chart["data"] as JsonArray ?? []).OfType<JsonObject>().ToList();
-        var kinds = string.Join(" and ", traces.Select(Kind).Distinct());
-        var series = traces.Take(MaxSeries).Select(Series).OfType<string>()
-            .Concat(traces.Count > MaxSeries ? [$"and {traces.Count - MaxSeries} more"] : []).ToList();
-        string?[] parts =
-        [
-            Title(chart["layout"]),
-            traces.Count switch { 0 => "No data", 1 => kinds, var count => $"{kinds} with {count} series" },
-            Title(chart["layout"]?["xaxis"]) is { } x ? $"Horizontal axis: {x}" : null,
-            Title(chart["layout"]?["yaxis"]) is { } y ? $"Vertical axis: {y}" : null,
-            series.Count == 0 ? null : $"Data: {string.Join("; ", series)}",
-        ];
-        var sentences = parts.Where(part => part is { Length: > 0 }).Select(part => FigureAlt.Sentence(part!));
-        return Regex.Replace(string.Join(' ', sentences).Replace("<br>", " "), "</?(b|i|span)( [^>]*)?>", "");
+        var layout = chart["layout"];
+        List<string> parts = [TitleOf(layout) ?? "", DescribeKinds(traces)];
+        if (TitleOf(layout?["xaxis"]) is { } xTitle) parts.Add($"Horizontal axis: {xTitle}");
+        if (TitleOf(layout?["yaxis"]) is { } yTitle) parts.Add($"Vertical axis: {yTitle}");
+
+        var series = traces.Take(MaxSeries).Select(DescribeSeries).OfType<string>().ToList();
+        if (traces.Count > MaxSeries) series.Add($"and {traces.Count - MaxSeries} more");
+        if (series.Count > 0) parts.Add($"Data: {string.Join("; ", series)}");
+
+        var sentences = parts.Where(part => part.Length > 0).Select(FigureAlt.Sentence);
+        var text = string.Join(' ', sentences).Replace("<br>", " ");
+        return Regex.Replace(text, StyleTagPattern, "");
     }
 
-    private static string? Title(JsonNode? owner) => (owner?["title"] as JsonObject)?["text"]?.ToString();
+    private static string DescribeKinds(List<JsonObject> traces)
+    {
+        if (traces.Count == 0) return "No data";
 
-    private static string Kind(JsonObject trace) => trace["type"]?.ToString() switch
+        var kinds = string.Join(" and ", traces.Select(KindOf).Distinct());
+        return traces.Count == 1 ? kinds : $"{kinds} with {traces.Count} series";
+    }
+
+    private static string? TitleOf(JsonNode? owner) => (owner?["title"] as JsonObject)?["text"]?.ToString();
+
+    private static string KindOf(JsonObject trace) => trace["type"]?.ToString() switch
     {
         null or "scatter" or "scattergl" => IsLine(trace) ? "Line chart" : "Scatter plot",
         "bar" => "Bar chart",
@@ -48,54 +56,68 @@ internal static class ForeignChartAlt
         trace["mode"]?.ToString().Contains("lines", StringComparison.Ordinal) ?? true;
 
     /// <summary>One trace's name and numbers; null when it has neither.</summary>
-    private static string? Series(JsonObject trace)
+    private static string? DescribeSeries(JsonObject trace)
     {
-        var (along, across) = trace["orientation"]?.ToString() == "h" ? ("y", "x") : ("x", "y");
+        var isHorizontal = trace["orientation"]?.ToString() == "h";
+        var labelAxis = isHorizontal ? "y" : "x";
+        var valueAxis = isHorizontal ? "x" : "y";
         var numbers = trace["type"]?.ToString() switch
         {
-            null or "scatter" or "scattergl" => Points(trace),
-            "bar" => Bars(trace[along], trace[across]),
-            "pie" => Bars(trace["labels"], trace["values"]),
-            "histogram" or "box" or "violin" => Spread(trace[across]) ?? Spread(trace[along]),
-            "heatmap" => Spread(trace["z"]),
+            null or "scatter" or "scattergl" => DescribePoints(trace),
+            "bar" => DescribeBars(trace[labelAxis], trace[valueAxis]),
+            "pie" => DescribeBars(trace["labels"], trace["values"]),
+            "histogram" or "box" or "violin" => DescribeSpread(trace[valueAxis]) ?? DescribeSpread(trace[labelAxis]),
+            "heatmap" => DescribeSpread(trace["z"]),
             _ => null,
         };
-        return trace["name"] is { } name && numbers is not null
-            ? $"{name}: {numbers}"
-            : trace["name"]?.ToString() ?? numbers;
+
+        var name = trace["name"]?.ToString();
+        if (name is null) return numbers;
+        return numbers is null ? name : $"{name}: {numbers}";
     }
 
-    private static string? Points(JsonObject trace)
+    private static string? DescribePoints(JsonObject trace)
     {
         // The places of a graph's nodes mean nothing, so only their labels count.
         if (trace["hoverinfo"]?.ToString() == "text" && trace["text"] is JsonArray { Count: <= MaxLabels } labels)
             return string.Join(", ", labels);
-        var (x, y) = (Numbers(trace["x"]), Numbers(trace["y"]));
+
+        var x = ReadNumbers(trace["x"]);
+        var y = ReadNumbers(trace["y"]);
         if (x.Any(double.IsFinite) && y.Any(double.IsFinite))
             return IsLine(trace) ? FigureAlt.Course(x, y) : FigureAlt.Cloud(x, y);
-        return y.Any(double.IsFinite) ? Bars(trace["x"], trace["y"], "point") : Bars(trace["y"], trace["x"], "point");
+
+        // One axis has labels instead of numbers.
+        if (y.Any(double.IsFinite)) return DescribeBars(labels: trace["x"], values: trace["y"], "point");
+        return DescribeBars(labels: trace["y"], values: trace["x"], "point");
     }
 
     /// <summary>Plotly numbers the values from 0 if they have no labels.</summary>
-    private static string? Bars(JsonNode? labels, JsonNode? values, string noun = "bar")
+    private static string? DescribeBars(JsonNode? labels, JsonNode? values, string noun = "bar")
     {
-        var numbers = Numbers(values);
-        var names = labels is JsonArray given
-            ? given.Select(label => label?.ToString() ?? "")
-            : numbers.Select((_, place) => $"at {place}:");
+        var numbers = ReadNumbers(values);
+        var names = labels is JsonArray labelArray
+            ? labelArray.Select(label => label?.ToString() ?? "")
+            : numbers.Select((_, index) => $"at {index}:");
         return FigureAlt.Bars([.. names], numbers, noun);
     }
 
-    private static string? Spread(JsonNode? values) => FigureAlt.Spread(Numbers(values).FindAll(double.IsFinite));
+    private static string? DescribeSpread(JsonNode? values) =>
+        FigureAlt.Spread(ReadNumbers(values).FindAll(double.IsFinite));
 
     /// <summary>The elements of an array, or of its rows. A text or a gap becomes NaN.</summary>
-    private static List<double> Numbers(JsonNode? values) =>
-    [
-        .. (values as JsonArray ?? []).SelectMany(element => element switch
+    private static List<double> ReadNumbers(JsonNode? values)
+    {
+        if (values is not JsonArray elements) return [];
+
+        var numbers = new List<double>();
+        foreach (var element in elements)
         {
-            JsonArray row => Numbers(row),
-            JsonValue value when value.TryGetValue(out double number) => [number],
-            _ => [double.NaN],
-        }),
-    ];
+            if (element is JsonArray row) numbers.AddRange(ReadNumbers(row));
+            else if (element is JsonValue value && value.TryGetValue(out double number)) numbers.Add(number);
+            else numbers.Add(double.NaN);
+        }
+
+        return numbers;
+    }
 }

@@ -8,20 +8,33 @@ namespace Workbook.Notebooks;
 internal static class GraphChart
 {
     private const int MaxNodes = 10;
+    private const int MaxNodesWithoutHub = 5;
 
-    // Both diameters are in pixels.
+    /// <summary>As the last two digits of a color, this makes it one third opaque.</summary>
+    private const string FillAlpha = "55";
+
+    // These lengths are in pixels.
     private const double LargestDiameter = 92;
     private const double DiameterWithRoomForText = 56;
+    private const double ArrowGap = 4;
 
     public static GenericChart Draw(
         IEnumerable<(string From, string To)> links,
         List<(string Name, double Value)> sizes,
         Func<string, string> colorOf)
     {
-        var values = sizes.OrderByDescending(node => node.Value).Take(MaxNodes).ToDictionary();
-        var arrows = links.Where(link => values.ContainsKey(link.From) && values.ContainsKey(link.To))
+        var valueByNode = sizes.OrderByDescending(node => node.Value).Take(MaxNodes).ToDictionary();
+        var arrows = links.Where(link => valueByNode.ContainsKey(link.From) && valueByNode.ContainsKey(link.To))
             .Distinct().ToList();
-        var nodes = PlaceNodes(values, arrows).ToDictionary(node => node.Name);
+        var nodes = PlaceNodes(valueByNode, arrows).ToDictionary(node => node.Name);
+
+        var marker = new
+        {
+            size = nodes.Values.Select(node => node.Diameter).ToArray(),
+            opacity = 1,
+            color = nodes.Keys.Select(name => colorOf(name) + FillAlpha).ToArray(),
+            line = new { width = 3, color = nodes.Keys.Select(colorOf).ToArray() },
+        };
         var chart = Chart.Point(nodes.Values.Select(node => node.X), nodes.Values.Select(node => node.Y));
         chart.WithTraceStyle(new
         {
@@ -30,24 +43,20 @@ internal static class GraphChart
             textposition = nodes.Values.Select(PlaceLabel).ToArray(),
             hoverinfo = "text",
             cliponaxis = false,
-            marker = new
-            {
-                size = nodes.Values.Select(node => node.Diameter).ToArray(),
-                opacity = 1,
-                color = nodes.Keys.Select(name => $"{colorOf(name)}55").ToArray(),
-                line = new { width = 3, color = nodes.Keys.Select(colorOf).ToArray() },
-            },
+            marker,
         });
         foreach (var (from, to) in arrows.Where(link => link.From != link.To))
             chart = chart.WithAnnotation(CreateArrow(nodes[from], nodes[to], colorOf(from)));
 
-        var caption = sizes.Count > MaxNodes ? $"The largest {MaxNodes} of {sizes.Count:N0}<br>" : "";
-        return chart.WithLayoutStyle(new
+        chart = chart.WithLayoutStyle(new
         {
             xaxis = new { visible = false, range = new[] { -1.45, 1.45 } },
             yaxis = new { visible = false, range = new[] { -1.35, 1.35 } },
             margin = new { l = 20, r = 20, t = 48, b = 40 },
-        }).WithAnnotation(new
+        });
+
+        var caption = sizes.Count > MaxNodes ? $"The largest {MaxNodes} of {sizes.Count:N0}<br>" : "";
+        return chart.WithAnnotation(new
         {
             text = $"{caption}Arrows are links; areas show the numbers.",
             x = 0,
@@ -57,29 +66,35 @@ internal static class GraphChart
             showarrow = false,
         });
 
-        string FormatLabel(string name) =>
-            $"<b>{WebUtility.HtmlEncode(name)}</b>{(arrows.Contains((name, name)) ? " ↺" : "")}<br>{values[name]:0.00}";
+        string FormatLabel(string name)
+        {
+            var selfLoop = arrows.Contains((name, name)) ? " ↺" : "";
+            return $"<b>{WebUtility.HtmlEncode(name)}</b>{selfLoop}<br>{valueByNode[name]:0.00}";
+        }
     }
 
     /// <summary>A hub, which has links with most other nodes, gets the center.</summary>
-    private static IEnumerable<Node> PlaceNodes(Dictionary<string, double> values, List<(string From, string To)> links)
+    private static IEnumerable<Node> PlaceNodes(
+        Dictionary<string, double> valueByNode, List<(string From, string To)> links)
     {
-        var ring = links.Select(link => link.From).Union(values.Keys).ToList();
-        if (ring.Count > 5 && ring.MaxBy(CountLinks) is { } hub && 2 * CountLinks(hub) > ring.Count)
+        var ring = links.Select(link => link.From).Union(valueByNode.Keys).ToList();
+        var hub = ring.Count > MaxNodesWithoutHub ? ring.MaxBy(CountLinks) : null;
+        if (hub is not null && 2 * CountLinks(hub) > ring.Count)
         {
             ring.Remove(hub);
             yield return CreateNode(hub, 0, 0);
         }
 
         // With an odd number of places, no arrow crosses the very center.
-        var step = 2 * Math.PI / (ring.Count | 1);
+        var placeCount = ring.Count % 2 == 1 ? ring.Count : ring.Count + 1;
+        var angleStep = 2 * Math.PI / placeCount;
         foreach (var (place, name) in ring.Index())
-            yield return CreateNode(name, Math.Sin(place * step), Math.Cos(place * step));
+            yield return CreateNode(name, Math.Sin(place * angleStep), Math.Cos(place * angleStep));
 
         int CountLinks(string name) => links.Count(link => link.From == name || link.To == name);
 
         Node CreateNode(string name, double x, double y) =>
-            new(name, x, y, LargestDiameter * Math.Sqrt(values[name] / values.Values.Max()));
+            new(name, x, y, LargestDiameter * Math.Sqrt(valueByNode[name] / valueByNode.Values.Max()));
     }
 
     private static string PlaceLabel(Node node)
@@ -100,8 +115,8 @@ internal static class GraphChart
         ay = from.Y,
         x = to.X,
         y = to.Y,
-        startstandoff = from.Diameter / 2 + 4,
-        standoff = to.Diameter / 2 + 4,
+        startstandoff = from.Diameter / 2 + ArrowGap,
+        standoff = to.Diameter / 2 + ArrowGap,
         arrowhead = 2,
         arrowwidth = 2,
         arrowcolor = color,

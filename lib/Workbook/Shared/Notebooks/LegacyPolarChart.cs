@@ -15,12 +15,13 @@ internal static class LegacyPolarChart
         traces.ForEach(UpgradeTrace);
 
         // The old angles began at three o'clock, and went clockwise.
-        var angles = layout["angularaxis"]?.DeepClone() ?? new JsonObject();
-        angles["direction"] = (string?)layout["direction"] ?? "clockwise";
-        angles["rotation"] = -(double?)layout["orientation"] ?? 0;
+        var angularAxis = layout["angularaxis"]?.DeepClone() ?? new JsonObject();
+        angularAxis["direction"] = (string?)layout["direction"] ?? "clockwise";
+        var orientation = (double?)layout["orientation"];
+        angularAxis["rotation"] = orientation is null ? 0 : -orientation.Value;
         layout["polar"] = new JsonObject
         {
-            ["angularaxis"] = angles,
+            ["angularaxis"] = angularAxis,
             ["radialaxis"] = layout["radialaxis"]?.DeepClone() ?? new JsonObject(),
             ["barmode"] = (string?)layout["barmode"] == "stack" ? "stack" : "overlay",
         };
@@ -28,7 +29,8 @@ internal static class LegacyPolarChart
 
     private static void UpgradeTrace(JsonObject trace)
     {
-        trace["type"] = (string?)trace["type"] is "area" or "bar" ? "barpolar" : "scatterpolar";
+        var hasBars = (string?)trace["type"] is "area" or "bar";
+        trace["type"] = hasBars ? "barpolar" : "scatterpolar";
         trace.Remove("t", out var angles);
         trace["theta"] = angles;
         if (trace["marker"] is not JsonObject marker) return;

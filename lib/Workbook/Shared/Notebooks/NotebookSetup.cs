@@ -12,10 +12,10 @@ namespace Workbook.Notebooks;
 /// </summary>
 public static class NotebookSetup
 {
-    private const string Interactive = "Microsoft.DotNet.Interactive";
-    private const string Formatting = $"{Interactive}.Formatting";
+    private const string InteractiveAssembly = "Microsoft.DotNet.Interactive";
+    private const string FormattingAssembly = $"{InteractiveAssembly}.Formatting";
 
-    private static readonly string[] Forms = EditorKernel.IsPresent
+    private static readonly string[] ChartMimeTypes = EditorKernel.IsPresent
         ? [MimeTypes.Html, MimeTypes.Plain]
         : [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain];
 
@@ -23,7 +23,7 @@ public static class NotebookSetup
     /// A cell sees only those assemblies beside the library that the library refers to. This list
     /// makes it refer to both packages.
     /// </summary>
-    internal static Type[] Entrances => [typeof(Plotly.NET.CSharp.Chart), typeof(XPlot.Plotly.Chart)];
+    internal static Type[] ReferencedChartTypes => [typeof(Plotly.NET.CSharp.Chart), typeof(XPlot.Plotly.Chart)];
 
     /// <summary>
     /// Makes charts work in Polyglot Notebooks. Call it in the cell that loads the library, and
@@ -35,9 +35,15 @@ public static class NotebookSetup
     }
 
     /// <summary>Shows a value under the running cell; false outside a notebook.</summary>
-    internal static bool TryDisplay(object value) =>
-        Type.GetType($"System.DisplayExtensions, {Formatting}")?.GetMethod("Display")!
-            .Invoke(null, [value, Array.Empty<string>()]) is not null;
+    internal static bool TryDisplay(object value)
+    {
+        var extensions = Type.GetType($"System.DisplayExtensions, {FormattingAssembly}");
+        if (extensions is null) return false;
+
+        var mimeTypes = Array.Empty<string>();
+        var displayedValue = extensions.GetMethod("Display")!.Invoke(obj: null, [value, mimeTypes]);
+        return displayedValue is not null;
+    }
 
     /// <summary>
     /// Tells the notebook how to show charts, as soon as a cell loads one of the packages. .NET
@@ -47,7 +53,7 @@ public static class NotebookSetup
     [SuppressMessage("Usage", "CA2255", Justification = "No attribute of ours can be put on a package's type.")]
     internal static void Register()
     {
-        AppDomain.CurrentDomain.AssemblyLoad += Notice;
+        AppDomain.CurrentDomain.AssemblyLoad += OnAssemblyLoad;
         foreach (var assembly in AppDomain.CurrentDomain.GetAssemblies()) RegisterChartOf(assembly);
     }
 
@@ -58,6 +64,7 @@ public static class NotebookSetup
     private static void UseOwnFSharp()
     {
         if (AssemblyLoadContext.All.Any(context => context.Name == nameof(NotebookSetup))) return;
+
         var folder = Path.GetDirectoryName(typeof(NotebookSetup).Assembly.Location)!;
         string[] names =
         [
@@ -65,15 +72,19 @@ public static class NotebookSetup
             "XPlot.Plotly",
         ];
         var files = names.Select(name => Path.Combine(folder, $"{name}.dll")).ToList();
-        var loaded = files.ConvertAll(new AssemblyLoadContext(nameof(NotebookSetup)).LoadFromAssemblyPath);
+        var ownContext = new AssemblyLoadContext(nameof(NotebookSetup));
+        var assemblies = files.ConvertAll(ownContext.LoadFromAssemblyPath);
         AssemblyLoadContext.Default.Resolving +=
-            (_, wanted) => loaded.Find(assembly => assembly.GetName().Name == wanted.Name);
+            (_, wantedName) => assemblies.Find(assembly => assembly.GetName().Name == wantedName.Name);
 
-        var kernel = Type.GetType($"{Interactive}.Kernel, {Interactive}")!.GetProperty("Current")!.GetValue(null)!;
-        kernel.GetType().GetMethod("AddAssemblyReferences")?.Invoke(kernel, [files.Take(1)]);
+        var kernelType = Type.GetType($"{InteractiveAssembly}.Kernel, {InteractiveAssembly}")!;
+        var kernel = kernelType.GetProperty("Current")!.GetValue(obj: null)!;
+        var fsharpCoreOnly = files.Take(1);
+        kernel.GetType().GetMethod("AddAssemblyReferences")?.Invoke(kernel, [fsharpCoreOnly]);
     }
 
-    private static void Notice(object? sender, AssemblyLoadEventArgs loaded) => RegisterChartOf(loaded.LoadedAssembly);
+    private static void OnAssemblyLoad(object? sender, AssemblyLoadEventArgs arguments) =>
+        RegisterChartOf(arguments.LoadedAssembly);
 
     /// <summary>
     /// Each kernel has its own version of the formatter, and a program has none. This method also
@@ -83,26 +94,24 @@ public static class NotebookSetup
     {
         var name = assembly.GetName().Name switch
         {
-            "Plotly.NET" => ForeignChart.PlotlyNet,
-            "XPlot.Plotly" => ForeignChart.XPlot,
+            "Plotly.NET" => ForeignChart.PlotlyNetTypeName,
+            "XPlot.Plotly" => ForeignChart.XPlotTypeName,
             _ => null,
         };
-        if (name is null
-            || Type.GetType($"{Formatting}.Formatter, {Formatting}") is not { } formatter
-            || assembly.GetType(name) is not { } chart)
-        {
-            return;
-        }
+        if (name is null) return;
+        if (Type.GetType($"{FormattingAssembly}.Formatter, {FormattingAssembly}") is not { } formatter) return;
+        if (assembly.GetType(name) is not { } chartType) return;
 
         var register = formatter.GetMethod(
             "Register", [typeof(Type), typeof(Action<object, TextWriter>), typeof(string)])!;
-        foreach (var form in Forms)
+        foreach (var mimeType in ChartMimeTypes)
         {
             Action<object, TextWriter> write = (value, writer) =>
-                writer.Write(DisplayFormatter.Text(ForeignChart.Of(value)!, form));
-            register.Invoke(null, [chart, write, form]);
+                writer.Write(DisplayFormatter.Text(ForeignChart.Of(value)!, mimeType));
+            register.Invoke(obj: null, [chartType, write, mimeType]);
         }
 
-        formatter.GetMethod("SetPreferredMimeTypesFor", [typeof(Type), typeof(string[])])!.Invoke(null, [chart, Forms]);
+        var setPreferred = formatter.GetMethod("SetPreferredMimeTypesFor", [typeof(Type), typeof(string[])])!;
+        setPreferred.Invoke(obj: null, [chartType, ChartMimeTypes]);
     }
 }

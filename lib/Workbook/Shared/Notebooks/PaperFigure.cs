@@ -34,7 +34,7 @@ public sealed record PaperNumber(string Panel, string Category, string Series, d
     PreferredMimeTypes = [MimeTypes.Html, MimeTypes.Plain, ComparisonFormatters.Json])]
 public sealed record PaperFigure(string Source, string Name, string About) : IDisplay
 {
-    private Comparison _said = new(Source, Name, About);
+    private Comparison _quotedNumbers = new(Source, Name, About);
     private IReadOnlyList<(PaperNumber Point, string Text)> _notes = [];
 
     /// <summary>All numbers, in the order in which they are drawn.</summary>
@@ -63,11 +63,18 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
 
     /// <summary>A number.</summary>
     /// <exception cref="ArgumentException">There is none, or more than one.</exception>
-    public PaperNumber this[string panel, string category, string series] =>
-        Numbers.Where(number => (number.Panel, number.Category, number.Series) == (panel, category, series))
-            .ToList() is [var only] ? only
-            : throw new ArgumentException(
+    public PaperNumber this[string panel, string category, string series]
+    {
+        get
+        {
+            var matches = Numbers
+                .Where(number => number.Panel == panel && number.Category == category && number.Series == series)
+                .ToList();
+            if (matches.Count == 1) return matches[0];
+            throw new ArgumentException(
                 $"{Title} has no number '{panel}', '{category}', '{series}': {nameof(Numbers)} lists the valid names.");
+        }
+    }
 
     /// <summary>
     /// Adds a curve: ours is drawn as a line, the paper's as points on it or beside it.
@@ -88,18 +95,22 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
         IEnumerable<double?>? paper = null,
         string panel = "")
     {
-        List<double> places = [.. x];
-        List<double> all = [.. ours];
-        List<double?> published = [.. paper ?? places.Select(_ => (double?)null)];
-        if (all.Count != places.Count || published.Count != places.Count)
+        List<double> xValues = [.. x];
+        List<double> ourValues = [.. ours];
+        List<double?> paperValues = [.. paper ?? new double?[xValues.Count]];
+        if (ourValues.Count != xValues.Count || paperValues.Count != xValues.Count)
             throw new ArgumentException(
-                $"“{series}” has {places.Count} places, {all.Count} numbers of ours "
-                    + $"and {published.Count} of the paper's; give the same number of each.");
-        return this with
+                $"“{series}” has {xValues.Count} places, {ourValues.Count} numbers of ours "
+                    + $"and {paperValues.Count} of the paper's; give the same number of each.");
+
+        var numbers = Numbers.ToList();
+        foreach (var (index, xValue) in xValues.Index())
         {
-            Numbers = [.. Numbers, .. places.Select((place, at) =>
-                new PaperNumber(panel, Words.Number(place), series, published[at], all[at]) { X = place })],
-        };
+            var category = Words.Number(xValue);
+            numbers.Add(new PaperNumber(panel, category, series, paperValues[index], ourValues[index]) { X = xValue });
+        }
+
+        return this with { Numbers = [.. numbers] };
     }
 
     /// <summary>
@@ -107,7 +118,7 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
     /// </summary>
     public PaperFigure WithQuotedNumber(
         string quantity, double paper, double ours, string unit = "", Bound bound = Bound.Exactly) =>
-        this with { _said = _said.Row(quantity, paper, ours, unit, bound) };
+        this with { _quotedNumbers = _quotedNumbers.Row(quantity, paper, ours, unit, bound) };
 
     /// <summary>Marks the point of our curve that a text discusses.</summary>
     /// <param name="series">The curve's name.</param>
@@ -115,92 +126,122 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
     /// <param name="text">A few words.</param>
     /// <param name="panel">The part of the figure.</param>
     /// <exception cref="ArgumentException">The curve has no such point.</exception>
-    public PaperFigure Note(string series, double x, string text, string panel = "") =>
-        this with { _notes = [.. _notes, (this[panel, Words.Number(x), series], text)] };
-
-    /// <summary>The paper's numbers and ours together, a panel beside the other.</summary>
-    public Figure Picture()
+    public PaperFigure Note(string series, double x, string text, string panel = "")
     {
-        var panels = Numbers.GroupBy(number => number.Panel)
-            .Select(panel => panel.GroupBy(number => number.Series).Index().Aggregate(
-                new Figure(panel.Key.Length > 0 ? panel.Key : Title)
-                    .XAxis(Axis)
-                    .YAxis(Quantity, Unit)
-                    .Layout("yaxis.rangemode", "tozero"),
-                (figure, series) => series.Item.First().X is null
-                    ? Bars(figure, series.Item)
-                    : Curve(figure, series.Item, Palette.Color(series.Index))))
-            .ToList();
-        return panels is [var only] ? only : Figure.Columns(Title, panels);
+        var point = this[panel, Words.Number(x), series];
+        return this with { _notes = [.. _notes, (point, text)] };
+    }
+
+    /// <summary>The paper's numbers and ours together, with the panels side by side.</summary>
+    public Figure ToFigure()
+    {
+        var panels = Numbers.GroupBy(number => number.Panel).Select(DrawPanel).ToList();
+        return panels.Count == 1 ? panels[0] : Figure.Columns(Title, panels);
     }
 
     /// <summary>The numbers, and what ours are as a multiple of the paper's.</summary>
-    public Table Table()
+    public Table ToTable()
     {
-        List<(string Header, Func<PaperNumber, string> Value)> names =
-        [
-            ("", number => number.Panel),
-            (Axis, number => number.Category),
-            (Numbers.Any(number => number.X is null) ? "bar" : "curve", number => number.Series),
-        ];
-        var shown = names.Where(name => Numbers.Any(number => name.Value(number).Length > 0))
-            .Select(name => (name.Header, (Func<PaperNumber, object?>)name.Value));
+        var columns = new List<(string Header, Func<PaperNumber, object?> CellOf)>();
+        var seriesHeader = Numbers.Any(number => number.X is null) ? "bar" : "curve";
+        AddColumnUnlessEmpty("", number => number.Panel);
+        AddColumnUnlessEmpty(Axis, number => number.Category);
+        AddColumnUnlessEmpty(seriesHeader, number => number.Series);
+
         var unit = Unit.Length > 0 ? $", {Unit}" : "";
-        (string, Func<PaperNumber, object?>) ours = ($"ours{unit}", number => Rounded(number));
+        var hasPaperValues = Numbers.Any(number => number.Paper is not null);
+        if (hasPaperValues) columns.Add(($"paper{unit}", number => number.Paper));
+        columns.Add(($"ours{unit}", number => RoundOurValue(number)));
+        if (hasPaperValues) columns.Add(("ours / paper", number => RoundRatio(number)));
+
         var title = Unit.Length == 0 && Quantity.Length > 0 ? $"{Title} ({Quantity})" : Title;
-        return Numbers.All(number => number.Paper is null)
-            ? Draw.Table.Of(title, Numbers, [.. shown, ours])
-            : Draw.Table.Of(title, Numbers, [.. shown, ($"paper{unit}", number => number.Paper), ours,
-                ("ours / paper", number => number.Ratio is { } ratio ? Math.Round(ratio, 2) : null)]);
+        return Table.Of(title, Numbers, [.. columns]);
+
+        void AddColumnUnlessEmpty(string header, Func<PaperNumber, string> cellOf)
+        {
+            if (Numbers.Any(number => cellOf(number).Length > 0)) columns.Add((header, cellOf));
+        }
     }
 
     /// <summary>
     /// Compares the paper's numbers with ours, showing the gaps and the reason for them.
     /// </summary>
-    public Comparison Compared()
+    public Comparison ToComparison()
     {
-        return Numbers.Where(number => number.Paper is not null).Aggregate(
-            _said with { Reason = Reason, Fitted = Fitted },
-            (all, number) => all.Row(Spoken(number), number.Paper!.Value, Rounded(number), Unit));
+        var comparison = _quotedNumbers with { Reason = Reason, Fitted = Fitted };
+        foreach (var number in Numbers)
+        {
+            if (number.Paper is not { } paperValue) continue;
+            comparison = comparison.Row(DescribeNumber(number), paperValue, RoundOurValue(number), Unit);
+        }
 
-        string Spoken(PaperNumber number) => string.Join(
-            ", ", new[] { number.Panel, Place(number.Category), number.Series }.Where(name => name.Length > 0));
-
-        // "25 machines", "iteration 6", "Hadoop"
-        string Place(string category) => !char.IsAsciiDigit(category.FirstOrDefault()) ? category
-            : Axis.EndsWith('s') ? $"{category} {Axis}"
-            : $"{Axis} {category}";
+        return comparison;
     }
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => Picture().ToMimeBundle() with { Facts = Compared().ToMimeBundle().Facts };
+    public MimeBundle ToMimeBundle() => ToFigure().ToMimeBundle() with { Facts = ToComparison().ToMimeBundle().Facts };
 
     /// <summary>The table as text.</summary>
-    public sealed override string ToString() => Table().ToText();
+    public sealed override string ToString() => ToTable().ToText();
 
-    private Figure Bars(Figure figure, IGrouping<string, PaperNumber> series) => figure
-        .Bars(
-            series.Select(number => number.Category),
-            series.Select(number => number.Paper ?? double.NaN),
-            Whose("paper", series.Key))
-        .Bars(series.Select(number => number.Category), series.Select(Rounded), Whose("ours", series.Key));
-
-    private Figure Curve(Figure figure, IGrouping<string, PaperNumber> series, string color)
+    private string DescribeNumber(PaperNumber number)
     {
-        var known = series.Where(number => number.Paper is not null).ToList();
-        figure = figure.Line(
-            series.Select(number => number.X!.Value), series.Select(Rounded), Whose("ours", series.Key))
-            .Trace("line.color", color);
-        foreach (var (point, text) in _notes.Where(note => series.Contains(note.Point)))
-            figure = figure.Note(point.X!.Value, Rounded(point), text);
-        return known.Count == 0 ? figure : figure
-            .Scatter(
-                known.Select(number => number.X!.Value),
-                known.Select(number => number.Paper!.Value),
-                Whose("paper", series.Key)).Trace("marker.color", color);
+        string[] names = [number.Panel, DescribeCategory(number.Category), number.Series];
+        return string.Join(", ", names.Where(name => name.Length > 0));
     }
 
-    private static string Whose(string whose, string series) => series.Length > 0 ? $"{whose}, {series}" : whose;
+    /// <summary>For example "Hadoop", "25 machines" or "iteration 6".</summary>
+    private string DescribeCategory(string category)
+    {
+        var isNumber = char.IsAsciiDigit(category.FirstOrDefault());
+        if (!isNumber) return category;
 
-    private double Rounded(PaperNumber number) => Math.Round(number.Ours, Decimals);
+        var isAxisPlural = Axis.EndsWith('s');
+        return isAxisPlural ? $"{category} {Axis}" : $"{Axis} {category}";
+    }
+
+    private Figure DrawPanel(IGrouping<string, PaperNumber> panel)
+    {
+        var title = panel.Key.Length > 0 ? panel.Key : Title;
+        var figure = new Figure(title).XAxis(Axis).YAxis(Quantity, Unit).Layout("yaxis.rangemode", "tozero");
+        foreach (var (index, series) in panel.GroupBy(number => number.Series).Index())
+        {
+            var isCurve = series.First().X is not null;
+            figure = isCurve ? DrawCurve(figure, series, Palette.Color(index)) : DrawBars(figure, series);
+        }
+
+        return figure;
+    }
+
+    private Figure DrawBars(Figure figure, IGrouping<string, PaperNumber> series)
+    {
+        var categories = series.Select(number => number.Category);
+        var paperHeights = series.Select(number => number.Paper ?? double.NaN);
+        return figure
+            .Bars(categories, paperHeights, FormatLegend("paper", series.Key))
+            .Bars(categories, series.Select(RoundOurValue), FormatLegend("ours", series.Key));
+    }
+
+    private Figure DrawCurve(Figure figure, IGrouping<string, PaperNumber> series, string color)
+    {
+        var ourX = series.Select(number => number.X!.Value);
+        var ourY = series.Select(RoundOurValue);
+        figure = figure.Line(ourX, ourY, FormatLegend("ours", series.Key)).Trace("line.color", color);
+        foreach (var (point, text) in _notes.Where(note => series.Contains(note.Point)))
+            figure = figure.Note(point.X!.Value, RoundOurValue(point), text);
+
+        var paperPoints = series.Where(number => number.Paper is not null).ToList();
+        if (paperPoints.Count == 0) return figure;
+
+        var paperX = paperPoints.Select(number => number.X!.Value);
+        var paperY = paperPoints.Select(number => number.Paper!.Value);
+        return figure.Scatter(paperX, paperY, FormatLegend("paper", series.Key)).Trace("marker.color", color);
+    }
+
+    private static string FormatLegend(string source, string series) =>
+        series.Length > 0 ? $"{source}, {series}" : source;
+
+    private static double? RoundRatio(PaperNumber number) => number.Ratio is { } ratio ? Math.Round(ratio, 2) : null;
+
+    private double RoundOurValue(PaperNumber number) => Math.Round(number.Ours, Decimals);
 }
