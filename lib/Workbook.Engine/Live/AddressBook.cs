@@ -54,6 +54,6 @@ internal sealed class AddressBook
 
     /// <summary>Whether an address is on this machine.</summary>
     public static bool IsLoopback(IPEndPoint address) =>
-        address.AddressFamily is AddressFamily.InterNetwork or AddressFamily.InterNetworkV6
+        address.AddressFamily is (AddressFamily.InterNetwork or AddressFamily.InterNetworkV6)
         && IPAddress.IsLoopback(address.Address);
 }

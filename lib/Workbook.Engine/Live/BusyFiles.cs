@@ -35,7 +35,7 @@ internal static class BusyFiles
 
     /// <summary>Whether Windows may have refused because another program uses a file.</summary>
     public static bool IsInUse(Exception error) =>
-        OperatingSystem.IsWindows() && error.HResult is AccessDenied or SharingViolation;
+        OperatingSystem.IsWindows() && error.HResult is (AccessDenied or SharingViolation);
 
     /// <summary>Repeats a change of the file system while Windows refuses it.</summary>
     public static void Retry(Action change)

@@ -244,7 +244,7 @@ public sealed record HistoryAnswer : IDisplay
 
         if (!Levels.Contains(modelName) || !CanParseWith(History.Parse)) return null;
 
-        // The advice below would only lead to these refusals.
+        // A user who followed our advice would run into these errors, so we report them first.
         var history = History.Parse(text);
         RefuseUnknownWorkload(history, file);
         RefuseOnlyReads(history, file);

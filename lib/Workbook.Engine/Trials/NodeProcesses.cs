@@ -16,7 +16,7 @@ internal static partial class NodeProcesses
     /// and sessions. It takes all three: Redis overwrites its environment, and a daemon leaves its
     /// parent and its session.
     /// </summary>
-    public static HashSet<int> Of(int shellId, string folder)
+    public static HashSet<int> FindAll(int shellId, string folder)
     {
         var environmentEntry = Encoding.UTF8.GetBytes($"{TrialFolder.NodeFolderVariable}={folder}\0");
         var nodeProcesses = new HashSet<int> { shellId };
@@ -52,7 +52,7 @@ internal static partial class NodeProcesses
         var stoppedProcesses = new HashSet<int>();
         while (true)
         {
-            var runningProcesses = Of(shellId, folder).Except(stoppedProcesses).ToList();
+            var runningProcesses = FindAll(shellId, folder).Except(stoppedProcesses).ToList();
             if (runningProcesses.Count == 0) return stoppedProcesses;
 
             SendSignal(runningProcesses, StopSignal);

@@ -148,7 +148,7 @@ public sealed partial class TrialNode
     internal HashSet<int> ListProcesses()
     {
         var shellId = Process;
-        return shellId == 0 ? [] : NodeProcesses.Of(shellId, Folder);
+        return shellId == 0 ? [] : NodeProcesses.FindAll(shellId, Folder);
     }
 
     internal void ShutDown()

@@ -18,7 +18,7 @@ namespace Workbook.Byzantine;
 /// <param name="random">Picks the changes.</param>
 internal sealed class Tamperer(Rng random)
 {
-    private const int MaxRemembered = 300;
+    private const int MaxSeenMessages = 300;
     private const int MaxDonorAttempts = 12;
 
     private readonly List<object> _seenMessages = [];
@@ -36,8 +36,8 @@ internal sealed class Tamperer(Rng random)
     {
         if (_seenMessages.Count > 0 && ReferenceEquals(_seenMessages[^1], message)) return;
         _seenMessages.Add(message);
-        if (_seenMessages.Count > MaxRemembered)
-            _seenMessages.RemoveRange(0, MaxRemembered / 3);
+        if (_seenMessages.Count > MaxSeenMessages)
+            _seenMessages.RemoveRange(0, MaxSeenMessages / 3);
     }
 
     /// <summary>A message that it remembers, most often a recent one; or null.</summary>
@@ -341,7 +341,7 @@ internal sealed class Tamperer(Rng random)
 
     private object CopyWithFields(object record, List<Part> values)
     {
-        // A struct has no such method, but GetObjectValue copies it.
+        // A struct has no clone method, but GetObjectValue copies it.
         var cloneMethod = FindCloneMethod(record.GetType());
         var copy = cloneMethod?.Invoke(record, parameters: null) ?? RuntimeHelpers.GetObjectValue(record);
         foreach (var (field, part) in FieldsOf(record.GetType()).Zip(values)) field.SetValue(copy, part.Value);

@@ -99,7 +99,11 @@ public sealed class PublicKey : IEquatable<PublicKey>
 
     public override bool Equals(object? obj) => Equals(obj as PublicKey);
 
-    public override int GetHashCode() => BinaryPrimitives.ReadInt32BigEndian(_point.AsSpan(XBytes)[^sizeof(int)..]);
+    public override int GetHashCode()
+    {
+        var lastBytesOfX = _point.AsSpan(XBytes)[^4..];
+        return BinaryPrimitives.ReadInt32BigEndian(lastBytesOfX);
+    }
 
     /// <summary>The 33 bytes in hexadecimal.</summary>
     public override string ToString() => Convert.ToHexStringLower(ToBytes());

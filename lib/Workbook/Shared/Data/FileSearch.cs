@@ -11,10 +11,10 @@ internal static class FileSearch
 {
     private static bool IgnoresCase => OperatingSystem.IsWindows();
 
-    public static IReadOnlyList<string> Find(string path, Refusal refuse)
+    public static IReadOnlyList<string> Find(string path, ErrorFactory createError)
     {
         ArgumentNullException.ThrowIfNull(path);
-        if (path.Length == 0) throw refuse("The input's path is empty: name a file, a folder or a pattern.");
+        if (path.Length == 0) throw createError("The input's path is empty: name a file, a folder or a pattern.");
         string problem;
         try
         {
@@ -25,10 +25,10 @@ internal static class FileSearch
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw refuse(TextFormat.DescribeReadError(path, error), error);
+            throw createError(TextFormat.DescribeReadError(path, error), error);
         }
 
-        throw refuse(problem);
+        throw createError(problem);
     }
 
     /// <summary>The files of a folder or pattern, and what to say if there are none.</summary>

@@ -10,8 +10,8 @@ namespace Workbook.Data;
 /// </summary>
 /// <param name="input">Positioned at the split's first byte. The reader disposes of it.</param>
 /// <param name="split">The place of those bytes in their file.</param>
-/// <param name="refuse">Creates the exception for a line that can't be read.</param>
-internal sealed class LineReader(Stream input, Split split, Refusal refuse) : IDisposable
+/// <param name="createError">Creates the exception for a line that can't be read.</param>
+internal sealed class LineReader(Stream input, Split split, ErrorFactory createError) : IDisposable
 {
     private const int MaxLineBytes = 256 << 20;
     private const int MinInitialBufferBytes = 256;
@@ -25,8 +25,8 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
     private bool _hasInputEnded;
 
     /// <summary>Reads a stream of unknown length to its end.</summary>
-    public LineReader(Stream input, string file, Refusal refuse)
-        : this(input, Split.ToEnd(file), refuse)
+    public LineReader(Stream input, string file, ErrorFactory createError)
+        : this(input, Split.ToEnd(file), createError)
     {
     }
 
@@ -62,10 +62,10 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
     public bool MoveNext()
     {
         if (NextOffset - split.Offset >= split.Length) return false;
-        var length = BufferNextLine();
+        var length = ReadToLineEnd();
         if (PendingBytes.IsEmpty) return false;
 
-        var rawLength = length + BufferLineBreak(length);
+        var rawLength = length + ReadLineBreak(length);
         var hasMark = NextOffset == 0 && PendingBytes.StartsWith(ByteOrderMark);
         var markLength = hasMark ? ByteOrderMark.Length : 0;
         Current = new ByteString(_buffer, _start + markLength, length - markLength);
@@ -83,7 +83,7 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
     public void Dispose() => input.Dispose();
 
     /// <summary>Reads up to a line break or the input's end. Returns the line's length.</summary>
-    private int BufferNextLine()
+    private int ReadToLineEnd()
     {
         var searchedBytes = 0;
         while (true)
@@ -98,7 +98,7 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
     }
 
     /// <summary>Reads the whole break after a line, and returns its length: 0, 1 or 2.</summary>
-    private int BufferLineBreak(int lineLength)
+    private int ReadLineBreak(int lineLength)
     {
         // The LF of a CRLF may not have been read yet.
         if (!_hasInputEnded && PendingBytes[lineLength..] is [(byte)'\r']) FillBuffer();
@@ -122,7 +122,7 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
         _start = 0;
 
         if (_end == MaxLineBytes)
-            throw refuse(
+            throw createError(
                 $"Line {LineNumber() + 1} of {File} has 256 MB or more: cut the input into shorter lines.");
         if (_end == _buffer.Length) Array.Resize(ref _buffer, Math.Min(2 * _end, MaxLineBytes));
 
@@ -133,7 +133,7 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
         var isLengthKnown = split.Length < long.MaxValue;
         var inputOffset = NextOffset + _end;
         if (_hasInputEnded && isLengthKnown && inputOffset < split.Offset + split.Length)
-            throw refuse(TextInput.DescribeShrunkenFile(File));
+            throw createError(TextInput.DescribeShrunkenFile(File));
     }
 
     private int ReadInput(Span<byte> destination)
@@ -144,7 +144,7 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
         }
         catch (Exception error) when (error is IOException or InvalidDataException or DecoderFallbackException)
         {
-            throw refuse(TextFormat.DescribeReadError(File, error), error);
+            throw createError(TextFormat.DescribeReadError(File, error), error);
         }
     }
 }

@@ -15,18 +15,18 @@ internal sealed class OutputFolder : IDisposable
 
     /// <summary>Checks the output folder, and creates the hidden one.</summary>
     /// <param name="output">The output folder. Missing parents are created with it.</param>
-    /// <param name="checkReplaceable">Gets the output's full path, and throws if the job may not replace what
-    /// is there.</param>
-    /// <param name="refuse">Creates the exception for a folder that can't be created.</param>
-    public OutputFolder(string output, Action<string> checkReplaceable, Refusal refuse)
+    /// <param name="checkReplaceable">Gets the output's full path, and throws if the job may not
+    /// replace what is there.</param>
+    /// <param name="createError">Creates the exception for a folder that can't be created.</param>
+    public OutputFolder(string output, Action<string> checkReplaceable, ErrorFactory createError)
     {
         _output = Path.TrimEndingDirectorySeparator(Path.GetFullPath(output));
         _checkReplaceable = checkReplaceable;
-        if (File.Exists(_output)) throw refuse($"The output folder {_output} is a file; name another folder.");
+        if (File.Exists(_output)) throw createError($"The output folder {_output} is a file; name another folder.");
         checkReplaceable(_output);
 
         var parent = Path.GetDirectoryName(_output)
-            ?? throw refuse($"The output folder cannot be {_output} itself; name a folder in it.");
+            ?? throw createError($"The output folder cannot be {_output} itself; name a folder in it.");
         parent = FindExistingAncestor(parent);
         try
         {
@@ -39,7 +39,7 @@ internal sealed class OutputFolder : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw refuse($"The output folder {_output} cannot be made: {error.Message.TrimEnd('.')}.", error);
+            throw createError($"The output folder {_output} cannot be made: {error.Message.TrimEnd('.')}.", error);
         }
     }
 

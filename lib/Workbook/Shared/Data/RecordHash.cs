@@ -28,7 +28,7 @@ internal static class RecordHash
     public static ulong Of<TKey>(TKey key) => key is null ? throw NullKey() : HashPart(key);
 
     /// <summary>The exception for a key that is null.</summary>
-    public static ArgumentNullException NullKey() => new(null, "a key is null");
+    public static ArgumentNullException NullKey() => new(paramName: null, "a key is null");
 
     private static ulong HashPart<T>(T value) => value switch
     {
@@ -157,7 +157,7 @@ internal static class RecordHash
         return type.IsValueType || type.BaseType == typeof(object) || IsPlainRecord(type.BaseType!);
     }
 
-    private static string? ExplainInvalidKeyType(Type type)
+    private static string? FindKeyError(Type type)
     {
         var reason = RecordType.FirstObjection(type, ExplainUnusableEquality);
         if (reason is null) return null;
@@ -168,7 +168,7 @@ internal static class RecordHash
     /// <summary>Remembers per type how its values are hashed.</summary>
     private static class Hasher<T>
     {
-        public static readonly string? Error = ExplainInvalidKeyType(typeof(T));
+        public static readonly string? Error = FindKeyError(typeof(T));
 
         public static readonly Func<T, ulong> Hash =
             Error is null ? CreateHasher<T>() : _ => throw new NotSupportedException(Error);

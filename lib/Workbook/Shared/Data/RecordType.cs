@@ -61,8 +61,14 @@ internal static class RecordType
     }
 
     /// <summary>The name of a field, or of the property that the compiler made it for.</summary>
-    public static string NameOf(FieldInfo field) =>
-        field.Name.StartsWith('<') ? field.Name[1..field.Name.IndexOf('>', StringComparison.Ordinal)] : field.Name;
+    public static string NameOf(FieldInfo field)
+    {
+        // The field behind a property is named like <Count>k__BackingField.
+        if (!field.Name.StartsWith('<')) return field.Name;
+
+        var nameEnd = field.Name.IndexOf('>', StringComparison.Ordinal);
+        return field.Name[1..nameEnd];
+    }
 
     /// <summary>
     /// The reason why a type is more than its items or fields. Null if it is plain data.

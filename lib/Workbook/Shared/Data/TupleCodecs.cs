@@ -81,7 +81,7 @@ internal static class DelimitedItem
     {
         var item = new ArrayBufferWriter<byte>();
         var index = 0;
-        while (!bytes[index..].StartsWith(EndMark))
+        while (bytes[index] != EndMark[0] || bytes[index + 1] != EndMark[1])
         {
             item.Write(bytes.Slice(index, 1));
             index += bytes[index] == 0 ? EscapedZero.Length : 1;
