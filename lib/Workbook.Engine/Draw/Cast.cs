@@ -10,10 +10,10 @@ namespace Workbook.Draw;
 internal static partial class Cast
 {
     /// <summary>The file's own IDs would tell a page that it has the whole cast.</summary>
-    private const string Prefix = "wb-cast-";
+    private const string IdPrefix = "wb-cast-";
 
     /// <summary>Numbered clients take turns with so many faces. The others go by name.</summary>
-    private const int ClientFaces = 4;
+    private const int ClientFaceCount = 4;
 
     private static readonly (string Symbol, int Shirt)[] People =
         [("person", 2), ("person-2", 1), ("person-3", 3), ("person-4", 0), ("person-5", 2), ("person-6", 3)];
@@ -34,63 +34,64 @@ internal static partial class Cast
         ("server-leader", "leader"),
     ];
 
-    private static readonly Dictionary<string, XElement> Symbols = XElement
-        .Parse(EmbeddedAssets.Engine.Text("cast.svg").Replace("cast-", Prefix))
+    private static readonly Dictionary<string, XElement> SymbolsByHref = XElement
+        .Parse(EmbeddedAssets.Engine.Text("cast.svg").Replace("cast-", IdPrefix))
         .Elements().ToDictionary(symbol => $"#{symbol.Attribute("id")!.Value}");
 
     /// <summary>The symbol for <c>Bob</c>, <c>c2</c> or <c>web server</c>; null for none.</summary>
     public static string? For(string name)
     {
-        var parts = Name().Match(name).Groups;
-        var (word, digit) = (parts["word"].Value, parts["digit"].Value);
-        if (word is "c" or "u" or "client" && digit is [var last]) return Person(last - '1' + ClientFaces);
+        var parts = NamePattern().Match(name).Groups;
+        var word = parts["word"].Value;
+        var digit = parts["digit"].Value;
+        if (word is "c" or "u" or "client" && digit is [var last]) return SymbolOfClient(last - '1' + ClientFaceCount);
         return Array.Find(Roles, role => role.Names.Split(' ').Contains(word.ToLowerInvariant())).Symbol;
     }
 
     /// <summary>A node is a server, unless its name says otherwise.</summary>
-    public static string ForNode(string name) => For(name) ?? "server";
+    public static string SymbolOfNode(string name) => For(name) ?? "server";
 
-    public static string Person(int number) => People[number % ClientFaces].Symbol;
+    public static string SymbolOfClient(int number) => People[number % ClientFaceCount].Symbol;
 
     /// <summary>The hue of a person's shirt; null for any other symbol.</summary>
     public static int? Shirt(string? symbol) =>
         People.Where(person => person.Symbol == symbol).Select(person => (int?)person.Shirt).FirstOrDefault();
 
     /// <summary>Whether a role is a leader's: <c>leader of term 3</c>, <c>primary</c>.</summary>
-    public static bool Leads(string role) =>
+    public static bool IsLeaderRole(string role) =>
         role.Split(' ', ',')[0].ToLowerInvariant() is "leader" or "leads" or "primary";
 
     /// <summary>A symbol at a point. People and machines stand on it, 80 high at scale 1.</summary>
     public static XElement Draw(string symbol, double x, double y, double scale) => Svg.Element("use",
-        new XAttribute("href", $"#{Prefix}{symbol}"),
+        new XAttribute("href", $"#{IdPrefix}{symbol}"),
         new XAttribute("transform", FormattableString.Invariant($"translate({x:0.#} {y:0.#}) scale({scale})")));
 
     /// <summary>Adds the symbols that a drawing uses, and no others.</summary>
-    public static XElement AddTo(XElement svg)
+    public static XElement AddUsedSymbols(XElement svg)
     {
-        svg.Add(UsedBy(svg).Distinct().Select(symbol => new XElement(symbol)).ToList());
+        svg.Add(FindUsedSymbols(svg).Distinct().Select(symbol => new XElement(symbol)).ToList());
         return svg;
     }
 
     /// <summary>An invisible drawing that defines symbols for the HTML around it.</summary>
-    public static string Definitions(IEnumerable<string> symbols) => Svg.Markup(AddTo(Svg.Element("svg",
+    public static string DefineSymbols(IEnumerable<string> symbols) => Svg.ToMarkup(AddUsedSymbols(Svg.Element("svg",
         new XAttribute("style", "display:none"), new XAttribute("aria-hidden", true),
         symbols.Distinct().Select(symbol => Draw(symbol, 0, 0, 1)))));
 
     /// <summary>Removes the symbols that the same HTML, or the other one, already has.</summary>
-    public static string Once(string html, string other = "")
+    public static string RemoveRepeatedSymbols(string html, string otherHtml = "")
     {
-        var seen = Definition().Matches(other).Select(symbol => symbol.Value).ToHashSet();
-        return Definition().Replace(html, symbol => seen.Add(symbol.Value) ? symbol.Value : "");
+        var seen = DefinitionPattern().Matches(otherHtml).Select(symbol => symbol.Value).ToHashSet();
+        return DefinitionPattern().Replace(html, symbol => seen.Add(symbol.Value) ? symbol.Value : "");
     }
 
-    private static IEnumerable<XElement> UsedBy(XElement drawing) => drawing.Descendants(Svg.Namespace + "use")
-        .Select(use => Symbols[use.Attribute("href")!.Value]).SelectMany(symbol => UsedBy(symbol).Append(symbol));
+    private static IEnumerable<XElement> FindUsedSymbols(XElement drawing) => drawing.Descendants(Svg.Namespace + "use")
+        .Select(use => SymbolsByHref[use.Attribute("href")!.Value]).SelectMany(symbol => FindUsedSymbols(symbol).Append(symbol));
 
     /// <summary>One or two words, and perhaps a number or a letter: <c>cache X</c>.</summary>
     [GeneratedRegex(@"^(?:\S+[ -])??(?<word>[A-Za-z]+)(?:[ -]?(?<digit>[0-9])+| [A-Z])?$")]
-    private static partial Regex Name();
+    private static partial Regex NamePattern();
 
     [GeneratedRegex("<symbol .*?</symbol>")]
-    private static partial Regex Definition();
+    private static partial Regex DefinitionPattern();
 }

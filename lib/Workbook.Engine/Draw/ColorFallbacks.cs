@@ -11,23 +11,23 @@ namespace Workbook.Draw;
 internal static partial class ColorFallbacks
 {
     /// <summary>One argument of a function. It may call other functions.</summary>
-    private const string Argument = @"(?:[^(),]|\((?>[^()]+|(?<open>\()|(?<-open>\)))*(?(open)(?!))\))+";
+    private const string ArgumentPattern = @"(?:[^(),]|\((?>[^()]+|(?<open>\()|(?<-open>\)))*(?(open)(?!))\))+";
 
     /// <summary>
     /// Repeats each rule that uses one of the functions, for those browsers only. They get the
     /// light color of a pair, and the larger part of a mixture.
     /// </summary>
     public static string AddTo(string css) =>
-        Repeat(Repeat(css, Pair(), "light-dark(red, red)", Light), Mixture(), "color-mix(in srgb, red, red)", Larger);
+        AddFallbackRules(AddFallbackRules(css, LightDarkPattern(), "light-dark(red, red)", PickLightColor), ColorMixPattern(), "color-mix(in srgb, red, red)", PickMainColor);
 
-    private static string Repeat(string css, Regex function, string sample, MatchEvaluator plain) =>
-        Rule().Replace(css, rule => function.IsMatch(rule.Value)
+    private static string AddFallbackRules(string css, Regex function, string sample, MatchEvaluator plain) =>
+        RulePattern().Replace(css, rule => function.IsMatch(rule.Value)
             ? $"{rule.Value}\n@supports not (color: {sample}) {{ {function.Replace(rule.Value.Trim(), plain)} }}"
             : rule.Value);
 
-    private static string Light(Match pair) => pair.Groups["light"].Value.Trim();
+    private static string PickLightColor(Match pair) => pair.Groups["light"].Value.Trim();
 
-    private static string Larger(Match mixture)
+    private static string PickMainColor(Match mixture)
     {
         var share = int.Parse(mixture.Groups["share"].Value, CultureInfo.InvariantCulture);
         return mixture.Groups[share >= 50 ? "first" : "second"].Value.Trim();
@@ -35,11 +35,11 @@ internal static partial class ColorFallbacks
 
     /// <summary>A rule that has no other rules inside it.</summary>
     [GeneratedRegex(@"(?<=^|[{}]|\*/)[^{}/;]+\{[^{}]*\}")]
-    private static partial Regex Rule();
+    private static partial Regex RulePattern();
 
-    [GeneratedRegex($@"light-dark\((?<light>{Argument}),{Argument}\)")]
-    private static partial Regex Pair();
+    [GeneratedRegex($@"light-dark\((?<light>{ArgumentPattern}),{ArgumentPattern}\)")]
+    private static partial Regex LightDarkPattern();
 
-    [GeneratedRegex($@"color-mix\(in \w+,(?<first>{Argument}) (?<share>\d+)%,(?<second>{Argument})\)")]
-    private static partial Regex Mixture();
+    [GeneratedRegex($@"color-mix\(in \w+,(?<first>{ArgumentPattern}) (?<share>\d+)%,(?<second>{ArgumentPattern})\)")]
+    private static partial Regex ColorMixPattern();
 }

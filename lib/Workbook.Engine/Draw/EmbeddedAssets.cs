@@ -10,47 +10,47 @@ namespace Workbook.Draw;
 /// </summary>
 internal sealed partial class EmbeddedAssets(Assembly assembly)
 {
-    private const string Prefix = "asset:";
+    private const string ResourcePrefix = "asset:";
 
-    private readonly ConcurrentDictionary<(string Name, string Class), string> _styles = new();
-    private readonly ConcurrentDictionary<string, string> _scripts = new();
+    private readonly ConcurrentDictionary<(string Name, string Class), string> _stylesBySource = new();
+    private readonly ConcurrentDictionary<string, string> _scriptsByEntry = new();
 
     public static EmbeddedAssets Engine { get; } = new(typeof(EmbeddedAssets).Assembly);
 
     /// <summary>A picture's style sheet, behind the colors that all pictures share.</summary>
     /// <param name="name">The sheet's file.</param>
     /// <param name="cssClass">The class of the picture's outermost element.</param>
-    public string Style(string name, string cssClass) => _styles.GetOrAdd((name, cssClass), _ =>
-        ColorFallbacks.AddTo(Joined(Engine.Text("theme.css") + Text(name)).TrimEnd().Replace("PICTURE", cssClass)));
+    public string Style(string name, string cssClass) => _stylesBySource.GetOrAdd((name, cssClass), _ =>
+        ColorFallbacks.AddTo(InlineImports(Engine.Text("theme.css") + Text(name)).TrimEnd().Replace("PICTURE", cssClass)));
 
     /// <summary>
     /// The arguments for which <see cref="Style"/> has given this text, if it has.
     /// </summary>
     public (string Name, string Class)? SourceOf(string style) =>
-        _styles.Where(known => known.Value == style).Select(known => ((string, string)?)known.Key).FirstOrDefault();
+        _stylesBySource.Where(known => known.Value == style).Select(known => ((string, string)?)known.Key).FirstOrDefault();
 
     /// <summary>A module and all that it imports, as one script.</summary>
     /// <param name="entry">The module's path from its project's folder.</param>
     public string Script(string entry) =>
-        _scripts.GetOrAdd(entry, _ => new ScriptJoiner(path => Text(Path.GetFileName(path))).Join(entry));
+        _scriptsByEntry.GetOrAdd(entry, _ => new ScriptJoiner(path => Text(Path.GetFileName(path))).Join(entry));
 
     /// <summary>The names of the files with this ending, in order.</summary>
     public IEnumerable<string> EndingIn(string ending) => assembly.GetManifestResourceNames()
         .Where(name => name.EndsWith(ending, StringComparison.Ordinal))
-        .Select(name => name[Prefix.Length..]).Order(StringComparer.Ordinal);
+        .Select(name => name[ResourcePrefix.Length..]).Order(StringComparer.Ordinal);
 
     public string Text(string name)
     {
-        using var stream = assembly.GetManifestResourceStream(Prefix + name)
+        using var stream = assembly.GetManifestResourceStream(ResourcePrefix + name)
             ?? throw new InvalidOperationException($"{assembly.GetName().Name} was built without its file {name}.");
         using var reader = new StreamReader(stream, Encoding.UTF8);
         return reader.ReadToEnd();
     }
 
     /// <summary>Inserts the engine's sheets that a sheet imports, and drops comments.</summary>
-    private static string Joined(string css) => ImportOrComment().Replace(
-        css, found => found.Groups[1].Success ? Joined(Engine.Text(found.Groups[1].Value)) : "");
+    private static string InlineImports(string css) => ImportOrCommentPattern().Replace(
+        css, found => found.Groups[1].Success ? InlineImports(Engine.Text(found.Groups[1].Value)) : "");
 
     [GeneratedRegex("""@import "(?:\.\./)?(.+?)";\n|/\*.*?\*/\n?""", RegexOptions.Singleline)]
-    private static partial Regex ImportOrComment();
+    private static partial Regex ImportOrCommentPattern();
 }

@@ -11,7 +11,8 @@ internal readonly record struct Extent(double Min, double Max)
 
     public static Extent Of(IEnumerable<double> values)
     {
-        var (min, max) = (double.PositiveInfinity, double.NegativeInfinity);
+        var min = double.PositiveInfinity;
+        var max = double.NegativeInfinity;
         foreach (var value in values)
         {
             if (!double.IsFinite(value)) continue;
@@ -22,7 +23,7 @@ internal readonly record struct Extent(double Min, double Max)
         return new(min, max);
     }
 
-    public static Extent Around(IEnumerable<Extent> parts) => parts.Aggregate(Empty, (all, part) => all.With(part));
+    public static Extent UnionOf(IEnumerable<Extent> parts) => parts.Aggregate(Empty, (union, part) => union.With(part));
 
     public Extent With(Extent other) => new(Math.Min(Min, other.Min), Math.Max(Max, other.Max));
 

@@ -10,40 +10,41 @@ internal static class Fitting
     /// <summary>Draws for a page, and also for a phone if that gives another drawing.</summary>
     public static MimeBundle Bundle(string title, Func<double, string> draw, string plain, string note)
     {
-        var (wide, narrow) = (draw(Svg.PageWidth), draw(Svg.PhoneWidth));
-        return MimeBundle.Drawing(title, wide, plain, note, narrow == wide ? null : narrow);
+        var wide = draw(Svg.PageWidth);
+        var narrow = draw(Svg.PhoneWidth);
+        return MimeBundle.FromDrawing(title, wide, plain, note, narrow == wide ? null : narrow);
     }
 
     /// <summary>The first layout that fits the room, or else the narrowest.</summary>
-    public static T First<T>(IEnumerable<T> layouts, Func<T, double> width, double room)
+    public static T ChooseLayout<T>(IEnumerable<T> layouts, Func<T, double> widthOf, double maxWidth)
     {
-        var tried = new List<T>();
+        var tooWideLayouts = new List<T>();
         foreach (var layout in layouts)
         {
-            if (width(layout) <= room) return layout;
-            tried.Add(layout);
+            if (widthOf(layout) <= maxWidth) return layout;
+            tooWideLayouts.Add(layout);
         }
 
-        return tried.MinBy(width)!;
+        return tooWideLayouts.MinBy(widthOf)!;
     }
 
     /// <summary>The width of a drawing. A long title widens it, but not beyond the room.</summary>
-    public static double Width(double content, string title, double room) =>
-        Math.Max(content, Math.Clamp(title.Length * Svg.TitleCharacter + 2 * Margin + 1, Svg.PhoneWidth, room));
+    public static double ChooseWidth(double contentWidth, string title, double maxWidth) =>
+        Math.Max(contentWidth, Math.Clamp(title.Length * Svg.TitleCharacterWidth + 2 * Margin + 1, Svg.PhoneWidth, maxWidth));
 
     /// <summary>The lines of a title. <paramref name="y"/> is the baseline below them.</summary>
-    public static List<XElement> Title(string cssClass, string title, double width, out double y)
+    public static List<XElement> DrawTitle(string cssClass, string title, double width, out double y)
     {
         y = 24;
-        return Lines(cssClass, title, (Margin, width - Margin), ref y, Svg.TitleCharacter);
+        return DrawParagraph(cssClass, title, (Margin, width - Margin), ref y, Svg.TitleCharacterWidth);
     }
 
     /// <summary>Wraps a text between two edges, and moves the baseline below it.</summary>
-    public static List<XElement> Lines(
-        string cssClass, string text, (double Left, double Right) edges, ref double y, double character = Svg.Character)
+    public static List<XElement> DrawParagraph(
+        string cssClass, string text, (double Left, double Right) edges, ref double y, double characterWidth = Svg.Character)
     {
         var lines = new List<XElement>();
-        foreach (var line in Words.Wrap(text, (int)((edges.Right - edges.Left) / character)))
+        foreach (var line in Words.Wrap(text, (int)((edges.Right - edges.Left) / characterWidth)))
         {
             lines.Add(Svg.Text(cssClass, edges.Left, y, line));
             y += 19;
@@ -53,6 +54,6 @@ internal static class Fitting
     }
 
     /// <summary>Wraps a label. A word of up to 30 characters is never cut.</summary>
-    public static List<string> Wrap(string label, int letters) =>
+    public static List<string> WrapLabel(string label, int letters) =>
         Words.Wrap(label, Math.Max(letters, Math.Min(30, label.Split(' ').Max(word => word.Length))));
 }

@@ -8,59 +8,60 @@ internal sealed class LabelSpace
     /// <summary>
     /// Texts are indexed by horizontal strips of this height, which is more than a line of text.
     /// </summary>
-    private const double Strip = 40;
+    private const double StripHeight = 40;
 
-    private readonly Dictionary<int, List<Box>> _strips = [];
+    private readonly Dictionary<int, List<Box>> _boxesByStrip = [];
 
     public readonly record struct Box(double Left, double Top, double Width, double Height)
     {
-        public bool Meets(Box other) => Left < other.Left + other.Width && other.Left < Left + Width
+        public bool Intersects(Box other) => Left < other.Left + other.Width && other.Left < Left + Width
             && Top < other.Top + other.Height && other.Top < Top + Height;
     }
 
     /// <summary>Takes the place if it is free, and says whether it was.</summary>
-    public bool Take(Box box)
+    public bool TryReserve(Box box)
     {
-        var (first, last) = (Index(box.Top), Index(box.Top + box.Height));
+        var first = StripAt(box.Top);
+        var last = StripAt(box.Top + box.Height);
         for (var i = first; i <= last; i++)
         {
-            if (_strips.TryGetValue(i, out var taken) && taken.Exists(box.Meets)) return false;
+            if (_boxesByStrip.TryGetValue(i, out var taken) && taken.Exists(box.Intersects)) return false;
         }
 
-        Block(box);
+        Reserve(box);
         return true;
     }
 
     /// <summary>Keeps later texts away from a place, whether it is free or not.</summary>
-    public void Block(Box box)
+    public void Reserve(Box box)
     {
-        for (var i = Index(box.Top); i <= Index(box.Top + box.Height); i++)
-            (_strips.TryGetValue(i, out var taken) ? taken : _strips[i] = []).Add(box);
+        for (var i = StripAt(box.Top); i <= StripAt(box.Top + box.Height); i++)
+            (_boxesByStrip.TryGetValue(i, out var taken) ? taken : _boxesByStrip[i] = []).Add(box);
     }
 
-    private static int Index(double y) => (int)Math.Floor(y / Strip);
+    private static int StripAt(double y) => (int)Math.Floor(y / StripHeight);
 }
 
 /// <summary>Tracks the lines of a diagram, so that texts can go where few lines run.</summary>
 internal sealed class LineSpace
 {
     /// <summary>Lines are looked up by the strips of the page they run through.</summary>
-    private const double Strip = 40;
+    private const double StripHeight = 40;
 
     private readonly List<(Point Start, Point End)> _lines = [];
-    private readonly Dictionary<int, List<int>> _strips = [];
+    private readonly Dictionary<int, List<int>> _linesByStrip = [];
 
     public readonly record struct Point(double X, double Y)
     {
-        public Point Towards(Point other, double share) => new(X + (other.X - X) * share, Y + (other.Y - Y) * share);
+        public Point MoveTowards(Point other, double share) => new(X + (other.X - X) * share, Y + (other.Y - Y) * share);
     }
 
     /// <summary>Adds a line and gives its number.</summary>
     public int Add(Point start, Point end)
     {
         _lines.Add((start, end));
-        for (var i = Index(Math.Min(start.Y, end.Y)); i <= Index(Math.Max(start.Y, end.Y)); i++)
-            (_strips.TryGetValue(i, out var there) ? there : _strips[i] = []).Add(_lines.Count - 1);
+        for (var i = StripAt(Math.Min(start.Y, end.Y)); i <= StripAt(Math.Max(start.Y, end.Y)); i++)
+            (_linesByStrip.TryGetValue(i, out var there) ? there : _linesByStrip[i] = []).Add(_lines.Count - 1);
         return _lines.Count - 1;
     }
 
@@ -68,13 +69,13 @@ internal sealed class LineSpace
     /// Counts the lines through a box, except for one. This is an estimate: a line in two strips of
     /// the box may count twice.
     /// </summary>
-    public int Through(LabelSpace.Box box, int except)
+    public int CountLinesThrough(LabelSpace.Box box, int except)
     {
         var count = 0;
-        for (var i = Index(box.Top); i <= Index(box.Top + box.Height); i++)
+        for (var i = StripAt(box.Top); i <= StripAt(box.Top + box.Height); i++)
         {
-            foreach (var line in _strips.GetValueOrDefault(i) ?? [])
-                count += line != except && Meets(_lines[line].Start, _lines[line].End, box) ? 1 : 0;
+            foreach (var line in _linesByStrip.GetValueOrDefault(i) ?? [])
+                count += line != except && Intersects(_lines[line].Start, _lines[line].End, box) ? 1 : 0;
         }
 
         return count;
@@ -83,15 +84,17 @@ internal sealed class LineSpace
     /// <summary>
     /// A line meets a box when the part of it above the box's width reaches into the box's height.
     /// </summary>
-    private static bool Meets(Point a, Point b, LabelSpace.Box box)
+    private static bool Intersects(Point a, Point b, LabelSpace.Box box)
     {
         if (a.X > b.X) (a, b) = (b, a);
-        var (left, right) = (Math.Max(a.X, box.Left), Math.Min(b.X, box.Left + box.Width));
+        var left = Math.Max(a.X, box.Left);
+        var right = Math.Min(b.X, box.Left + box.Width);
         if (left > right) return false;
         var slope = b.X - a.X < 1e-9 ? 0 : (b.Y - a.Y) / (b.X - a.X);
-        var (y1, y2) = (a.Y + (left - a.X) * slope, a.Y + (right - a.X) * slope);
+        var y1 = a.Y + (left - a.X) * slope;
+        var y2 = a.Y + (right - a.X) * slope;
         return Math.Max(y1, y2) > box.Top && Math.Min(y1, y2) < box.Top + box.Height;
     }
 
-    private static int Index(double y) => (int)Math.Floor(y / Strip);
+    private static int StripAt(double y) => (int)Math.Floor(y / StripHeight);
 }

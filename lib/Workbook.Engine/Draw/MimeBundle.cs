@@ -41,12 +41,12 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     /// A drawing in a frame of its own, in which it is scrolled where it is wider than the page,
     /// and a sentence under it. A narrow page shows the narrow drawing instead, if there is one.
     /// </summary>
-    internal static MimeBundle Drawing(string title, string svg, string plain, string note, string? narrow = null)
+    internal static MimeBundle FromDrawing(string title, string svg, string plain, string note, string? narrow = null)
     {
         if (narrow is not null)
         {
             svg = $"<div class=\"wb-fit\"><style>{EmbeddedAssets.Engine.Text("narrow.css")}</style>"
-                + $"<div class=\"wb-narrow\">{Later(Cast.Once(Style().Replace(narrow, ""), svg))}</div>{svg}</div>";
+                + $"<div class=\"wb-narrow\">{Later(Cast.RemoveRepeatedSymbols(StylePattern().Replace(narrow, ""), svg))}</div>{svg}</div>";
         }
 
         return new("<div class=\"wb-scroll\" style=\"overflow-x:auto\" tabindex=\"0\" role=\"group\" "
@@ -60,7 +60,7 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     /// <summary>A sentence under a picture, as HTML.</summary>
     internal static string Caption(string note) => note.Length == 0
         ? ""
-        : $"\n<p class=\"wb-note\" style=\"margin:4px 12px\">{WebUtility.HtmlEncode(Svg.Printable(note))}</p>";
+        : $"\n<p class=\"wb-note\" style=\"margin:4px 12px\">{WebUtility.HtmlEncode(Svg.ToPrintable(note))}</p>";
 
     /// <summary>
     /// Marks HTML that few readers see. A page may keep it in a file until it is shown.
@@ -72,11 +72,11 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     internal static string WithStylesOnce(string html)
     {
         var seen = new HashSet<string>();
-        return Style().Replace(html, style => seen.Add(style.Value) ? style.Value : "");
+        return StylePattern().Replace(html, style => seen.Add(style.Value) ? style.Value : "");
     }
 
     [GeneratedRegex("<style>.*?</style>", RegexOptions.Singleline)]
-    private static partial Regex Style();
+    private static partial Regex StylePattern();
 
     /// <summary>Lines of text, shown unchanged.</summary>
     public static MimeBundle Text(string lines) =>

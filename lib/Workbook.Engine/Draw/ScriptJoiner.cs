@@ -12,11 +12,11 @@ namespace Workbook.Draw;
 /// It reads lines, not JavaScript. A top-level declaration starts its line and declares one name;
 /// ESLint checks the latter (<c>tests/scripts</c>).
 /// </remarks>
-/// <param name="read">Gives the text of a file by its path, which has forward slashes.</param>
-internal sealed partial class ScriptJoiner(Func<string, string> read)
+/// <param name="readFile">Gives the text of a file by its path, which has forward slashes.</param>
+internal sealed partial class ScriptJoiner(Func<string, string> readFile)
 {
-    private readonly Dictionary<string, (string File, bool IsExported)> _names = [];
-    private readonly HashSet<string> _joined = [];
+    private readonly Dictionary<string, (string File, bool IsExported)> _declarationsByName = [];
+    private readonly HashSet<string> _joinedFiles = [];
 
     /// <summary>
     /// Joins a module and all that it imports, in the order in which a browser would run them.
@@ -27,47 +27,47 @@ internal sealed partial class ScriptJoiner(Func<string, string> read)
     public string Join(string entry)
     {
         var script = new StringBuilder("\"use strict\";\n");
-        Add(entry, [], script);
+        AppendModule(entry, [], script);
         return script.ToString();
     }
 
-    private void Add(string file, string[] importers, StringBuilder script)
+    private void AppendModule(string file, string[] importers, StringBuilder script)
     {
-        if (_joined.Contains(file)) return;
+        if (_joinedFiles.Contains(file)) return;
         string[] chain = [.. importers, file];
         if (importers.Contains(file))
             throw new InvalidOperationException($"Scripts import each other: {string.Join(" → ", chain)}.");
 
-        var text = Import().Replace(TypeImport().Replace(read(file), ""), import =>
+        var text = ImportPattern().Replace(TypeImportPattern().Replace(readFile(file), ""), import =>
         {
-            var imported = Resolve(file, import.Groups["path"].Value);
-            Add(imported, chain, script);
+            var imported = ResolvePath(file, import.Groups["path"].Value);
+            AppendModule(imported, chain, script);
             foreach (Capture name in import.Groups["name"].Captures)
             {
-                if (_names.GetValueOrDefault(name.Value) != (imported, true))
+                if (_declarationsByName.GetValueOrDefault(name.Value) != (imported, true))
                     throw new InvalidOperationException($"{file} imports {name}, but {imported} does not export it.");
             }
 
             return "";
         });
-        text = Declaration().Replace(text, declaration =>
+        text = DeclarationPattern().Replace(text, declaration =>
         {
             var name = declaration.Groups["name"].Value;
-            if (!_names.TryAdd(name, (file, declaration.Groups["export"].Success)))
-                throw new InvalidOperationException($"{_names[name].File} and {file} both declare {name}: rename one.");
+            if (!_declarationsByName.TryAdd(name, (file, declaration.Groups["export"].Success)))
+                throw new InvalidOperationException($"{_declarationsByName[name].File} and {file} both declare {name}: rename one.");
             return declaration.Groups["plain"].Value;
         });
-        if (OtherForm().Match(text) is { Success: true } other)
+        if (UnsupportedSyntaxPattern().Match(text) is { Success: true } other)
         {
             throw new InvalidOperationException($"{file} has “{other.Value.Trim()}”. Use only "
                 + "`import { a, b } from \"./x.js\";`, `import \"./x.js\";`, and `export` before a declaration.");
         }
 
-        _joined.Add(file);
+        _joinedFiles.Add(file);
         if (text.Trim() is [_, ..] code) script.Append(code).Append('\n');
     }
 
-    private static string Resolve(string importer, string path)
+    private static string ResolvePath(string importer, string path)
     {
         var parts = importer.Split('/')[..^1].ToList();
         foreach (var part in path.Split('/'))
@@ -82,17 +82,17 @@ internal sealed partial class ScriptJoiner(Func<string, string> read)
     [GeneratedRegex(
         """^import (\{\s*(?<name>[\w$]+)(,\s*(?<name>[\w$]+))*,?\s*\} from )?"(?<path>\.\.?/[^"]+)";\r?$\n?""",
         RegexOptions.Multiline)]
-    private static partial Regex Import();
+    private static partial Regex ImportPattern();
 
     /// <summary>JSDoc's import of a type, which only the type checker reads.</summary>
     [GeneratedRegex(@"^/\*\* @import .*\*/\r?\n", RegexOptions.Multiline)]
-    private static partial Regex TypeImport();
+    private static partial Regex TypeImportPattern();
 
     [GeneratedRegex(
         @"^(?<export>export )?(?<plain>((async )?function\*?|class|const|let|var) (?<name>[\w$]+))",
         RegexOptions.Multiline)]
-    private static partial Regex Declaration();
+    private static partial Regex DeclarationPattern();
 
     [GeneratedRegex("""^ *(import|export)[ {*"'].*""", RegexOptions.Multiline)]
-    private static partial Regex OtherForm();
+    private static partial Regex UnsupportedSyntaxPattern();
 }

@@ -12,7 +12,7 @@ internal static class Svg
 
     public static XElement Element(string name, params object?[] content) => new(Namespace + name, content);
 
-    public static XAttribute Attribute(string name, double value) => new(name, Number(value));
+    public static XAttribute Attribute(string name, double value) => new(name, FormatNumber(value));
 
     public static XElement Group(string cssClass, params object?[] content) =>
         Element("g", new XAttribute("class", cssClass), content);
@@ -27,20 +27,24 @@ internal static class Svg
             Attribute("width", Math.Max(0, width)), Attribute("height", Math.Max(0, height)));
 
     public static XElement Path(string cssClass, FormattableString path) =>
-        Element("path", new XAttribute("class", cssClass), new XAttribute("d", Text(path)));
+        Element("path", new XAttribute("class", cssClass), new XAttribute("d", FormatPath(path)));
 
     public static XElement Text(string cssClass, double x, double y, string text, string anchor = "start") =>
         Element("text",
             new XAttribute("class", cssClass), Attribute("x", x), Attribute("y", y),
-            anchor == "start" ? null : new XAttribute("text-anchor", anchor), Printable(text));
+            anchor == "start" ? null : new XAttribute("text-anchor", anchor), ToPrintable(text));
 
     /// <summary>The head of an arrow that runs from start to end, this many pixels long.</summary>
     public static XElement ArrowHead(string cssClass, LineSpace.Point start, LineSpace.Point end, double size)
     {
         var scale = size / Math.Max(1e-9, double.Hypot(end.X - start.X, end.Y - start.Y));
-        var (dx, dy) = ((end.X - start.X) * scale, (end.Y - start.Y) * scale);
-        var (x, y, aside, along) = (end.X - dx, end.Y - dy, 0.45 * dy, 0.45 * dx);
-        return Path(cssClass, $"M{end.X} {end.Y}L{x - aside} {y + along}L{x + aside} {y - along}Z");
+        var dx = (end.X - start.X) * scale;
+        var dy = (end.Y - start.Y) * scale;
+        var baseX = end.X - dx;
+        var baseY = end.Y - dy;
+        var wingX = 0.45 * dy;
+        var wingY = 0.45 * dx;
+        return Path(cssClass, $"M{end.X} {end.Y}L{baseX - wingX} {baseY + wingY}L{baseX + wingX} {baseY - wingY}Z");
     }
 
     /// <summary>A hue of <c>kit.css</c>, which numbers them as the palette does.</summary>
@@ -48,7 +52,7 @@ internal static class Svg
         hue is { } index ? new("data-hue", (ulong)index % (ulong)Palette.Count) : null;
 
     /// <summary>The class of an accent in one kind of picture: <c>wb-st-pale</c>.</summary>
-    public static string Class(string picture, Accent accent) => $"{picture}-{accent}".ToLowerInvariant();
+    public static string AccentClass(string picture, Accent accent) => $"{picture}-{accent}".ToLowerInvariant();
 
     /// <summary>A drawing of this width fits a page that is 1100 pixels wide.</summary>
     public const double PageWidth = 740;
@@ -57,10 +61,10 @@ internal static class Svg
     public const double PhoneWidth = 350;
 
     /// <summary>The width of a title's character, roughly.</summary>
-    public const double TitleCharacter = 9.7;
+    public const double TitleCharacterWidth = 9.7;
 
     /// <summary>A tooltip, which screen readers also read aloud.</summary>
-    public static XElement Title(string text) => Element("title", Printable(text));
+    public static XElement Title(string text) => Element("title", ToPrintable(text));
 
     /// <summary>
     /// The rough width of a label's character. The style sheets set labels in 13 pixels.
@@ -68,13 +72,13 @@ internal static class Svg
     public const double Character = 6.9;
 
     /// <summary>The rough width of a bold character.</summary>
-    public const double BoldCharacter = 7.4;
+    public const double BoldCharacterWidth = 7.4;
 
     /// <summary>
     /// A drawing shrinks to this fraction of its size, and then scrolls. Its labels still have 12
     /// pixels.
     /// </summary>
-    private const double Least = 12.0 / 13;
+    private const double MinScale = 12.0 / 13;
 
     /// <summary>A whole drawing: a picture with a name and a description, on its paper.</summary>
     /// <param name="cssClass">The class of its kind of drawing; its paper's is this with
@@ -98,27 +102,28 @@ internal static class Svg
         List<object?> content,
         EmbeddedAssets? assets = null)
     {
-        var (width, height) = ((int)size.Width, (int)size.Height);
+        var width = (int)size.Width;
+        var height = (int)size.Height;
         var style = string.Create(CultureInfo.InvariantCulture,
-            $"display:block;width:100%;min-width:{(int)(Least * width)}px;max-width:{width}px;height:auto");
-        return Markup(Cast.AddTo(Element("svg",
+            $"display:block;width:100%;min-width:{(int)(MinScale * width)}px;max-width:{width}px;height:auto");
+        return ToMarkup(Cast.AddUsedSymbols(Element("svg",
             new XAttribute("class", cssClass), new XAttribute("viewBox", $"0 0 {width} {height}"),
             new XAttribute(
                 "role", "img"), new XAttribute("aria-labelledby", $"{id}-t {id}-d"), new XAttribute("style", style),
-            Element("title", new XAttribute("id", $"{id}-t"), Printable(title)),
-            Element("desc", new XAttribute("id", $"{id}-d"), Printable(alt)),
+            Element("title", new XAttribute("id", $"{id}-t"), ToPrintable(title)),
+            Element("desc", new XAttribute("id", $"{id}-d"), ToPrintable(alt)),
             Element("style", (assets ?? EmbeddedAssets.Engine).Style(sheet, cssClass)),
             Rect($"{cssClass}-paper", 0, 0, size.Width, size.Height), content)));
     }
 
     /// <summary>An element's text, with the same line ends on every platform.</summary>
-    public static string Markup(XElement element) =>
+    public static string ToMarkup(XElement element) =>
         element.ToString(SaveOptions.DisableFormatting).ReplaceLineEndings("\n");
 
     /// <summary>
     /// XML has no way to write most control characters; they become a visible sign.
     /// </summary>
-    public static string Printable(string text)
+    public static string ToPrintable(string text)
     {
         var clean = text.ToCharArray();
         for (var i = 0; i < clean.Length; i++)
@@ -133,9 +138,9 @@ internal static class Svg
         return new(clean);
     }
 
-    private static string Text(FormattableString path) =>
+    private static string FormatPath(FormattableString path) =>
         string.Format(CultureInfo.InvariantCulture, path.Format,
-            [.. path.GetArguments().Select(argument => argument is double number ? Number(number) : argument)]);
+            [.. path.GetArguments().Select(argument => argument is double number ? FormatNumber(number) : argument)]);
 
-    private static string Number(double value) => Math.Round(value, 1).ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(double value) => Math.Round(value, 1).ToString(CultureInfo.InvariantCulture);
 }

@@ -23,7 +23,7 @@ public sealed partial record Table : IDisplay
     /// <summary>
     /// A column with a longer text than this keeps a minimum width, and the table scrolls instead.
     /// </summary>
-    private const int LongText = 60;
+    private const int LongTextLength = 60;
 
     private readonly IReadOnlyList<Column> _columns;
 
@@ -38,9 +38,9 @@ public sealed partial record Table : IDisplay
     /// <summary>The number of rows, including hidden ones.</summary>
     public int Count { get; }
 
-    internal int Most { get; private init; } = 100;
+    internal int MaxRows { get; private init; } = 100;
 
-    private int Shown => Math.Min(Count, Most);
+    private int ShownRowCount => Math.Min(Count, MaxRows);
 
     /// <summary>A table with one column per public property, in declaration order.</summary>
     /// <exception cref="ArgumentException">The type has no public properties.</exception>
@@ -69,24 +69,24 @@ public sealed partial record Table : IDisplay
         if (columns.Length == 0) throw new ArgumentException("A table needs at least one column.");
         var all = rows.ToList();
         return new(
-            caption, [.. columns.Select(column => Made(column.Header, [.. all.Select(column.Value)]))], all.Count);
+            caption, [.. columns.Select(column => CreateColumn(column.Header, [.. all.Select(column.Value)]))], all.Count);
     }
 
     /// <summary>Returns a copy that shows at most this many rows (1 or more), not 100.</summary>
     public Table Rows(int most) => most >= 1
-        ? this with { Most = most }
+        ? this with { MaxRows = most }
         : throw new ArgumentException($"Cannot show {most} rows; give 1 or more.", nameof(most));
 
     /// <summary>Matches the places where a long name may break: before each word in it.</summary>
     [GeneratedRegex(@"(?<=\w{6}\p{Ll})(?=\p{Lu}\w{3})")]
-    private static partial Regex LongNames();
+    private static partial Regex WordBoundaryPattern();
 
     /// <summary>The table as self-contained HTML.</summary>
     public string ToHtml()
     {
         var html = new StringBuilder(
             $"<style>{Style}</style><div class=\"wb-scroll\" style=\"overflow-x:auto\"><table class=\"wb-table\">"
-                + $"<caption>{WebUtility.HtmlEncode(Title())}</caption><thead><tr>");
+                + $"<caption>{WebUtility.HtmlEncode(FormatCaption())}</caption><thead><tr>");
         foreach (var column in _columns)
         {
             html.Append(column.Header.Length == 0
@@ -95,12 +95,12 @@ public sealed partial record Table : IDisplay
         }
 
         html.Append("</tr></thead><tbody>");
-        for (var row = 0; row < Shown; row++)
+        for (var row = 0; row < ShownRowCount; row++)
         {
             html.Append("<tr>");
             foreach (var column in _columns)
                 html.Append(
-                    $"<td{Class(column)}>{LongNames().Replace(WebUtility.HtmlEncode(column.Cells[row]), "<wbr>")}</td>");
+                    $"<td{Class(column)}>{WordBoundaryPattern().Replace(WebUtility.HtmlEncode(column.Cells[row]), "<wbr>")}</td>");
             html.Append("</tr>");
         }
 
@@ -108,18 +108,18 @@ public sealed partial record Table : IDisplay
 
         static string Class(Column column) =>
             column.IsNumber ? " class=\"wb-num\""
-                : column.Cells.Any(cell => cell.Length > LongText) ? " class=\"wb-long\""
+                : column.Cells.Any(cell => cell.Length > LongTextLength) ? " class=\"wb-long\""
                 : "";
     }
 
     /// <summary>The table as text with aligned columns.</summary>
     public string ToText()
     {
-        var widths = _columns.Select(column => column.Cells.Take(Shown).Append(column.Header).Max(cell => cell.Length))
+        var widths = _columns.Select(column => column.Cells.Take(ShownRowCount).Append(column.Header).Max(cell => cell.Length))
             .ToList();
         var rule = string.Join("  ", widths.Select(width => new string('─', width)));
-        var lines = new List<string> { Title(), Line(column => column.Header), rule };
-        for (var row = 0; row < Shown; row++) lines.Add(Line(column => column.Cells[row]));
+        var lines = new List<string> { FormatCaption(), Line(column => column.Header), rule };
+        for (var row = 0; row < ShownRowCount; row++) lines.Add(Line(column => column.Cells[row]));
         return string.Join('\n', lines);
 
         string Line(Func<Column, string> cell) => string.Join("  ", _columns.Zip(widths,
@@ -131,38 +131,38 @@ public sealed partial record Table : IDisplay
 
     public override string ToString() => ToText();
 
-    private string Title() => Count == 0 ? $"{Caption} (no rows)"
-        : Shown < Count ? $"{Caption} (rows 1–{Words.Number(Shown)} of {Words.Number(Count)})" : Caption;
+    private string FormatCaption() => Count == 0 ? $"{Caption} (no rows)"
+        : ShownRowCount < Count ? $"{Caption} (rows 1–{Words.Number(ShownRowCount)} of {Words.Number(Count)})" : Caption;
 
-    private static Column Made(string header, List<object?> values)
+    private static Column CreateColumn(string header, List<object?> values)
     {
         var decimals =
-            values.Where(value => value is double or float or decimal).Select(Decimals).DefaultIfEmpty(0).Max();
+            values.Where(value => value is double or float or decimal).Select(ChooseDecimals).DefaultIfEmpty(0).Max();
         var isNumber = values.Any(value => value is not null)
             && values.All(value => value is null or TimeSpan || IsNumber(value));
-        return new(header, [.. values.Select(value => Text(value, decimals).ReplaceLineEndings(" "))], isNumber);
+        return new(header, [.. values.Select(value => FormatCell(value, decimals).ReplaceLineEndings(" "))], isNumber);
     }
 
     private static bool IsNumber(object value) =>
         value is sbyte or byte or short or ushort or int or uint or long or ulong or float or double or decimal;
 
     /// <summary>Enough decimals for three significant digits, at most four.</summary>
-    private static int Decimals(object? value)
+    private static int ChooseDecimals(object? value)
     {
         var size = Math.Abs(Convert.ToDouble(value, CultureInfo.InvariantCulture));
         return size == 0 || !double.IsFinite(size) || size == Math.Round(size) ? 0
             : Math.Clamp(2 - (int)Math.Floor(Math.Log10(size)), 0, 4);
     }
 
-    private static string Text(object? value, int decimals) => value switch
+    private static string FormatCell(object? value, int decimals) => value switch
     {
         null => "",
         string text => text,
-        bool yes => yes ? "yes" : "no",
+        bool flag => flag ? "yes" : "no",
         TimeSpan time => Words.Time(time),
         double or float or decimal => ((IFormattable)value).ToString($"N{decimals}", CultureInfo.InvariantCulture),
         _ when IsNumber(value) => ((IFormattable)value).ToString("N0", CultureInfo.InvariantCulture),
-        IEnumerable items => string.Join(", ", items.Cast<object?>().Select(item => Text(item, decimals))),
+        IEnumerable items => string.Join(", ", items.Cast<object?>().Select(item => FormatCell(item, decimals))),
         IFormattable formattable => formattable.ToString(null, CultureInfo.InvariantCulture),
         _ => value.ToString() ?? "",
     };

@@ -45,8 +45,8 @@ internal sealed class DisplayFormatter(string mimeType)
     public string MimeType => mimeType;
 
     /// <summary>One of a value's forms, as the host gets it; null when there is none.</summary>
-    internal static string? Text(MimeBundle forms, string type) =>
-        type == MimeTypes.Html && ForEditor is { } adapt ? adapt(forms.Html) : forms[type];
+    internal static string? Text(MimeBundle bundle, string type) =>
+        type == MimeTypes.Html && ForEditor is { } adapt ? adapt(bundle.Html) : bundle[type];
 
     /// <summary>Returns false to make the host use its own formatter for the type.</summary>
     public bool Format(object instance, TextWriter writer)

@@ -15,10 +15,10 @@ public static class Words
     /// </summary>
     public static string Number(double value)
     {
-        var size = Math.Abs(value);
+        var magnitude = Math.Abs(value);
         if (value == 0 || !double.IsFinite(value)) return value.ToString(CultureInfo.InvariantCulture);
-        if (size is < 1e-4 or >= 1e15) return value.ToString("0.###e-0", CultureInfo.InvariantCulture);
-        var decimals = Math.Clamp(3 - (int)Math.Floor(Math.Log10(size)), 0, 7);
+        if (magnitude is < 1e-4 or >= 1e15) return value.ToString("0.###e-0", CultureInfo.InvariantCulture);
+        var decimals = Math.Clamp(3 - (int)Math.Floor(Math.Log10(magnitude)), 0, 7);
         return value.ToString("#,0." + new string('#', decimals), CultureInfo.InvariantCulture);
     }
 
@@ -49,9 +49,9 @@ public static class Words
     /// </summary>
     public static string List(IEnumerable<string> items)
     {
-        var all = items.ToList();
-        if (all.Count > 7) all = [.. all.Take(6), $"{Number(all.Count - 6)} more"];
-        return all.Count < 2 ? string.Concat(all) : $"{string.Join(", ", all.SkipLast(1))} and {all[^1]}";
+        var parts = items.ToList();
+        if (parts.Count > 7) parts = [.. parts.Take(6), $"{Number(parts.Count - 6)} more"];
+        return parts.Count < 2 ? string.Concat(parts) : $"{string.Join(", ", parts.SkipLast(1))} and {parts[^1]}";
     }
 
     /// <summary>
@@ -82,20 +82,20 @@ public static class Words
 
     /// <summary>Shortens a text, and marks the cut with an ellipsis.</summary>
     /// <param name="text">A text of any length.</param>
-    /// <param name="most">The greatest length of the result, 1 or more.</param>
-    public static string Cut(string text, int most) => text.Length <= most ? text : text[..(most - 1)].TrimEnd() + "…";
+    /// <param name="maxLength">The greatest length of the result, 1 or more.</param>
+    public static string Cut(string text, int maxLength) => text.Length <= maxLength ? text : text[..(maxLength - 1)].TrimEnd() + "…";
 
     /// <summary>The end of a text, in at most that many characters (1 or more).</summary>
-    public static string Tail(string text, int most) => text.Length <= most ? text : "…" + text[^(most - 1)..];
+    public static string Tail(string text, int maxLength) => text.Length <= maxLength ? text : "…" + text[^(maxLength - 1)..];
 
     /// <summary>Breaks a text at its spaces into lines of at most that many characters.</summary>
-    internal static List<string> Wrap(string text, int most)
+    internal static List<string> Wrap(string text, int maxLength)
     {
         var lines = new List<string>();
         foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
-            if (lines is [.., var last] && last.Length + word.Length < most) lines[^1] = $"{last} {word}";
-            else lines.Add(Cut(word, most));
+            if (lines is [.., var last] && last.Length + word.Length < maxLength) lines[^1] = $"{last} {word}";
+            else lines.Add(Cut(word, maxLength));
         }
 
         return lines;
@@ -110,7 +110,8 @@ public static class Words
         for (int i = 0, j = 0; ;)
         {
             if (i == left.Length || j == right.Length) return (left.Length - i).CompareTo(right.Length - j);
-            var (a, b) = (Run(left, i), Run(right, j));
+            var a = ReadToken(left, i);
+            var b = ReadToken(right, j);
             var order = char.IsAsciiDigit(a[0]) && char.IsAsciiDigit(b[0])
                 ? CompareDigits(a, b)
                 : string.CompareOrdinal(a, b);
@@ -119,17 +120,18 @@ public static class Words
         }
     }
 
-    private static string Run(string text, int start)
+    private static string ReadToken(string text, int start)
     {
-        var digits = char.IsAsciiDigit(text[start]);
+        var isNumber = char.IsAsciiDigit(text[start]);
         var end = start + 1;
-        while (end < text.Length && char.IsAsciiDigit(text[end]) == digits) end++;
+        while (end < text.Length && char.IsAsciiDigit(text[end]) == isNumber) end++;
         return text[start..end];
     }
 
-    private static int CompareDigits(string a, string b)
+    private static int CompareDigits(string left, string right)
     {
-        var (x, y) = (a.TrimStart('0'), b.TrimStart('0'));
-        return x.Length != y.Length ? x.Length.CompareTo(y.Length) : string.CompareOrdinal(x, y);
+        var leftDigits = left.TrimStart('0');
+        var rightDigits = right.TrimStart('0');
+        return leftDigits.Length != rightDigits.Length ? leftDigits.Length.CompareTo(rightDigits.Length) : string.CompareOrdinal(leftDigits, rightDigits);
     }
 }

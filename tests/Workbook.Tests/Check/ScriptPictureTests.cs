@@ -32,7 +32,7 @@ public sealed class ScriptPictureTests
 
         Assert.Equal(6, tiles.Count);
         Assert.DoesNotContain('…', svg.Value);
-        Assert.All(tiles, tile => Assert.True(space.Take(new(
+        Assert.All(tiles, tile => Assert.True(space.TryReserve(new(
             (double)tile.Attribute("x")!, (double)tile.Attribute("y")!,
             (double)tile.Attribute("width")!, (double)tile.Attribute("height")!))));
     }

@@ -30,7 +30,7 @@ public sealed class ReplayRecorderTests
             for (; seen < replay.Steps.Count; seen++) state.Apply(replay.Steps[seen]);
             foreach (var node in run.Nodes.Where(node => node.IsUp))
                 Assert.Equal(ToyServer.Fields(node.Process!).ToDictionary(), state[node.Id.Name].ToDictionary());
-            Assert.Equal(run.Nodes.Where(node => !node.IsUp).Select(node => node.Id.Name), state.Down);
+            Assert.Equal(run.Nodes.Where(node => !node.IsUp).Select(node => node.Id.Name), state.DownNodes);
             Assert.Equal(
                 run.Now.SinceStart >= 1.Seconds() && run.Now.SinceStart < 2.Seconds() ? 4 : 0, state.Cuts.Count);
         }

@@ -90,7 +90,7 @@ public sealed class ClientTimelineTests
             var last = double.NegativeInfinity;
             foreach (var (bar, _) in timeline.Bars.Index().OrderBy(bar => bar.Item.Place))
             {
-                var point = Assert.NotNull(layout.Point(bar));
+                var point = Assert.NotNull(layout.PointOf(bar));
                 Assert.InRange(point, layout[bar].Left, layout[bar].Right);
                 Assert.True(point >= last + 18, $"seed {seed}: {timeline.Bars[bar]} at {point}, after {last}");
                 last = point;
@@ -103,7 +103,7 @@ public sealed class ClientTimelineTests
     {
         var timeline = new ClientTimeline("t", [new("a", 0, 1, "Wx1?") { GaveUp = true }]);
         var layout = TimelineLayout.Of(timeline, room: 0);
-        Assert.True(layout[0].Right - layout[0].Left > layout.Least(timeline.Bars[0]) + 10);
+        Assert.True(layout[0].Right - layout[0].Left > layout.MinWidthOf(timeline.Bars[0]) + 10);
     }
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class ClientTimelineTests
         var timeline = new ClientTimeline(
             "t", [new("a", 0, 1, "first") { Place = 2 }, new("b", 5, 6, "second") { Place = 1 }]);
         var layout = TimelineLayout.Of(timeline, Svg.PageWidth);
-        Assert.All([0, 1], bar => Assert.InRange(layout.Point(bar)!.Value, layout[bar].Left, layout[bar].Right));
+        Assert.All([0, 1], bar => Assert.InRange(layout.PointOf(bar)!.Value, layout[bar].Left, layout[bar].Right));
     }
 
     [Fact]

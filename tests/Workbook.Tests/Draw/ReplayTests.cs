@@ -22,7 +22,7 @@ public sealed class ReplayTests
                 var wanted = replay.Nodes.SelectMany(
                     node => state[node].Select(field => ((node, field.Field), field.View))).ToDictionary();
                 Assert.Equal(wanted, decoder.Fields);
-                Assert.Equal(state.Down.Order(StringComparer.Ordinal), decoder.Down);
+                Assert.Equal(state.DownNodes.Order(StringComparer.Ordinal), decoder.Down);
                 Assert.Equal(
                     state.Verdicts.ToDictionary(verdict => verdict.Property, verdict => verdict.Holds),
                     decoder.Verdicts);
@@ -200,8 +200,8 @@ public sealed class ReplayTests
     [Fact]
     public void A_name_of_the_authors_own_wins_and_one_without_letters_is_refused()
     {
-        Assert.Equal("fig-8", ReplaySamples.Story().Named("Fig 8").Id);
-        Assert.Throws<ArgumentException>(() => ReplaySamples.Story().Named("?"));
+        Assert.Equal("fig-8", ReplaySamples.Story().WithId("Fig 8").Id);
+        Assert.Throws<ArgumentException>(() => ReplaySamples.Story().WithId("?"));
     }
 
     [Fact]

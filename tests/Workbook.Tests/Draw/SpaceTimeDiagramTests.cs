@@ -117,7 +117,7 @@ public sealed class SpaceTimeDiagramTests
         Assert.True(texts.Count > messages / 3);
         for (var i = 0; i < texts.Count; i++)
         {
-            for (var j = 0; j < i; j++) Assert.False(texts[i].Meets(texts[j]), $"{texts[i]} and {texts[j]}");
+            for (var j = 0; j < i; j++) Assert.False(texts[i].Intersects(texts[j]), $"{texts[i]} and {texts[j]}");
         }
     }
 

@@ -13,7 +13,7 @@ public sealed class StoryOverviewTests
     [Fact]
     public void An_overview_spaces_the_strong_events_evenly_and_drops_the_pale_ones() => Assert.Equal(
         [("put", 0.Seconds()), ("get", 2.Seconds())],
-        StoryOverview.Joined(Told).Arrows.Select(arrow => (arrow.Label, arrow.Sent)));
+        StoryOverview.JoinFrames(Told).Arrows.Select(arrow => (arrow.Label, arrow.Sent)));
 
     [Fact]
     public void A_short_story_and_a_long_one_have_overviews_of_the_same_size()
@@ -21,7 +21,7 @@ public sealed class StoryOverviewTests
         Assert.Equal(Size(Told), Size(Told with { Frames = [Told.Frames[0]] }));
 
         static string Size(Story story) =>
-            XElement.Parse(StoryOverview.Joined(story).ToSvg()).Attribute("viewBox")!.Value;
+            XElement.Parse(StoryOverview.JoinFrames(story).ToSvg()).Attribute("viewBox")!.Value;
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed record DiagramBox(string Name, double Column, double Row, string D
 
     internal string[] Lines => [Label, .. Detail.Split('\n', StringSplitOptions.RemoveEmptyEntries)];
 
-    internal string Text => string.Join(", ", Lines.Append(Hint).Append(Meaning).Where(part => part.Length > 0));
+    internal string Description => string.Join(", ", Lines.Append(Hint).Append(Meaning).Where(part => part.Length > 0));
 }
 
 /// <summary>An arrow of a <see cref="BoxDiagram"/>.</summary>
@@ -70,7 +70,8 @@ public sealed record BoxDiagram : IDisplay
     public BoxDiagram(string title, IEnumerable<DiagramBox> boxes, IEnumerable<DiagramLink> links)
     {
         (Title, Boxes, Links) = (Figure.Wanted(title, "a title"), [.. boxes], [.. links]);
-        var (names, places) = (new HashSet<string>(), new HashSet<(double, double)>());
+        var names = new HashSet<string>();
+        var places = new HashSet<(double, double)>();
         foreach (var box in Boxes)
         {
             if (!names.Add(box.Name))
@@ -104,7 +105,7 @@ public sealed record BoxDiagram : IDisplay
     /// <summary>The boxes and arrows in words, a line each.</summary>
     public override string ToString() => string.Join('\n', [
         Title,
-        .. Boxes.Select(box => box.Text + (box.Group.Length > 0 ? $" ({box.Group})" : "")),
+        .. Boxes.Select(box => box.Description + (box.Group.Length > 0 ? $" ({box.Group})" : "")),
         .. Links.Select(link => $"{LabelOf(link.From)} → {LabelOf(link.To)} {link.Label.Replace('\n', ' ')}".TrimEnd()),
         Note]).TrimEnd();
 

@@ -30,44 +30,44 @@ public sealed partial record Figure
         var all = bars.ToList();
         var names = rows?.ToList()
             ?? all.Select(bar => bar.Row).Distinct().Order(Comparer<string>.Create(Words.CompareNaturally)).ToList();
-        var places = names.Index().ToDictionary(row => row.Item, row => row.Index);
-        foreach (var bar in all) Check(bar, places);
+        var rowIndexByName = names.Index().ToDictionary(row => row.Item, row => row.Index);
+        foreach (var bar in all) ValidateBar(bar, rowIndexByName);
         var figure = (X.Title.Length > 0 ? this : XAxis("time", "s")) with
         {
-            Y = GanttRows(Y, names),
-            Pixels = Pixels ?? Math.Clamp(130 + 22 * names.Count, 260, 720),
+            Y = CreateRowAxis(Y, names),
+            HeightInPixels = HeightInPixels ?? Math.Clamp(130 + 22 * names.Count, 260, 720),
         };
         figure = figure.Layout("barmode", "overlay").Layout("hovermode", "closest");
         if (all.Count == 0)
-            figure = figure.Add(
-                new(SeriesKind.Gantt, null, Members.None.With("type", "bar"), Extent.Empty, Extent.Empty, null, null));
+            figure = figure.AddTrace(
+                new(SeriesKind.Gantt, null, JsonMembers.None.With("type", "bar"), Extent.Empty, Extent.Empty, null, null));
         foreach (var kind in all.GroupBy(bar => bar.Kind))
-            figure = figure.Add(GanttKind(kind.Key, [.. kind], places, asOutline: all.Count > MaxRectangles));
-        if (all.Count > MaxRectangles) figure = figure.Add(GanttOutline.Labels(all, places));
+            figure = figure.AddTrace(CreateGanttTrace(kind.Key, [.. kind], rowIndexByName, asOutline: all.Count > MaxRectangles));
+        if (all.Count > MaxRectangles) figure = figure.AddTrace(GanttOutline.CreateTooltipTrace(all, rowIndexByName));
         return figure;
     }
 
-    private static void Check(GanttBar bar, Dictionary<string, int> places)
+    private static void ValidateBar(GanttBar bar, Dictionary<string, int> rowIndexByName)
     {
         if (!double.IsFinite(bar.Start) || !double.IsFinite(bar.End) || bar.End < bar.Start)
             throw new ArgumentException(
                 $"The bar '{bar.Label ?? bar.Kind}' of {bar.Row} runs from {bar.Start} s to {bar.End} s; "
                     + "its end must not be before its start.");
-        if (!places.ContainsKey(bar.Row))
+        if (!rowIndexByName.ContainsKey(bar.Row))
             throw new ArgumentException(
                 $"The bar '{bar.Label ?? bar.Kind}' is in row '{bar.Row}', which is not among the rows given; "
                     + "add that row.");
     }
 
-    private static Trace GanttKind(string kind, List<GanttBar> bars, Dictionary<string, int> places, bool asOutline)
+    private static Trace CreateGanttTrace(string kind, List<GanttBar> bars, Dictionary<string, int> rowIndexByName, bool asOutline)
     {
         var members = asOutline
-            ? Named("scatter", kind).With(GanttOutline.Of(bars, places))
-            : Named("bar", kind).With("orientation", "h")
+            ? CreateTraceMembers("scatter", kind).With(GanttOutline.Of(bars, rowIndexByName))
+            : CreateTraceMembers("bar", kind).With("orientation", "h")
                 .With("base", bars.Select(bar => bar.Start))
                 .With("x", bars.Select(bar => bar.End - bar.Start))
-                .With("y", bars.Select(bar => (double)places[bar.Row]))
-                .With("hovertext", bars.Select(GanttOutline.Hover))
+                .With("y", bars.Select(bar => (double)rowIndexByName[bar.Row]))
+                .With("hovertext", bars.Select(GanttOutline.FormatTooltip))
                 .With("hoverinfo", "text")
                 .With("width", BarHeight);
         if (bars.TrueForAll(bar => bar.IsHatched))
@@ -87,14 +87,14 @@ public sealed partial record Figure
     /// Uses a numeric axis with the names as tick labels, because a category axis with 1,746 names
     /// draws slowly. With many rows, only every n-th name is shown.
     /// </summary>
-    private static Axis GanttRows(Axis axis, List<string> names)
+    private static Axis CreateRowAxis(Axis axis, List<string> names)
     {
         int[] steps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000];
         var every = steps.FirstOrDefault(step => names.Count <= step * MaxRowNames, names.Count);
         var shown = names.Index().Where(row => every < 2 || row.Index % every == 0).ToList();
         var members = axis.Members.With("tickmode", "array")
             .With("tickvals", shown.Select(row => (double)row.Index))
-            .With("ticktext", shown.Select(row => Markup.Literal(row.Item)))
+            .With("ticktext", shown.Select(row => PlotlyText.Escape(row.Item)))
             .With("showgrid", false)
             .With("zeroline", false)
             .With("range", new[] { names.Count - 0.4, -0.6 });

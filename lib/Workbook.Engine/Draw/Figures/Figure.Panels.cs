@@ -22,7 +22,7 @@ public sealed partial record Figure
     /// figures.</exception>
     public static Figure Stack(string title, params IReadOnlyList<Figure> figures) => new(title)
     {
-        Panels = [.. Single(figures).Select((figure, row) => new Panel(figure, row, 0, ""))],
+        Panels = [.. RequireNoPanels(figures).Select((figure, row) => new Panel(figure, row, 0, ""))],
     };
 
     /// <summary>
@@ -52,7 +52,7 @@ public sealed partial record Figure
         };
     }
 
-    private static IReadOnlyList<Figure> Single(IReadOnlyList<Figure> figures) =>
+    private static IReadOnlyList<Figure> RequireNoPanels(IReadOnlyList<Figure> figures) =>
         figures.Count > 0 && figures.All(figure => figure.Panels.IsEmpty)
             ? figures
             : throw new ArgumentException("Give at least one figure, and none that is itself made of figures.");

@@ -14,10 +14,10 @@ public sealed partial record Figure
     public Figure Line<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? name = null, bool stepped = false)
         where TX : INumber<TX> where TY : INumber<TY>
     {
-        var (xs, ys) = Pairs(x, y, name);
-        var members = Named("scatter", name).With("mode", "lines").With("x", xs).With("y", ys);
+        var (xs, ys) = ToCoordinates(x, y, name);
+        var members = CreateTraceMembers("scatter", name).With("mode", "lines").With("x", xs).With("y", ys);
         if (stepped) members = members.With("line.shape", "hv");
-        return Add(
+        return AddTrace(
             new(SeriesKind.Line, name, members, Extent.Of(xs), Extent.Of(ys), FigureAlt.Course(xs, ys), "line.color"));
     }
 
@@ -25,8 +25,8 @@ public sealed partial record Figure
     public Figure Line<TX, TY>(IEnumerable<(TX X, TY Y)> points, string? name = null, bool stepped = false)
         where TX : INumber<TX> where TY : INumber<TY>
     {
-        var all = points.ToList();
-        return Line(all.Select(point => point.X), all.Select(point => point.Y), name, stepped);
+        var pointList = points.ToList();
+        return Line(pointList.Select(point => point.X), pointList.Select(point => point.Y), name, stepped);
     }
 
     /// <summary>Draws a scatter plot.</summary>
@@ -41,12 +41,12 @@ public sealed partial record Figure
         IEnumerable<TX> x, IEnumerable<TY> y, string? name = null, IEnumerable<string>? labels = null)
         where TX : INumber<TX> where TY : INumber<TY>
     {
-        var (xs, ys) = Pairs(x, y, name);
-        var members = Named("scatter", name).With("mode", "markers").With("x", xs).With("y", ys)
+        var (xs, ys) = ToCoordinates(x, y, name);
+        var members = CreateTraceMembers("scatter", name).With("mode", "markers").With("x", xs).With("y", ys)
             .With("marker.size", xs.Count > 200 ? 5 : 8);
-        if (labels?.Select(Markup.Literal).ToList() is { } texts)
-            members = members.With("text", SameCount(texts, xs.Count, "labels", "points"));
-        return Add(new(
+        if (labels?.Select(PlotlyText.Escape).ToList() is { } texts)
+            members = members.With("text", RequireCount(texts, xs.Count, "labels", "points"));
+        return AddTrace(new(
             SeriesKind.Scatter, name, members, Extent.Of(xs), Extent.Of(ys), FigureAlt.Cloud(xs, ys), "marker.color"));
     }
 
@@ -55,8 +55,8 @@ public sealed partial record Figure
         IEnumerable<(TX X, TY Y)> points, string? name = null, IEnumerable<string>? labels = null)
         where TX : INumber<TX> where TY : INumber<TY>
     {
-        var all = points.ToList();
-        return Scatter(all.Select(point => point.X), all.Select(point => point.Y), name, labels);
+        var pointList = points.ToList();
+        return Scatter(pointList.Select(point => point.X), pointList.Select(point => point.Y), name, labels);
     }
 
     /// <summary>
@@ -74,17 +74,18 @@ public sealed partial record Figure
         where T : INumber<T>
     {
         var texts = categories.ToList();
-        var numbers = SameCount(Doubles(values), texts.Count, "values", "categories");
-        var literal = texts.Select(Markup.Literal);
-        var members = Named("bar", name);
+        var numbers = RequireCount(ToDoubles(values), texts.Count, "values", "categories");
+        var literal = texts.Select(PlotlyText.Escape);
+        var members = CreateTraceMembers("bar", name);
         members = horizontal
             ? members.With("orientation", "h").With("x", numbers).With("y", literal)
             : members.With("x", literal).With("y", numbers);
         var figure = horizontal
             ? this with { Y = Y with { Members = Y.Members.With("autorange", "reversed").With("type", "category") } }
             : this with { X = X with { Members = X.Members.With("type", "category") } };
-        var (lengths, text) = (Extent.Of(numbers).With(0), FigureAlt.Bars(texts, numbers));
-        return figure.Add(horizontal
+        var lengths = Extent.Of(numbers).With(0);
+        var text = FigureAlt.Bars(texts, numbers);
+        return figure.AddTrace(horizontal
             ? new(SeriesKind.Bar, name, members, lengths, Extent.Empty, text, "marker.color")
             : new(SeriesKind.Bar, name, members, Extent.Empty, lengths, text, "marker.color"));
     }
@@ -93,28 +94,29 @@ public sealed partial record Figure
     public Figure Bars<T>(IEnumerable<KeyValuePair<string, T>> bars, string? name = null, bool horizontal = false)
         where T : INumber<T>
     {
-        var all = bars.ToList();
-        return Bars(all.Select(bar => bar.Key), all.Select(bar => bar.Value), name, horizontal);
+        var barList = bars.ToList();
+        return Bars(barList.Select(bar => bar.Key), barList.Select(bar => bar.Value), name, horizontal);
     }
 
-    private Figure Add(Trace trace) => Panels.IsEmpty
+    private Figure AddTrace(Trace trace) => Panels.IsEmpty
         ? this with { Traces = Traces.Add(trace) }
         : throw new InvalidOperationException(
             "This figure is made of figures; add to those before you put them together.");
 
-    private static Members Named(string type, string? name)
+    private static JsonMembers CreateTraceMembers(string type, string? name)
     {
-        var members = Members.None.With("type", type);
-        return name is null ? members.With("showlegend", false) : members.With("name", Markup.Literal(name));
+        var members = JsonMembers.None.With("type", type);
+        return name is null ? members.With("showlegend", false) : members.With("name", PlotlyText.Escape(name));
     }
 
-    private static List<double> Doubles<T>(IEnumerable<T> values)
+    private static List<double> ToDoubles<T>(IEnumerable<T> values)
         where T : INumber<T> => [.. values.Select(double.CreateChecked)];
 
-    private static (List<double> X, List<double> Y) Pairs<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? name)
+    private static (List<double> X, List<double> Y) ToCoordinates<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? name)
         where TX : INumber<TX> where TY : INumber<TY>
     {
-        var (xs, ys) = (Doubles(x), Doubles(y));
+        var xs = ToDoubles(x);
+        var ys = ToDoubles(y);
         return xs.Count == ys.Count
             ? (xs, ys)
             : throw new ArgumentException(
@@ -123,7 +125,7 @@ public sealed partial record Figure
                 + "give the same number of each.");
     }
 
-    private static List<T> SameCount<T>(List<T> items, int count, string what, string than) => items.Count == count
+    private static List<T> RequireCount<T>(List<T> items, int count, string what, string than) => items.Count == count
         ? items
         : throw new ArgumentException($"There are {items.Count} {what} for {count} {than}; give one for each.");
 }

@@ -19,7 +19,7 @@ public sealed partial record Figure
     /// <param name="name">Its name in the legend.</param>
     public Figure Distribution<T>(IEnumerable<T> values, string? name = null) where T : INumber<T>
     {
-        var sorted = Doubles(values).Where(double.IsFinite).Order().ToList();
+        var sorted = ToDoubles(values).Where(double.IsFinite).Order().ToList();
         var steps = Math.Min(sorted.Count, MaxSteps);
         var ranks = Enumerable.Range(0, steps)
             .Select(i => steps == 1 ? 0 : (int)((long)i * (sorted.Count - 1) / (steps - 1)))
@@ -27,10 +27,10 @@ public sealed partial record Figure
         var x = ranks.Select(rank => sorted[rank]);
         var y = ranks.Select(rank => (rank + 1.0) / sorted.Count);
         if (steps > 0) (x, y) = (x.Prepend(sorted[0]), y.Prepend(0));
-        var members = Named("scatter", name).With("mode", "lines").With("line.shape", "hv").With("x", x).With("y", y);
+        var members = CreateTraceMembers("scatter", name).With("mode", "lines").With("line.shape", "hv").With("x", x).With("y", y);
         var figure = Y.Title.Length > 0 ? this : YAxis("share of values", range: (0, 1.02));
         var extent = Extent.Of(sorted);
-        return figure.Add(
+        return figure.AddTrace(
             new(SeriesKind.Distribution, name, members, extent, new(0, 1), FigureAlt.Spread(sorted), "line.color"));
     }
 }

@@ -34,17 +34,17 @@ public sealed partial record Figure : IDisplay
 
     internal ImmutableList<Trace> Traces { get; private init; } = [];
 
-    internal Axis X { get; private init; } = Axis.Plain;
+    internal Axis X { get; private init; } = Axis.Default;
 
-    internal Axis Y { get; private init; } = Axis.Plain;
+    internal Axis Y { get; private init; } = Axis.Default;
 
     internal ImmutableList<Reference> References { get; private init; } = [];
 
-    internal Members LayoutMembers { get; private init; } = Members.None;
+    internal JsonMembers LayoutMembers { get; private init; } = JsonMembers.None;
 
-    internal Members ConfigMembers { get; private init; } = Members.None;
+    internal JsonMembers ConfigMembers { get; private init; } = JsonMembers.None;
 
-    internal int? Pixels { get; private init; }
+    internal int? HeightInPixels { get; private init; }
 
     private string? Description { get; init; }
 
@@ -61,17 +61,17 @@ public sealed partial record Figure : IDisplay
     /// <exception cref="ArgumentException">The range is empty, or does not fit the
     /// scale.</exception>
     public Figure XAxis(string title, string unit = "", bool log = false, (double From, double To)? range = null) =>
-        this with { X = Checked(X with { Title = title, Unit = unit, IsLog = log, Range = range }) };
+        this with { X = ValidateAxis(X with { Title = title, Unit = unit, IsLog = log, Range = range }) };
 
     /// <summary>Sets the vertical axis. A logarithmic axis shows only positive values.</summary>
     /// <exception cref="ArgumentException">The range is empty, or does not fit the
     /// scale.</exception>
     public Figure YAxis(string title, string unit = "", bool log = false, (double From, double To)? range = null) =>
-        this with { Y = Checked(Y with { Title = title, Unit = unit, IsLog = log, Range = range }) };
+        this with { Y = ValidateAxis(Y with { Title = title, Unit = unit, IsLog = log, Range = range }) };
 
     /// <summary>Sets the height, from 100 to 10,000 pixels. The width follows the page.</summary>
     public Figure Height(int pixels) => pixels is >= 100 and <= 10_000
-        ? this with { Pixels = pixels }
+        ? this with { HeightInPixels = pixels }
         : throw new ArgumentException(
             $"A figure of {pixels} pixels cannot be read; give it a height from 100 to 10,000.", nameof(pixels));
 
@@ -113,11 +113,11 @@ public sealed partial record Figure : IDisplay
 
     public override string ToString() => Alt;
 
-    internal static string Wanted(string text, string what) => string.IsNullOrWhiteSpace(text)
-        ? throw new ArgumentException($"{Words.Capital(what)} must not be empty.", nameof(text))
+    internal static string Wanted(string text, string description) => string.IsNullOrWhiteSpace(text)
+        ? throw new ArgumentException($"{Words.Capital(description)} must not be empty.", nameof(text))
         : text;
 
-    private static Axis Checked(Axis axis) => axis.Range switch
+    private static Axis ValidateAxis(Axis axis) => axis.Range switch
     {
         null => axis,
         { } range when !double.IsFinite(range.From) || !double.IsFinite(range.To) || range.From == range.To =>

@@ -19,7 +19,7 @@ internal static class FigureHtml
     /// The file <c>plotly.min.js</c> of the npm package <c>plotly.js-dist-min</c>, as jsDelivr
     /// serves it.
     /// </summary>
-    public const string Source = $"https://cdn.jsdelivr.net/npm/plotly.js-dist-min@{PlotlyVersion}/plotly.min.js";
+    public const string PlotlyUrl = $"https://cdn.jsdelivr.net/npm/plotly.js-dist-min@{PlotlyVersion}/plotly.min.js";
 
     /// <summary>SHA-384 of that file, in the form of the attribute <c>integrity</c>.</summary>
     public const string Integrity = "sha384-53bFwj3AXyrFzPyqXWI5rZuuEa3GbWeuLmgC04XqmiE7CairskQMPvcdXh+OLuir";
@@ -28,19 +28,19 @@ internal static class FigureHtml
 
     /// <summary>An expression that loads plotly.js, and gives a promise for that.</summary>
     public static string Loader =>
-        $"{EmbeddedAssets.Engine.Text("plotly-loader.js").TrimEnd()}(\"{Source}\", \"{Integrity}\")";
+        $"{EmbeddedAssets.Engine.Text("plotly-loader.js").TrimEnd()}(\"{PlotlyUrl}\", \"{Integrity}\")";
 
     /// <summary>A function that finds out what is missing in a drawn chart.</summary>
     public static string Check => EmbeddedAssets.Engine.Text("chart-check.js").TrimEnd();
 
     /// <param name="json">The figure's JSON, with every <c>&lt;</c> escaped.</param>
-    /// <param name="words">The text alternative.</param>
-    public static string Of(string json, string words)
+    /// <param name="alt">The text alternative.</param>
+    public static string Of(string json, string alt)
     {
         var hash = Hash(json);
-        var alt = WebUtility.HtmlEncode(words);
+        var encodedAlt = WebUtility.HtmlEncode(alt);
         return string.Create(CultureInfo.InvariantCulture, $"""
-            <div class="wb-figure" data-figure="{hash}" role="img" aria-label="{alt}" style="min-width:240px">{alt}</div>
+            <div class="wb-figure" data-figure="{hash}" role="img" aria-label="{encodedAlt}" style="min-width:240px">{encodedAlt}</div>
             <script>
             {Script.Value.TrimEnd()}({json}, "{hash}", {Check}, () => {Loader});
             </script>

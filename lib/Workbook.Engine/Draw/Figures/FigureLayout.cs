@@ -7,23 +7,24 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class FigureLayout
 {
-    private const double GapX = 0.05;
+    private const double ColumnGap = 0.05;
 
     /// <summary>Plotly's name of the n-th axis: <c>x</c>, <c>x2</c>, <c>x3</c>…</summary>
-    public static string Id(string letter, int panel) => panel == 0 ? letter : $"{letter}{panel + 1}";
+    public static string AxisNameOf(string letter, int panel) => panel == 0 ? letter : $"{letter}{panel + 1}";
 
-    public static Members Of(Figure figure, ImmutableArray<Panel> panels, LineLabels labels)
+    public static JsonMembers Of(Figure figure, ImmutableArray<Panel> panels, LineLabels labels)
     {
         var isGrid = !figure.Panels.IsEmpty;
-        var (frame, notes) = (FigureFrame.Of(figure, panels, labels), FigureNotes.Of(panels, isGrid, labels));
-        var layout = Members.None
-            .With("title.text", Markup.Literal(figure.Title))
+        var frame = FigureFrame.Of(figure, panels, labels);
+        var notes = FigureNotes.Of(panels, isGrid, labels);
+        var layout = JsonMembers.None
+            .With("title.text", PlotlyText.Escape(figure.Title))
             .With("template", FigureTheme.Template)
             .With(frame.ToMembers(notes.RowsAbove));
-        layout = panels.Select((_, at) => Axes(panels, at, isGrid, frame.Share(FigureFrame.PanelGap)))
+        layout = panels.Select((_, at) => CreateAxes(panels, at, isGrid, frame.ToShareOfPlot(FigureFrame.PanelGap)))
             .Aggregate(layout, (all, axes) => all.With(axes));
         layout = layout.With(notes.ToMembers());
-        layout = panels.Select((panel, at) => Moved(panel.Figure.LayoutMembers, at))
+        layout = panels.Select((panel, at) => MoveToPanelAxes(panel.Figure.LayoutMembers, at))
             .Aggregate(layout, (all, own) => all.With(own));
         return layout.With(figure.LayoutMembers);
     }
@@ -32,20 +33,21 @@ internal static class FigureLayout
     /// A panel's axis settings move to that panel's axes. All other settings, such as the bar mode,
     /// apply to the whole figure.
     /// </summary>
-    private static Members Moved(Members own, int at) => own.Renamed(path =>
-        path.Split('.')[0] is "xaxis" or "yaxis" ? Id(path[..5], at) + path[5..] : path);
+    private static JsonMembers MoveToPanelAxes(JsonMembers own, int at) => own.RenamePaths(path =>
+        path.Split('.')[0] is "xaxis" or "yaxis" ? AxisNameOf(path[..5], at) + path[5..] : path);
 
-    private static Members Axes(ImmutableArray<Panel> panels, int at, bool isGrid, double gapY)
+    private static JsonMembers CreateAxes(ImmutableArray<Panel> panels, int at, bool isGrid, double gapY)
     {
         var panel = panels[at];
         var x = panel.Figure.X.ToMembers(Reach(Same.X, trace => trace.X));
         var y = panel.Figure.Y.ToMembers(Reach(Same.Y, trace => trace.Y));
-        if (panel.Figure.Traces.All(trace => trace.IsEmpty)) (x, y) = (FigureTheme.Bare(x), FigureTheme.Bare(y));
+        if (panel.Figure.Traces.All(trace => trace.IsEmpty)) (x, y) = (FigureTheme.HideTicksAndGrid(x), FigureTheme.HideTicksAndGrid(y));
         if (isGrid)
         {
-            var (columns, rows) = (panels.Max(other => other.Column) + 1, panels.Max(other => other.Row) + 1);
-            x = Domain(x, panel.Column, columns, GapX).With("anchor", Id("y", at));
-            y = Domain(y, rows - 1 - panel.Row, rows, gapY).With("anchor", Id("x", at));
+            var columns = panels.Max(other => other.Column) + 1;
+            var rows = panels.Max(other => other.Row) + 1;
+            x = Domain(x, panel.Column, columns, ColumnGap).With("anchor", AxisNameOf("y", at));
+            y = Domain(y, rows - 1 - panel.Row, rows, gapY).With("anchor", AxisNameOf("x", at));
             x = Shared(x, "x", at, First(panels, at, Same.X), panels.Any(other =>
                 other.Column == panel.Column && other.Row > panel.Row && Same.X(other, panel)));
             y = Shared(y, "y", at, First(panels, at, Same.Y), panels.Any(other =>
@@ -56,15 +58,15 @@ internal static class FigureLayout
                 .Any(other => IsRanged(other.Figure, other.Figure.Y, "yaxis")));
         }
 
-        return Members.None.With(Id("xaxis", at), x).With(Id("yaxis", at), y);
+        return JsonMembers.None.With(AxisNameOf("xaxis", at), x).With(AxisNameOf("yaxis", at), y);
 
         Extent Reach(Func<Panel, Panel, bool> same, Func<Trace, Extent> extent) =>
-            Extent.Around(panels.Where(other => same(other, panel))
+            Extent.UnionOf(panels.Where(other => same(other, panel))
                 .SelectMany(other => other.Figure.Traces)
                 .Select(extent));
     }
 
-    private static Members Domain(Members axis, int at, int of, double gap)
+    private static JsonMembers Domain(JsonMembers axis, int at, int of, double gap)
     {
         var size = (1 - gap * (of - 1)) / of;
         return axis.With("domain", new[] { Math.Round(at * (size + gap), 4), Math.Round(at * (size + gap) + size, 4) });
@@ -80,17 +82,17 @@ internal static class FigureLayout
         return at;
     }
 
-    private static Members Shared(Members axis, string letter, int at, int first, bool hidden)
+    private static JsonMembers Shared(JsonMembers axis, string letter, int at, int first, bool hidden)
     {
         if (hidden) axis = axis.With("showticklabels", false).With("title.text", "");
-        return first == at ? axis : axis.With("matches", Id(letter, first));
+        return first == at ? axis : axis.With("matches", AxisNameOf(letter, first));
     }
 
     /// <summary>
     /// When one group of matched axes has a range, plotly.js computes none for the other groups,
     /// unless they ask for it.
     /// </summary>
-    private static Members SelfFitting(Members axis, bool isRanged) => isRanged ? axis : axis.With("autorange", true);
+    private static JsonMembers SelfFitting(JsonMembers axis, bool isRanged) => isRanged ? axis : axis.With("autorange", true);
 
     private static bool IsRanged(Figure figure, Axis axis, string name) =>
         axis.Range is not null || axis.Members.Has("autorange")

@@ -8,12 +8,12 @@ namespace Workbook.Draw;
 /// <param name="Shapes">The lines and bands.</param>
 /// <param name="Annotations">The texts.</param>
 /// <param name="RowsAbove">The number of label rows above the plot.</param>
-internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<Members> Annotations, int RowsAbove)
+internal sealed record FigureNotes(ImmutableList<JsonMembers> Shapes, ImmutableList<JsonMembers> Annotations, int RowsAbove)
 {
     /// <summary>
     /// The assumed width of the plot in pixels. It only has to keep labels apart on a typical page.
     /// </summary>
-    private const double Width = 560;
+    private const double PlotWidth = 560;
 
     private const double CharacterWidth = 7;
 
@@ -22,36 +22,38 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
         var notes = new FigureNotes([], [], 0);
         for (var at = 0; at < panels.Length; at++)
         {
-            var (x, y) = (FigureLayout.Id("x", at), FigureLayout.Id("y", at));
-            notes = notes.With(panels[at].Figure, x, y, isGrid);
+            var x = FigureLayout.AxisNameOf("x", at);
+            var y = FigureLayout.AxisNameOf("y", at);
+            notes = notes.WithReferences(panels[at].Figure, x, y, isGrid);
             if (panels[at].Figure.Traces.All(trace => trace.IsEmpty))
-                notes = notes with { Annotations = notes.Annotations.Add(FigureTheme.NoData(x, y)) };
+                notes = notes with { Annotations = notes.Annotations.Add(FigureTheme.CreateNoDataNote(x, y)) };
             if (isGrid)
-                notes = notes with { Annotations = notes.Annotations.AddRange(FigureTheme.Headings(panels[at], x, y)) };
+                notes = notes with { Annotations = notes.Annotations.AddRange(FigureTheme.CreateHeadings(panels[at], x, y)) };
         }
 
-        var names = labels.Labels.Select(label => label.Annotation());
+        var names = labels.Labels.Select(label => label.ToAnnotation());
         return notes with { Annotations = notes.Annotations.AddRange(names) };
     }
 
-    public Members ToMembers()
+    public JsonMembers ToMembers()
     {
-        var members = Shapes.Count > 0 ? Members.None.With("shapes", Shapes) : Members.None;
+        var members = Shapes.Count > 0 ? JsonMembers.None.With("shapes", Shapes) : JsonMembers.None;
         return Annotations.Count > 0 ? members.With("annotations", Annotations) : members;
     }
 
-    private FigureNotes With(Figure figure, string x, string y, bool isGrid)
+    private FigureNotes WithReferences(Figure figure, string x, string y, bool isGrid)
     {
-        var shapes = figure.References.Select(reference => reference.Shape(x, y));
-        var (annotations, rows) = (new List<Members>(), new List<double>());
-        var extent = Extent.Around(figure.Traces.Select(trace => trace.X)
-            .Append(Extent.Of(figure.References.Where(line => line.StandsAtTop).Select(line => line.X))));
+        var shapes = figure.References.Select(reference => reference.ToShape(x, y));
+        var annotations = new List<JsonMembers>();
+        var rows = new List<double>();
+        var extent = Extent.UnionOf(figure.Traces.Select(trace => trace.X)
+            .Append(Extent.Of(figure.References.Where(line => line.HasLabelAtTop).Select(line => line.X))));
         foreach (var reference in figure.References.Where(reference => reference.Label.Length > 0)
             .OrderBy(reference => reference.X))
         {
-            var share = Share(reference.X, extent, figure.X.IsLog);
-            var place = reference.StandsAtTop ? Row(reference, share, rows) : (Row: 0, Left: share > 0.5);
-            annotations.Add(reference.Annotation(x, y, (figure.X, figure.Y), place.Row, place.Left, isGrid));
+            var share = ToShareOfWidth(reference.X, extent, figure.X.IsLog);
+            var place = reference.HasLabelAtTop ? Row(reference, share, rows) : (Row: 0, Left: share > 0.5);
+            annotations.Add(reference.ToAnnotation(x, y, (figure.X, figure.Y), place.Row, place.Left, isGrid));
         }
 
         return new(
@@ -59,7 +61,7 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
     }
 
     /// <summary>How far to the right a value lies, from 0 to 1.</summary>
-    private static double Share(double x, Extent extent, bool isLog) => extent.Max <= extent.Min ? 0
+    private static double ToShareOfWidth(double x, Extent extent, bool isLog) => extent.Max <= extent.Min ? 0
         : isLog ? Math.Log(x / extent.Min) / Math.Log(extent.Max / extent.Min)
         : (x - extent.Min) / (extent.Max - extent.Min);
 
@@ -69,8 +71,9 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
     /// </summary>
     private static (int Row, bool Left) Row(Reference label, double share, List<double> rows)
     {
-        var (place, width) = (share * Width, label.Label.Length * CharacterWidth + 8);
-        var left = place + width > Width + 20 && place > width;
+        var place = share * PlotWidth;
+        var width = label.Label.Length * CharacterWidth + 8;
+        var left = place + width > PlotWidth + 20 && place > width;
         var (from, to) = left ? (place - width, place) : (place, place + width);
         var row = rows.FindIndex(taken => taken <= from);
         if (row < 0)

@@ -7,63 +7,63 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class FigureTheme
 {
-    private const string Text = "#808080";
-    private const string Grid = "rgba(128,128,128,0.22)";
-    private const string Frame = "rgba(128,128,128,0.6)";
+    private const string TextColor = "#808080";
+    private const string GridColor = "rgba(128,128,128,0.22)";
+    private const string FrameColor = "rgba(128,128,128,0.6)";
 
-    public static readonly Members Template = Members.None
-        .With("layout.font", Members.None.With("color", Text).With("size", 13)
+    public static readonly JsonMembers Template = JsonMembers.None
+        .With("layout.font", JsonMembers.None.With("color", TextColor).With("size", 13)
             .With("family", "Inter, system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', sans-serif"))
         .With("layout.paper_bgcolor", "rgba(0,0,0,0)")
         .With("layout.plot_bgcolor", "rgba(0,0,0,0)")
         .With("layout.colorway", Enumerable.Range(0, Palette.Count).Select(Palette.Color))
-        .With("layout.title", Members.None.With("x", 0).With("xref", "container").With("xanchor", "left")
+        .With("layout.title", JsonMembers.None.With("x", 0).With("xref", "container").With("xanchor", "left")
             .With("y", 1).With("yref", "container").With("yanchor", "top").With("pad.t", 14).With("pad.l", 12)
-            .With("font", Members.None.With("size", 17)
+            .With("font", JsonMembers.None.With("size", 17)
                 .With("family", "'Noto Serif', Charter, Georgia, serif")))
         .With(
             "layout.legend",
-            Members.None.With("orientation", "h").With("traceorder", "normal").With("x", 0).With("xanchor", "left")
+            JsonMembers.None.With("orientation", "h").With("traceorder", "normal").With("x", 0).With("xanchor", "left")
                 .With("y", 0).With("yref", "container").With("yanchor", "bottom").With("bgcolor", "rgba(0,0,0,0)"))
         .With(
             "layout.modebar",
-            Members.None.With("bgcolor", "rgba(0,0,0,0)").With("color", Frame).With("activecolor", Text))
+            JsonMembers.None.With("bgcolor", "rgba(0,0,0,0)").With("color", FrameColor).With("activecolor", TextColor))
         .With("layout.hovermode", "closest")
-        .With("layout.xaxis", Lines())
-        .With("layout.yaxis", Lines());
+        .With("layout.xaxis", CreateAxisStyle())
+        .With("layout.yaxis", CreateAxisStyle());
 
-    private static Members Lines() => Members.None.With("gridcolor", Grid)
-        .With("zerolinecolor", Frame)
-        .With("linecolor", Frame)
+    private static JsonMembers CreateAxisStyle() => JsonMembers.None.With("gridcolor", GridColor)
+        .With("zerolinecolor", FrameColor)
+        .With("linecolor", FrameColor)
         .With("showline", true)
         .With("ticks", "outside")
-        .With("tickcolor", Frame)
+        .With("tickcolor", FrameColor)
         .With("exponentformat", "SI")
         .With("automargin", true)
         .With("title.standoff", 10)
         .With("title.font.size", 13)
-        .With("minor.tickcolor", Frame);
+        .With("minor.tickcolor", FrameColor);
 
-    public static Members NoData(string x, string y) => Members.None.With("text", "no data").With("xref", $"{x} domain")
-        .With("yref", $"{y} domain")
+    public static JsonMembers CreateNoDataNote(string xAxisName, string yAxisName) => JsonMembers.None.With("text", "no data").With("xref", $"{xAxisName} domain")
+        .With("yref", $"{yAxisName} domain")
         .With("x", 0.5).With("y", 0.5).With("showarrow", false).With("font.size", 20);
 
     /// <summary>Removes the ticks and the grid from an axis without data.</summary>
-    public static Members Bare(Members axis) =>
+    public static JsonMembers HideTicksAndGrid(JsonMembers axis) =>
         axis.With("showticklabels", false).With("ticks", "").With("zeroline", false)
             .With("showgrid", false);
 
     /// <summary>
     /// A panel's own title over it, and over the first row the heading of its column.
     /// </summary>
-    public static IEnumerable<Members> Headings(Panel panel, string x, string y)
+    public static IEnumerable<JsonMembers> CreateHeadings(Panel panel, string xAxisName, string yAxisName)
     {
-        var heading = Members.None.With("xref", $"{x} domain").With("yref", $"{y} domain").With("x", 0).With("y", 1)
+        var heading = JsonMembers.None.With("xref", $"{xAxisName} domain").With("yref", $"{yAxisName} domain").With("x", 0).With("y", 1)
             .With("xanchor", "left").With("yanchor", "bottom").With("showarrow", false);
-        yield return heading.With("text", Markup.Literal(panel.Figure.Title)).With("yshift", 2);
+        yield return heading.With("text", PlotlyText.Escape(panel.Figure.Title)).With("yshift", 2);
         if (panel.Row == 0 && panel.Heading.Length > 0)
         {
-            yield return heading.With("text", $"<b>{Markup.Literal(panel.Heading)}</b>")
+            yield return heading.With("text", $"<b>{PlotlyText.Escape(panel.Heading)}</b>")
                 .With("font.size", 14)
                 .With("yshift", 18);
         }

@@ -37,63 +37,65 @@ public sealed record GanttBar(string Row, double Start, double End, string Kind 
 /// </summary>
 internal static class GanttOutline
 {
-    public static Members Of(List<GanttBar> bars, Dictionary<string, int> places)
+    public static JsonMembers Of(List<GanttBar> bars, Dictionary<string, int> rowIndexByName)
     {
-        var (x, y) = (new List<double>(bars.Count * 5), new List<double>(bars.Count * 5));
-        var left = Milli(bars.Min(bar => bar.Start));
+        var xs = new List<double>(bars.Count * 5);
+        var ys = new List<double>(bars.Count * 5);
+        var left = RoundToMilliseconds(bars.Min(bar => bar.Start));
         // Rows of less than a few pixels touch each other; a gap between them would only make them
         // gray.
-        var half = places.Count > 100 ? 0.5 : 0.4;
-        foreach (var row in bars.GroupBy(bar => places[bar.Row]).OrderBy(row => row.Key))
+        var halfHeight = rowIndexByName.Count > 100 ? 0.5 : 0.4;
+        foreach (var row in bars.GroupBy(bar => rowIndexByName[bar.Row]).OrderBy(row => row.Key))
         {
-            var (upper, lower) = (row.Key - half, row.Key + half);
-            Draw(left, lower);
+            var upper = row.Key - halfHeight;
+            var lower = row.Key + halfHeight;
+            AddPoint(left, lower);
             foreach (var bar in row.OrderBy(bar => bar.Start))
             {
-                Draw(Milli(bar.Start), lower);
-                Draw(Milli(bar.Start), upper);
-                Draw(Milli(bar.End), upper);
-                Draw(Milli(bar.End), lower);
+                AddPoint(RoundToMilliseconds(bar.Start), lower);
+                AddPoint(RoundToMilliseconds(bar.Start), upper);
+                AddPoint(RoundToMilliseconds(bar.End), upper);
+                AddPoint(RoundToMilliseconds(bar.End), lower);
             }
 
-            Draw(left, lower);
+            AddPoint(left, lower);
         }
 
         // Plotly's simplification moves points by less than a pixel, and then the pen no longer
         // returns along the same line.
-        return Members.None.With("mode", "lines").With("fill", "toself").With("line.width", 0).With(
+        return JsonMembers.None.With("mode", "lines").With("fill", "toself").With("line.width", 0).With(
             "line.simplify", false)
-            .With("hoverinfo", "skip").With("x", x).With("y", y);
+            .With("hoverinfo", "skip").With("x", xs).With("y", ys);
 
-        void Draw(double time, double place)
+        void AddPoint(double time, double rowPosition)
         {
-            x.Add(time);
-            y.Add(place);
+            xs.Add(time);
+            ys.Add(rowPosition);
         }
     }
 
     /// <summary>
     /// An invisible point in the middle of each bar, which carries the bar's tooltip.
     /// </summary>
-    public static Trace Labels(List<GanttBar> bars, Dictionary<string, int> places)
+    public static Trace CreateTooltipTrace(List<GanttBar> bars, Dictionary<string, int> rowIndexByName)
     {
-        var members = Members.None.With("type", "scatter")
+        var members = JsonMembers.None.With("type", "scatter")
             .With("mode", "none")
             .With("showlegend", false)
             .With("hoveron", "points")
             .With("hoverinfo", "text")
-            .With("x", bars.Select(bar => Milli((bar.Start + bar.End) / 2)))
-            .With("y", bars.Select(bar => (double)places[bar.Row]))
-            .With("text", bars.Select(Hover));
+            .With("x", bars.Select(bar => RoundToMilliseconds((bar.Start + bar.End) / 2)))
+            .With("y", bars.Select(bar => (double)rowIndexByName[bar.Row]))
+            .With("text", bars.Select(FormatTooltip));
         return new(SeriesKind.Gantt, null, members, Extent.Empty, Extent.Empty, "", null);
     }
 
-    public static string Hover(GanttBar bar) =>
-        Markup.Literal($"{bar.Label ?? bar.Kind} · {bar.Row}, {Words.Number(bar.Start)}–{Words.Number(bar.End)} s");
+    public static string FormatTooltip(GanttBar bar) =>
+        PlotlyText.Escape($"{bar.Label ?? bar.Kind} · {bar.Row}, {Words.Number(bar.Start)}–{Words.Number(bar.End)} s");
 
     /// <summary>
     /// Rounds to milliseconds. Each bar is only a few pixels wide, so more digits would just make
     /// the page larger.
     /// </summary>
-    private static double Milli(double seconds) => Math.Round(seconds, 3);
+    private static double RoundToMilliseconds(double seconds) => Math.Round(seconds, 3);
 }

@@ -10,7 +10,7 @@ namespace Workbook.Draw;
 internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
 {
     /// <summary>A line must cover this share of the horizontal axis to reach its name.</summary>
-    private const double Reach = 0.85;
+    private const double MinCoverage = 0.85;
 
     /// <summary>The share that Plotly leaves free at each end of an automatic range.</summary>
     private const double Padding = 0.05;
@@ -18,7 +18,7 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     private static readonly LineLabels None = new([]);
 
     /// <summary>An author who sets one of these has taken over the layout.</summary>
-    private static readonly string[] Overrides =
+    private static readonly string[] OverridingPaths =
         ["annotations", "showlegend", "xaxis.range", "yaxis.range", "yaxis.autorange"];
 
     /// <summary>The pixels that the names need to the right of the plot.</summary>
@@ -30,18 +30,18 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     /// </summary>
     /// <param name="figure">The whole figure.</param>
     /// <param name="data">The members of each panel's traces, with their colors.</param>
-    public static LineLabels Of(Figure figure, ImmutableArray<Panel> panels, List<List<Members>> data)
+    public static LineLabels Of(Figure figure, ImmutableArray<Panel> panels, List<List<JsonMembers>> data)
     {
         var frame = FigureFrame.Of(figure, panels, None);
         var settings = panels.Select(panel => panel.Figure.LayoutMembers).Append(figure.LayoutMembers);
         if (!frame.HasLegend || panels.Any(panel => panel.Column > 0)) return None;
-        if (settings.Any(layout => Overrides.Any(layout.Has))) return None;
+        if (settings.Any(layout => OverridingPaths.Any(layout.Has))) return None;
 
-        var height = frame.PanelPixels(panels.Length);
+        var height = frame.ComputePanelHeight(panels.Length);
         var labels = ImmutableList<LineLabel>.Empty;
         foreach (var (at, panel) in panels.Index())
         {
-            if (InPanel(panel.Figure, at, data[at], height) is not { } own) return None;
+            if (PlaceLabels(panel.Figure, at, data[at], height) is not { } own) return None;
             labels = labels.AddRange(own);
         }
 
@@ -49,26 +49,27 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     }
 
     /// <summary>Whether a panel's trace has a label.</summary>
-    public bool Has(int panel, int trace) => Labels.Any(label => label.Panel == panel && label.Trace == trace);
+    public bool HasLabel(int panel, int trace) => Labels.Any(label => label.Panel == panel && label.Trace == trace);
 
     /// <summary>The labels of one panel; null if they don't fit.</summary>
-    private static List<LineLabel>? InPanel(Figure figure, int panel, List<Members> data, double height)
+    private static List<LineLabel>? PlaceLabels(Figure figure, int panel, List<JsonMembers> data, double height)
     {
-        var (xs, ys) = (Across(figure), Upward(figure));
+        var xs = FindXRange(figure);
+        var ys = FindYRange(figure);
         var labels = new List<LineLabel>();
-        foreach (var (index, trace) in figure.Traces.Index().Where(each => WantsLabel(each.Item)))
+        foreach (var (index, trace) in figure.Traces.Index().Where(each => NeedsLabel(each.Item)))
         {
-            var (x, y) = Points(figure, trace).LastOrDefault(point => Share(point.X, xs) <= 1, (double.NaN, 0));
-            if (Share(x, xs) is not >= Reach) return null;
+            var (x, y) = PointsOf(figure, trace).LastOrDefault(point => ToShareOfRange(point.X, xs) <= 1, (double.NaN, 0));
+            if (ToShareOfRange(x, xs) is not >= MinCoverage) return null;
             y = Math.Clamp(y, Math.Min(ys.From, ys.To), Math.Max(ys.From, ys.To));
-            labels.Add(new(panel, index, trace.Name!, data[index]["line.color"], y, Share(y, ys) * height));
+            labels.Add(new(panel, index, trace.Name!, data[index]["line.color"], y, ToShareOfRange(y, ys) * height));
         }
 
         var fits = labels.Sum(label => label.Height) <= height && labels.All(label => label.IsNarrow);
-        return fits ? Spread([.. labels.OrderBy(label => label.Level)], height) : null;
+        return fits ? SpreadLabels([.. labels.OrderBy(label => label.PixelY)], height) : null;
     }
 
-    private static bool WantsLabel(Trace trace) =>
+    private static bool NeedsLabel(Trace trace) =>
         trace is { Kind: SeriesKind.Line or SeriesKind.Distribution, Name: not null, IsEmpty: false }
         && !trace.Members.Has("showlegend");
 
@@ -77,7 +78,7 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     /// </summary>
     /// <param name="labels">The labels, from the lowest.</param>
     /// <param name="height">The plot's height in pixels.</param>
-    private static List<LineLabel> Spread(List<LineLabel> labels, double height)
+    private static List<LineLabel> SpreadLabels(List<LineLabel> labels, double height)
     {
         var piles = new List<List<LineLabel>>();
         foreach (var label in labels)
@@ -92,46 +93,46 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
 
         return [.. piles.SelectMany(pile => pile.Select((label, below) => label with
         {
-            Shift = Bottom(pile) + Size(pile.Take(below)) + label.Height / 2.0 - label.Level,
+            Shift = Bottom(pile) + Size(pile.Take(below)) + label.Height / 2.0 - label.PixelY,
         }))];
 
         static double Size(IEnumerable<LineLabel> pile) => pile.Sum(label => label.Height);
 
         double Bottom(List<LineLabel> pile) =>
-            Math.Clamp(pile.Average(label => label.Level) - Size(pile) / 2, 0, height - Size(pile));
+            Math.Clamp(pile.Average(label => label.PixelY) - Size(pile) / 2, 0, height - Size(pile));
     }
 
     /// <summary>The ends of the horizontal axis.</summary>
-    private static (double From, double To) Across(Figure figure) => Ends(
-        figure.X, figure.Traces.SelectMany(trace => Numbers(trace, "x")), padding: 0);
+    private static (double From, double To) FindXRange(Figure figure) => FindRange(
+        figure.X, figure.Traces.SelectMany(trace => NumbersAt(trace, "x")), padding: 0);
 
     /// <summary>The ends of the vertical axis, as Plotly will choose them.</summary>
-    private static (double From, double To) Upward(Figure figure)
+    private static (double From, double To) FindYRange(Figure figure)
     {
-        var marked = figure.References.Where(reference => !reference.StandsAtTop).Select(reference => reference.Y);
-        var values = figure.Traces.SelectMany(trace => Numbers(trace, "y")).Concat(marked);
+        var referenceYs = figure.References.Where(reference => !reference.HasLabelAtTop).Select(reference => reference.Y);
+        var values = figure.Traces.SelectMany(trace => NumbersAt(trace, "y")).Concat(referenceYs);
         var showsZero = figure.LayoutMembers["yaxis.rangemode"] is "tozero"
             || figure.Traces.Any(trace => trace.Kind == SeriesKind.Bar);
-        return Ends(figure.Y, showsZero ? values.Append(0) : values, Padding);
+        return FindRange(figure.Y, showsZero ? values.Append(0) : values, Padding);
     }
 
-    private static (double From, double To) Ends(Axis axis, IEnumerable<double> values, double padding)
+    private static (double From, double To) FindRange(Axis axis, IEnumerable<double> values, double padding)
     {
-        if (axis.Range is { } range) return (axis.Place(range.From), axis.Place(range.To));
-        var (min, max) = Extent.Of(values.Select(axis.Place));
-        var air = max > min ? (max - min) * padding / (1 - 2 * padding) : 1;
-        return (min - air, max + air);
+        if (axis.Range is { } range) return (axis.PositionOf(range.From), axis.PositionOf(range.To));
+        var (min, max) = Extent.Of(values.Select(axis.PositionOf));
+        var margin = max > min ? (max - min) * padding / (1 - 2 * padding) : 1;
+        return (min - margin, max + margin);
     }
 
-    private static double Share(double place, (double From, double To) ends) =>
-        (place - ends.From) / (ends.To - ends.From);
+    private static double ToShareOfRange(double position, (double From, double To) range) =>
+        (position - range.From) / (range.To - range.From);
 
     /// <summary>The places of a line's points on the axes, without its gaps.</summary>
-    private static IEnumerable<(double X, double Y)> Points(Figure figure, Trace trace) =>
-        Numbers(trace, "x").Zip(Numbers(trace, "y"), (x, y) => (X: figure.X.Place(x), Y: figure.Y.Place(y)))
+    private static IEnumerable<(double X, double Y)> PointsOf(Figure figure, Trace trace) =>
+        NumbersAt(trace, "x").Zip(NumbersAt(trace, "y"), (x, y) => (X: figure.X.PositionOf(x), Y: figure.Y.PositionOf(y)))
             .Where(point => double.IsFinite(point.X) && double.IsFinite(point.Y));
 
-    private static IEnumerable<double> Numbers(Trace trace, string path) =>
+    private static IEnumerable<double> NumbersAt(Trace trace, string path) =>
         trace.Members[path] is ImmutableArray<double?> numbers ? numbers.Select(number => number ?? double.NaN) : [];
 }
 
@@ -141,30 +142,30 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
 /// <param name="Name">The line's name.</param>
 /// <param name="Color">The line's color.</param>
 /// <param name="Y">The place of the line's end on the vertical axis.</param>
-/// <param name="Level">The same, in pixels above the plot's lower edge.</param>
-internal sealed record LineLabel(int Panel, int Trace, string Name, object? Color, double Y, double Level)
+/// <param name="PixelY">The same, in pixels above the plot's lower edge.</param>
+internal sealed record LineLabel(int Panel, int Trace, string Name, object? Color, double Y, double PixelY)
 {
     /// <summary>Longer rows would leave a phone too little room for the plot.</summary>
-    private const int Letters = 13;
+    private const int LineLength = 13;
 
-    private const int LongestWord = 18, LetterWidth = 7, RowHeight = 17, Gap = 6, Stroke = 18;
+    private const int MaxWordLength = 18, LetterWidth = 7, RowHeight = 17, Gap = 6, StrokeLength = 18;
 
     /// <summary>The pixels by which the name stands higher than the line's end.</summary>
     public double Shift { get; init; }
 
-    public bool IsNarrow => Rows.All(row => row.Length <= LongestWord);
+    public bool IsNarrow => Rows.All(row => row.Length <= MaxWordLength);
 
     public int Height => Rows.Count * RowHeight + Gap;
 
-    public int Width => Stroke + Gap + LetterWidth * Rows.Select(row => row.Length).DefaultIfEmpty().Max();
+    public int Width => StrokeLength + Gap + LetterWidth * Rows.Select(row => row.Length).DefaultIfEmpty().Max();
 
-    private List<string> Rows { get; } = Markup.Rows(Name, Letters);
+    private List<string> Rows { get; } = PlotlyText.Wrap(Name, LineLength);
 
-    public Members Annotation() => Members.None
-        .With("text", string.Join("<br>", Rows.Select(Markup.Literal))).With("align", "left")
-        .With("xref", $"{FigureLayout.Id("x", Panel)} domain").With("x", 1).With("xanchor", "left")
-        .With("yref", FigureLayout.Id("y", Panel)).With("y", Y).With("yanchor", "middle")
-        .With("ax", Stroke).With("ay", (int)Math.Round(-Shift))
+    public JsonMembers ToAnnotation() => JsonMembers.None
+        .With("text", string.Join("<br>", Rows.Select(PlotlyText.Escape))).With("align", "left")
+        .With("xref", $"{FigureLayout.AxisNameOf("x", Panel)} domain").With("x", 1).With("xanchor", "left")
+        .With("yref", FigureLayout.AxisNameOf("y", Panel)).With("y", Y).With("yanchor", "middle")
+        .With("ax", StrokeLength).With("ay", (int)Math.Round(-Shift))
         .With("showarrow", true).With("arrowhead", 0).With("arrowcolor", Color)
         // The stroke is thin and begins after a gap, so that nobody takes it for data.
         .With("arrowwidth", 1.2).With("standoff", 5);

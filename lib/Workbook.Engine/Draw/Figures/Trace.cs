@@ -19,35 +19,35 @@ internal enum SeriesKind
 /// </param>
 /// <param name="X">The data's range on the horizontal axis.</param>
 /// <param name="Y">The data's range on the vertical axis.</param>
-/// <param name="Text">
+/// <param name="Description">
 /// The data's description for the text alternative; null when there is no data.
 /// </param>
 /// <param name="ColorPath">The member that its palette color goes to; null when it takes
 /// none.</param>
 internal sealed record Trace(
-    SeriesKind Kind, string? Name, Members Members, Extent X, Extent Y, string? Text, string? ColorPath)
+    SeriesKind Kind, string? Name, JsonMembers Members, Extent X, Extent Y, string? Description, string? ColorPath)
 {
-    public bool IsEmpty => Kind != SeriesKind.Raw && Text is null;
+    public bool IsEmpty => Kind != SeriesKind.Raw && Description is null;
 }
 
 /// <summary>One of a figure's two axes.</summary>
-internal sealed record Axis(string Title, string Unit, bool IsLog, (double From, double To)? Range, Members Members)
+internal sealed record Axis(string Title, string Unit, bool IsLog, (double From, double To)? Range, JsonMembers Members)
 {
-    public static readonly Axis Plain = new("", "", false, null, Members.None);
+    public static readonly Axis Default = new("", "", false, null, JsonMembers.None);
 
     public string Caption => Unit.Length == 0 ? Title : Title.Length == 0 ? Unit : $"{Title} ({Unit})";
 
     /// <summary>A value's place on the axis: its exponent, if the axis is logarithmic.</summary>
-    public double Place(double value) => IsLog ? Math.Log10(value) : value;
+    public double PositionOf(double value) => IsLog ? Math.Log10(value) : value;
 
     /// <summary>Plotly wants the exponents as the range of a logarithmic axis.</summary>
     /// <param name="data">
     /// The data's range. A logarithmic axis over few powers of ten also labels the twos and fives.
     /// </param>
-    public Members ToMembers(Extent data)
+    public JsonMembers ToMembers(Extent data)
     {
         var members = AxisTicks.Of(this, data);
-        if (Caption.Length > 0) members = members.With("title.text", Markup.Literal(Caption));
+        if (Caption.Length > 0) members = members.With("title.text", PlotlyText.Escape(Caption));
         if (IsLog) members = members.With("type", "log").With("minor.ticks", "inside").With("minor.dtick", "D1");
         if (Range is { } range)
             members = members.With(
@@ -57,12 +57,12 @@ internal sealed record Axis(string Title, string Unit, bool IsLog, (double From,
 }
 
 /// <summary>Plotly reads a small part of HTML in every text.</summary>
-internal static class Markup
+internal static class PlotlyText
 {
     /// <summary>Escapes a text, so that Plotly shows it literally.</summary>
-    public static string Literal(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;");
+    public static string Escape(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;");
 
     /// <summary>Breaks a text into rows, because Plotly doesn't. A long word stays whole.</summary>
-    public static List<string> Rows(string text, int letters) =>
+    public static List<string> Wrap(string text, int letters) =>
         Words.Wrap(text, Math.Max(letters, text.Split(' ').Max(word => word.Length)));
 }

@@ -12,7 +12,7 @@ public sealed record LogGrid : IDisplay
     public const int MaxIndexes = 40;
 
     /// <summary>The legend's text for a ring.</summary>
-    internal const string Ring = "different or missing";
+    internal const string RingLegend = "different or missing";
 
     /// <param name="title">The title above the grid.</param>
     /// <param name="rows">The logs, the first at the top.</param>
@@ -40,25 +40,25 @@ public sealed record LogGrid : IDisplay
 
     /// <summary>The text alternative.</summary>
     public string Alt =>
-        $"{(Title[^1] is '.' or '?' or '!' ? Title : Title + ".")} Logs of {Words.Count(Names.Count, "server")} ({Words.List(Names)}), "
+        $"{(Title[^1] is '.' or '?' or '!' ? Title : Title + ".")} Logs of {Words.Count(ServerNames.Count, "server")} ({Words.List(ServerNames)}), "
             + FormattableString.Invariant(
-                $"indexes {First} to {Last}{(First > Begin ? "; earlier ones are not shown" : "")}.");
+                $"indexes {FirstShownIndex} to {LastShownIndex}{(FirstShownIndex > FirstIndex ? "; earlier ones are not shown" : "")}.");
 
-    private List<string> Names => [.. Rows.Select(row => row.Name).Distinct()];
+    private List<string> ServerNames => [.. Rows.Select(row => row.Name).Distinct()];
 
     /// <summary>The first index that is drawn.</summary>
-    internal long First => Math.Max(Math.Max(Begin, InAllSnapshots - 1), Last - MaxIndexes + 1);
+    internal long FirstShownIndex => Math.Max(Math.Max(FirstIndex, MinSnapshotIndex - 1), LastShownIndex - MaxIndexes + 1);
 
     /// <summary>The last index that is drawn.</summary>
-    internal long Last => Math.Max(Begin, Rows.Max(row => Math.Max(row.Last, row.Snapshot)));
+    internal long LastShownIndex => Math.Max(FirstIndex, Rows.Max(row => Math.Max(row.Last, row.Snapshot)));
 
     /// <summary>
     /// Every running server has a snapshot up to this index. Only the last two of those indexes are
     /// drawn.
     /// </summary>
-    private long InAllSnapshots => Rows.Where(row => !row.IsDown).Select(row => row.Snapshot).DefaultIfEmpty().Min();
+    private long MinSnapshotIndex => Rows.Where(row => !row.IsDown).Select(row => row.Snapshot).DefaultIfEmpty().Min();
 
-    private long Begin => Rows.Min(row => row.Snapshot > 0 ? Math.Min(1, row.First) : row.First);
+    private long FirstIndex => Rows.Min(row => row.Snapshot > 0 ? Math.Min(1, row.First) : row.First);
 
     /// <summary>
     /// The grid as one self-contained SVG element, which follows the light or dark theme.
@@ -69,13 +69,13 @@ public sealed record LogGrid : IDisplay
     public string ToText()
     {
         var names = Rows.Max(row => row.Name.Length);
-        var shown = Rows.Select(row => (Row: row, Cells: Range().Select(index => Spoken(row, index)).ToList()))
+        var shown = Rows.Select(row => (Row: row, Cells: ListShownIndexes().Select(index => FormatCell(row, index)).ToList()))
             .ToList();
-        var widths = Range().Select(
+        var widths = ListShownIndexes().Select(
             (index, at) => shown.Select(row => row.Cells[at].Length).Append($"{index}".Length).Max()).ToList();
-        var lines = shown.Select(row => Line(row.Row.Name, row.Cells) + Remarks(row.Row));
+        var lines = shown.Select(row => Line(row.Row.Name, row.Cells) + FormatRemarks(row.Row));
         return string.Join(
-            '\n', [Alt, Line("", Range().Select(index => $"{index}")), .. lines.Select(line => line.TrimEnd())]);
+            '\n', [Alt, Line("", ListShownIndexes().Select(index => $"{index}")), .. lines.Select(line => line.TrimEnd())]);
 
         string Line(string name, IEnumerable<string> cells) =>
             $"{name.PadRight(names)}  {string.Join(' ', cells.Zip(widths, (cell, width) => cell.PadRight(width)))}";
@@ -87,23 +87,23 @@ public sealed record LogGrid : IDisplay
 
     public override string ToString() => Alt;
 
-    internal IEnumerable<long> Range()
+    internal IEnumerable<long> ListShownIndexes()
     {
-        for (var index = First; index <= Last; index++) yield return index;
+        for (var index = FirstShownIndex; index <= LastShownIndex; index++) yield return index;
     }
 
     /// <summary>A row's notes, in words.</summary>
-    private static string Remarks(LogRow row)
+    private static string FormatRemarks(LogRow row)
     {
         List<string> remarks =
         [
             row.Note, row.IsDown ? "down" : "", row.Committed > 0 ? $"committed up to {row.Committed}" : "",
-            row.Ringed.Count > 0 ? $"{Ring}: {Words.List(row.Ringed.Select(index => $"{index}"))}" : "",
+            row.Ringed.Count > 0 ? $"{RingLegend}: {Words.List(row.Ringed.Select(index => $"{index}"))}" : "",
             row.Snapshot > 0 ? $"snapshot up to {row.Snapshot}" : "",
         ];
         return string.Concat(remarks.Where(remark => remark.Length > 0).Select(remark => $"  ({remark})"));
     }
 
-    private static string Spoken(LogRow row, long index) => index <= row.Snapshot ? "~"
+    private static string FormatCell(LogRow row, long index) => index <= row.Snapshot ? "~"
         : row[index]?.ToString() ?? "";
 }

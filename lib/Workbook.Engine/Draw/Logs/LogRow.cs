@@ -60,12 +60,12 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     /// <exception cref="FormatException">An entry does not begin with a term, a whole
     /// number.</exception>
     public static LogRow Of(string name, string entries, long first = 1) =>
-        new(name, [.. entries.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Select(Cell)], first);
+        new(name, [.. entries.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Select(ParseCell)], first);
 
     /// <summary>The entry at the index; null when the row has none.</summary>
     internal LogCell? this[long index] => index >= First && index <= Last ? Cells[(int)(index - First)] : null;
 
-    private static LogCell Cell(string entry)
+    private static LogCell ParseCell(string entry)
     {
         var parts = entry.Split(':', 2);
         return long.TryParse(parts[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var term)

@@ -29,8 +29,8 @@ public sealed record Replay : IDisplay
     {
         Title = Figure.Wanted(title, "a title");
         (Nodes, Steps) = ([.. nodes], [.. steps]);
-        Id = Slug(title);
-        ReplayCheck.Of(this);
+        Id = ToSlug(title);
+        ReplayCheck.Validate(this);
     }
 
     /// <summary>The title above the replay. It also begins the text alternative.</summary>
@@ -60,18 +60,18 @@ public sealed record Replay : IDisplay
     /// The index of the step that a reader sees first: the one before a property breaks, or else
     /// the first landmark, or else the first that sends a message.
     /// </summary>
-    internal int Opening => Math.Max(0, First(step => step.Verdicts.Any(verdict => !verdict.Holds)) - 1
-        ?? First(step => step.Landmarks.Count > 0) ?? First(step => step.Sent.Count > 0) ?? 0);
+    internal int OpeningStepIndex => Math.Max(0, FindStepIndex(step => step.Verdicts.Any(verdict => !verdict.Holds)) - 1
+        ?? FindStepIndex(step => step.Landmarks.Count > 0) ?? FindStepIndex(step => step.Sent.Count > 0) ?? 0);
 
-    private int? First(Predicate<ReplayStep> picks) => Steps.ToList().FindIndex(picks) is >= 0 and var at ? at : null;
+    private int? FindStepIndex(Predicate<ReplayStep> picks) => Steps.ToList().FindIndex(picks) is >= 0 and var at ? at : null;
 
     /// <summary>The text alternative.</summary>
     public string Alt => ReplayAlt.Of(Last(MaxSteps));
 
     /// <summary>Returns a copy with this name in page URLs: letters, digits and hyphens.</summary>
     /// <exception cref="ArgumentException">The name has no ASCII letter or digit.</exception>
-    public Replay Named(string id) => id.Any(char.IsAsciiLetterOrDigit)
-        ? this with { Id = Slug(id) }
+    public Replay WithId(string id) => id.Any(char.IsAsciiLetterOrDigit)
+        ? this with { Id = ToSlug(id) }
         : throw new ArgumentException($"'{id}' has no letter or digit to name a replay by.", nameof(id));
 
     /// <summary>
@@ -85,7 +85,7 @@ public sealed record Replay : IDisplay
         var from = Steps.Count - steps;
         return this with
         {
-            Steps = [ReplayState.Before(this, from), .. Steps.Skip(from + 1)],
+            Steps = [ReplayState.MergeStepsThrough(this, from), .. Steps.Skip(from + 1)],
             LeftOut = LeftOut + from,
         };
     }
@@ -108,11 +108,11 @@ public sealed record Replay : IDisplay
     public string ToJson() => ReplayJson.Of(Title, Id, [("", Last(MaxSteps))], null);
 
     /// <summary>The first and the last state of each node under the text alternative.</summary>
-    public string ToText() => Alt + "\n" + ReplayAlt.States(Last(MaxSteps)).ToText();
+    public string ToText() => Alt + "\n" + ReplayAlt.TabulateStates(Last(MaxSteps)).ToText();
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        new(ReplayHtml.Of(Title, Id, Alt, Nodes, [ReplayAlt.States(Last(MaxSteps))], ToJson()), ToText());
+        new(ReplayHtml.Of(Title, Id, Alt, Nodes, [ReplayAlt.TabulateStates(Last(MaxSteps))], ToJson()), ToText());
 
     public override string ToString() => Alt;
 
@@ -120,13 +120,13 @@ public sealed record Replay : IDisplay
     /// <c>Figure 8, rule off</c> as <c>figure-8-rule-off</c>; a title without such letters by its
     /// hash.
     /// </summary>
-    internal static string Slug(string title)
+    internal static string ToSlug(string title)
     {
-        const int longest = 40;
+        const int maxLength = 40;
         var words = new StringBuilder();
         foreach (var letter in title)
             words.Append(char.IsAsciiLetterOrDigit(letter) ? char.ToLowerInvariant(letter) : ' ');
         var slug = string.Join('-', words.ToString().Split(' ', StringSplitOptions.RemoveEmptyEntries));
-        return slug.Length == 0 ? FigureHtml.Hash(title) : slug[..Math.Min(slug.Length, longest)].TrimEnd('-');
+        return slug.Length == 0 ? FigureHtml.Hash(title) : slug[..Math.Min(slug.Length, maxLength)].TrimEnd('-');
     }
 }

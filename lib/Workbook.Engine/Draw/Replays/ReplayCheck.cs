@@ -5,7 +5,7 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class ReplayCheck
 {
-    public static void Of(Replay replay)
+    public static void Validate(Replay replay)
     {
         if (replay.Nodes.Count == 0 || replay.Steps.Count == 0)
             throw new ArgumentException(
@@ -21,7 +21,7 @@ internal static class ReplayCheck
                 throw new ArgumentException(
                     $"Step {at + 1} is at {Words.Time(step.Time)}, earlier than the previous step; sort them by time.");
             now = step.Time;
-            if (Named(step).FirstOrDefault(node => !known.Contains(node)) is { } unknown)
+            if (ListMentionedNodes(step).FirstOrDefault(node => !known.Contains(node)) is { } unknown)
                 throw new ArgumentException(
                     $"Step {at + 1} names the node '{unknown}', which is not among the nodes; add it.");
             if (step.Sent.FirstOrDefault(message => !sent.Add(message.Id)) is { } again)
@@ -32,7 +32,7 @@ internal static class ReplayCheck
         }
     }
 
-    private static IEnumerable<string> Named(ReplayStep step)
+    private static IEnumerable<string> ListMentionedNodes(ReplayStep step)
     {
         if (step.Node is { } node) yield return node;
         foreach (var change in step.Changes) yield return change.Node;

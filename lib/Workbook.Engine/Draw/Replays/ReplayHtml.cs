@@ -15,7 +15,7 @@ internal static class ReplayHtml
         string title, string id, string alt, IEnumerable<string> nodes, IEnumerable<Table> states, string json)
     {
         var hash = FigureHtml.Hash(json);
-        string[] symbols = [.. nodes.Select(Cast.ForNode), "server-leader", "server-candidate", "server-crashed"];
+        string[] symbols = [.. nodes.Select(Cast.SymbolOfNode), "server-leader", "server-candidate", "server-crashed"];
         return $$"""
             <style>{{Style.Value}}</style>
             <div class="wb-replay" id="replay-{{id}}" data-replay="{{hash}}" role="group" aria-label="{{WebUtility.HtmlEncode(title)}}">
@@ -24,7 +24,7 @@ internal static class ReplayHtml
             {{string.Join('\n', states.Select(table => table.ToHtml()))}}
             <script type="application/json">{{json}}</script>
             </div>
-            {{Cast.Definitions([.. symbols, "request"])}}
+            {{Cast.DefineSymbols([.. symbols, "request"])}}
             <script data-shared="">
             window.workbookReplay = (function () {
             {{EmbeddedAssets.Engine.Script("Draw/Replays/replay.js")}}return workbookReplay;

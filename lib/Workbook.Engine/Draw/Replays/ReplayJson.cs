@@ -28,10 +28,10 @@ internal static class ReplayJson
             json.WriteString("title", title);
             json.WriteString("id", id);
             json.WriteNumber("difference", difference ?? -1);
-            Write(json, "hues", Enumerable.Range(0, Palette.Count).Select(Palette.Color));
-            Write(json, "texts", texts.All);
+            WriteStrings(json, "hues", Enumerable.Range(0, Palette.Count).Select(Palette.Color));
+            WriteStrings(json, "texts", texts.All);
             json.WriteStartArray("runs");
-            foreach (var (name, run, numbers) in deltas) Write(json, name, run, numbers);
+            foreach (var (name, run, numbers) in deltas) WriteRun(json, name, run, numbers);
             json.WriteEndArray();
             json.WriteEndObject();
         }
@@ -39,41 +39,41 @@ internal static class ReplayJson
         return Encoding.UTF8.GetString(bytes.GetBuffer(), 0, (int)bytes.Length);
     }
 
-    private static void Write(Utf8JsonWriter json, string name, Replay run, ReplayDeltas numbers)
+    private static void WriteRun(Utf8JsonWriter json, string name, Replay run, ReplayDeltas deltas)
     {
         json.WriteStartObject();
         json.WriteString("name", name);
         json.WriteNumber("leftOut", run.LeftOut);
-        json.WriteNumber("opening", run.Opening);
-        Write(json, "nodes", numbers.Nodes);
-        Write(json, "cast", run.Nodes.Select(Cast.ForNode));
-        Write(json, "times", numbers.Times);
-        Write(json, "places", numbers.Places);
-        Write(json, "kinds", numbers.Kinds);
-        Write(json, "lines", numbers.Lines);
-        Write(json, "codes", numbers.Codes);
-        Write(json, "sources", numbers.Sources);
-        Write(json, "views", numbers.Views);
-        Write(json, "messages", numbers.Messages);
-        Write(json, "steps", numbers.Operations);
+        json.WriteNumber("opening", run.OpeningStepIndex);
+        WriteNumbers(json, "nodes", deltas.NodeNameIds);
+        WriteStrings(json, "cast", run.Nodes.Select(Cast.SymbolOfNode));
+        WriteNumbers(json, "times", deltas.TimeDeltas);
+        WriteNumbers(json, "places", deltas.NodeIds);
+        WriteNumbers(json, "kinds", deltas.Kinds);
+        WriteNumbers(json, "lines", deltas.TextIds);
+        WriteNumbers(json, "codes", deltas.SourceIds);
+        WriteRows(json, "sources", deltas.Sources);
+        WriteRows(json, "views", deltas.Views);
+        WriteNumbers(json, "messages", deltas.Messages);
+        WriteRows(json, "steps", deltas.Operations);
         json.WriteEndObject();
     }
 
-    private static void Write(Utf8JsonWriter json, string name, IEnumerable<string> texts)
+    private static void WriteStrings(Utf8JsonWriter json, string name, IEnumerable<string> texts)
     {
         json.WriteStartArray(name);
         foreach (var text in texts) json.WriteStringValue(text);
         json.WriteEndArray();
     }
 
-    private static void Write(Utf8JsonWriter json, string name, IEnumerable<long> numbers)
+    private static void WriteNumbers(Utf8JsonWriter json, string name, IEnumerable<long> numbers)
     {
         json.WriteStartArray(name);
         foreach (var number in numbers) json.WriteNumberValue(number);
         json.WriteEndArray();
     }
 
-    private static void Write(Utf8JsonWriter json, string name, IEnumerable<long[]> rows)
+    private static void WriteRows(Utf8JsonWriter json, string name, IEnumerable<long[]> rows)
     {
         json.WriteStartArray(name);
         foreach (var row in rows)
@@ -90,7 +90,7 @@ internal static class ReplayJson
 /// <summary>The texts of a replay, each of them once, under a number.</summary>
 internal sealed class ReplayTexts
 {
-    private readonly Dictionary<string, int> _numbers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _idsByText = new(StringComparer.Ordinal);
     private readonly List<string> _texts = [];
 
     public IReadOnlyList<string> All => _texts;
@@ -99,9 +99,9 @@ internal sealed class ReplayTexts
     {
         get
         {
-            if (!_numbers.TryGetValue(text, out var number))
+            if (!_idsByText.TryGetValue(text, out var number))
             {
-                _numbers[text] = number = _texts.Count;
+                _idsByText[text] = number = _texts.Count;
                 _texts.Add(text);
             }
 

@@ -14,7 +14,7 @@ public sealed record ReplayPair : IDisplay
         if (Math.Max(left.Run.Steps.Count, right.Run.Steps.Count) is var most and > Replay.MaxSteps)
             throw new ArgumentException(
                 $"One of the runs has {most:N0} steps; the limit is {Replay.MaxSteps:N0}, so end them earlier.");
-        (Left, Right, Id, FirstDifference) = (left, right, Replay.Slug(title), Compare(left.Run, right.Run));
+        (Left, Right, Id, FirstDifference) = (left, right, Replay.ToSlug(title), FindFirstDifference(left.Run, right.Run));
     }
 
     /// <summary>The title above both runs.</summary>
@@ -39,7 +39,7 @@ public sealed record ReplayPair : IDisplay
     public string Alt => ReplayAlt.Of(this);
 
     /// <summary>Returns a copy with this name in page URLs: letters, digits and hyphens.</summary>
-    public ReplayPair Named(string id) => this with { Id = Left.Run.Named(id).Id };
+    public ReplayPair WithId(string id) => this with { Id = Left.Run.WithId(id).Id };
 
     /// <summary>Both runs as JSON, as <see cref="Replay.ToJson"/> gives one.</summary>
     public string ToJson() => ReplayJson.Of(Title, Id, [Left, Right], FirstDifference);
@@ -47,26 +47,26 @@ public sealed record ReplayPair : IDisplay
     /// <summary>
     /// The first and the last state of each node in both runs, under the text alternative.
     /// </summary>
-    public string ToText() => string.Join('\n', Alt, States(Left).ToText(), "", States(Right).ToText());
+    public string ToText() => string.Join('\n', Alt, TabulateStates(Left).ToText(), "", TabulateStates(Right).ToText());
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => new(
-        ReplayHtml.Of(Title, Id, Alt, [.. Left.Run.Nodes, .. Right.Run.Nodes], [States(Left), States(Right)], ToJson()),
+        ReplayHtml.Of(Title, Id, Alt, [.. Left.Run.Nodes, .. Right.Run.Nodes], [TabulateStates(Left), TabulateStates(Right)], ToJson()),
         ToText());
 
     public override string ToString() => Alt;
 
-    private static Table States((string Name, Replay Run) side) => ReplayAlt.States(side.Run, side.Name);
+    private static Table TabulateStates((string Name, Replay Run) side) => ReplayAlt.TabulateStates(side.Run, side.Name);
 
-    private static int? Compare(Replay left, Replay right)
+    private static int? FindFirstDifference(Replay left, Replay right)
     {
-        var both = Math.Min(left.Steps.Count, right.Steps.Count);
-        for (var at = 0; at < both; at++)
+        var commonLength = Math.Min(left.Steps.Count, right.Steps.Count);
+        for (var index = 0; index < commonLength; index++)
         {
-            if (!IsSame(left.Steps[at], right.Steps[at])) return at;
+            if (!IsSame(left.Steps[index], right.Steps[index])) return index;
         }
 
-        return left.Steps.Count == right.Steps.Count ? null : both;
+        return left.Steps.Count == right.Steps.Count ? null : commonLength;
     }
 
     private static bool IsSame(ReplayStep left, ReplayStep right) =>

@@ -3,12 +3,12 @@ namespace Workbook.Draw;
 /// <summary>The state of a whole run between two steps.</summary>
 internal sealed class ReplayState
 {
-    private readonly Dictionary<string, List<(string Field, ReplayView View)>> _fields = [];
-    private readonly List<string> _down = [];
+    private readonly Dictionary<string, List<(string Field, ReplayView View)>> _fieldsByNode = [];
+    private readonly List<string> _downNodes = [];
     private readonly List<ReplayVerdict> _verdicts = [];
     private IReadOnlyList<(string From, string To)> _cuts = [];
 
-    public IReadOnlyList<string> Down => _down;
+    public IReadOnlyList<string> DownNodes => _downNodes;
 
     public IReadOnlyList<ReplayVerdict> Verdicts => _verdicts;
 
@@ -16,18 +16,18 @@ internal sealed class ReplayState
 
     /// <summary>A node's fields, in the order in which they first came.</summary>
     public IReadOnlyList<(string Field, ReplayView View)> this[string node] =>
-        _fields.TryGetValue(node, out var own) ? own : [];
+        _fieldsByNode.TryGetValue(node, out var fields) ? fields : [];
 
     public void Apply(ReplayStep step)
     {
         foreach (var change in step.Changes) Apply(change);
-        _down.AddRange(step.Crashed.Where(node => !_down.Contains(node)));
-        _down.RemoveAll(step.Restarted.Contains);
+        _downNodes.AddRange(step.Crashed.Where(node => !_downNodes.Contains(node)));
+        _downNodes.RemoveAll(step.Restarted.Contains);
         foreach (var verdict in step.Verdicts)
         {
-            var at = _verdicts.FindIndex(known => known.Property == verdict.Property);
-            if (at < 0) _verdicts.Add(verdict);
-            else _verdicts[at] = verdict;
+            var index = _verdicts.FindIndex(known => known.Property == verdict.Property);
+            if (index < 0) _verdicts.Add(verdict);
+            else _verdicts[index] = verdict;
         }
 
         _cuts = step.Cuts ?? _cuts;
@@ -37,7 +37,7 @@ internal sealed class ReplayState
     /// One step that leads from nothing to the state after the step at the index, with the messages
     /// then in flight.
     /// </summary>
-    public static ReplayStep Before(Replay replay, int index)
+    public static ReplayStep MergeStepsThrough(Replay replay, int index)
     {
         var state = new ReplayState();
         var done = replay.Steps.Take(index + 1).ToList();
@@ -50,7 +50,7 @@ internal sealed class ReplayState
             Changes = [.. replay.Nodes.SelectMany(
                 node => state[node].Select(field => new ReplayChange(node, field.Field, field.View)))],
             Sent = [.. done.SelectMany(step => step.Sent).Where(message => !ended.Contains(message.Id))],
-            Crashed = [.. state._down],
+            Crashed = [.. state._downNodes],
             Verdicts = [.. state._verdicts],
             Cuts = state._cuts,
             Source = done[^1].Source,
@@ -59,19 +59,19 @@ internal sealed class ReplayState
 
     private void Apply(ReplayChange change)
     {
-        if (!_fields.TryGetValue(change.Node, out var own)) _fields[change.Node] = own = [];
-        var at = own.FindIndex(field => field.Field == change.Field);
+        if (!_fieldsByNode.TryGetValue(change.Node, out var fields)) _fieldsByNode[change.Node] = fields = [];
+        var index = fields.FindIndex(field => field.Field == change.Field);
         if (change.View is not { } view)
         {
-            if (at >= 0) own.RemoveAt(at);
+            if (index >= 0) fields.RemoveAt(index);
         }
-        else if (at < 0)
+        else if (index < 0)
         {
-            own.Add((change.Field, view));
+            fields.Add((change.Field, view));
         }
         else
         {
-            own[at] = (change.Field, view);
+            fields[index] = (change.Field, view);
         }
     }
 }

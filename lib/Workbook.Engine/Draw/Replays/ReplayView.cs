@@ -62,7 +62,7 @@ public abstract record ReplayView
 
 internal sealed record ReplayText(string Value, int? Hue) : ReplayView
 {
-    public bool IsLeader { get; init; } = Hue is not null && Cast.Leads(Value);
+    public bool IsLeader { get; init; } = Hue is not null && Cast.IsLeaderRole(Value);
 
     public override string ToString() => Value;
 }
@@ -96,7 +96,7 @@ internal sealed record ReplayTable(string[] Columns, (string Name, long[] Cells)
 
 internal sealed record ReplayLog(LogCell[] Cells, long Committed, long First) : ReplayView
 {
-    private const int Spoken = 8;
+    private const int MaxPrintedCells = 8;
 
     public bool Equals(ReplayLog? other) => other is not null && Committed == other.Committed && First == other.First
         && (Cells == other.Cells || Cells.AsSpan().SequenceEqual(other.Cells));
@@ -109,7 +109,7 @@ internal sealed record ReplayLog(LogCell[] Cells, long Committed, long First) : 
     public override string ToString()
     {
         if (Cells.Length == 0) return First > 1 ? FormattableString.Invariant($"empty after {First - 1}") : "empty";
-        var from = Math.Max(0, Cells.Length - Spoken);
+        var from = Math.Max(0, Cells.Length - MaxPrintedCells);
         var entries = string.Join(' ', Cells.Skip(from));
         return FormattableString.Invariant(
             $"{(First + from > 1 ? $"… {First + from}: " : "")}{entries} ({Committed} committed)");

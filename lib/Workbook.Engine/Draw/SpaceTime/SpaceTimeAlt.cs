@@ -13,11 +13,11 @@ internal static class SpaceTimeAlt
                 + $"({Words.List(window.Nodes)}) from {Words.Time(window.From)} to {Words.Time(window.To)}: "
                 + Words.Count(window.Arrows.Count, "message")
                 + (lost > 0 ? $", {Words.Number(lost)} of them lost." : "."));
-        var faults = window.StateSpans.Where(stretch => stretch.Kind != StateSpanKind.State)
-            .OrderBy(stretch => stretch.From);
-        foreach (var stretch in faults.Take(6)) text.Append($" {Held(stretch)}.");
-        var states = window.StateSpans.Where(stretch => stretch.Kind == StateSpanKind.State && stretch.Label.Length > 0)
-            .OrderBy(stretch => stretch.From).ToList();
+        var faults = window.StateSpans.Where(span => span.Kind != StateSpanKind.State)
+            .OrderBy(span => span.From);
+        foreach (var span in faults.Take(6)) text.Append($" {DescribeSpan(span)}.");
+        var states = window.StateSpans.Where(span => span.Kind == StateSpanKind.State && span.Label.Length > 0)
+            .OrderBy(span => span.From).ToList();
         if (states.Count > 0) text.Append($" States: {Words.List(states.Select(Since))}.");
         if (window.Note.Length > 0) text.Append($" Shown: {window.Note}.");
         if (diagram.Omitted > 0) text.Append($" {diagram.OmittedNote}");
@@ -29,11 +29,11 @@ internal static class SpaceTimeAlt
             $"{Words.List(state.Nodes)} {state.Label} from {Words.Time(state.From)}";
     }
 
-    public static string Lines(SpaceTimeDiagram diagram, SpaceTimeWindow window)
+    public static string ListEvents(SpaceTimeDiagram diagram, SpaceTimeWindow window)
     {
         var lines = window.Arrows.Select(arrow => (At: arrow.Sent, Text: Of(arrow)))
             .Concat(window.Marks.Select(mark => (mark.At, Of(mark))))
-            .Concat(window.StateSpans.Select(stretch => (stretch.From, Held(stretch))))
+            .Concat(window.StateSpans.Select(span => (span.From, DescribeSpan(span))))
             .Concat(window.NodeValues.Select(holding => (holding.At, $"{holding.Node} has {holding}")))
             .Concat(window.Callouts.Select((callout, index) => (callout.At, $"({index + 1}) {callout.Text}")))
             .OrderBy(line => line.Item1)
@@ -62,17 +62,17 @@ internal static class SpaceTimeAlt
         + (mark is { Kind: MarkKind.Fatal, Label: "" } ? "here it went wrong" : mark.Label)
         + (mark.Detail.Length > 0 ? $"; {mark.Detail}" : "");
 
-    public static string Held(StateSpan stretch)
+    public static string DescribeSpan(StateSpan span)
     {
-        var time = stretch.To is { } to
-            ? $"from {Words.Time(stretch.From)} to {Words.Time(to)}"
-            : $"from {Words.Time(stretch.From)} on";
-        var what = stretch.Kind switch
+        var time = span.To is { } to
+            ? $"from {Words.Time(span.From)} to {Words.Time(to)}"
+            : $"from {Words.Time(span.From)} on";
+        var what = span.Kind switch
         {
             StateSpanKind.Crashed => "down",
-            StateSpanKind.Partitioned => stretch.Label.Length > 0 ? $"cut off ({stretch.Label})" : "cut off",
-            _ => stretch.Label,
+            StateSpanKind.Partitioned => span.Label.Length > 0 ? $"cut off ({span.Label})" : "cut off",
+            _ => span.Label,
         };
-        return $"{Words.List(stretch.Nodes)} {what} {time}";
+        return $"{Words.List(span.Nodes)} {what} {time}";
     }
 }

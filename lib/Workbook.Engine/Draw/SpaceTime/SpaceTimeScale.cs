@@ -8,45 +8,45 @@ namespace Workbook.Draw;
 /// </summary>
 internal sealed class SpaceTimeScale
 {
-    private const double Flight = 44;
-    private const double Row = 12;
-    private const double LongestQuiet = 130;
+    private const double TypicalFlightHeight = 44;
+    private const double RowHeight = 12;
+    private const double MaxQuietHeight = 130;
     private const double CutHeight = 34;
-    private const double Edge = 22;
+    private const double Padding = 22;
 
-    private readonly double _perSecond;
+    private readonly double _pixelsPerSecond;
     private readonly List<Cut> _cuts = [];
-    private readonly TimeSpan _from;
+    private readonly TimeSpan _startTime;
 
     /// <summary>The position of every moment, if time is not to scale.</summary>
-    private readonly SortedList<TimeSpan, double> _steps = [];
+    private readonly SortedList<TimeSpan, double> _stepYByTime = [];
 
     /// <summary>Keeps only the order of moments, and gives each the room it asks for.</summary>
-    public SpaceTimeScale(SpaceTimeWindow window, Func<TimeSpan, (double Above, double Below)> room)
+    public SpaceTimeScale(SpaceTimeWindow window, Func<TimeSpan, (double Above, double Below)> roomAt)
     {
-        foreach (var time in Times(window))
+        foreach (var time in ListEventTimes(window))
         {
-            var (above, below) = room(time);
-            _steps[time] = Height + above;
+            var (above, below) = roomAt(time);
+            _stepYByTime[time] = Height + above;
             Height += above + below;
         }
 
-        Height += Edge;
+        Height += Padding;
     }
 
     public SpaceTimeScale(SpaceTimeWindow window, bool isFrame = false, double? height = null)
     {
-        _from = window.From;
-        var times = Times(window);
-        _perSecond = height / (window.To - window.From).TotalSeconds
-            ?? Speed(window, times) * (isFrame && window.Marks.Count < 2 ? 0.6 : 1);
+        _startTime = window.From;
+        var times = ListEventTimes(window);
+        _pixelsPerSecond = height / (window.To - window.From).TotalSeconds
+            ?? ChoosePixelsPerSecond(window, times) * (isFrame && window.Marks.Count < 2 ? 0.6 : 1);
         foreach (var (before, after) in times.Zip(times.Skip(1)))
         {
-            if (height is null && (after - before).TotalSeconds * _perSecond > LongestQuiet)
-                _cuts.Add(new(before, after, CutHeight - (after - before).TotalSeconds * _perSecond));
+            if (height is null && (after - before).TotalSeconds * _pixelsPerSecond > MaxQuietHeight)
+                _cuts.Add(new(before, after, CutHeight - (after - before).TotalSeconds * _pixelsPerSecond));
         }
 
-        Height = this[window.To] + Edge;
+        Height = this[window.To] + Padding;
     }
 
     /// <summary>A quiet stretch of which only a little is drawn.</summary>
@@ -60,9 +60,9 @@ internal sealed class SpaceTimeScale
         {
             get
             {
-                var missing = (To - From).TotalSeconds;
-                var digits = Math.Pow(10, Math.Floor(Math.Log10(missing)) - 1);
-                return $"+ {Words.Time(TimeSpan.FromSeconds(Math.Round(missing / digits) * digits))}";
+                var seconds = (To - From).TotalSeconds;
+                var precision = Math.Pow(10, Math.Floor(Math.Log10(seconds)) - 1);
+                return $"+ {Words.Time(TimeSpan.FromSeconds(Math.Round(seconds / precision) * precision))}";
             }
         }
     }
@@ -77,8 +77,8 @@ internal sealed class SpaceTimeScale
     {
         get
         {
-            if (_steps.Count > 0) return _steps.Last(step => step.Key <= time).Value;
-            var y = Edge + (time - _from).TotalSeconds * _perSecond;
+            if (_stepYByTime.Count > 0) return _stepYByTime.Last(step => step.Key <= time).Value;
+            var y = Padding + (time - _startTime).TotalSeconds * _pixelsPerSecond;
             foreach (var cut in _cuts)
             {
                 if (time >= cut.To) y += cut.Shift;
@@ -90,19 +90,19 @@ internal sealed class SpaceTimeScale
     }
 
     /// <summary>The times on the ruler. Steps get whole milliseconds or seconds.</summary>
-    public IEnumerable<(TimeSpan At, string Label)> Ticks(SpaceTimeWindow window)
+    public IEnumerable<(TimeSpan At, string Label)> ListTicks(SpaceTimeWindow window)
     {
-        if (_steps.Count == 0) return RoundTimes(window);
+        if (_stepYByTime.Count == 0) return ListRoundTicks(window);
         var end = Math.Max(1e-3, window.To.TotalSeconds);
-        return _steps.Keys.Where((_, at) => _steps.Values[at] - _steps.Values.ElementAtOrDefault(at - 1) > Row)
-            .Select(time => (At: time, Label: Label(time.TotalSeconds, end < 10 ? 1e-3 : 1, end)))
+        return _stepYByTime.Keys.Where((_, at) => _stepYByTime.Values[at] - _stepYByTime.Values.ElementAtOrDefault(at - 1) > RowHeight)
+            .Select(time => (At: time, Label: FormatTick(time.TotalSeconds, end < 10 ? 1e-3 : 1, end)))
             .DistinctBy(tick => tick.Label);
     }
 
     /// <summary>Round times with their labels, far enough apart and outside the cuts.</summary>
-    private IEnumerable<(TimeSpan At, string Label)> RoundTimes(SpaceTimeWindow window)
+    private IEnumerable<(TimeSpan At, string Label)> ListRoundTicks(SpaceTimeWindow window)
     {
-        var step = Step();
+        var step = ChooseTickInterval();
         var last = double.NegativeInfinity;
         for (var next = Math.Ceiling(window.From.TotalSeconds / step - 1e-9);
             next * step <= window.To.TotalSeconds + 1e-12;
@@ -116,26 +116,27 @@ internal sealed class SpaceTimeScale
             else if (this[time] - last >= 30)
             {
                 last = this[time];
-                yield return (time, Label(next * step, step, window.To.TotalSeconds));
+                yield return (time, FormatTick(next * step, step, window.To.TotalSeconds));
             }
         }
     }
 
-    private double Step()
+    private double ChooseTickInterval()
     {
         for (var i = 0; ; i++)
         {
             var step = Math.Pow(10, i / 3 - 6) * (i % 3 == 0 ? 1 : i % 3 == 1 ? 2 : 5);
-            if (step * _perSecond >= 56) return step;
+            if (step * _pixelsPerSecond >= 56) return step;
         }
     }
 
-    private static string Label(double seconds, double step, double end)
+    private static string FormatTick(double seconds, double step, double end)
     {
         if (seconds >= 2 * TimeSpan.SecondsPerDay)
         {
-            var (days, rest) = (Math.Floor(seconds / TimeSpan.SecondsPerDay), seconds % TimeSpan.SecondsPerDay);
-            return $"{Words.Number(days)} days + {Label(rest, step, end)}";
+            var days = Math.Floor(seconds / TimeSpan.SecondsPerDay);
+            var rest = seconds % TimeSpan.SecondsPerDay;
+            return $"{Words.Number(days)} days + {FormatTick(rest, step, end)}";
         }
 
         var (scale, unit) = end >= 1 ? (1, "s") : end >= 1e-3 ? (1e3, "ms") : (1e6, "µs");
@@ -145,7 +146,7 @@ internal sealed class SpaceTimeScale
         return (seconds * scale + 0.0).ToString($"N{decimals}", CultureInfo.InvariantCulture) + " " + unit;
     }
 
-    private static List<TimeSpan> Times(SpaceTimeWindow window)
+    private static List<TimeSpan> ListEventTimes(SpaceTimeWindow window)
     {
         var times = new SortedSet<TimeSpan> { window.From, window.To };
         foreach (var arrow in window.Arrows)
@@ -155,8 +156,8 @@ internal sealed class SpaceTimeScale
         }
 
         times.UnionWith(window.Marks.Select(mark => mark.At));
-        times.UnionWith(window.StateSpans.Select(stretch => stretch.From));
-        times.UnionWith(window.StateSpans.Select(stretch => stretch.To ?? window.To));
+        times.UnionWith(window.StateSpans.Select(span => span.From));
+        times.UnionWith(window.StateSpans.Select(span => span.To ?? window.To));
         return [.. times.Where(time => time >= window.From && time <= window.To)];
     }
 
@@ -164,7 +165,7 @@ internal sealed class SpaceTimeScale
     /// The pixels per second: enough that a typical message slopes visibly, and that each event has
     /// about one row.
     /// </summary>
-    private static double Speed(SpaceTimeWindow window, List<TimeSpan> times)
+    private static double ChoosePixelsPerSecond(SpaceTimeWindow window, List<TimeSpan> times)
     {
         var flights = window.Arrows.Where(
             arrow => arrow.Fate == ArrowFate.Received && arrow.Ended > arrow.Sent && arrow.From != arrow.To)
@@ -178,6 +179,6 @@ internal sealed class SpaceTimeScale
         // The quietest quarter of the gaps will be cut or is idle; the rows are meant for the busy
         // rest.
         var busy = gaps.Take(Math.Max(1, gaps.Count * 3 / 4)).Sum();
-        return Math.Clamp(Row * gaps.Count * 3 / 4 / busy, Flight / typical, 2.5 * Flight / typical);
+        return Math.Clamp(RowHeight * gaps.Count * 3 / 4 / busy, TypicalFlightHeight / typical, 2.5 * TypicalFlightHeight / typical);
     }
 }

@@ -9,7 +9,7 @@ internal sealed partial class SpaceTimeSvg
     /// <summary>
     /// A message that does not arrive stops at this share of the last gap between lanes.
     /// </summary>
-    private const double HalfWay = 0.55;
+    private const double LostArrowReach = 0.55;
 
     /// <summary>
     /// Labels wait here until all arrows are drawn, each with the number of its arrow's line.
@@ -18,26 +18,26 @@ internal sealed partial class SpaceTimeSvg
 
     private readonly LineSpace _lines = new();
 
-    private XElement Arrows() => Svg.Group("wb-st-arrows", _window.Arrows.Select(arrow =>
-        arrow.From == arrow.To ? Loop(arrow) : Flight(arrow)));
+    private XElement DrawArrows() => Svg.Group("wb-st-arrows", _window.Arrows.Select(arrow =>
+        arrow.From == arrow.To ? DrawLoop(arrow) : DrawArrow(arrow)));
 
-    private XElement Flight(Arrow arrow)
+    private XElement DrawArrow(Arrow arrow)
     {
-        var (start, end) = Ends(arrow);
+        var (start, end) = FindEndpoints(arrow);
         var isLost = arrow.Fate is ArrowFate.LostAtReceiver or ArrowFate.LostInFlight;
         var isWhole = arrow.Fate == ArrowFate.Received && arrow.Ended <= _window.To;
-        var flight = Svg.Group(Styled("wb-st-hit", arrow.Accent), Svg.Hue(arrow.Hue),
+        var flight = Svg.Group(WithAccentClass("wb-st-hit", arrow.Accent), Svg.Hue(arrow.Hue),
             Svg.Title(SpaceTimeAlt.Of(arrow)),
             Svg.Line("wb-st-aim", start.X, start.Y, end.X, end.Y),
             Svg.Line(isWhole ? "wb-st-arrow" : "wb-st-lost", start.X, start.Y, end.X, end.Y));
-        if (isWhole) flight.Add(Head(start, end));
+        if (isWhole) flight.Add(DrawArrowHead(start, end));
         if (isLost && (arrow.Ended ?? arrow.Sent) <= _window.To)
         {
-            flight.Add(Cross(end.X, end.Y, 4.5));
-            _labels.Block(new(end.X - 4.5, end.Y - 4.5, 9, 9));
+            flight.Add(DrawCross(end.X, end.Y, 4.5));
+            _labels.Reserve(new(end.X - 4.5, end.Y - 4.5, 9, 9));
         }
 
-        if (_diagram.IsStepwise) _labels.Block(new(end.X - 7, end.Y - 6, 14, 10));
+        if (_diagram.IsStepwise) _labels.Reserve(new(end.X - 7, end.Y - 6, 14, 10));
         var line = _lines.Add(start, end);
         flight.Add(new XAttribute("data-arrow", line));
         _waiting.Add((arrow, start, end, line));
@@ -48,20 +48,21 @@ internal sealed partial class SpaceTimeSvg
     /// From lane to lane; a lost message ends shortly before its receiver, so that it is clear who
     /// misses it. One that leaves the window ends at its edge.
     /// </summary>
-    private (Point Start, Point End) Ends(Arrow arrow)
+    private (Point Start, Point End) FindEndpoints(Arrow arrow)
     {
-        var (from, to) = (_lanes[arrow.From], _lanes[arrow.To]);
+        var from = _laneXByNode[arrow.From];
+        var to = _laneXByNode[arrow.To];
         var away = Math.Sign(to - from);
-        var start = new Point(from + 5 * away, Y(arrow.Sent) + Busy(arrow.From, arrow.Sent));
-        var ended = arrow.Ended ?? (arrow.Fate == ArrowFate.InFlight ? _window.To : arrow.Sent + Usual() * HalfWay);
+        var start = new Point(from + 5 * away, YAt(arrow.Sent) + MeasureRemarksHeight(arrow.From, arrow.Sent));
+        var ended = arrow.Ended ?? (arrow.Fate == ArrowFate.InFlight ? _window.To : arrow.Sent + ComputeMedianLatency() * LostArrowReach);
         var reach = arrow.Fate switch
         {
             ArrowFate.Received => to - 5 * away,
             ArrowFate.LostAtReceiver => to - 14 * away,
-            _ => to - away * _spacing * (1 - HalfWay),
+            _ => to - away * _laneSpacing * (1 - LostArrowReach),
         };
-        if (IsStub(arrow)) return (start, new(to - 20 * away, start.Y + Fall(arrow)));
-        var end = new Point(reach, Y(ended));
+        if (HasNoDuration(arrow)) return (start, new(to - 20 * away, start.Y + MinHeightOf(arrow)));
+        var end = new Point(reach, YAt(ended));
         if (ended > _window.To && ended > arrow.Sent)
             end =
                 new Point(start.X + (reach - start.X) * ((_window.To - arrow.Sent) / (ended - arrow.Sent)), Bottom - 4);
@@ -71,32 +72,35 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>The median flight time, for messages whose end is unknown.</summary>
-    private TimeSpan Usual()
+    private TimeSpan ComputeMedianLatency()
     {
-        var flights = _window.Arrows.Where(arrow => arrow.Fate == ArrowFate.Received)
+        var latencies = _window.Arrows.Where(arrow => arrow.Fate == ArrowFate.Received)
             .Select(arrow => arrow.Ended!.Value - arrow.Sent)
             .Order()
             .ToList();
-        return flights.Count > 0 ? flights[flights.Count / 2] : TimeSpan.Zero;
+        return latencies.Count > 0 ? latencies[latencies.Count / 2] : TimeSpan.Zero;
     }
 
-    private static XElement Head(Point start, Point end) => Svg.ArrowHead("wb-st-head", start, end, 8);
+    private static XElement DrawArrowHead(Point start, Point end) => Svg.ArrowHead("wb-st-head", start, end, 8);
 
     /// <summary>A message of a node to itself: a small bow to the right of its line.</summary>
-    private XElement Loop(Arrow arrow)
+    private XElement DrawLoop(Arrow arrow)
     {
-        var (x, from, to) = (_lanes[arrow.From], Y(arrow.Sent), Y(arrow.Ended ?? arrow.Sent));
-        var (start, end) = (new Point(x + 5, from), new Point(x + 5, Math.Max(to, from + 14)));
-        return Svg.Group(Styled("wb-st-hit", arrow.Accent), Svg.Hue(arrow.Hue),
+        var x = _laneXByNode[arrow.From];
+        var from = YAt(arrow.Sent);
+        var to = YAt(arrow.Ended ?? arrow.Sent);
+        var start = new Point(x + 5, from);
+        var end = new Point(x + 5, Math.Max(to, from + 14));
+        return Svg.Group(WithAccentClass("wb-st-hit", arrow.Accent), Svg.Hue(arrow.Hue),
             Svg.Title(SpaceTimeAlt.Of(arrow)),
             Svg.Path(arrow.Fate == ArrowFate.Received ? "wb-st-arrow" : "wb-st-lost",
                 $"M{start.X} {start.Y}C{x + 34} {start.Y} {x + 34} {end.Y} {end.X} {end.Y}"),
-            arrow.Fate == ArrowFate.Received ? Head(new(x + 20, end.Y - 3), end) : Cross(end.X + 8, end.Y, 4.5),
-            Beside(x + 22, (start.Y + end.Y) / 2, arrow.Label, "wb-st-label", IsThick(arrow.Accent)));
+            arrow.Fate == ArrowFate.Received ? DrawArrowHead(new(x + 20, end.Y - 3), end) : DrawCross(end.X + 8, end.Y, 4.5),
+            DrawLabelBeside(x + 22, (start.Y + end.Y) / 2, arrow.Label, "wb-st-label", IsThick(arrow.Accent)));
     }
 
     /// <summary>Labels lie over all arrows, so that no line runs through a word.</summary>
-    private XElement ArrowLabels(bool thick)
+    private XElement DrawArrowLabels(bool thick)
     {
         var texts = new List<object?>();
         // A tile lies on its arrow, so those with the least choice go first.
@@ -106,21 +110,21 @@ internal sealed partial class SpaceTimeSvg
             if (arrow.Label.Length == 0 || IsThick(arrow.Accent) != thick) continue;
             if (_diagram.IsStepwise)
             {
-                texts.Add(Letter(arrow, start, end, line));
+                texts.Add(DrawMessageTile(arrow, start, end, line));
                 continue;
             }
 
-            var text = Cut(arrow.Label, thick ? _width - 40 : Math.Max(LabelRoom, Math.Abs(end.X - start.X) - 10));
-            var wide = text.Length * (thick ? Svg.BoldCharacter : Svg.Character);
-            var places = Places(start, end, wide, clear: arrow.Fate == ArrowFate.Received ? 0 : 5).Select(Inside);
-            if ((thick ? ForcePlace([.. places], line) : Place(places, line)) is not { } box)
+            var text = TruncateToWidth(arrow.Label, thick ? _width - 40 : Math.Max(MaxLabelWidth, Math.Abs(end.X - start.X) - 10));
+            var wide = text.Length * (thick ? Svg.BoldCharacterWidth : Svg.Character);
+            var places = ListLabelCandidates(start, end, wide, clear: arrow.Fate == ArrowFate.Received ? 0 : 5).Select(KeepInside);
+            if ((thick ? PlaceRequiredLabel([.. places], line) : TryPlaceLabel(places, line)) is not { } box)
             {
-                _leftOut++;
+                _omittedLabelCount++;
                 continue;
             }
 
             var label =
-                Svg.Text(Styled("wb-st-label", arrow.Accent), box.Left + box.Width / 2, box.Top + 10, text, "middle");
+                Svg.Text(WithAccentClass("wb-st-label", arrow.Accent), box.Left + box.Width / 2, box.Top + 10, text, "middle");
             label.Add(new XAttribute("data-label", line));
             texts.Add(label);
         }
@@ -128,14 +132,14 @@ internal sealed partial class SpaceTimeSvg
         return Svg.Group("wb-st-labels", texts);
     }
 
-    private LabelSpace.Box Inside(LabelSpace.Box box) =>
+    private LabelSpace.Box KeepInside(LabelSpace.Box box) =>
         box with { Left = Math.Max(2, Math.Min(box.Left, _width - 2 - box.Width)) };
 
     /// <summary>
     /// Places a text that must not be left out: further away, or at worst on another.
     /// </summary>
-    private LabelSpace.Box ForcePlace(List<LabelSpace.Box> places, int line = -1) => Place(places, line)
-        ?? Place(from rows in (int[])[2, -2, 4, -4, 6, -6]
+    private LabelSpace.Box PlaceRequiredLabel(List<LabelSpace.Box> places, int line = -1) => TryPlaceLabel(places, line)
+        ?? TryPlaceLabel(from rows in (int[])[2, -2, 4, -4, 6, -6]
                  from box in places
                  let top = box.Top + rows * LineHeight
                  where top > _top - 8 && top + box.Height < Bottom + 8
@@ -146,19 +150,19 @@ internal sealed partial class SpaceTimeSvg
     /// Takes the first free place that no line crosses, or else the free place with the fewest
     /// crossings.
     /// </summary>
-    private LabelSpace.Box? Place(IEnumerable<LabelSpace.Box> places, int line)
+    private LabelSpace.Box? TryPlaceLabel(IEnumerable<LabelSpace.Box> places, int line)
     {
         var crossed = new List<(LabelSpace.Box Box, double Cost)>();
         foreach (var box in places.Where(box => box.Left >= 0 && box.Left + box.Width <= _width))
         {
-            var cost = Crossed(box, line);
-            if (cost == 0 && _labels.Take(box)) return box;
+            var cost = ComputeCrossingCost(box, line);
+            if (cost == 0 && _labels.TryReserve(box)) return box;
             if (cost > 0) crossed.Add((box, cost + 0.05 * crossed.Count));
         }
 
         foreach (var (box, _) in crossed.OrderBy(place => place.Cost))
         {
-            if (_labels.Take(box)) return box;
+            if (_labels.TryReserve(box)) return box;
         }
 
         return null;
@@ -169,21 +173,23 @@ internal sealed partial class SpaceTimeSvg
     /// one. The receiver's end comes first, because messages that were sent together have spread
     /// out there. A lost message needs more room for its cross.
     /// </summary>
-    private IEnumerable<LabelSpace.Box> Places(Point start, Point end, double wide, double clear)
+    private IEnumerable<LabelSpace.Box> ListLabelCandidates(Point start, Point end, double wide, double clear)
     {
-        var (across, down) = (Math.Abs(end.X - start.X), Math.Abs(end.Y - start.Y));
+        var across = Math.Abs(end.X - start.X);
+        var down = Math.Abs(end.Y - start.Y);
         var slope = down / Math.Max(1, across);
-        var (half, low) = (wide / 2 + 2, LineHeight / 2);
+        var half = wide / 2 + 2;
+        var low = LineHeight / 2;
         var isFlat = low + slope * half < 24;
         var rises = (end.Y < start.Y) == (end.X > start.X);
-        var gap = Math.Min(1, _spacing / Math.Max(1, across));
+        var gap = Math.Min(1, _laneSpacing / Math.Max(1, across));
         double[] within = [0.5, 0.35, 0.65, 0.25, 0.75];
         var gaps = Enumerable.Range(0, Math.Max(1, (int)Math.Round(1 / gap))).Select(i => 1 - (i + 1) * gap);
         foreach (var from in gaps.OrderByDescending(from => Math.Abs(from + gap / 2 - 0.45)).Take(6))
         {
             foreach (var share in within.Select(share => Math.Clamp(from + share * gap, 0, 1)))
             {
-                var at = start.Towards(end, share);
+                var at = start.MoveTowards(end, share);
                 foreach (var side in (int[])[-1, 1])
                 {
                     var (x, y) = isFlat ? (at.X, at.Y + side * (low + clear + slope * half))
@@ -195,11 +201,12 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>The cost of the lines through a place. A lane costs more than an arrow.</summary>
-    private double Crossed(LabelSpace.Box box, int own = -1)
+    private double ComputeCrossingCost(LabelSpace.Box box, int own = -1)
     {
-        var (first, last) = ((box.Left - 5 - _margin) / _spacing, (box.Left + box.Width + 5 - _margin) / _spacing);
+        var first = (box.Left - 5 - _firstLaneX) / _laneSpacing;
+        var last = (box.Left + box.Width + 5 - _firstLaneX) / _laneSpacing;
         var crossing = Math.Floor(Math.Min(last, _window.Nodes.Count - 1)) - Math.Ceiling(Math.Max(first, 0)) + 1;
         // A tile may hide a lane, but should not hide an arrow.
-        return (_diagram.IsStepwise ? 0.2 : 4) * Math.Max(0, crossing) + _lines.Through(box, own);
+        return (_diagram.IsStepwise ? 0.2 : 4) * Math.Max(0, crossing) + _lines.CountLinesThrough(box, own);
     }
 }

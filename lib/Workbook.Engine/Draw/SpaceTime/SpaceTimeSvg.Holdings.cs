@@ -12,7 +12,7 @@ internal sealed partial class SpaceTimeSvg
     private const double TileHeight = 19;
 
     /// <summary>One entry of a log, or the words for all that is held.</summary>
-    private readonly record struct Tile(string Text, string Look, long? Term = null)
+    private readonly record struct Tile(string Text, string CssClass, long? Term = null)
     {
         public double Width => Text.Length * Svg.Character + 10;
     }
@@ -20,7 +20,7 @@ internal sealed partial class SpaceTimeSvg
     /// <summary>
     /// If a value changes again within a tile's height, only the later value is shown.
     /// </summary>
-    private XElement Holdings()
+    private XElement DrawNodeValues()
     {
         var parts = new List<object?>();
         foreach (var held in _window.NodeValues.GroupBy(holding => (holding.Node, holding.Name))
@@ -28,26 +28,27 @@ internal sealed partial class SpaceTimeSvg
         {
             foreach (var (at, holding) in held.Index())
             {
-                if (at + 1 == held.Count || Y(held[at + 1].At) - Y(holding.At) > TileHeight) parts.Add(Draw(holding));
+                if (at + 1 == held.Count || YAt(held[at + 1].At) - YAt(holding.At) > TileHeight) parts.Add(DrawNodeValue(holding));
             }
         }
 
         return Svg.Group("wb-st-held", parts);
     }
 
-    private XElement? Draw(NodeValue holding)
+    private XElement? DrawNodeValue(NodeValue holding)
     {
-        var (x, y) = (_lanes[holding.Node], Y(holding.At));
-        var tiles = Tiles(holding, holding.Value is ReplayLog ? Math.Max(56, _spacing - 18) : LabelRoom);
+        var x = _laneXByNode[holding.Node];
+        var y = YAt(holding.At);
+        var tiles = CreateTiles(holding, holding.Value is ReplayLog ? Math.Max(56, _laneSpacing - 18) : MaxLabelWidth);
         var wide = tiles.Sum(tile => tile.Width);
         // Prefer places below the moment, where the arrow that caused the change has ended.
         var places = from shift in (double[])[3, 10, 17, -8]
                      from start in (double[])[x + 9, x - 9 - wide, x + 17, x - 17 - wide]
                      where start > 2 && start + wide < _width
                      select new LabelSpace.Box(start, y + shift, wide, TileHeight);
-        if (Place(places, line: -1) is not { } box)
+        if (TryPlaceLabel(places, line: -1) is not { } box)
         {
-            _leftOut++;
+            _omittedLabelCount++;
             return null;
         }
 
@@ -56,7 +57,7 @@ internal sealed partial class SpaceTimeSvg
         foreach (var tile in tiles)
         {
             drawn.Add(Svg.Group("wb-st-entry", Svg.Hue(tile.Term),
-                Svg.Rect($"wb-st-tile {tile.Look}", left + 1, box.Top + 1, tile.Width - 2, TileHeight - 2),
+                Svg.Rect($"wb-st-tile {tile.CssClass}", left + 1, box.Top + 1, tile.Width - 2, TileHeight - 2),
                 Svg.Text("wb-st-said", left + tile.Width / 2, box.Top + 14, tile.Text, "middle")));
             left += tile.Width;
         }
@@ -68,10 +69,10 @@ internal sealed partial class SpaceTimeSvg
     /// Shows the entries with their commands if all fit, or else only their terms, or else only the
     /// last terms.
     /// </summary>
-    private static List<Tile> Tiles(NodeValue holding, double room)
+    private static List<Tile> CreateTiles(NodeValue holding, double room)
     {
         if (holding.Value is not ReplayLog { Cells.Length: > 0 } log)
-            return [new(Cut($"{holding}", room - 10), "wb-st-words")];
+            return [new(TruncateToWidth($"{holding}", room - 10), "wb-st-words")];
         var full = Entries(cell => string.IsNullOrEmpty(cell.Label) ? Term(cell) : $"{Term(cell)} {cell.Label}");
         if (full.Sum(tile => tile.Width) <= room && log.First <= 1) return full;
         var terms = Entries(Term);

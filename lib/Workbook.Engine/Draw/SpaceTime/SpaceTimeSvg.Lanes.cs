@@ -5,180 +5,184 @@ namespace Workbook.Draw;
 /// <summary>The nodes' lines, what held on them, the ruler and the cuts.</summary>
 internal sealed partial class SpaceTimeSvg
 {
-    private double Y(TimeSpan time) =>
+    private double YAt(TimeSpan time) =>
         _top + _scale[time < _window.From ? _window.From : time > _window.To ? _window.To : time];
 
-    private double Lower(StateSpan stretch) => stretch.To is { } to && to <= _window.To ? Y(to) : Bottom;
+    private double BottomOf(StateSpan span) => span.To is { } to && to <= _window.To ? YAt(to) : Bottom;
 
-    private XElement Shading() =>
-        Svg.Group("wb-st-shading", _window.StateSpans.Where(stretch => stretch.Kind != StateSpanKind.State)
-            .SelectMany(stretch => stretch.Nodes.Where(_lanes.ContainsKey).Select(node => Shade(stretch, node))));
+    private XElement DrawShading() =>
+        Svg.Group("wb-st-shading", _window.StateSpans.Where(span => span.Kind != StateSpanKind.State)
+            .SelectMany(span => span.Nodes.Where(_laneXByNode.ContainsKey).Select(node => ShadeLane(span, node))));
 
-    private XElement Shade(StateSpan stretch, string node)
+    private XElement ShadeLane(StateSpan span, string node)
     {
-        var (from, to) = (Y(stretch.From), Lower(stretch));
-        var half = stretch.Kind == StateSpanKind.Crashed ? 13 : _spacing / 2;
-        var (left, right) = (Math.Max(_margin - 30, _lanes[node] - half), Math.Min(_width - 20, _lanes[node] + half));
+        var from = YAt(span.From);
+        var to = BottomOf(span);
+        var half = span.Kind == StateSpanKind.Crashed ? 13 : _laneSpacing / 2;
+        var left = Math.Max(_firstLaneX - 30, _laneXByNode[node] - half);
+        var right = Math.Min(_width - 20, _laneXByNode[node] + half);
         var rect = Svg.Rect(
-            stretch.Kind == StateSpanKind.Crashed ? "wb-st-dead" : "wb-st-apart", left, from, right - left, to - from);
-        rect.Add(Svg.Title(SpaceTimeAlt.Held(stretch)));
+            span.Kind == StateSpanKind.Crashed ? "wb-st-dead" : "wb-st-apart", left, from, right - left, to - from);
+        rect.Add(Svg.Title(SpaceTimeAlt.DescribeSpan(span)));
         return rect;
     }
 
-    private XElement Ruler()
+    private XElement DrawRuler()
     {
         var lines = new List<object?>();
-        foreach (var (at, label) in _isNarrow ? [] : _scale.Ticks(_window))
+        foreach (var (at, label) in _isNarrow ? [] : _scale.ListTicks(_window))
         {
-            var end = _diagram.IsStepwise ? Math.Max(58, Wide(label)) : _margin - 38;
-            if (!_diagram.IsStepwise) lines.Add(Svg.Line("wb-st-grid", end + 8, Y(at), _width - 20, Y(at)));
-            lines.Add(Svg.Text("wb-st-soft", end, Y(at) + 4, label, "end"));
-            _labels.Take(new(0, Y(at) - 8, end + 2, LineHeight));
+            var end = _diagram.IsStepwise ? Math.Max(58, MeasureWidth(label)) : _firstLaneX - 38;
+            if (!_diagram.IsStepwise) lines.Add(Svg.Line("wb-st-grid", end + 8, YAt(at), _width - 20, YAt(at)));
+            lines.Add(Svg.Text("wb-st-soft", end, YAt(at) + 4, label, "end"));
+            _labels.TryReserve(new(0, YAt(at) - 8, end + 2, LineHeight));
         }
 
         return Svg.Group("wb-st-ruler", lines);
     }
 
-    private XElement Lives()
+    private XElement DrawLanes()
     {
-        var lives = new List<object?>();
+        var parts = new List<object?>();
         foreach (var node in _window.Nodes)
         {
-            var x = _lanes[node];
-            lives.Add(Svg.Line("wb-st-life", x, _top, x, Bottom));
-            foreach (var state in Held(node, StateSpanKind.State))
+            var x = _laneXByNode[node];
+            parts.Add(Svg.Line("wb-st-life", x, _top, x, Bottom));
+            foreach (var state in SpansOf(node, StateSpanKind.State))
             {
-                var life = Life(x, Y(state.From), Lower(state), state.Hue);
-                life.Add(Svg.Title(SpaceTimeAlt.Held(state)));
-                lives.Add(life);
+                var bar = DrawStateBar(x, YAt(state.From), BottomOf(state), state.Hue);
+                bar.Add(Svg.Title(SpaceTimeAlt.DescribeSpan(state)));
+                parts.Add(bar);
             }
 
-            foreach (var crash in Held(node, StateSpanKind.Crashed))
+            foreach (var crash in SpansOf(node, StateSpanKind.Crashed))
             {
-                var (from, to) = (Y(crash.From), Lower(crash));
-                lives.Add(Svg.Rect("wb-st-paper", x - 6, from, 12, to - from));
-                lives.Add(Svg.Rect("wb-st-dead", x - 6, from, 12, to - from));
-                lives.Add(Svg.Line("wb-st-down", x, from, x, to));
+                var from = YAt(crash.From);
+                var to = BottomOf(crash);
+                parts.Add(Svg.Rect("wb-st-paper", x - 6, from, 12, to - from));
+                parts.Add(Svg.Rect("wb-st-dead", x - 6, from, 12, to - from));
+                parts.Add(Svg.Line("wb-st-down", x, from, x, to));
             }
         }
 
-        return Svg.Group("wb-st-lives", lives);
+        return Svg.Group("wb-st-lives", parts);
     }
 
-    private IEnumerable<StateSpan> Held(string node, StateSpanKind kind) =>
-        _window.StateSpans.Where(stretch => stretch.Kind == kind && stretch.Nodes.Contains(node));
+    private IEnumerable<StateSpan> SpansOf(string node, StateSpanKind kind) =>
+        _window.StateSpans.Where(span => span.Kind == kind && span.Nodes.Contains(node));
 
-    private static XElement Life(double x, double from, double to, int hue)
+    private static XElement DrawStateBar(double x, double from, double to, int hue)
     {
-        var life = Svg.Rect("wb-st-state", x - 4, from, 8, to - from);
-        life.Add(Svg.Hue(hue), new XAttribute("rx", "3"));
-        return life;
+        var bar = Svg.Rect("wb-st-state", x - 4, from, 8, to - from);
+        bar.Add(Svg.Hue(hue), new XAttribute("rx", "3"));
+        return bar;
     }
 
     /// <summary>Breaks the lines at each cut, and writes the missing time on the ruler.</summary>
-    private XElement Cuts()
+    private XElement DrawCuts()
     {
         var parts = new List<object?>();
         foreach (var cut in _scale.Cuts)
         {
-            var y = (Y(cut.From) + Y(cut.To)) / 2;
-            foreach (var x in _lanes.Values)
+            var y = (YAt(cut.From) + YAt(cut.To)) / 2;
+            foreach (var x in _laneXByNode.Values)
             {
                 parts.Add(Svg.Rect("wb-st-cut", x - 14, y - 4, 28, 8));
                 parts.Add(
                     Svg.Path("wb-st-zigzag", $"M{x - 9} {y - 1}L{x + 9} {y - 7}M{x - 9} {y + 7}L{x + 9} {y + 1}"));
-                _labels.Take(new(x - 14, y - 8, 28, 16));
+                _labels.TryReserve(new(x - 14, y - 8, 28, 16));
             }
 
-            if (!_isNarrow || _labels.Take(new(_margin + 15, y - 8, Wide(cut.Label), LineHeight)))
+            if (!_isNarrow || _labels.TryReserve(new(_firstLaneX + 15, y - 8, MeasureWidth(cut.Label), LineHeight)))
             {
-                var end = _isNarrow ? _margin + 15 + Wide(cut.Label) : _margin - 38;
+                var end = _isNarrow ? _firstLaneX + 15 + MeasureWidth(cut.Label) : _firstLaneX - 38;
                 parts.Add(Svg.Text("wb-st-soft", end, y + 4, cut.Label, "end"));
-                _labels.Block(new(end - Wide(cut.Label), y - 8, Wide(cut.Label), LineHeight));
+                _labels.Reserve(new(end - MeasureWidth(cut.Label), y - 8, MeasureWidth(cut.Label), LineHeight));
             }
         }
 
         return Svg.Group("wb-st-cuts", parts);
     }
 
-    private XElement MarksAndChanges() => Svg.Group("wb-st-marks",
-        _window.StateSpans.Where(stretch => stretch.Kind != StateSpanKind.State).SelectMany(Edges),
+    private XElement DrawMarksAndSpanEdges() => Svg.Group("wb-st-marks",
+        _window.StateSpans.Where(span => span.Kind != StateSpanKind.State).SelectMany(DrawSpanEdges),
         _window.Marks.Where(mark => !IsRemark(mark))
-            .OrderByDescending(mark => (IsThick(mark.Accent), mark.Kind)).Select(Draw),
-        _window.StateSpans.Where(stretch => stretch.Kind == StateSpanKind.State).SelectMany(Edges));
+            .OrderByDescending(mark => (IsThick(mark.Accent), mark.Kind)).Select(DrawMark),
+        _window.StateSpans.Where(span => span.Kind == StateSpanKind.State).SelectMany(DrawSpanEdges));
 
     /// <summary>A fault that began before the window is named at the window's top.</summary>
-    private IEnumerable<object?> Edges(StateSpan stretch)
+    private IEnumerable<object?> DrawSpanEdges(StateSpan span)
     {
-        var (y, isOlder) = (Y(stretch.From), stretch.From < _window.From);
-        foreach (var (index, x) in stretch.Nodes.Where(_lanes.ContainsKey).Select(node => _lanes[node]).Index())
+        var y = YAt(span.From);
+        var isOlder = span.From < _window.From;
+        foreach (var (index, x) in span.Nodes.Where(_laneXByNode.ContainsKey).Select(node => _laneXByNode[node]).Index())
         {
-            if (stretch.Kind == StateSpanKind.Crashed)
+            if (span.Kind == StateSpanKind.Crashed)
             {
-                if (!isOlder) yield return Cross(x, y, 6);
-                var label = stretch.Label.Length > 0 ? stretch.Label : isOlder ? "down" : "crash";
-                yield return Beside(x, y, label, "wb-st-alarm", isNeeded: true);
-                if (stretch.To is not { } to || to > _window.To) continue;
+                if (!isOlder) yield return DrawCross(x, y, 6);
+                var label = span.Label.Length > 0 ? span.Label : isOlder ? "down" : "crash";
+                yield return DrawLabelBeside(x, y, label, "wb-st-alarm", isNeeded: true);
+                if (span.To is not { } to || to > _window.To) continue;
                 // The sign of a quick restart must not cover the cross.
-                var below = Math.Max(Y(to), y + LineHeight);
-                yield return Again(x, below);
-                yield return Beside(x, below, "restart", "wb-st-bold", isNeeded: true);
+                var below = Math.Max(YAt(to), y + LineHeight);
+                yield return DrawRestartSign(x, below);
+                yield return DrawLabelBeside(x, below, "restart", "wb-st-bold", isNeeded: true);
             }
-            else if (stretch.Kind == StateSpanKind.Partitioned && index == 0 && stretch.To != _window.From)
+            else if (span.Kind == StateSpanKind.Partitioned && index == 0 && span.To != _window.From)
             {
-                var label = isOlder && stretch.Label.Length == 0 ? "cut off" : stretch.Label;
-                yield return Beside(x, y + 10, label, "wb-st-bold", isNeeded: true);
+                var label = isOlder && span.Label.Length == 0 ? "cut off" : span.Label;
+                yield return DrawLabelBeside(x, y + 10, label, "wb-st-bold", isNeeded: true);
             }
-            else if (stretch.Kind == StateSpanKind.State)
+            else if (span.Kind == StateSpanKind.State)
             {
-                if (!isOlder) yield return Beside(x, y + 5, stretch.Label, "wb-st-soft");
-                if (Leadership(stretch) is not { } leads) continue;
-                yield return Cast.Draw("crown", x, Y(leads.At) + 6, 0.42);
-                if (leads.At < _window.From) yield return Beside(x, y, leads.Label, "wb-st-soft");
+                if (!isOlder) yield return DrawLabelBeside(x, y + 5, span.Label, "wb-st-soft");
+                if (FindLeadershipStart(span) is not { } leads) continue;
+                yield return Cast.Draw("crown", x, YAt(leads.At) + 6, 0.42);
+                if (leads.At < _window.From) yield return DrawLabelBeside(x, y, leads.Label, "wb-st-soft");
             }
         }
     }
 
     /// <summary>When the node began to lead during this state; null if it did not.</summary>
-    private Mark? Leadership(StateSpan state) => _diagram.Marks
+    private Mark? FindLeadershipStart(StateSpan state) => _diagram.Marks
         .Where(mark => mark.Kind == MarkKind.Change && state.Nodes.Contains(mark.Node))
         .Where(mark => mark.At >= state.From && mark.At <= _window.To && (state.To is null || mark.At < state.To))
         .Prepend(new(null, state.From, state.Label, MarkKind.Change))
-        .FirstOrDefault(mark => Cast.Leads(mark.Label));
+        .FirstOrDefault(mark => Cast.IsLeaderRole(mark.Label));
 
-    private XElement Draw(Mark mark)
+    private XElement DrawMark(Mark mark)
     {
-        var y = Y(mark.At);
+        var y = YAt(mark.At);
         var text = mark.Kind switch
         {
             MarkKind.Fault or MarkKind.Fatal => "wb-st-alarm",
             MarkKind.Note when !IsThick(mark.Accent) => "wb-st-label",
             _ => "wb-st-bold",
         };
-        var hit = Svg.Group(Styled("wb-st-hit", mark.Accent),
+        var hit = Svg.Group(WithAccentClass("wb-st-hit", mark.Accent),
             Svg.Title($"{SpaceTimeAlt.Of(mark)}, {Words.Time(mark.At)}"));
         if (mark.Node is not { } node)
         {
-            var label = Cut(mark.Label, _width - 30, Svg.BoldCharacter);
-            var wide = label.Length * Svg.BoldCharacter;
+            var label = TruncateToWidth(mark.Label, _width - 30, Svg.BoldCharacterWidth);
+            var wide = label.Length * Svg.BoldCharacterWidth;
             // "s1 is cut off" belongs beside s1.
-            double[] near = _lanes.TryGetValue(label.Split(' ', ',')[0], out var lane)
+            double[] near = _laneXByNode.TryGetValue(label.Split(' ', ',')[0], out var lane)
                 ? [lane + 10, lane - 10 - wide]
                 : [];
-            var box = ForcePlace([.. from left in (double[])[.. near, _width - 20 - wide, _margin + 10]
+            var box = PlaceRequiredLabel([.. from left in (double[])[.. near, _width - 20 - wide, _firstLaneX + 10]
                                  from top in (double[])[y - 16, y + 1]
-                                 select Inside(new(left, top, wide, LineHeight))]);
-            hit.Add(Svg.Line("wb-st-moment", _margin - 28, y, _width - 20, y),
+                                 select KeepInside(new(left, top, wide, LineHeight))]);
+            hit.Add(Svg.Line("wb-st-moment", _firstLaneX - 28, y, _width - 20, y),
                 Svg.Text(text, box.Left, box.Top + 12, label));
             return hit;
         }
 
-        var x = _lanes[node];
+        var x = _laneXByNode[node];
         hit.Add(mark.Kind switch
         {
             // A cross says that something is lost, and slowness loses nothing.
-            MarkKind.Fault when !mark.Label.StartsWith("slow", StringComparison.Ordinal) => Cross(x, y, 5),
-            MarkKind.Fatal => Ring(x, y, 15),
+            MarkKind.Fault when !mark.Label.StartsWith("slow", StringComparison.Ordinal) => DrawCross(x, y, 5),
+            MarkKind.Fatal => DrawRing(x, y, 15),
             MarkKind.Change => Svg.Path("wb-st-mark", $"M{x} {y - 6}L{x + 6} {y}L{x} {y + 6}L{x - 6} {y}Z"),
             _ => Svg.Element(
                 "circle",
@@ -187,12 +191,12 @@ internal sealed partial class SpaceTimeSvg
                 Svg.Attribute("cy", y),
                 Svg.Attribute("r", 4)),
         });
-        hit.Add(Beside(x, y, mark.Label, text, isNeeded: mark.Kind >= MarkKind.Repair || IsThick(mark.Accent)));
+        hit.Add(DrawLabelBeside(x, y, mark.Label, text, isNeeded: mark.Kind >= MarkKind.Repair || IsThick(mark.Accent)));
         return hit;
     }
 
     /// <summary>The sign for a restart: a circular arrow.</summary>
-    private static XElement Again(double x, double y) => Svg.Path("wb-st-again",
+    private static XElement DrawRestartSign(double x, double y) => Svg.Path("wb-st-again",
         $"M{x + 5} {y - 2}A5.5 5.5 0 1 0 {x + 5} {y + 3}M{x + 5.5} {y - 6.5}L{x + 5.5} {y - 1.5}L{x + 0.5} {y - 1.5}");
 
     /// <summary>
@@ -200,21 +204,22 @@ internal sealed partial class SpaceTimeSvg
     /// fewest arrows run. A long text takes up to three lines. Without any room, only a needed text
     /// is drawn.
     /// </summary>
-    private XElement? Beside(double x, double y, string text, string cssClass, bool isNeeded = false)
+    private XElement? DrawLabelBeside(double x, double y, string text, string cssClass, bool isNeeded = false)
     {
-        var character = cssClass is "wb-st-label" or "wb-st-soft" ? Svg.Character : Svg.BoldCharacter;
-        var lines = Wrapped(text, Math.Min(LabelRoom, Math.Max(x, _width - x) - 26), character);
+        var character = cssClass is "wb-st-label" or "wb-st-soft" ? Svg.Character : Svg.BoldCharacterWidth;
+        var lines = WrapToWidth(text, Math.Min(MaxLabelWidth, Math.Max(x, _width - x) - 26), character);
         if (lines.Count == 0) return null;
-        var (wide, high) = (lines.Max(line => line.Length) * character, lines.Count * LineHeight);
+        var wide = lines.Max(line => line.Length) * character;
+        var high = lines.Count * LineHeight;
         // The names of the nodes are right above and below the lanes.
         var places = from shift in (double[])[0, -LineHeight, LineHeight]
                      let upper = Math.Max(_top - 6, Math.Min(y + shift - high / 2, Bottom + 7 - high))
                      from start in (double[])[x + 10, x - 10 - wide, x + 19, x - 19 - wide, x + 29, x - 29 - wide]
                      where start > 10 && start + wide < _width - 10
                      select new LabelSpace.Box(start, upper, wide, high);
-        if ((isNeeded ? ForcePlace([.. places]) : Place(places, line: -1)) is not { } box)
+        if ((isNeeded ? PlaceRequiredLabel([.. places]) : TryPlaceLabel(places, line: -1)) is not { } box)
         {
-            _leftOut++;
+            _omittedLabelCount++;
             return null;
         }
 

@@ -15,33 +15,34 @@ internal sealed partial class SpaceTimeSvg
     private readonly SpaceTimeWindow _window;
     private readonly SpaceTimeScale _scale;
     private readonly LabelSpace _labels = new();
-    private readonly Dictionary<string, double> _lanes = [];
-    private readonly double _spacing;
+    private readonly Dictionary<string, double> _laneXByNode = [];
+    private readonly double _laneSpacing;
 
     /// <summary>The x of the first lane. Times are written to its left.</summary>
-    private readonly double _margin;
+    private readonly double _firstLaneX;
     private readonly double _width;
 
     /// <summary>A narrow drawing gives the room of its ruler to the lanes.</summary>
     private readonly bool _isNarrow;
     private double _top;
-    private int _leftOut;
+    private int _omittedLabelCount;
 
     public SpaceTimeSvg(SpaceTimeDiagram diagram, bool isNarrow)
     {
-        (_diagram, _isNarrow) = (diagram, isNarrow);
+        _diagram = diagram;
+        _isNarrow = isNarrow;
         _window = SpaceTimeWindow.Of(diagram);
         _scale = new(_window, diagram.IsFrame, diagram.Height);
-        var times = _scale.Ticks(_window).Select(tick => tick.Label).Concat(_scale.Cuts.Select(cut => cut.Label));
+        var times = _scale.ListTicks(_window).Select(tick => tick.Label).Concat(_scale.Cuts.Select(cut => cut.Label));
         var gaps = Math.Max(1, _window.Nodes.Count - 1);
-        var (room, right) =
+        var (maxWidth, right) =
             isNarrow ? (Svg.PhoneWidth, Math.Max(28, 80.0 / gaps)) : (Svg.PageWidth, gaps > 4 ? 64 : 130);
-        _margin = isNarrow ? right : times.Aggregate(96.0, (most, time) => Math.Max(most, 52 + Wide(time)));
-        if (diagram.IsStepwise && !isNarrow) (_margin, right) = gaps == 1 ? (240, 200) : (124, 64);
-        _spacing = Math.Clamp((room - _margin - right) / gaps, isNarrow ? 26 : 44, 300);
-        foreach (var (at, node) in _window.Nodes.Index()) _lanes[node] = _margin + at * _spacing;
-        _width = Math.Max(isNarrow ? room : 600, _margin + gaps * _spacing + right);
-        if (diagram.IsStepwise) _scale = new(_window, RoomAt);
+        _firstLaneX = isNarrow ? right : times.Aggregate(96.0, (most, time) => Math.Max(most, 52 + MeasureWidth(time)));
+        if (diagram.IsStepwise && !isNarrow) (_firstLaneX, right) = gaps == 1 ? (240, 200) : (124, 64);
+        _laneSpacing = Math.Clamp((maxWidth - _firstLaneX - right) / gaps, isNarrow ? 26 : 44, 300);
+        foreach (var (at, node) in _window.Nodes.Index()) _laneXByNode[node] = _firstLaneX + at * _laneSpacing;
+        _width = Math.Max(isNarrow ? maxWidth : 600, _firstLaneX + gaps * _laneSpacing + right);
+        if (diagram.IsStepwise) _scale = new(_window, MeasureRoomAt);
     }
 
     private double Bottom => _top + _scale.Height;
@@ -49,79 +50,84 @@ internal sealed partial class SpaceTimeSvg
     /// <summary>
     /// The greatest width of a label. Where lanes are close, a label may cross one.
     /// </summary>
-    private double LabelRoom => Math.Max(_spacing - 20, _isNarrow ? 130 : 170);
+    private double MaxLabelWidth => Math.Max(_laneSpacing - 20, _isNarrow ? 130 : 170);
 
     public override string ToString()
     {
-        _top = NamesHeight + 96 * CastScale + 4;
-        List<object?> parts = [_diagram.IsFrame ? null : Header(), Shading(), Ruler(), Lives(), Cuts(), Arrows()];
-        parts.Add(Remarks().ToList());
+        _top = NamesHeight + 96 * SymbolScale + 4;
+        List<object?> parts = [_diagram.IsFrame ? null : DrawHeader(), DrawShading(), DrawRuler(), DrawLanes(), DrawCuts(), DrawArrows()];
+        parts.Add(DrawRemarks().ToList());
         foreach (var ring in _window.Marks.Where(mark => mark is { Kind: MarkKind.Fatal, Node: not null }))
-            _labels.Block(new(_lanes[ring.Node!] - 16, Y(ring.At) - 16, 32, 32));
+            _labels.Reserve(new(_laneXByNode[ring.Node!] - 16, YAt(ring.At) - 16, 32, 32));
         // Texts take their places by importance: numbers, the cause, marks, state, other messages.
-        var (numbers, causes, marks) = (Callouts(), ArrowLabels(thick: true), MarksAndChanges());
-        parts.AddRange([Holdings(), ArrowLabels(thick: false), Reminders(), marks, causes, numbers]);
-        parts.Add(Names(_top - NamesHeight + 16));
-        parts.Add(_lanes.Select(lane => Cast.Draw(Cast.ForNode(lane.Key), lane.Value, _top - NamesHeight, CastScale)));
+        var numbers = DrawCallouts();
+        var causes = DrawArrowLabels(thick: true);
+        var marks = DrawMarksAndSpanEdges();
+        parts.AddRange([DrawNodeValues(), DrawArrowLabels(thick: false), DrawRepeatedNames(), marks, causes, numbers]);
+        parts.Add(DrawNames(_top - NamesHeight + 16));
+        parts.Add(_laneXByNode.Select(lane => Cast.Draw(Cast.SymbolOfNode(lane.Key), lane.Value, _top - NamesHeight, SymbolScale)));
         var y = Bottom + 10;
         if (!_diagram.IsFrame)
         {
-            parts.Add(Names(Bottom + 20));
+            parts.Add(DrawNames(Bottom + 20));
             y += NamesHeight + 12;
-            parts.Add(Legend(ref y));
-            if (_leftOut > 0)
-                parts.Add(Paragraph($"No room for {Words.Count(_leftOut, "label")}: tap an arrow or a dot.", ref y));
+            parts.Add(DrawLegend(ref y));
+            if (_omittedLabelCount > 0)
+                parts.Add(DrawParagraph($"No room for {Words.Count(_omittedLabelCount, "label")}: tap an arrow or a dot.", ref y));
         }
 
-        var id = FigureHtml.Hash($"{SpaceTimeAlt.Lines(_diagram, _window)}{_isNarrow}");
+        var id = FigureHtml.Hash($"{SpaceTimeAlt.ListEvents(_diagram, _window)}{_isNarrow}");
         return Svg.Drawing(
             "wb-st", $"st-{id}", "space-time.css", (_width, y), _diagram.Title,
             SpaceTimeAlt.Of(_diagram, _window), parts);
     }
 
-    private List<object?> Header()
+    private List<object?> DrawHeader()
     {
         var y = 24.0;
         List<object?> header =
         [
-            _diagram.IsBroken ? Verdict(ref y) : Headline(ref y, 12),
-            Paragraph(_window.Note, ref y),
-            Paragraph(_diagram.OmittedNote, ref y),
+            _diagram.IsBroken ? DrawFramedHeadline(ref y) : DrawHeadline(ref y, 12),
+            DrawParagraph(_window.Note, ref y),
+            DrawParagraph(_diagram.OmittedNote, ref y),
         ];
         _top += y - 10;
         return header;
     }
 
-    private List<XElement> Headline(ref double y, double left) =>
+    private List<XElement> DrawHeadline(ref double y, double left) =>
     [
-        .. Paragraph(_diagram.Title, ref y, "wb-st-title", Svg.TitleCharacter, left),
-        .. Paragraph(_diagram.Subtitle, ref y, left: left),
+        .. DrawParagraph(_diagram.Title, ref y, "wb-st-title", Svg.TitleCharacterWidth, left),
+        .. DrawParagraph(_diagram.Subtitle, ref y, left: left),
     ];
 
     /// <summary>The headline in a red frame, beside a warning sign.</summary>
-    private XElement Verdict(ref double y)
+    private XElement DrawFramedHeadline(ref double y)
     {
         y += 10;
-        var (words, high) = (Headline(ref y, 60), y - 14);
+        var words = DrawHeadline(ref y, 60);
+        var high = y - 14;
         y += 16;
         return Svg.Element("g", Svg.Rect("wb-st-verdict", 9, 9, _width - 18, high), words,
             Svg.Group("wb-st-flag", Svg.Path("", $"M50 9H19q-10 0-10 10v{high - 20}q0 10 10 10H50z"),
                 Cast.Draw("broken", 29, 9 + high / 2, 0.8)));
     }
 
-    private List<XElement> Paragraph(
-        string text, ref double y, string cssClass = "wb-st-soft", double character = Svg.Character, double left = 12)
+    private List<XElement> DrawParagraph(
+        string text, ref double y, string cssClass = "wb-st-soft", double characterWidth = Svg.Character, double left = 12)
     {
-        var (top, lines) = (y, Words.Wrap(text, Fitting(_width - left - 12, character)));
+        var top = y;
+        var lines = Words.Wrap(text, CountFittingCharacters(_width - left - 12, characterWidth));
         y += 19 * lines.Count;
         return [.. lines.Select((line, index) => Svg.Text(cssClass, left, top + 19 * index, line))];
     }
 
     /// <summary>Each number is beside its event, and joined to it by a short line.</summary>
-    private XElement Callouts() => Svg.Group("wb-st-callouts", _window.Callouts.Select((callout, index) =>
+    private XElement DrawCallouts() => Svg.Group("wb-st-callouts", _window.Callouts.Select((callout, index) =>
     {
-        var (x, y) = (_lanes.GetValueOrDefault(callout.Node ?? "", _margin), Y(callout.At));
-        var box = ForcePlace([.. from down in (double[])[0, -20, 20, -40, 40]
+        var x = _laneXByNode.GetValueOrDefault(callout.Node ?? "", _firstLaneX);
+        var y = YAt(callout.At);
+        var box = PlaceRequiredLabel([.. from down in (double[])[0, -20, 20, -40, 40]
                              from across in (double[])[-18, 18, -27, 27]
                              select new LabelSpace.Box(x + across - 9, y + down - 9, 18, 18)]);
         return Svg.Group("wb-st-hit", Svg.Title(callout.Text),
@@ -130,9 +136,9 @@ internal sealed partial class SpaceTimeSvg
             Svg.Text("wb-st-number", box.Left + 9, box.Top + 13.5, $"{index + 1}", "middle"));
     }));
 
-    private List<object?> Legend(ref double y)
+    private List<object?> DrawLegend(ref double y)
     {
-        var entries = LegendEntries();
+        var entries = ListLegendEntries();
         var items = new List<object?>();
         var x = 14.0;
         foreach (var (sample, text) in entries)
@@ -152,7 +158,7 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>The legend lists only the signs that the drawing uses.</summary>
-    private List<(object Sample, string Text)> LegendEntries()
+    private List<(object Sample, string Text)> ListLegendEntries()
     {
         var entries = new List<(object, string)>();
         foreach (var arrow in _window.Arrows.Where(arrow => arrow.Kind.Length > 0)
@@ -165,7 +171,7 @@ internal sealed partial class SpaceTimeSvg
         if (_window.Arrows.Any(arrow => arrow is { Fate: ArrowFate.Received, Kind: "" }))
             entries.Add((Sample(null), entries.Count > 0 ? "other messages" : "message"));
         if (_window.Arrows.Any(arrow => arrow.Fate is ArrowFate.LostInFlight or ArrowFate.LostAtReceiver))
-            entries.Add((new object[] { Svg.Line("wb-st-lost", 0, -4, 18, -4), Cross(23, -4, 4) }, "lost"));
+            entries.Add((new object[] { Svg.Line("wb-st-lost", 0, -4, 18, -4), DrawCross(23, -4, 4) }, "lost"));
         if (_window.Arrows.Any(arrow => arrow.Fate == ArrowFate.InFlight))
             entries.Add((Svg.Line("wb-st-lost", 0, -4, 26, -4), "still under way"));
         if (_window.StateSpans.Any(stretch => stretch.Kind == StateSpanKind.Crashed))
@@ -178,7 +184,7 @@ internal sealed partial class SpaceTimeSvg
         if (_window.StateSpans.Any(stretch => stretch.Kind == StateSpanKind.Partitioned))
             entries.Add((Svg.Rect("wb-st-apart", 0, -11, 26, 14), "cut off"));
         if (_window.Marks.Any(mark => mark.Kind == MarkKind.Fatal))
-            entries.Add((Ring(13, -4, 8), "here it went wrong"));
+            entries.Add((DrawRing(13, -4, 8), "here it went wrong"));
         if (_window.NodeValues.Any(holding => holding.Value is ReplayLog { Committed: > 0 }))
         {
             entries.AddRange([
@@ -191,7 +197,7 @@ internal sealed partial class SpaceTimeSvg
             stretch => stretch.Kind == StateSpanKind.State && stretch.Label.Length > 0)
             .DistinctBy(stretch => (stretch.Label, stretch.Hue)).OrderBy(stretch => stretch.Hue).Take(10))
         {
-            entries.Add((Life(13, -11, 3, state.Hue), state.Label));
+            entries.Add((DrawStateBar(13, -11, 3, state.Hue), state.Label));
         }
 
         return entries;
@@ -201,35 +207,35 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>Whether the names need two rows, because neighbors would touch.</summary>
-    private bool HasCloseNames => _window.Nodes.Any(node => node.Length * Svg.BoldCharacter > _spacing - 4);
+    private bool HasCloseNames => _window.Nodes.Any(node => node.Length * Svg.BoldCharacterWidth > _laneSpacing - 4);
 
     private double NamesHeight => HasCloseNames ? 39 : 25;
 
-    private double CastScale => _isNarrow || _spacing < 60 ? 0.38 : 0.55;
+    private double SymbolScale => _isNarrow || _laneSpacing < 60 ? 0.38 : 0.55;
 
-    private XElement Names(double y) => Svg.Group("wb-st-names", _window.Nodes.Select((node, index) =>
+    private XElement DrawNames(double y) => Svg.Group("wb-st-names", _window.Nodes.Select((node, index) =>
     {
-        var name = Cut(node, Math.Min(2 * _spacing - 4, _width / 2), Svg.BoldCharacter);
-        var half = name.Length * Svg.BoldCharacter / 2 + 2;
+        var name = TruncateToWidth(node, Math.Min(2 * _laneSpacing - 4, _width / 2), Svg.BoldCharacterWidth);
+        var half = name.Length * Svg.BoldCharacterWidth / 2 + 2;
         var row = HasCloseNames ? index % 2 * 14 : 0;
-        return Svg.Text("wb-st-node", Math.Clamp(_lanes[node], half, _width - half), y + row, name, "middle");
+        return Svg.Text("wb-st-node", Math.Clamp(_laneXByNode[node], half, _width - half), y + row, name, "middle");
     }));
 
     /// <summary>
     /// In a tall diagram the nodes' names come again and again, so that a reader in its middle need
     /// not scroll.
     /// </summary>
-    private XElement Reminders()
+    private XElement DrawRepeatedNames()
     {
         var names = new List<object?>();
         for (var y = _top + (_diagram.IsStepwise ? 1040 : 520); y < Bottom - 300; y += 520)
         {
             foreach (var node in _window.Nodes)
             {
-                var text = Cut(node, LabelRoom);
+                var text = TruncateToWidth(node, MaxLabelWidth);
                 var places = new[] { 0.0, -16, 16, -32, 32 }.Select(shift =>
-                    new LabelSpace.Box(_lanes[node] + 8, y + shift - 10, Wide(text), LineHeight));
-                if (Place(places, line: -1) is { } box) names.Add(Svg.Text("wb-st-soft", box.Left, box.Top + 10, text));
+                    new LabelSpace.Box(_laneXByNode[node] + 8, y + shift - 10, MeasureWidth(text), LineHeight));
+                if (TryPlaceLabel(places, line: -1) is { } box) names.Add(Svg.Text("wb-st-soft", box.Left, box.Top + 10, text));
             }
         }
 
@@ -237,34 +243,34 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>Cuts a text to fit. The tooltip has the whole text.</summary>
-    private static string Cut(string text, double room, double character = Svg.Character)
+    private static string TruncateToWidth(string text, double maxWidth, double characterWidth = Svg.Character)
     {
-        var fits = Fitting(room, character);
-        return text.Length <= fits ? text : text[..Math.Max(1, fits - 1)].TrimEnd() + "…";
+        var maxLength = CountFittingCharacters(maxWidth, characterWidth);
+        return text.Length <= maxLength ? text : text[..Math.Max(1, maxLength - 1)].TrimEnd() + "…";
     }
 
     /// <summary>Wraps a text, and cuts it after three lines.</summary>
-    private static List<string> Wrapped(string text, double room, double character = Svg.Character)
+    private static List<string> WrapToWidth(string text, double maxWidth, double characterWidth = Svg.Character)
     {
-        var fits = Fitting(room, character);
-        var lines = Words.Wrap(text, fits);
-        return lines.Count > 3 ? [.. lines[..2], Words.Cut(string.Join(' ', lines[2..]), fits)] : lines;
+        var maxLength = CountFittingCharacters(maxWidth, characterWidth);
+        var lines = Words.Wrap(text, maxLength);
+        return lines.Count > 3 ? [.. lines[..2], Words.Cut(string.Join(' ', lines[2..]), maxLength)] : lines;
     }
 
     /// <summary>The number of letters that fit the room.</summary>
-    private static int Fitting(double room, double character) => Math.Max(1, (int)(room / character));
+    private static int CountFittingCharacters(double maxWidth, double characterWidth) => Math.Max(1, (int)(maxWidth / characterWidth));
 
-    private static double Wide(string text) => text.Length * Svg.Character;
+    private static double MeasureWidth(string text) => text.Length * Svg.Character;
 
-    private static XElement Cross(double x, double y, double size) => Svg.Path("wb-st-cross",
+    private static XElement DrawCross(double x, double y, double size) => Svg.Path("wb-st-cross",
         $"M{x - size} {y - size}L{x + size} {y + size}M{x - size} {y + size}L{x + size} {y - size}");
 
-    private static XElement Ring(double x, double y, double radius) =>
+    private static XElement DrawRing(double x, double y, double radius) =>
         Svg.Element("circle", new XAttribute("class", "wb-st-ring"),
             Svg.Attribute("cx", x), Svg.Attribute("cy", y), Svg.Attribute("r", radius));
 
     private static bool IsThick(Accent accent) => accent is Accent.Strong or Accent.Culprit;
 
-    private static string Styled(string cssClass, Accent accent) =>
-        accent == Accent.Normal ? cssClass : $"{cssClass} {Svg.Class("wb-st", accent)}";
+    private static string WithAccentClass(string cssClass, Accent accent) =>
+        accent == Accent.Normal ? cssClass : $"{cssClass} {Svg.AccentClass("wb-st", accent)}";
 }

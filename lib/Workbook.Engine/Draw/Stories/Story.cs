@@ -32,8 +32,8 @@ public sealed record Story(string Headline, IReadOnlyList<StoryFrame> Frames) : 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => new(MimeBundle.WithStylesOnce($"""
         <div class="wb-story"><style>{EmbeddedAssets.Engine.Style("story.css", "wb-story")}</style>
-        {Paragraph("headline", Headline)}{Paragraph("small", Subtitle)}
-        <ol>{Cast.Once(string.Concat(Frames.Select(Html)))}</ol></div>
+        {RenderParagraph("headline", Headline)}{RenderParagraph("small", Subtitle)}
+        <ol>{Cast.RemoveRepeatedSymbols(string.Concat(Frames.Select(RenderFrame)))}</ol></div>
         """), ToString());
 
     /// <summary>The headline and the sentences, a line each.</summary>
@@ -43,9 +43,9 @@ public sealed record Story(string Headline, IReadOnlyList<StoryFrame> Frames) : 
         return string.Join('\n', steps.Prepend(Subtitle).Prepend(Headline).Where(line => line.Length > 0));
     }
 
-    private static string Html(StoryFrame frame) => $"<li>{Paragraph("step", frame.Caption)}"
-        + $"{frame.Picture.ToMimeBundle().Html}{Paragraph("otherwise", frame.Otherwise)}</li>";
+    private static string RenderFrame(StoryFrame frame) => $"<li>{RenderParagraph("step", frame.Caption)}"
+        + $"{frame.Picture.ToMimeBundle().Html}{RenderParagraph("otherwise", frame.Otherwise)}</li>";
 
-    private static string Paragraph(string kind, string text) =>
+    private static string RenderParagraph(string kind, string text) =>
         text.Length == 0 ? "" : $"<p class=\"wb-story-{kind}\">{WebUtility.HtmlEncode(text)}</p>";
 }

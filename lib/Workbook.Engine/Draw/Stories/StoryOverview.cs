@@ -16,16 +16,16 @@ internal static class StoryOverview
             return last.Picture.ToMimeBundle().Html;
 
         // The joined picture has no real times, so the story's sentences describe it instead.
-        var svg = XElement.Parse(Joined(story).ToSvg());
-        svg.SetElementValue(Svg.Namespace + "desc", Svg.Printable(story.ToString()));
+        var svg = XElement.Parse(JoinFrames(story).ToSvg());
+        svg.SetElementValue(Svg.Namespace + "desc", Svg.ToPrintable(story.ToString()));
         svg.Elements().Descendants(Svg.Namespace + "title").Remove();
-        return MimeBundle.Later(Svg.Markup(svg));
+        return MimeBundle.Later(Svg.ToMarkup(svg));
     }
 
     /// <summary>
     /// Drops the pale events and spaces the others evenly, because only their order matters here.
     /// </summary>
-    public static SpaceTimeDiagram Joined(Story story)
+    public static SpaceTimeDiagram JoinFrames(Story story)
     {
         var frames = story.Frames.Select(frame => SpaceTimeWindow.Of((SpaceTimeDiagram)frame.Picture)).ToList();
         var arrows = frames.SelectMany(frame => frame.Arrows)
@@ -36,7 +36,8 @@ internal static class StoryOverview
         var stretches = frames.SelectMany(frame => frame.StateSpans)
             .DistinctBy(stretch => (stretch.Kind, stretch.From, string.Join(' ', stretch.Nodes)))
             .ToList();
-        var (start, end) = (frames.Min(frame => frame.From), frames.Max(frame => frame.To));
+        var start = frames.Min(frame => frame.From);
+        var end = frames.Max(frame => frame.To);
         var times = stretches.Where(stretch => stretch.Kind != StateSpanKind.State)
             .SelectMany(fault => new[] { fault.From, fault.To })
             .Concat(arrows.SelectMany(arrow => new[] { arrow.Sent, arrow.Ended }))

@@ -59,28 +59,29 @@ public sealed record StripDiagram : IDisplay
     {
         var places = Strips.SelectMany(strip => strip.Cells).SelectMany(cell => new[] { cell.From, cell.To })
             .Concat(Ticks.Select(mark => mark.At)).DefaultIfEmpty().ToList();
-        var (start, length) = (places.Min(), Math.Max(places.Max() - places.Min(), double.Epsilon));
+        var start = places.Min();
+        var length = Math.Max(places.Max() - places.Min(), double.Epsilon);
         var rows = Strips.Select(Row).Append(Ticks.Count > 0 ? Axis() : "");
         return new($"""
             <div class="wb-sp"><style>{EmbeddedAssets.Engine.Style("strips.css", "wb-sp")}</style>
-            <p class="wb-sp-title">{Escaped(Title)}</p>
-            <div class="wb-sp-rows" role="img" aria-label="{Escaped(ToString())}">{string.Concat(rows)}</div>
-            {Cast.Definitions(Strips.Select(strip => Cast.For(strip.Name)).OfType<string>())}
+            <p class="wb-sp-title">{EscapeHtml(Title)}</p>
+            <div class="wb-sp-rows" role="img" aria-label="{EscapeHtml(ToString())}">{string.Concat(rows)}</div>
+            {Cast.DefineSymbols(Strips.Select(strip => Cast.For(strip.Name)).OfType<string>())}
             </div>{MimeBundle.Caption(Note)}
             """, ToString());
 
         string Share(double part) => FormattableString.Invariant($"{100 * part / length:0.##}%");
 
-        string Row(Strip strip) => $"<b>{Symbol(strip)}{Escaped(strip.Name)}</b><div class=\"wb-sp-strip\">"
+        string Row(Strip strip) => $"<b>{RenderSymbol(strip)}{EscapeHtml(strip.Name)}</b><div class=\"wb-sp-strip\">"
             + string.Concat(strip.Cells.Zip(strip.Cells.Select(cell => cell.To).Prepend(start), Cell)) + "</div>";
 
         string Cell(StripCell cell, double before) =>
-            $"<span class=\"{Svg.Class("wb-sp", cell.Accent)}\" style=\"margin-left:{Share(cell.From - before)};"
-            + $"width:{Share(cell.To - cell.From)}\"{$" {Svg.Hue(cell.Hue)}".TrimEnd()}>{Escaped(cell.Label)}</span>";
+            $"<span class=\"{Svg.AccentClass("wb-sp", cell.Accent)}\" style=\"margin-left:{Share(cell.From - before)};"
+            + $"width:{Share(cell.To - cell.From)}\"{$" {Svg.Hue(cell.Hue)}".TrimEnd()}>{EscapeHtml(cell.Label)}</span>";
 
         string Axis() => "<div class=\"wb-sp-ticks\">"
             + string.Concat(Ticks.Select(mark =>
-                $"<span style=\"--at:{Share(mark.At - start)}\">{Escaped(mark.Label)}</span>")) + "</div>";
+                $"<span style=\"--at:{Share(mark.At - start)}\">{EscapeHtml(mark.Label)}</span>")) + "</div>";
     }
 
     /// <summary>The rows in words, a line each.</summary>
@@ -90,8 +91,8 @@ public sealed record StripDiagram : IDisplay
             $"{cell.Label} ({Words.Number(cell.From)} to {Words.Number(cell.To)})"))),
         Note]).TrimEnd();
 
-    private static string Symbol(Strip strip) =>
-        Cast.For(strip.Name) is { } symbol ? Svg.Markup(Svg.Element("svg", Cast.Draw(symbol, 12, 31, 0.36))) : "";
+    private static string RenderSymbol(Strip strip) =>
+        Cast.For(strip.Name) is { } symbol ? Svg.ToMarkup(Svg.Element("svg", Cast.Draw(symbol, 12, 31, 0.36))) : "";
 
-    private static string Escaped(string text) => WebUtility.HtmlEncode(text);
+    private static string EscapeHtml(string text) => WebUtility.HtmlEncode(text);
 }

@@ -30,7 +30,7 @@ public sealed record ClientTimeline : IDisplay
     {
         Title = Figure.Wanted(title, "a title");
         (Bars, Arrows) = ([.. bars], [.. arrows ?? []]);
-        Check();
+        Validate();
     }
 
     /// <summary>The title above the drawing. It also begins the text alternative.</summary>
@@ -47,7 +47,7 @@ public sealed record ClientTimeline : IDisplay
     /// <summary>One or two sentences under the drawing.</summary>
     public string Note { get; init; } = "";
 
-    internal (int First, int Count) Shown { get; private init; } = (0, DefaultShown);
+    internal (int First, int Count) OperationRange { get; private init; } = (0, DefaultShown);
 
     /// <summary>The text alternative.</summary>
     public string Alt => TimelineAlt.Of(this, TimelineWindow.Of(this));
@@ -56,7 +56,7 @@ public sealed record ClientTimeline : IDisplay
     /// <exception cref="ArgumentException">The first is below 1, or the count is not from 1 to
     /// <see cref="MaxShown"/>.</exception>
     public ClientTimeline Operations(int first, int count) => first >= 1 && count is >= 1 and <= MaxShown
-        ? this with { Shown = (first - 1, count) }
+        ? this with { OperationRange = (first - 1, count) }
         : throw new ArgumentException($"Cannot show {count} operations from number {first} on; "
             + $"the first operation is number 1, and at most {MaxShown} can be drawn.");
 
@@ -66,7 +66,7 @@ public sealed record ClientTimeline : IDisplay
     public string ToSvg() => new TimelineSvg(this, Svg.PageWidth).ToString();
 
     /// <summary>The operations shown, one readable line each, under the text alternative.</summary>
-    public string ToText() => TimelineAlt.Lines(this, TimelineWindow.Of(this));
+    public string ToText() => TimelineAlt.ListOperations(this, TimelineWindow.Of(this));
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
@@ -74,7 +74,7 @@ public sealed record ClientTimeline : IDisplay
 
     public override string ToString() => Alt;
 
-    private void Check()
+    private void Validate()
     {
         foreach (var bar in Bars)
         {

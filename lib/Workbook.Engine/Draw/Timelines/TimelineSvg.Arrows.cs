@@ -9,57 +9,62 @@ namespace Workbook.Draw;
 internal sealed partial class TimelineSvg
 {
     /// <summary>Arrows that come closer than this are hard to tell apart.</summary>
-    private const double Apart = 16;
+    private const double MinArrowDistance = 16;
 
     /// <summary>
     /// The points along a bar at which an arrow may begin or end, as shares of its width.
     /// </summary>
     private static readonly double[] Ports = [0.2, 0.5, 0.8];
 
-    private readonly record struct Curve(double X1, double Y1, double Cx, double Cy, double X2, double Y2)
+    private readonly record struct Curve(double X1, double Y1, double ControlX, double ControlY, double X2, double Y2)
     {
-        public (double X, double Y) At(double t) => (
-            (1 - t) * (1 - t) * X1 + 2 * t * (1 - t) * Cx + t * t * X2,
-            (1 - t) * (1 - t) * Y1 + 2 * t * (1 - t) * Cy + t * t * Y2);
+        public (double X, double Y) PointAt(double t) => (
+            (1 - t) * (1 - t) * X1 + 2 * t * (1 - t) * ControlX + t * t * X2,
+            (1 - t) * (1 - t) * Y1 + 2 * t * (1 - t) * ControlY + t * t * Y2);
 
-        public IEnumerable<(double X, double Y)> Points(int steps)
+        public IEnumerable<(double X, double Y)> SamplePoints(int steps)
         {
-            for (var step = 0; step <= steps; step++) yield return At((double)step / steps);
+            for (var step = 0; step <= steps; step++) yield return PointAt((double)step / steps);
         }
     }
 
-    private XElement Arrows()
+    private XElement DrawArrows()
     {
-        var (lines, numbers, drawn) = (new List<object?>(), new List<object?>(), new List<(double X, double Y)>());
+        var lines = new List<object?>();
+        var numbers = new List<object?>();
+        var drawn = new List<(double X, double Y)>();
         foreach (var arrow in _window.Arrows)
         {
-            var curve = Routes(arrow).MinBy(route => Cost(route, drawn));
-            drawn.AddRange(curve.Points(20));
-            var line = Look(arrow.Kind);
+            var curve = ListRoutes(arrow).MinBy(route => ComputeCost(route, drawn));
+            drawn.AddRange(curve.SamplePoints(20));
+            var line = CssClassOf(arrow.Kind);
             lines.Add(Svg.Group(
                 "wb-tl-arrow",
                 Svg.Title(TimelineAlt.Of(_timeline, arrow)),
-                Svg.Path(line, $"M{curve.X1} {curve.Y1}Q{curve.Cx} {curve.Cy} {curve.X2} {curve.Y2}"),
-                Head(curve, line)));
-            var (x, y) = ((double[])[0.5, 0.4, 0.6, 0.3, 0.7]).Select(curve.At)
-                .FirstOrDefault(at => _words.Take(new(at.X - 9, at.Y - 9, 18, 18)), curve.At(0.5));
+                Svg.Path(line, $"M{curve.X1} {curve.Y1}Q{curve.ControlX} {curve.ControlY} {curve.X2} {curve.Y2}"),
+                DrawArrowHead(curve, line)));
+            var (x, y) = ((double[])[0.5, 0.4, 0.6, 0.3, 0.7]).Select(curve.PointAt)
+                .FirstOrDefault(at => _labels.TryReserve(new(at.X - 9, at.Y - 9, 18, 18)), curve.PointAt(0.5));
             var number = _timeline.Arrows.TakeWhile(other => other != arrow).Count() + 1;
-            numbers.Add(Svg.Group($"{line}-step", Numbered(x, y, number)));
+            numbers.Add(Svg.Group($"{line}-step", DrawBadge(x, y, number)));
         }
 
         return Svg.Group("wb-tl-arrows", lines, numbers);
     }
 
-    private static string Look(TimelineArrowKind kind) => kind == TimelineArrowKind.Time ? "wb-tl-time" : "wb-tl-value";
+    private static string CssClassOf(TimelineArrowKind kind) => kind == TimelineArrowKind.Time ? "wb-tl-time" : "wb-tl-value";
 
     /// <summary>
     /// The ways that an arrow may take: in a bow above or below its own row, straight or bent to
     /// the facing edge of a bar in another row, or round a corner into that bar's end.
     /// </summary>
-    private IEnumerable<Curve> Routes(TimelineArrow arrow)
+    private IEnumerable<Curve> ListRoutes(TimelineArrow arrow)
     {
-        var (from, to) = (X(arrow.From), X(arrow.To));
-        var (y1, y2, half) = (Y(arrow.From), Y(arrow.To), BarHeight / 2);
+        var from = EdgesOf(arrow.From);
+        var to = EdgesOf(arrow.To);
+        var y1 = CenterYOf(arrow.From);
+        var y2 = CenterYOf(arrow.To);
+        var half = BarHeight / 2;
         var side = Math.Sign(y2 - y1);
         foreach (var x1 in Ports.Select(share => from.Left + share * (from.Right - from.Left)))
         {
@@ -82,25 +87,27 @@ internal sealed partial class TimelineSvg
     }
 
     /// <summary>A short way is best, unless it meets a bar, another arrow or the edge.</summary>
-    private double Cost(Curve route, List<(double X, double Y)> drawn)
+    private double ComputeCost(Curve route, List<(double X, double Y)> drawn)
     {
-        var points = route.Points(20).ToList();
+        var points = route.SamplePoints(20).ToList();
         var length = points.Zip(points.Skip(1), (from, to) => double.Hypot(to.X - from.X, to.Y - from.Y)).Sum();
         return length
-            + 200 * points[1..^1].Count(point => point.X < _left || point.X > _width - Margin || IsOnBar(point))
+            + 200 * points[1..^1].Count(point => point.X < _barsLeft || point.X > _width - Margin || IsOnBar(point))
             + 40 * points.Count(point => drawn.Exists(
-                other => Math.Abs(other.X - point.X) < Apart && Math.Abs(other.Y - point.Y) < Apart));
+                other => Math.Abs(other.X - point.X) < MinArrowDistance && Math.Abs(other.Y - point.Y) < MinArrowDistance));
 
         bool IsOnBar((double X, double Y) point) => _window.Bars.Any(bar =>
-            Math.Abs(Y(bar) - point.Y) < BarHeight / 2 + 1 && point.X > X(bar).Left - 2 && point.X < X(bar).Right + 2);
+            Math.Abs(CenterYOf(bar) - point.Y) < BarHeight / 2 + 1 && point.X > EdgesOf(bar).Left - 2 && point.X < EdgesOf(bar).Right + 2);
     }
 
-    private static XElement Head(Curve curve, string line)
+    private static XElement DrawArrowHead(Curve curve, string line)
     {
-        var (dx, dy) = (curve.X2 - curve.Cx, curve.Y2 - curve.Cy);
+        var dx = curve.X2 - curve.ControlX;
+        var dy = curve.Y2 - curve.ControlY;
         var length = Math.Max(1e-6, Math.Sqrt(dx * dx + dy * dy));
         (dx, dy) = (dx / length, dy / length);
-        var (x, y) = (curve.X2, curve.Y2);
+        var x = curve.X2;
+        var y = curve.Y2;
         return Svg.Path(
             $"{line}-head",
             $"M{x} {y}L{x - 9 * dx + 4.5 * dy} {y - 9 * dy - 4.5 * dx}L{x - 9 * dx - 4.5 * dy} {y - 9 * dy + 4.5 * dx}Z");

@@ -8,7 +8,7 @@ internal sealed record TimelineWindow(IReadOnlyList<int> Bars, IReadOnlyList<Tim
 {
     public static TimelineWindow Of(ClientTimeline timeline)
     {
-        var (first, count) = timeline.Shown;
+        var (first, count) = timeline.OperationRange;
         var all = timeline.Bars.Count;
         var shown = Enumerable.Range(0, all)
             .OrderBy(bar => timeline.Bars[bar].From)
@@ -26,13 +26,14 @@ internal sealed record TimelineWindow(IReadOnlyList<int> Bars, IReadOnlyList<Tim
     }
 
     /// <summary>Only the bars that stand out or have an arrow; all if none stands out.</summary>
-    public TimelineWindow StandingOut(ClientTimeline timeline)
+    public TimelineWindow KeepHighlightedBars(ClientTimeline timeline)
     {
         var linked = Arrows.SelectMany(arrow => (int[])[arrow.From, arrow.To]).ToHashSet();
         var kept = Bars.Where(bar => timeline.Bars[bar] is { StandsOut: true } or { IsFault: true }
             || linked.Contains(bar)).ToList();
         if (kept.Count == Bars.Count || !kept.Exists(bar => timeline.Bars[bar].StandsOut)) return this;
-        var (few, all) = (kept.Count(bar => !timeline.Bars[bar].IsFault), timeline.Bars.Count(bar => !bar.IsFault));
+        var few = kept.Count(bar => !timeline.Bars[bar].IsFault);
+        var all = timeline.Bars.Count(bar => !bar.IsFault);
         return new(kept, Arrows, $"the {few} of {Words.Number(all)} operations that matter");
     }
 }

@@ -11,56 +11,56 @@ namespace Workbook.Draw;
 /// <c>relayout</c> name them: <c>"marker.size"</c>. Immutable; a path set again takes the later
 /// value. Not-a-number and infinity become <c>null</c>, a gap.
 /// </summary>
-internal sealed class Members
+internal sealed class JsonMembers
 {
-    public static readonly Members None = new([]);
+    public static readonly JsonMembers None = new([]);
 
-    private readonly ImmutableList<(string Path, object? Value)> _set;
+    private readonly ImmutableList<(string Path, object? Value)> _assignments;
 
-    private Members(ImmutableList<(string, object?)> set) => _set = set;
+    private JsonMembers(ImmutableList<(string, object?)> assignments) => _assignments = assignments;
 
-    public Members With(string path, object? value)
+    public JsonMembers With(string path, object? value)
     {
         if (string.IsNullOrWhiteSpace(path) || path.Split('.').Any(string.IsNullOrWhiteSpace))
             throw new ArgumentException(
                 $"'{path}' is not a member path; write it as Plotly does, like \"marker.size\".", nameof(path));
-        return new(_set.Add((path, Frozen(value))));
+        return new(_assignments.Add((path, Freeze(value))));
     }
 
-    public Members With(Members later) => new(_set.AddRange(later._set));
+    public JsonMembers With(JsonMembers overrides) => new(_assignments.AddRange(overrides._assignments));
 
     /// <summary>The same members under other paths.</summary>
-    public Members Renamed(Func<string, string> rename) =>
-        new(_set.ConvertAll(member => (rename(member.Path), member.Value)));
+    public JsonMembers RenamePaths(Func<string, string> rename) =>
+        new(_assignments.ConvertAll(member => (rename(member.Path), member.Value)));
 
     /// <summary>The last value under exactly this path; null if there is none.</summary>
-    public object? this[string path] => _set.LastOrDefault(member => member.Path == path).Value;
+    public object? this[string path] => _assignments.LastOrDefault(member => member.Path == path).Value;
 
-    public bool Has(string path) => _set.Any(member => member.Path == path);
+    public bool Has(string path) => _assignments.Any(member => member.Path == path);
 
-    public void Write(Utf8JsonWriter json) => Write(json, Tree());
+    public void Write(Utf8JsonWriter json) => Write(json, BuildTree());
 
     /// <summary>
     /// Copies a mutable value, so that the caller cannot change the figure later.
     /// </summary>
-    private static object? Frozen(object? value) => value switch
+    private static object? Freeze(object? value) => value switch
     {
         null or string or bool or int
-            or long or double or Members or ImmutableArray<double?> or ImmutableArray<string> => value,
+            or long or double or JsonMembers or ImmutableArray<double?> or ImmutableArray<string> => value,
         JsonNode node => node.DeepClone(),
-        IEnumerable<Members> objects => objects.ToImmutableArray(),
-        IEnumerable<double> numbers => numbers.Select(Finite).ToImmutableArray(),
+        IEnumerable<JsonMembers> objects => objects.ToImmutableArray(),
+        IEnumerable<double> numbers => numbers.Select(ToFiniteOrNull).ToImmutableArray(),
         IEnumerable<string> texts => texts.ToImmutableArray(),
         Enum name => name.ToString().ToLower(CultureInfo.InvariantCulture),
         _ => JsonSerializer.SerializeToNode(value),
     };
 
-    private static double? Finite(double value) => double.IsFinite(value) ? value : null;
+    private static double? ToFiniteOrNull(double value) => double.IsFinite(value) ? value : null;
 
-    private Dictionary<string, object?> Tree()
+    private Dictionary<string, object?> BuildTree()
     {
         var root = new Dictionary<string, object?>();
-        foreach (var (path, value) in _set)
+        foreach (var (path, value) in _assignments)
         {
             var parts = path.Split('.');
             var at = root;
@@ -71,7 +71,7 @@ internal sealed class Members
                 at = found;
             }
 
-            at[parts[^1]] = Opened(value);
+            at[parts[^1]] = ExpandObject(value);
         }
 
         return root;
@@ -81,10 +81,10 @@ internal sealed class Members
     /// Objects are opened, so that a later path may set a member inside one that was set as a
     /// whole.
     /// </summary>
-    private static object? Opened(object? value) => value switch
+    private static object? ExpandObject(object? value) => value switch
     {
-        Members members => members.Tree(),
-        JsonObject members => members.ToDictionary(member => member.Key, member => Opened(member.Value)),
+        JsonMembers members => members.BuildTree(),
+        JsonObject members => members.ToDictionary(member => member.Key, member => ExpandObject(member.Value)),
         _ => value,
     };
 
@@ -94,12 +94,12 @@ internal sealed class Members
         {
             case null: json.WriteNullValue(); break;
             case string text: json.WriteStringValue(text); break;
-            case bool yes: json.WriteBooleanValue(yes); break;
-            case int whole: json.WriteNumberValue(whole); break;
-            case long whole: json.WriteNumberValue(whole); break;
+            case bool flag: json.WriteBooleanValue(flag); break;
+            case int integer: json.WriteNumberValue(integer); break;
+            case long integer: json.WriteNumberValue(integer); break;
             case double number when double.IsFinite(number): json.WriteNumberValue(number); break;
             case double: json.WriteNullValue(); break;
-            case Members members: members.Write(json); break;
+            case JsonMembers members: members.Write(json); break;
             case JsonNode node: node.WriteTo(json); break;
             case Dictionary<string, object?> tree: WriteObject(json, tree); break;
             case ImmutableArray<double?> numbers: WriteNumbers(json, numbers); break;
