@@ -9,13 +9,16 @@ namespace Workbook.Draw;
 /// </summary>
 internal static partial class Cast
 {
-    /// <summary>The file's own IDs would tell a page that it has the whole cast.</summary>
+    /// <summary>
+    /// Replaces the file's own prefix. A page that found the original IDs would assume that it has
+    /// all symbols.
+    /// </summary>
     private const string IdPrefix = "wb-cast-";
 
-    /// <summary>Numbered clients take turns with so many faces. The others go by name.</summary>
+    /// <summary>Numbered clients cycle through this many of the first people.</summary>
     private const int ClientFaceCount = 4;
 
-    private static readonly (string Symbol, int Shirt)[] People =
+    private static readonly (string Symbol, int ShirtHue)[] People =
         [("person", 2), ("person-2", 1), ("person-3", 3), ("person-4", 0), ("person-5", 2), ("person-6", 3)];
 
     private static readonly (string Symbol, string Names)[] Roles =
@@ -43,9 +46,21 @@ internal static partial class Cast
     {
         var parts = NamePattern().Match(name).Groups;
         var word = parts["word"].Value;
-        var digit = parts["digit"].Value;
-        if (word is "c" or "u" or "client" && digit is [var last]) return SymbolOfClient(last - '1' + ClientFaceCount);
-        return Array.Find(Roles, role => role.Names.Split(' ').Contains(word.ToLowerInvariant())).Symbol;
+        var lastDigit = parts["digit"].Value;
+        var isClient = word is "c" or "u" or "client";
+        if (isClient && lastDigit.Length == 1)
+        {
+            // Client 1 gets the first face. One more cycle keeps client 0 from becoming negative.
+            var clientNumber = lastDigit[0] - '0';
+            return SymbolOfClient(clientNumber - 1 + ClientFaceCount);
+        }
+
+        foreach (var (symbol, names) in Roles)
+        {
+            if (names.Split(' ').Contains(word.ToLowerInvariant())) return symbol;
+        }
+
+        return null;
     }
 
     /// <summary>A node is a server, unless its name says otherwise.</summary>
@@ -55,13 +70,13 @@ internal static partial class Cast
 
     /// <summary>The hue of a person's shirt; null for any other symbol.</summary>
     public static int? Shirt(string? symbol) =>
-        People.Where(person => person.Symbol == symbol).Select(person => (int?)person.Shirt).FirstOrDefault();
+        People.Where(person => person.Symbol == symbol).Select(person => (int?)person.ShirtHue).FirstOrDefault();
 
     /// <summary>Whether a role is a leader's: <c>leader of term 3</c>, <c>primary</c>.</summary>
     public static bool IsLeaderRole(string role) =>
         role.Split(' ', ',')[0].ToLowerInvariant() is "leader" or "leads" or "primary";
 
-    /// <summary>A symbol at a point. People and machines stand on it, 80 high at scale 1.</summary>
+    /// <summary>Draws a symbol with its feet at a point. It is 80 pixels high at scale 1.</summary>
     public static XElement Draw(string symbol, double x, double y, double scale) => Svg.Element("use",
         new XAttribute("href", $"#{IdPrefix}{symbol}"),
         new XAttribute("transform", FormattableString.Invariant($"translate({x:0.#} {y:0.#}) scale({scale})")));
@@ -69,24 +84,40 @@ internal static partial class Cast
     /// <summary>Adds the symbols that a drawing uses, and no others.</summary>
     public static XElement AddUsedSymbols(XElement svg)
     {
-        svg.Add(FindUsedSymbols(svg).Distinct().Select(symbol => new XElement(symbol)).ToList());
+        var usedSymbols = FindUsedSymbols(svg).Distinct().ToList();
+        foreach (var symbol in usedSymbols) svg.Add(new XElement(symbol));
         return svg;
     }
 
     /// <summary>An invisible drawing that defines symbols for the HTML around it.</summary>
-    public static string DefineSymbols(IEnumerable<string> symbols) => Svg.ToMarkup(AddUsedSymbols(Svg.Element("svg",
-        new XAttribute("style", "display:none"), new XAttribute("aria-hidden", true),
-        symbols.Distinct().Select(symbol => Draw(symbol, 0, 0, 1)))));
+    public static string DefineSymbols(IEnumerable<string> symbols)
+    {
+        var uses = symbols.Distinct().Select(symbol => Draw(symbol, x: 0, y: 0, scale: 1));
+        var hiddenSvg =
+            Svg.Element("svg", new XAttribute("style", "display:none"), new XAttribute("aria-hidden", true), uses);
+        return Svg.ToMarkup(AddUsedSymbols(hiddenSvg));
+    }
 
     /// <summary>Removes the symbols that the same HTML, or the other one, already has.</summary>
     public static string RemoveRepeatedSymbols(string html, string otherHtml = "")
     {
-        var seen = DefinitionPattern().Matches(otherHtml).Select(symbol => symbol.Value).ToHashSet();
-        return DefinitionPattern().Replace(html, symbol => seen.Add(symbol.Value) ? symbol.Value : "");
+        var seenSymbols = DefinitionPattern().Matches(otherHtml).Select(symbol => symbol.Value).ToHashSet();
+        return DefinitionPattern().Replace(html, symbol =>
+        {
+            var isFirstCopy = seenSymbols.Add(symbol.Value);
+            return isFirstCopy ? symbol.Value : "";
+        });
     }
 
-    private static IEnumerable<XElement> FindUsedSymbols(XElement drawing) => drawing.Descendants(Svg.Namespace + "use")
-        .Select(use => SymbolsByHref[use.Attribute("href")!.Value]).SelectMany(symbol => FindUsedSymbols(symbol).Append(symbol));
+    private static IEnumerable<XElement> FindUsedSymbols(XElement drawing)
+    {
+        foreach (var use in drawing.Descendants(Svg.Namespace + "use"))
+        {
+            var symbol = SymbolsByHref[use.Attribute("href")!.Value];
+            foreach (var nestedSymbol in FindUsedSymbols(symbol)) yield return nestedSymbol;
+            yield return symbol;
+        }
+    }
 
     /// <summary>One or two words, and perhaps a number or a letter: <c>cache X</c>.</summary>
     [GeneratedRegex(@"^(?:\S+[ -])??(?<word>[A-Za-z]+)(?:[ -]?(?<digit>[0-9])+| [A-Z])?$")]

@@ -10,20 +10,30 @@ namespace Workbook.Draw;
 /// </summary>
 internal static partial class ColorFallbacks
 {
+    /// <summary>Balanced parentheses. The group <c>open</c> counts the unclosed ones.</summary>
+    private const string ParenthesesPattern = @"\((?>[^()]+|(?<open>\()|(?<-open>\)))*(?(open)(?!))\)";
+
     /// <summary>One argument of a function. It may call other functions.</summary>
-    private const string ArgumentPattern = @"(?:[^(),]|\((?>[^()]+|(?<open>\()|(?<-open>\)))*(?(open)(?!))\))+";
+    private const string ArgumentPattern = $"(?:[^(),]|{ParenthesesPattern})+";
 
     /// <summary>
     /// Repeats each rule that uses one of the functions, for those browsers only. They get the
     /// light color of a pair, and the larger part of a mixture.
     /// </summary>
-    public static string AddTo(string css) =>
-        AddFallbackRules(AddFallbackRules(css, LightDarkPattern(), "light-dark(red, red)", PickLightColor), ColorMixPattern(), "color-mix(in srgb, red, red)", PickMainColor);
+    public static string AddTo(string css)
+    {
+        css = AddFallbackRules(css, LightDarkPattern(), "light-dark(red, red)", PickLightColor);
+        return AddFallbackRules(css, ColorMixPattern(), "color-mix(in srgb, red, red)", PickMainColor);
+    }
 
-    private static string AddFallbackRules(string css, Regex function, string sample, MatchEvaluator plain) =>
-        RulePattern().Replace(css, rule => function.IsMatch(rule.Value)
-            ? $"{rule.Value}\n@supports not (color: {sample}) {{ {function.Replace(rule.Value.Trim(), plain)} }}"
-            : rule.Value);
+    private static string AddFallbackRules(string css, Regex function, string sampleCall, MatchEvaluator pickColor) =>
+        RulePattern().Replace(css, rule =>
+        {
+            if (!function.IsMatch(rule.Value)) return rule.Value;
+
+            var fallbackRule = function.Replace(rule.Value.Trim(), pickColor);
+            return $"{rule.Value}\n@supports not (color: {sampleCall}) {{ {fallbackRule} }}";
+        });
 
     private static string PickLightColor(Match pair) => pair.Groups["light"].Value.Trim();
 

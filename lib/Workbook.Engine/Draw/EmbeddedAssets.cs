@@ -17,22 +17,35 @@ internal sealed partial class EmbeddedAssets(Assembly assembly)
 
     public static EmbeddedAssets Engine { get; } = new(typeof(EmbeddedAssets).Assembly);
 
-    /// <summary>A picture's style sheet, behind the colors that all pictures share.</summary>
+    /// <summary>A picture's style sheet, after the colors that all pictures share.</summary>
     /// <param name="name">The sheet's file.</param>
     /// <param name="cssClass">The class of the picture's outermost element.</param>
     public string Style(string name, string cssClass) => _stylesBySource.GetOrAdd((name, cssClass), _ =>
-        ColorFallbacks.AddTo(InlineImports(Engine.Text("theme.css") + Text(name)).TrimEnd().Replace("PICTURE", cssClass)));
+    {
+        var css = InlineImports(Engine.Text("theme.css") + Text(name)).TrimEnd();
+        return ColorFallbacks.AddTo(css.Replace("PICTURE", cssClass));
+    });
 
     /// <summary>
     /// The arguments for which <see cref="Style"/> has given this text, if it has.
     /// </summary>
-    public (string Name, string Class)? SourceOf(string style) =>
-        _stylesBySource.Where(known => known.Value == style).Select(known => ((string, string)?)known.Key).FirstOrDefault();
+    public (string Name, string Class)? SourceOf(string style)
+    {
+        foreach (var (source, cachedStyle) in _stylesBySource)
+        {
+            if (cachedStyle == style) return source;
+        }
+
+        return null;
+    }
 
     /// <summary>A module and all that it imports, as one script.</summary>
     /// <param name="entry">The module's path from its project's folder.</param>
-    public string Script(string entry) =>
-        _scriptsByEntry.GetOrAdd(entry, _ => new ScriptJoiner(path => Text(Path.GetFileName(path))).Join(entry));
+    public string Script(string entry) => _scriptsByEntry.GetOrAdd(entry, _ =>
+    {
+        var joiner = new ScriptJoiner(path => Text(Path.GetFileName(path)));
+        return joiner.Join(entry);
+    });
 
     /// <summary>The names of the files with this ending, in order.</summary>
     public IEnumerable<string> EndingIn(string ending) => assembly.GetManifestResourceNames()
@@ -48,8 +61,11 @@ internal sealed partial class EmbeddedAssets(Assembly assembly)
     }
 
     /// <summary>Inserts the engine's sheets that a sheet imports, and drops comments.</summary>
-    private static string InlineImports(string css) => ImportOrCommentPattern().Replace(
-        css, found => found.Groups[1].Success ? InlineImports(Engine.Text(found.Groups[1].Value)) : "");
+    private static string InlineImports(string css) => ImportOrCommentPattern().Replace(css, match =>
+    {
+        var importedFile = match.Groups[1];
+        return importedFile.Success ? InlineImports(Engine.Text(importedFile.Value)) : "";
+    });
 
     [GeneratedRegex("""@import "(?:\.\./)?(.+?)";\n|/\*.*?\*/\n?""", RegexOptions.Singleline)]
     private static partial Regex ImportOrCommentPattern();

@@ -23,7 +23,8 @@ internal readonly record struct Extent(double Min, double Max)
         return new(min, max);
     }
 
-    public static Extent UnionOf(IEnumerable<Extent> parts) => parts.Aggregate(Empty, (union, part) => union.With(part));
+    public static Extent UnionOf(IEnumerable<Extent> parts) =>
+        parts.Aggregate(Empty, (union, part) => union.With(part));
 
     public Extent With(Extent other) => new(Math.Min(Min, other.Min), Math.Max(Max, other.Max));
 

@@ -6,6 +6,9 @@ namespace Workbook.Draw;
 internal static class Fitting
 {
     private const double Margin = 12;
+    private const double LineHeight = 19;
+    private const double TitleBaseline = 24;
+    private const int MaxWordLength = 30;
 
     /// <summary>Draws for a page, and also for a phone if that gives another drawing.</summary>
     public static MimeBundle Bundle(string title, Func<double, string> draw, string plain, string note)
@@ -15,7 +18,7 @@ internal static class Fitting
         return MimeBundle.FromDrawing(title, wide, plain, note, narrow == wide ? null : narrow);
     }
 
-    /// <summary>The first layout that fits the room, or else the narrowest.</summary>
+    /// <summary>The first layout that fits the width, or else the narrowest.</summary>
     public static T ChooseLayout<T>(IEnumerable<T> layouts, Func<T, double> widthOf, double maxWidth)
     {
         var tooWideLayouts = new List<T>();
@@ -28,32 +31,44 @@ internal static class Fitting
         return tooWideLayouts.MinBy(widthOf)!;
     }
 
-    /// <summary>The width of a drawing. A long title widens it, but not beyond the room.</summary>
-    public static double ChooseWidth(double contentWidth, string title, double maxWidth) =>
-        Math.Max(contentWidth, Math.Clamp(title.Length * Svg.TitleCharacterWidth + 2 * Margin + 1, Svg.PhoneWidth, maxWidth));
+    /// <summary>The width of a drawing. A long title widens it, up to the maximum.</summary>
+    public static double ChooseWidth(double contentWidth, string title, double maxWidth)
+    {
+        var titleWidth = title.Length * Svg.TitleCharacterWidth + 2 * Margin + 1;
+        return Math.Max(contentWidth, Math.Clamp(titleWidth, Svg.PhoneWidth, maxWidth));
+    }
 
     /// <summary>The lines of a title. <paramref name="y"/> is the baseline below them.</summary>
     public static List<XElement> DrawTitle(string cssClass, string title, double width, out double y)
     {
-        y = 24;
+        y = TitleBaseline;
         return DrawParagraph(cssClass, title, (Margin, width - Margin), ref y, Svg.TitleCharacterWidth);
     }
 
     /// <summary>Wraps a text between two edges, and moves the baseline below it.</summary>
     public static List<XElement> DrawParagraph(
-        string cssClass, string text, (double Left, double Right) edges, ref double y, double characterWidth = Svg.Character)
+        string cssClass,
+        string text,
+        (double Left, double Right) edges,
+        ref double y,
+        double characterWidth = Svg.Character)
     {
+        var lineLength = (int)((edges.Right - edges.Left) / characterWidth);
         var lines = new List<XElement>();
-        foreach (var line in Words.Wrap(text, (int)((edges.Right - edges.Left) / characterWidth)))
+        foreach (var line in Words.Wrap(text, lineLength))
         {
             lines.Add(Svg.Text(cssClass, edges.Left, y, line));
-            y += 19;
+            y += LineHeight;
         }
 
         return lines;
     }
 
     /// <summary>Wraps a label. A word of up to 30 characters is never cut.</summary>
-    public static List<string> WrapLabel(string label, int letters) =>
-        Words.Wrap(label, Math.Max(letters, Math.Min(30, label.Split(' ').Max(word => word.Length))));
+    public static List<string> WrapLabel(string label, int lineLength)
+    {
+        var longestWordLength = label.Split(' ').Max(word => word.Length);
+        var minLineLength = Math.Min(MaxWordLength, longestWordLength);
+        return Words.Wrap(label, Math.Max(lineLength, minLineLength));
+    }
 }

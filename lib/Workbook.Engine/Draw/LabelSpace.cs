@@ -18,14 +18,12 @@ internal sealed class LabelSpace
             && Top < other.Top + other.Height && other.Top < Top + Height;
     }
 
-    /// <summary>Takes the place if it is free, and says whether it was.</summary>
+    /// <summary>Reserves the place if it is free, and says whether it was.</summary>
     public bool TryReserve(Box box)
     {
-        var first = StripAt(box.Top);
-        var last = StripAt(box.Top + box.Height);
-        for (var i = first; i <= last; i++)
+        for (var strip = StripAt(box.Top); strip <= StripAt(box.Top + box.Height); strip++)
         {
-            if (_boxesByStrip.TryGetValue(i, out var taken) && taken.Exists(box.Intersects)) return false;
+            if (_boxesByStrip.TryGetValue(strip, out var boxes) && boxes.Exists(box.Intersects)) return false;
         }
 
         Reserve(box);
@@ -35,8 +33,11 @@ internal sealed class LabelSpace
     /// <summary>Keeps later texts away from a place, whether it is free or not.</summary>
     public void Reserve(Box box)
     {
-        for (var i = StripAt(box.Top); i <= StripAt(box.Top + box.Height); i++)
-            (_boxesByStrip.TryGetValue(i, out var taken) ? taken : _boxesByStrip[i] = []).Add(box);
+        for (var strip = StripAt(box.Top); strip <= StripAt(box.Top + box.Height); strip++)
+        {
+            if (!_boxesByStrip.ContainsKey(strip)) _boxesByStrip[strip] = [];
+            _boxesByStrip[strip].Add(box);
+        }
     }
 
     private static int StripAt(double y) => (int)Math.Floor(y / StripHeight);
@@ -53,47 +54,62 @@ internal sealed class LineSpace
 
     public readonly record struct Point(double X, double Y)
     {
-        public Point MoveTowards(Point other, double share) => new(X + (other.X - X) * share, Y + (other.Y - Y) * share);
+        public Point MoveTowards(Point other, double share) =>
+            new(X + (other.X - X) * share, Y + (other.Y - Y) * share);
     }
 
-    /// <summary>Adds a line and gives its number.</summary>
+    /// <summary>Adds a line and returns its ID.</summary>
     public int Add(Point start, Point end)
     {
+        var lineId = _lines.Count;
         _lines.Add((start, end));
-        for (var i = StripAt(Math.Min(start.Y, end.Y)); i <= StripAt(Math.Max(start.Y, end.Y)); i++)
-            (_linesByStrip.TryGetValue(i, out var there) ? there : _linesByStrip[i] = []).Add(_lines.Count - 1);
-        return _lines.Count - 1;
+
+        var top = Math.Min(start.Y, end.Y);
+        var bottom = Math.Max(start.Y, end.Y);
+        for (var strip = StripAt(top); strip <= StripAt(bottom); strip++)
+        {
+            if (!_linesByStrip.ContainsKey(strip)) _linesByStrip[strip] = [];
+            _linesByStrip[strip].Add(lineId);
+        }
+
+        return lineId;
     }
 
     /// <summary>
     /// Counts the lines through a box, except for one. This is an estimate: a line in two strips of
     /// the box may count twice.
     /// </summary>
-    public int CountLinesThrough(LabelSpace.Box box, int except)
+    public int CountLinesThrough(LabelSpace.Box box, int? ignoredLineId)
     {
         var count = 0;
-        for (var i = StripAt(box.Top); i <= StripAt(box.Top + box.Height); i++)
+        for (var strip = StripAt(box.Top); strip <= StripAt(box.Top + box.Height); strip++)
         {
-            foreach (var line in _linesByStrip.GetValueOrDefault(i) ?? [])
-                count += line != except && Intersects(_lines[line].Start, _lines[line].End, box) ? 1 : 0;
+            foreach (var lineId in _linesByStrip.GetValueOrDefault(strip) ?? [])
+            {
+                var (start, end) = _lines[lineId];
+                if (lineId != ignoredLineId && Intersects(start, end, box)) count++;
+            }
         }
 
         return count;
     }
 
     /// <summary>
-    /// A line meets a box when the part of it above the box's width reaches into the box's height.
+    /// Clips the line to the box's left and right edges, and checks whether the remaining part
+    /// reaches between the box's top and bottom.
     /// </summary>
-    private static bool Intersects(Point a, Point b, LabelSpace.Box box)
+    private static bool Intersects(Point start, Point end, LabelSpace.Box box)
     {
-        if (a.X > b.X) (a, b) = (b, a);
-        var left = Math.Max(a.X, box.Left);
-        var right = Math.Min(b.X, box.Left + box.Width);
+        if (start.X > end.X) (start, end) = (end, start);
+        var left = Math.Max(start.X, box.Left);
+        var right = Math.Min(end.X, box.Left + box.Width);
         if (left > right) return false;
-        var slope = b.X - a.X < 1e-9 ? 0 : (b.Y - a.Y) / (b.X - a.X);
-        var y1 = a.Y + (left - a.X) * slope;
-        var y2 = a.Y + (right - a.X) * slope;
-        return Math.Max(y1, y2) > box.Top && Math.Min(y1, y2) < box.Top + box.Height;
+
+        var isVertical = end.X - start.X < 1e-9;
+        var slope = isVertical ? 0 : (end.Y - start.Y) / (end.X - start.X);
+        var leftY = start.Y + (left - start.X) * slope;
+        var rightY = start.Y + (right - start.X) * slope;
+        return Math.Max(leftY, rightY) > box.Top && Math.Min(leftY, rightY) < box.Top + box.Height;
     }
 
     private static int StripAt(double y) => (int)Math.Floor(y / StripHeight);

@@ -38,19 +38,25 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     }
 
     /// <summary>
-    /// A drawing in a frame of its own, in which it is scrolled where it is wider than the page,
-    /// and a sentence under it. A narrow page shows the narrow drawing instead, if there is one.
+    /// A drawing with a sentence under it. The drawing scrolls if it is wider than the page. A
+    /// narrow page shows the narrow drawing instead, if there is one.
     /// </summary>
-    internal static MimeBundle FromDrawing(string title, string svg, string plain, string note, string? narrow = null)
+    internal static MimeBundle FromDrawing(
+        string title, string svg, string plain, string note, string? narrowSvg = null)
     {
-        if (narrow is not null)
-        {
-            svg = $"<div class=\"wb-fit\"><style>{EmbeddedAssets.Engine.Text("narrow.css")}</style>"
-                + $"<div class=\"wb-narrow\">{Later(Cast.RemoveRepeatedSymbols(StylePattern().Replace(narrow, ""), svg))}</div>{svg}</div>";
-        }
+        var drawing = narrowSvg is null ? svg : CombineWideAndNarrow(svg, narrowSvg);
+        var frame = "<div class=\"wb-scroll\" style=\"overflow-x:auto\" tabindex=\"0\" role=\"group\" "
+            + $"aria-label=\"{WebUtility.HtmlEncode(title)}\">{drawing}</div>";
+        return new(frame + Caption(note), plain);
+    }
 
-        return new("<div class=\"wb-scroll\" style=\"overflow-x:auto\" tabindex=\"0\" role=\"group\" "
-            + $"aria-label=\"{WebUtility.HtmlEncode(title)}\">{svg}</div>{Caption(note)}", plain);
+    /// <summary>The narrow drawing uses the wide one's style sheet and symbols.</summary>
+    private static string CombineWideAndNarrow(string wideSvg, string narrowSvg)
+    {
+        narrowSvg = StylePattern().Replace(narrowSvg, "");
+        narrowSvg = Cast.RemoveRepeatedSymbols(narrowSvg, wideSvg);
+        return $"<div class=\"wb-fit\"><style>{EmbeddedAssets.Engine.Text("narrow.css")}</style>"
+            + $"<div class=\"wb-narrow\">{Later(narrowSvg)}</div>{wideSvg}</div>";
     }
 
     /// <summary>Adds a sentence of plain text below the HTML and below the text form.</summary>
@@ -65,14 +71,25 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     /// <summary>
     /// Marks HTML that few readers see. A page may keep it in a file until it is shown.
     /// </summary>
-    internal static string Later(string html) =>
-        $"<!--later-->{html.Replace("<!--later-->", "").Replace("<!--/later-->", "")}<!--/later-->";
+    internal static string Later(string html)
+    {
+        const string startMarker = "<!--later-->";
+        const string endMarker = "<!--/later-->";
+
+        // Markers must not nest.
+        var unmarkedHtml = html.Replace(startMarker, "").Replace(endMarker, "");
+        return startMarker + unmarkedHtml + endMarker;
+    }
 
     /// <summary>Removes the repeated style sheets from the HTML of many pictures.</summary>
     internal static string WithStylesOnce(string html)
     {
-        var seen = new HashSet<string>();
-        return StylePattern().Replace(html, style => seen.Add(style.Value) ? style.Value : "");
+        var seenStyles = new HashSet<string>();
+        return StylePattern().Replace(html, style =>
+        {
+            var isFirstCopy = seenStyles.Add(style.Value);
+            return isFirstCopy ? style.Value : "";
+        });
     }
 
     [GeneratedRegex("<style>.*?</style>", RegexOptions.Singleline)]

@@ -4,7 +4,7 @@ namespace Workbook.Draw;
 /// The colors of data in every picture. They are six hues and gray, and
 /// leave green and red to verdicts. Each was moved until it keeps a contrast of 3 : 1 both to a
 /// light page and to a dark one, and any two stay apart for protanopic, deuteranopic and tritanopic
-/// eyes (simulated after Machado and others, 2009). A test holds both.
+/// eyes (simulated after Machado and others, 2009). A test checks both.
 /// </summary>
 public static class Palette
 {
@@ -21,8 +21,11 @@ public static class Palette
     /// The color of the <paramref name="index"/>-th series, as <c>#rrggbb</c>; after the last one
     /// it starts again.
     /// </summary>
-    public static string Color(int index) => Colors[(int)((uint)index % (uint)Colors.Length)].Hex;
+    public static string Color(int index) => Colors[WrapIndex(index)].Hex;
 
     /// <summary>The name of that color.</summary>
-    public static string Name(int index) => Colors[(int)((uint)index % (uint)Colors.Length)].Name;
+    public static string Name(int index) => Colors[WrapIndex(index)].Name;
+
+    /// <summary>The remainder is unsigned, so that a negative index has a color, too.</summary>
+    private static int WrapIndex(int index) => (int)((uint)index % (uint)Colors.Length);
 }

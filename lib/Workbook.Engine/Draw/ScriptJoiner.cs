@@ -27,44 +27,60 @@ internal sealed partial class ScriptJoiner(Func<string, string> readFile)
     public string Join(string entry)
     {
         var script = new StringBuilder("\"use strict\";\n");
-        AppendModule(entry, [], script);
+        AppendModule(entry, importers: [], script);
         return script.ToString();
     }
 
     private void AppendModule(string file, string[] importers, StringBuilder script)
     {
         if (_joinedFiles.Contains(file)) return;
-        string[] chain = [.. importers, file];
+
+        string[] importChain = [.. importers, file];
         if (importers.Contains(file))
-            throw new InvalidOperationException($"Scripts import each other: {string.Join(" → ", chain)}.");
+            throw new InvalidOperationException($"Scripts import each other: {string.Join(" → ", importChain)}.");
 
-        var text = ImportPattern().Replace(TypeImportPattern().Replace(readFile(file), ""), import =>
+        var code = TypeImportPattern().Replace(readFile(file), "");
+        foreach (Match import in ImportPattern().Matches(code))
         {
-            var imported = ResolvePath(file, import.Groups["path"].Value);
-            AppendModule(imported, chain, script);
-            foreach (Capture name in import.Groups["name"].Captures)
-            {
-                if (_declarationsByName.GetValueOrDefault(name.Value) != (imported, true))
-                    throw new InvalidOperationException($"{file} imports {name}, but {imported} does not export it.");
-            }
-
-            return "";
-        });
-        text = DeclarationPattern().Replace(text, declaration =>
-        {
-            var name = declaration.Groups["name"].Value;
-            if (!_declarationsByName.TryAdd(name, (file, declaration.Groups["export"].Success)))
-                throw new InvalidOperationException($"{_declarationsByName[name].File} and {file} both declare {name}: rename one.");
-            return declaration.Groups["plain"].Value;
-        });
-        if (UnsupportedSyntaxPattern().Match(text) is { Success: true } other)
-        {
-            throw new InvalidOperationException($"{file} has “{other.Value.Trim()}”. Use only "
-                + "`import { a, b } from \"./x.js\";`, `import \"./x.js\";`, and `export` before a declaration.");
+            var importedFile = ResolvePath(file, import.Groups["path"].Value);
+            AppendModule(importedFile, importChain, script);
+            foreach (Capture name in import.Groups["name"].Captures) RequireExport(file, importedFile, name.Value);
         }
 
+        code = ImportPattern().Replace(code, "");
+        RegisterDeclarations(file, code);
+        code = DeclarationPattern().Replace(code, declaration => declaration.Groups["withoutExport"].Value);
+        RejectUnsupportedSyntax(file, code);
+
         _joinedFiles.Add(file);
-        if (text.Trim() is [_, ..] code) script.Append(code).Append('\n');
+        if (!string.IsNullOrWhiteSpace(code)) script.Append(code.Trim()).Append('\n');
+    }
+
+    private void RequireExport(string importer, string importedFile, string name)
+    {
+        var declaration = _declarationsByName.GetValueOrDefault(name);
+        if (declaration.File != importedFile || !declaration.IsExported)
+            throw new InvalidOperationException($"{importer} imports {name}, but {importedFile} does not export it.");
+    }
+
+    private void RegisterDeclarations(string file, string code)
+    {
+        foreach (Match declaration in DeclarationPattern().Matches(code))
+        {
+            var name = declaration.Groups["name"].Value;
+            if (_declarationsByName.TryGetValue(name, out var other))
+                throw new InvalidOperationException($"{other.File} and {file} both declare {name}: rename one.");
+            _declarationsByName[name] = (file, IsExported: declaration.Groups["export"].Success);
+        }
+    }
+
+    private static void RejectUnsupportedSyntax(string file, string code)
+    {
+        var match = UnsupportedSyntaxPattern().Match(code);
+        if (!match.Success) return;
+
+        throw new InvalidOperationException($"{file} has “{match.Value.Trim()}”. Use only "
+            + "`import { a, b } from \"./x.js\";`, `import \"./x.js\";`, and `export` before a declaration.");
     }
 
     private static string ResolvePath(string importer, string path)
@@ -72,7 +88,8 @@ internal sealed partial class ScriptJoiner(Func<string, string> readFile)
         var parts = importer.Split('/')[..^1].ToList();
         foreach (var part in path.Split('/'))
         {
-            if (part == ".." && parts is [.., not ".."]) parts.RemoveAt(parts.Count - 1);
+            var canGoUp = parts.Count > 0 && parts[^1] != "..";
+            if (part == ".." && canGoUp) parts.RemoveAt(parts.Count - 1);
             else if (part != ".") parts.Add(part);
         }
 
@@ -89,7 +106,7 @@ internal sealed partial class ScriptJoiner(Func<string, string> readFile)
     private static partial Regex TypeImportPattern();
 
     [GeneratedRegex(
-        @"^(?<export>export )?(?<plain>((async )?function\*?|class|const|let|var) (?<name>[\w$]+))",
+        @"^(?<export>export )?(?<withoutExport>((async )?function\*?|class|const|let|var) (?<name>[\w$]+))",
         RegexOptions.Multiline)]
     private static partial Regex DeclarationPattern();
 

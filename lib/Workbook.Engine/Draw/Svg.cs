@@ -26,6 +26,13 @@ internal static class Svg
             "rect", new XAttribute("class", cssClass), Attribute("x", x), Attribute("y", y),
             Attribute("width", Math.Max(0, width)), Attribute("height", Math.Max(0, height)));
 
+    public static XElement Circle(string cssClass, double x, double y, double radius) =>
+        Element("circle", new XAttribute("class", cssClass),
+            Attribute("cx", x), Attribute("cy", y), Attribute("r", radius));
+
+    public static XAttribute Translate(double x, double y) =>
+        new("transform", FormattableString.Invariant($"translate({x:0.#} {y:0.#})"));
+
     public static XElement Path(string cssClass, FormattableString path) =>
         Element("path", new XAttribute("class", cssClass), new XAttribute("d", FormatPath(path)));
 
@@ -40,6 +47,7 @@ internal static class Svg
         var scale = size / Math.Max(1e-9, double.Hypot(end.X - start.X, end.Y - start.Y));
         var dx = (end.X - start.X) * scale;
         var dy = (end.Y - start.Y) * scale;
+        // The head is a triangle. Its wings stick out from the base at right angles to the arrow.
         var baseX = end.X - dx;
         var baseY = end.Y - dy;
         var wingX = 0.45 * dy;
@@ -80,8 +88,8 @@ internal static class Svg
     /// </summary>
     private const double MinScale = 12.0 / 13;
 
-    /// <summary>A whole drawing: a picture with a name and a description, on its paper.</summary>
-    /// <param name="cssClass">The class of its kind of drawing; its paper's is this with
+    /// <summary>A whole SVG drawing, with a name, a description and a background.</summary>
+    /// <param name="cssClass">The class of its kind of drawing. The background's class adds
     /// <c>-paper</c>.</param>
     /// <param name="id">
     /// The prefix for the IDs of its name and description. It must be unique in a page.
@@ -106,14 +114,20 @@ internal static class Svg
         var height = (int)size.Height;
         var style = string.Create(CultureInfo.InvariantCulture,
             $"display:block;width:100%;min-width:{(int)(MinScale * width)}px;max-width:{width}px;height:auto");
-        return ToMarkup(Cast.AddUsedSymbols(Element("svg",
-            new XAttribute("class", cssClass), new XAttribute("viewBox", $"0 0 {width} {height}"),
-            new XAttribute(
-                "role", "img"), new XAttribute("aria-labelledby", $"{id}-t {id}-d"), new XAttribute("style", style),
-            Element("title", new XAttribute("id", $"{id}-t"), ToPrintable(title)),
-            Element("desc", new XAttribute("id", $"{id}-d"), ToPrintable(alt)),
-            Element("style", (assets ?? EmbeddedAssets.Engine).Style(sheet, cssClass)),
-            Rect($"{cssClass}-paper", 0, 0, size.Width, size.Height), content)));
+        var svg = Element("svg",
+            new XAttribute("class", cssClass),
+            new XAttribute("viewBox", $"0 0 {width} {height}"),
+            new XAttribute("role", "img"),
+            new XAttribute("aria-labelledby", $"{id}-t {id}-d"),
+            new XAttribute("style", style));
+
+        assets ??= EmbeddedAssets.Engine;
+        svg.Add(Element("title", new XAttribute("id", $"{id}-t"), ToPrintable(title)));
+        svg.Add(Element("desc", new XAttribute("id", $"{id}-d"), ToPrintable(alt)));
+        svg.Add(Element("style", assets.Style(sheet, cssClass)));
+        svg.Add(Rect($"{cssClass}-paper", 0, 0, size.Width, size.Height));
+        svg.Add(content);
+        return ToMarkup(Cast.AddUsedSymbols(svg));
     }
 
     /// <summary>An element's text, with the same line ends on every platform.</summary>
@@ -125,22 +139,33 @@ internal static class Svg
     /// </summary>
     public static string ToPrintable(string text)
     {
-        var clean = text.ToCharArray();
-        for (var i = 0; i < clean.Length; i++)
+        const char replacementCharacter = '\uFFFD';
+        var characters = text.ToCharArray();
+        for (var i = 0; i < text.Length; i++)
         {
-            var paired = char.IsSurrogate(clean[i])
-                && ((char.IsHighSurrogate(clean[i]) && i + 1 < clean.Length && char.IsLowSurrogate(text[i + 1]))
-                || (char.IsLowSurrogate(clean[i]) && i > 0 && char.IsHighSurrogate(text[i - 1])));
-            if (char.IsControl(clean[i]) || clean[i] is '\uFFFE' or '\uFFFF' || (char.IsSurrogate(clean[i]) && !paired))
-                clean[i] = clean[i] is '\n' or '\t' or '\r' ? ' ' : '\uFFFD';
+            if (text[i] is '\n' or '\t' or '\r') characters[i] = ' ';
+            else if (!IsPrintableAt(text, i)) characters[i] = replacementCharacter;
         }
 
-        return new(clean);
+        return new(characters);
     }
 
-    private static string FormatPath(FormattableString path) =>
-        string.Format(CultureInfo.InvariantCulture, path.Format,
-            [.. path.GetArguments().Select(argument => argument is double number ? FormatNumber(number) : argument)]);
+    private static bool IsPrintableAt(string text, int index)
+    {
+        var character = text[index];
+        if (char.IsHighSurrogate(character)) return char.IsSurrogatePair(text, index);
+        if (char.IsLowSurrogate(character)) return index > 0 && char.IsSurrogatePair(text, index - 1);
+
+        var isNoncharacter = character is '\uFFFE' or '\uFFFF';
+        return !isNoncharacter && !char.IsControl(character);
+    }
+
+    /// <summary>The commands of a path, with each coordinate rounded to one decimal.</summary>
+    public static string FormatPath(FormattableString path)
+    {
+        var arguments = path.GetArguments().Select(value => value is double number ? FormatNumber(number) : value);
+        return string.Format(CultureInfo.InvariantCulture, path.Format, arguments.ToArray());
+    }
 
     private static string FormatNumber(double value) => Math.Round(value, 1).ToString(CultureInfo.InvariantCulture);
 }

@@ -16,9 +16,12 @@ namespace Workbook.Draw;
 public sealed partial record Table : IDisplay
 {
     private const string Style =
-        ".wb-table{border-collapse:collapse}.wb-table caption{text-align:left;font-weight:600;padding:.3em .6em}"
-            + ".wb-table th,.wb-table td{padding:.2em .6em;text-align:left;vertical-align:top;border-bottom:1px solid rgba(128,128,128,.35)}"
-            + ".wb-table .wb-num{text-align:right;font-variant-numeric:tabular-nums}.wb-table .wb-long{min-width:14em}";
+        ".wb-table{border-collapse:collapse}"
+        + ".wb-table caption{text-align:left;font-weight:600;padding:.3em .6em}"
+        + ".wb-table th,.wb-table td{padding:.2em .6em;text-align:left;vertical-align:top;"
+        + "border-bottom:1px solid rgba(128,128,128,.35)}"
+        + ".wb-table .wb-num{text-align:right;font-variant-numeric:tabular-nums}"
+        + ".wb-table .wb-long{min-width:14em}";
 
     /// <summary>
     /// A column with a longer text than this keeps a minimum width, and the table scrolls instead.
@@ -27,8 +30,12 @@ public sealed partial record Table : IDisplay
 
     private readonly IReadOnlyList<Column> _columns;
 
-    private Table(string caption, IReadOnlyList<Column> columns, int count) =>
-        (Caption, _columns, Count) = (caption, columns, count);
+    private Table(string caption, IReadOnlyList<Column> columns, int count)
+    {
+        Caption = caption;
+        _columns = columns;
+        Count = count;
+    }
 
     private sealed record Column(string Header, IReadOnlyList<string> Cells, bool IsNumber);
 
@@ -53,8 +60,10 @@ public sealed partial record Table : IDisplay
         if (properties.Count == 0 || typeof(T) == typeof(string))
             throw new ArgumentException($"{typeof(T).Name} has no properties to make columns of; "
                 + "name the columns: Table.Of(caption, rows, (\"name\", row => …)).");
-        return Of(caption, rows, [.. properties.Select(property =>
-            (Words.Spaced(property.Name), (Func<T, object?>)(row => property.GetValue(row))))]);
+        return Of(caption, rows, [.. properties.Select(ToColumn)]);
+
+        static (string Header, Func<T, object?> Value) ToColumn(PropertyInfo property) =>
+            (Words.Spaced(property.Name), row => property.GetValue(row));
     }
 
     /// <summary>
@@ -67,9 +76,10 @@ public sealed partial record Table : IDisplay
     {
         Figure.Wanted(caption, "a caption");
         if (columns.Length == 0) throw new ArgumentException("A table needs at least one column.");
-        var all = rows.ToList();
-        return new(
-            caption, [.. columns.Select(column => CreateColumn(column.Header, [.. all.Select(column.Value)]))], all.Count);
+
+        var rowList = rows.ToList();
+        var filledColumns = columns.Select(column => CreateColumn(column.Header, [.. rowList.Select(column.Value)]));
+        return new(caption, [.. filledColumns], rowList.Count);
     }
 
     /// <summary>Returns a copy that shows at most this many rows (1 or more), not 100.</summary>
@@ -91,7 +101,7 @@ public sealed partial record Table : IDisplay
         {
             html.Append(column.Header.Length == 0
                 ? "<td></td>"
-                : $"<th scope=\"col\"{Class(column)}>{WebUtility.HtmlEncode(column.Header)}</th>");
+                : $"<th scope=\"col\"{ClassAttributeOf(column)}>{WebUtility.HtmlEncode(column.Header)}</th>");
         }
 
         html.Append("</tr></thead><tbody>");
@@ -99,31 +109,44 @@ public sealed partial record Table : IDisplay
         {
             html.Append("<tr>");
             foreach (var column in _columns)
-                html.Append(
-                    $"<td{Class(column)}>{WordBoundaryPattern().Replace(WebUtility.HtmlEncode(column.Cells[row]), "<wbr>")}</td>");
+            {
+                var text = WebUtility.HtmlEncode(column.Cells[row]);
+                var breakableText = WordBoundaryPattern().Replace(text, "<wbr>");
+                html.Append($"<td{ClassAttributeOf(column)}>{breakableText}</td>");
+            }
+
             html.Append("</tr>");
         }
 
         return html.Append("</tbody></table></div>").ToString();
 
-        static string Class(Column column) =>
-            column.IsNumber ? " class=\"wb-num\""
-                : column.Cells.Any(cell => cell.Length > LongTextLength) ? " class=\"wb-long\""
-                : "";
+        static string ClassAttributeOf(Column column)
+        {
+            if (column.IsNumber) return " class=\"wb-num\"";
+            return column.Cells.Any(cell => cell.Length > LongTextLength) ? " class=\"wb-long\"" : "";
+        }
     }
 
     /// <summary>The table as text with aligned columns.</summary>
     public string ToText()
     {
-        var widths = _columns.Select(column => column.Cells.Take(ShownRowCount).Append(column.Header).Max(cell => cell.Length))
-            .ToList();
-        var rule = string.Join("  ", widths.Select(width => new string('─', width)));
-        var lines = new List<string> { FormatCaption(), Line(column => column.Header), rule };
-        for (var row = 0; row < ShownRowCount; row++) lines.Add(Line(column => column.Cells[row]));
+        var widths = _columns.Select(MeasureWidth).ToList();
+        var divider = string.Join("  ", widths.Select(width => new string('─', width)));
+        var lines = new List<string> { FormatCaption(), FormatLine(column => column.Header), divider };
+        for (var row = 0; row < ShownRowCount; row++) lines.Add(FormatLine(column => column.Cells[row]));
         return string.Join('\n', lines);
 
-        string Line(Func<Column, string> cell) => string.Join("  ", _columns.Zip(widths,
-            (column, width) => column.IsNumber ? cell(column).PadLeft(width) : cell(column).PadRight(width))).TrimEnd();
+        int MeasureWidth(Column column) =>
+            column.Cells.Take(ShownRowCount).Append(column.Header).Max(cell => cell.Length);
+
+        string FormatLine(Func<Column, string> textOf)
+        {
+            var cells = _columns.Zip(widths, (column, width) => AlignText(textOf(column), column, width));
+            return string.Join("  ", cells).TrimEnd();
+        }
+
+        static string AlignText(string text, Column column, int width) =>
+            column.IsNumber ? text.PadLeft(width) : text.PadRight(width);
     }
 
     /// <inheritdoc/>
@@ -131,16 +154,22 @@ public sealed partial record Table : IDisplay
 
     public override string ToString() => ToText();
 
-    private string FormatCaption() => Count == 0 ? $"{Caption} (no rows)"
-        : ShownRowCount < Count ? $"{Caption} (rows 1–{Words.Number(ShownRowCount)} of {Words.Number(Count)})" : Caption;
+    private string FormatCaption()
+    {
+        if (Count == 0) return $"{Caption} (no rows)";
+        if (ShownRowCount < Count) return $"{Caption} (rows 1–{Words.Number(ShownRowCount)} of {Words.Number(Count)})";
+        return Caption;
+    }
 
     private static Column CreateColumn(string header, List<object?> values)
     {
-        var decimals =
-            values.Where(value => value is double or float or decimal).Select(ChooseDecimals).DefaultIfEmpty(0).Max();
-        var isNumber = values.Any(value => value is not null)
-            && values.All(value => value is null or TimeSpan || IsNumber(value));
-        return new(header, [.. values.Select(value => FormatCell(value, decimals).ReplaceLineEndings(" "))], isNumber);
+        var fractions = values.Where(value => value is double or float or decimal);
+        var decimals = fractions.Select(ChooseDecimals).DefaultIfEmpty(0).Max();
+        var cells = values.Select(value => FormatCell(value, decimals).ReplaceLineEndings(" "));
+
+        var nonNullValues = values.OfType<object>().ToList();
+        var isNumber = nonNullValues.Count > 0 && nonNullValues.All(value => value is TimeSpan || IsNumber(value));
+        return new(header, [.. cells], isNumber);
     }
 
     private static bool IsNumber(object value) =>
@@ -149,9 +178,11 @@ public sealed partial record Table : IDisplay
     /// <summary>Enough decimals for three significant digits, at most four.</summary>
     private static int ChooseDecimals(object? value)
     {
-        var size = Math.Abs(Convert.ToDouble(value, CultureInfo.InvariantCulture));
-        return size == 0 || !double.IsFinite(size) || size == Math.Round(size) ? 0
-            : Math.Clamp(2 - (int)Math.Floor(Math.Log10(size)), 0, 4);
+        var magnitude = Math.Abs(Convert.ToDouble(value, CultureInfo.InvariantCulture));
+        if (!double.IsFinite(magnitude) || double.IsInteger(magnitude)) return 0;
+
+        var exponent = (int)Math.Floor(Math.Log10(magnitude));
+        return Math.Clamp(2 - exponent, 0, 4);
     }
 
     private static string FormatCell(object? value, int decimals) => value switch

@@ -29,9 +29,11 @@ public sealed class TypeFormatterSourceAttribute : Attribute
 /// </summary>
 internal sealed class DisplayFormatters
 {
-    public IEnumerable<object> CreateTypeFormatters() =>
-        [.. new[] { MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain, MimeTypes.Rules }
-            .Select(type => new DisplayFormatter(type))];
+    public IEnumerable<object> CreateTypeFormatters()
+    {
+        string[] mimeTypes = [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain, MimeTypes.Rules];
+        return [.. mimeTypes.Select(mimeType => new DisplayFormatter(mimeType))];
+    }
 }
 
 /// <summary>
@@ -51,7 +53,10 @@ internal sealed class DisplayFormatter(string mimeType)
     /// <summary>Returns false to make the host use its own formatter for the type.</summary>
     public bool Format(object instance, TextWriter writer)
     {
-        if (instance is not IDisplay display || Text(display.ToMimeBundle(), mimeType) is not { } text) return false;
+        if (instance is not IDisplay display) return false;
+
+        var text = Text(display.ToMimeBundle(), mimeType);
+        if (text is null) return false;
         writer.Write(text);
         return true;
     }

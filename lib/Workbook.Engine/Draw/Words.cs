@@ -18,7 +18,8 @@ public static class Words
         var magnitude = Math.Abs(value);
         if (value == 0 || !double.IsFinite(value)) return value.ToString(CultureInfo.InvariantCulture);
         if (magnitude is < 1e-4 or >= 1e15) return value.ToString("0.###e-0", CultureInfo.InvariantCulture);
-        var decimals = Math.Clamp(3 - (int)Math.Floor(Math.Log10(magnitude)), 0, 7);
+        var exponent = (int)Math.Floor(Math.Log10(magnitude));
+        var decimals = Math.Clamp(3 - exponent, 0, 7);
         return value.ToString("#,0." + new string('#', decimals), CultureInfo.InvariantCulture);
     }
 
@@ -51,15 +52,22 @@ public static class Words
     {
         var parts = items.ToList();
         if (parts.Count > 7) parts = [.. parts.Take(6), $"{Number(parts.Count - 6)} more"];
-        return parts.Count < 2 ? string.Concat(parts) : $"{string.Join(", ", parts.SkipLast(1))} and {parts[^1]}";
+        if (parts.Count < 2) return string.Concat(parts);
+
+        var allButLast = string.Join(", ", parts.SkipLast(1));
+        return $"{allButLast} and {parts[^1]}";
     }
 
     /// <summary>
-    /// <c>1 bar</c>, <c>3 bars</c>; a noun that does not take an s has its
-    /// <paramref name="plural"/> given.
+    /// <c>1 bar</c>, <c>3 bars</c>. Pass the <paramref name="plural"/> if it is irregular.
     /// </summary>
-    public static string Count(int count, string noun, string? plural = null) =>
-        count == 1 ? $"1 {noun}" : $"{Number(count)} {plural ?? noun + "s"}";
+    public static string Count(int count, string noun, string? plural = null)
+    {
+        if (count == 1) return $"1 {noun}";
+
+        plural ??= noun + "s";
+        return $"{Number(count)} {plural}";
+    }
 
     /// <summary>The text with its first letter in upper case. An empty text stays empty.</summary>
     public static string Capital(string text) => text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
@@ -72,9 +80,11 @@ public static class Words
         var text = new StringBuilder();
         for (var i = 0; i < name.Length; i++)
         {
-            var starts = char.IsUpper(name[i]) && (i == 0 || !char.IsUpper(name[i - 1]));
-            var isWord = starts && i + 1 < name.Length && char.IsLower(name[i + 1]);
-            text.Append(isWord && i > 0 ? " " : "").Append(isWord ? char.ToLowerInvariant(name[i]) : name[i]);
+            var followsUppercase = i > 0 && char.IsUpper(name[i - 1]);
+            var precedesLowercase = i + 1 < name.Length && char.IsLower(name[i + 1]);
+            var startsWord = char.IsUpper(name[i]) && !followsUppercase && precedesLowercase;
+            if (startsWord && i > 0) text.Append(' ');
+            text.Append(startsWord ? char.ToLowerInvariant(name[i]) : name[i]);
         }
 
         return text.ToString();
@@ -83,10 +93,12 @@ public static class Words
     /// <summary>Shortens a text, and marks the cut with an ellipsis.</summary>
     /// <param name="text">A text of any length.</param>
     /// <param name="maxLength">The greatest length of the result, 1 or more.</param>
-    public static string Cut(string text, int maxLength) => text.Length <= maxLength ? text : text[..(maxLength - 1)].TrimEnd() + "…";
+    public static string Cut(string text, int maxLength) =>
+        text.Length <= maxLength ? text : text[..(maxLength - 1)].TrimEnd() + "…";
 
     /// <summary>The end of a text, in at most that many characters (1 or more).</summary>
-    public static string Tail(string text, int maxLength) => text.Length <= maxLength ? text : "…" + text[^(maxLength - 1)..];
+    public static string Tail(string text, int maxLength) =>
+        text.Length <= maxLength ? text : "…" + text[^(maxLength - 1)..];
 
     /// <summary>Breaks a text at its spaces into lines of at most that many characters.</summary>
     internal static List<string> Wrap(string text, int maxLength)
@@ -94,7 +106,8 @@ public static class Words
         var lines = new List<string>();
         foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
-            if (lines is [.., var last] && last.Length + word.Length < maxLength) lines[^1] = $"{last} {word}";
+            var fitsOnLastLine = lines.Count > 0 && lines[^1].Length + word.Length < maxLength;
+            if (fitsOnLastLine) lines[^1] += $" {word}";
             else lines.Add(Cut(word, maxLength));
         }
 
@@ -107,19 +120,27 @@ public static class Words
     /// </summary>
     internal static int CompareNaturally(string left, string right)
     {
-        for (int i = 0, j = 0; ;)
+        var leftIndex = 0;
+        var rightIndex = 0;
+        while (leftIndex < left.Length && rightIndex < right.Length)
         {
-            if (i == left.Length || j == right.Length) return (left.Length - i).CompareTo(right.Length - j);
-            var a = ReadToken(left, i);
-            var b = ReadToken(right, j);
-            var order = char.IsAsciiDigit(a[0]) && char.IsAsciiDigit(b[0])
-                ? CompareDigits(a, b)
-                : string.CompareOrdinal(a, b);
+            var leftToken = ReadToken(left, leftIndex);
+            var rightToken = ReadToken(right, rightIndex);
+            var areNumbers = char.IsAsciiDigit(leftToken[0]) && char.IsAsciiDigit(rightToken[0]);
+            var order = areNumbers
+                ? CompareDigits(leftToken, rightToken)
+                : string.CompareOrdinal(leftToken, rightToken);
             if (order != 0) return order;
-            (i, j) = (i + a.Length, j + b.Length);
+
+            leftIndex += leftToken.Length;
+            rightIndex += rightToken.Length;
         }
+
+        // The name that ends first comes first.
+        return (left.Length - leftIndex).CompareTo(right.Length - rightIndex);
     }
 
+    /// <summary>Reads a run of digits, or a run of other characters.</summary>
     private static string ReadToken(string text, int start)
     {
         var isNumber = char.IsAsciiDigit(text[start]);
@@ -132,6 +153,7 @@ public static class Words
     {
         var leftDigits = left.TrimStart('0');
         var rightDigits = right.TrimStart('0');
-        return leftDigits.Length != rightDigits.Length ? leftDigits.Length.CompareTo(rightDigits.Length) : string.CompareOrdinal(leftDigits, rightDigits);
+        if (leftDigits.Length != rightDigits.Length) return leftDigits.Length.CompareTo(rightDigits.Length);
+        return string.CompareOrdinal(leftDigits, rightDigits);
     }
 }
