@@ -69,19 +69,10 @@ public sealed record BoxDiagram : IDisplay
     /// range, or a link names no box.</exception>
     public BoxDiagram(string title, IEnumerable<DiagramBox> boxes, IEnumerable<DiagramLink> links)
     {
-        (Title, Boxes, Links) = (Figure.Wanted(title, "a title"), [.. boxes], [.. links]);
-        var names = new HashSet<string>();
-        var places = new HashSet<(double, double)>();
-        foreach (var box in Boxes)
-        {
-            if (!names.Add(box.Name))
-                throw new ArgumentException($"Two boxes are named '{box.Name}'; name each box once.");
-            if (box is not { Column: >= 0 and <= 400, Row: >= 0 and <= 400 } || !places.Add((box.Column, box.Row)))
-                throw new ArgumentException($"Give the box '{box.Name}' a free place, in columns and rows 0 to 400.");
-        }
-
-        if (Links.SelectMany(link => new[] { link.From, link.To }).Except(names).FirstOrDefault() is { } missing)
-            throw new ArgumentException($"A link names '{missing}', which is no box; add it to the boxes.");
+        Title = Figure.Wanted(title, "a title");
+        Boxes = [.. boxes];
+        Links = [.. links];
+        Validate();
     }
 
     /// <summary>The line above the drawing.</summary>
@@ -100,14 +91,44 @@ public sealed record BoxDiagram : IDisplay
     public BoxLayout Layout { get; init; }
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => Fitting.Bundle(Title, room => $"{BoxSvg.For(this, room)}", ToString(), Note);
+    public MimeBundle ToMimeBundle() =>
+        Fitting.Bundle(Title, maxWidth => BoxSvg.For(this, maxWidth).ToString(), ToString(), Note);
 
     /// <summary>The boxes and arrows in words, a line each.</summary>
-    public override string ToString() => string.Join('\n', [
-        Title,
-        .. Boxes.Select(box => box.Description + (box.Group.Length > 0 ? $" ({box.Group})" : "")),
-        .. Links.Select(link => $"{LabelOf(link.From)} → {LabelOf(link.To)} {link.Label.Replace('\n', ' ')}".TrimEnd()),
-        Note]).TrimEnd();
+    public override string ToString()
+    {
+        string[] lines = [Title, .. Boxes.Select(DescribeBox), .. Links.Select(DescribeLink), Note];
+        return string.Join('\n', lines).TrimEnd();
+    }
+
+    private static string DescribeBox(DiagramBox box) =>
+        box.Group.Length > 0 ? $"{box.Description} ({box.Group})" : box.Description;
+
+    private string DescribeLink(DiagramLink link)
+    {
+        var label = link.Label.Replace('\n', ' ');
+        return $"{LabelOf(link.From)} → {LabelOf(link.To)} {label}".TrimEnd();
+    }
 
     private string LabelOf(string name) => Boxes.First(box => box.Name == name).Label;
+
+    private void Validate()
+    {
+        var names = new HashSet<string>();
+        var places = new HashSet<(double Column, double Row)>();
+        foreach (var box in Boxes)
+        {
+            if (!names.Add(box.Name))
+                throw new ArgumentException($"Two boxes are named '{box.Name}'; name each box once.");
+
+            var isInRange = box is { Column: >= 0 and <= 400, Row: >= 0 and <= 400 };
+            var isPlaceFree = places.Add((box.Column, box.Row));
+            if (!isInRange || !isPlaceFree)
+                throw new ArgumentException($"Give the box '{box.Name}' a free place, in columns and rows 0 to 400.");
+        }
+
+        var linkedNames = Links.SelectMany(link => new[] { link.From, link.To });
+        if (linkedNames.Except(names).FirstOrDefault() is { } unknownName)
+            throw new ArgumentException($"A link names '{unknownName}', which is no box; add it to the boxes.");
+    }
 }
