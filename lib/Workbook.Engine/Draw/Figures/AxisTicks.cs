@@ -6,15 +6,24 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class AxisTicks
 {
+    private const int LinearTickCount = 24;
+    private const int MaxStepsWithinData = 6;
+
     private static readonly string[] ByteUnits = ["bytes", "kB", "MB", "GB", "TB", "PB"];
 
     public static JsonMembers Of(Axis axis, Extent data)
     {
-        var range = axis.Range is var (from, to) ? Extent.Of([from, to]) : data;
-        var isBytes = (axis.Unit.Length > 0 ? axis.Unit : axis.Title).Split(' ', '/')[0] is "bytes" or "B";
+        var range = axis.Range is { } fixedRange ? Extent.Of([fixedRange.From, fixedRange.To]) : data;
+        var unit = axis.Unit.Length > 0 ? axis.Unit : axis.Title;
+        var isBytes = unit.Split(' ', '/')[0] is "bytes" or "B";
         if (!axis.IsLog)
-            return isBytes && range is { Min: >= 0, Max: >= 1000 } ? LabelTicks(CreateLinearTicks(range), FormatBytes) : JsonMembers.None;
-        if (range.IsEmpty || range.Min <= 0 || (!isBytes && range is { Min: < 1e-4 } or { Max: > 1e7 }))
+        {
+            var needsByteUnits = isBytes && range.Min >= 0 && range.Max >= 1000;
+            return needsByteUnits ? LabelTicks(CreateLinearTicks(range), FormatBytes) : JsonMembers.None;
+        }
+
+        var hasLongNumbers = !isBytes && (range.Min < 1e-4 || range.Max > 1e7);
+        if (range.IsEmpty || range.Min <= 0 || hasLongNumbers)
             return JsonMembers.None.With("dtick", 1).With("exponentformat", "power");
         return LabelTicks(CreateLogTicks(range), isBytes ? FormatBytes : Words.Number);
     }
@@ -25,19 +34,26 @@ internal static class AxisTicks
     /// <summary>Ticks go on beyond the data, because stacked bars make an axis longer.</summary>
     private static double[] CreateLinearTicks(Extent range)
     {
-        var step = CreateLogTicks(new(range.Max, range.Max)).First(round => round >= range.Max / 6);
-        return [.. Enumerable.Range(0, 24).Select(count => count * step)];
+        var roundNumbersNearMax = CreateLogTicks(new(range.Max, range.Max));
+        var step = roundNumbersNearMax.First(number => number >= range.Max / MaxStepsWithinData);
+        return [.. Enumerable.Range(0, LinearTickCount).Select(index => index * step)];
     }
 
     /// <summary>Powers of ten, and on a short axis also the twos and fives between them.</summary>
     private static double[] CreateLogTicks(Extent range)
     {
-        var first = (int)Math.Log10(range.Min) - 2;
-        var last = (int)Math.Log10(range.Max) + 2;
-        int[] digits = range.Max / range.Min <= 200 ? [1, 2, 5] : [1];
-        return [.. from power in Enumerable.Range(first, last - first + 1)
-                   from digit in digits
-                   select digit * Math.Pow(10, power)];
+        var firstPower = (int)Math.Log10(range.Min) - 2;
+        var lastPower = (int)Math.Log10(range.Max) + 2;
+        var isShort = range.Max / range.Min <= 200;
+        int[] digits = isShort ? [1, 2, 5] : [1];
+
+        var ticks = new List<double>();
+        for (var power = firstPower; power <= lastPower; power++)
+        {
+            foreach (var digit in digits) ticks.Add(digit * Math.Pow(10, power));
+        }
+
+        return [.. ticks];
     }
 
     private static string FormatBytes(double count)

@@ -27,23 +27,23 @@ public sealed partial record Figure
     /// in a row that <paramref name="rows"/> lacks.</exception>
     public Figure Gantt(IEnumerable<GanttBar> bars, IEnumerable<string>? rows = null)
     {
-        var all = bars.ToList();
-        var names = rows?.ToList()
-            ?? all.Select(bar => bar.Row).Distinct().Order(Comparer<string>.Create(Words.CompareNaturally)).ToList();
-        var rowIndexByName = names.Index().ToDictionary(row => row.Item, row => row.Index);
-        foreach (var bar in all) ValidateBar(bar, rowIndexByName);
-        var figure = (X.Title.Length > 0 ? this : XAxis("time", "s")) with
-        {
-            Y = CreateRowAxis(Y, names),
-            HeightInPixels = HeightInPixels ?? Math.Clamp(130 + 22 * names.Count, 260, 720),
-        };
+        var barList = bars.ToList();
+        var naturalOrder = Comparer<string>.Create(Words.CompareNaturally);
+        rows ??= barList.Select(bar => bar.Row).Distinct().Order(naturalOrder);
+        var rowNames = rows.ToList();
+        var rowIndexByName = rowNames.Index().ToDictionary(row => row.Item, row => row.Index);
+        foreach (var bar in barList) ValidateBar(bar, rowIndexByName);
+
+        var defaultHeight = Math.Clamp(130 + 22 * rowNames.Count, 260, 720);
+        var figure = X.Title.Length > 0 ? this : XAxis("time", "s");
+        figure = figure with { Y = CreateRowAxis(Y, rowNames), HeightInPixels = HeightInPixels ?? defaultHeight };
         figure = figure.Layout("barmode", "overlay").Layout("hovermode", "closest");
-        if (all.Count == 0)
-            figure = figure.AddTrace(
-                new(SeriesKind.Gantt, null, JsonMembers.None.With("type", "bar"), Extent.Empty, Extent.Empty, null, null));
-        foreach (var kind in all.GroupBy(bar => bar.Kind))
-            figure = figure.AddTrace(CreateGanttTrace(kind.Key, [.. kind], rowIndexByName, asOutline: all.Count > MaxRectangles));
-        if (all.Count > MaxRectangles) figure = figure.AddTrace(GanttOutline.CreateTooltipTrace(all, rowIndexByName));
+        if (barList.Count == 0) return figure.AddTrace(CreateEmptyGanttTrace());
+
+        var asOutline = barList.Count > MaxRectangles;
+        foreach (var barsOfKind in barList.GroupBy(bar => bar.Kind))
+            figure = figure.AddTrace(CreateGanttTrace(barsOfKind.Key, [.. barsOfKind], rowIndexByName, asOutline));
+        if (asOutline) figure = figure.AddTrace(GanttOutline.CreateTooltipTrace(barList, rowIndexByName));
         return figure;
     }
 
@@ -59,29 +59,44 @@ public sealed partial record Figure
                     + "add that row.");
     }
 
-    private static Trace CreateGanttTrace(string kind, List<GanttBar> bars, Dictionary<string, int> rowIndexByName, bool asOutline)
+    private static Trace CreateEmptyGanttTrace()
+    {
+        var members = JsonMembers.None.With("type", "bar");
+        return new(
+            SeriesKind.Gantt, Name: null, members, Extent.Empty, Extent.Empty, Description: null, ColorPath: null);
+    }
+
+    private static Trace CreateGanttTrace(
+        string kind, List<GanttBar> bars, Dictionary<string, int> rowIndexByName, bool asOutline)
     {
         var members = asOutline
             ? CreateTraceMembers("scatter", kind).With(GanttOutline.Of(bars, rowIndexByName))
-            : CreateTraceMembers("bar", kind).With("orientation", "h")
-                .With("base", bars.Select(bar => bar.Start))
-                .With("x", bars.Select(bar => bar.End - bar.Start))
-                .With("y", bars.Select(bar => (double)rowIndexByName[bar.Row]))
-                .With("hovertext", bars.Select(GanttOutline.FormatTooltip))
-                .With("hoverinfo", "text")
-                .With("width", BarHeight);
-        if (bars.TrueForAll(bar => bar.IsHatched))
-            members = members.With(asOutline ? "fillpattern.shape" : "marker.pattern.shape", "/");
-        if (bars.TrueForAll(bar => bar.IsPale)) members = members.With("opacity", 0.3);
+            : CreateTraceMembers("bar", kind).With(CreateRectangles(bars, rowIndexByName));
+
+        var patternPath = asOutline ? "fillpattern.shape" : "marker.pattern.shape";
         var colorPath = asOutline ? "fillcolor" : "marker.color";
+        if (bars.TrueForAll(bar => bar.IsHatched)) members = members.With(patternPath, "/");
+        if (bars.TrueForAll(bar => bar.IsPale)) members = members.With("opacity", 0.3);
         if (bars[0].Hue is { } hue) members = members.With(colorPath, Palette.Color(hue));
-        var time = Extent.Of(bars.SelectMany(bar => new[] { bar.Start, bar.End }));
-        var rows = bars.Select(bar => bar.Row).Distinct().Count();
-        var text = $"{Words.Count(bars.Count, "bar")} in {Words.Count(rows, "row")}, "
-            + $"from {Words.Number(time.Min)} to {Words.Number(time.Max)} s, "
-            + $"{Words.Number(bars.Average(bar => bar.End - bar.Start))} s on average";
-        return new(SeriesKind.Gantt, kind, members, time, Extent.Empty, text, colorPath);
+
+        var timeRange = Extent.Of(bars.SelectMany(bar => new[] { bar.Start, bar.End }));
+        var rowCount = bars.Select(bar => bar.Row).Distinct().Count();
+        var meanDuration = bars.Average(bar => bar.End - bar.Start);
+        var description = $"{Words.Count(bars.Count, "bar")} in {Words.Count(rowCount, "row")}, "
+            + $"from {Words.Number(timeRange.Min)} to {Words.Number(timeRange.Max)} s, "
+            + $"{Words.Number(meanDuration)} s on average";
+        return new(SeriesKind.Gantt, kind, members, timeRange, Extent.Empty, description, colorPath);
     }
+
+    private static JsonMembers CreateRectangles(List<GanttBar> bars, Dictionary<string, int> rowIndexByName) =>
+        JsonMembers.None
+            .With("orientation", "h")
+            .With("base", bars.Select(bar => bar.Start))
+            .With("x", bars.Select(bar => bar.End - bar.Start))
+            .With("y", bars.Select(bar => (double)rowIndexByName[bar.Row]))
+            .With("hovertext", bars.Select(GanttOutline.FormatTooltip))
+            .With("hoverinfo", "text")
+            .With("width", BarHeight);
 
     /// <summary>
     /// Uses a numeric axis with the names as tick labels, because a category axis with 1,746 names
@@ -90,18 +105,19 @@ public sealed partial record Figure
     private static Axis CreateRowAxis(Axis axis, List<string> names)
     {
         int[] steps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000];
-        var every = steps.FirstOrDefault(step => names.Count <= step * MaxRowNames, names.Count);
-        var shown = names.Index().Where(row => every < 2 || row.Index % every == 0).ToList();
+        var rowsPerLabel = steps.FirstOrDefault(step => names.Count <= step * MaxRowNames, defaultValue: names.Count);
+        var labeledRows = names.Index().Where(row => row.Index % rowsPerLabel == 0).ToList();
+
+        // The range is reversed, so that the first row is at the top.
+        double[] range = [names.Count - 0.4, -0.6];
         var members = axis.Members.With("tickmode", "array")
-            .With("tickvals", shown.Select(row => (double)row.Index))
-            .With("ticktext", shown.Select(row => PlotlyText.Escape(row.Item)))
+            .With("tickvals", labeledRows.Select(row => (double)row.Index))
+            .With("ticktext", labeledRows.Select(row => PlotlyText.Escape(row.Item)))
             .With("showgrid", false)
             .With("zeroline", false)
-            .With("range", new[] { names.Count - 0.4, -0.6 });
-        return axis with
-        {
-            Members = members,
-            Title = axis.Title.Length == 0 && every > 1 ? Words.Count(names.Count, "row") : axis.Title,
-        };
+            .With("range", range);
+
+        var showsRowCount = axis.Title.Length == 0 && rowsPerLabel > 1;
+        return axis with { Members = members, Title = showsRowCount ? Words.Count(names.Count, "row") : axis.Title };
     }
 }

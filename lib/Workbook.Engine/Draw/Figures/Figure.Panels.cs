@@ -3,7 +3,10 @@ using System.Collections.Immutable;
 namespace Workbook.Draw;
 
 /// <summary>A figure inside a larger one, placed by row and column from the upper left.</summary>
-internal sealed record Panel(Figure Figure, int Row, int Column, string Heading);
+internal sealed record Panel(Figure Figure, int Row, int Column, string Heading)
+{
+    public bool IsEmpty => Figure.Traces.All(trace => trace.IsEmpty);
+}
 
 public sealed partial record Figure
 {
@@ -20,10 +23,15 @@ public sealed partial record Figure
     /// <param name="figures">The figures, from the top. Each keeps its own title.</param>
     /// <exception cref="ArgumentException">There is no figure, or one is itself made of
     /// figures.</exception>
-    public static Figure Stack(string title, params IReadOnlyList<Figure> figures) => new(title)
+    public static Figure Stack(string title, params IReadOnlyList<Figure> figures)
     {
-        Panels = [.. RequireNoPanels(figures).Select((figure, row) => new Panel(figure, row, 0, ""))],
-    };
+        var stack = new Figure(title);
+        if (figures.Count == 0 || figures.Any(figure => !figure.Panels.IsEmpty))
+            throw new ArgumentException("Give at least one figure, and none that is itself made of figures.");
+
+        var panels = figures.Select((figure, row) => new Panel(figure, row, Column: 0, Heading: ""));
+        return stack with { Panels = [.. panels] };
+    }
 
     /// <summary>
     /// Puts figures or stacks side by side. Axes with the same name and unit are shared, so that
@@ -44,16 +52,12 @@ public sealed partial record Figure
                 + "other columns cannot go in them.");
         }
 
-        return new(title)
-        {
-            Panels = [.. columns.SelectMany((column, at) => column.Panels.IsEmpty
-                ? [new Panel(column, 0, at, "")]
-                : column.Panels.Select(panel => panel with { Column = at, Heading = column.Title }))],
-        };
+        return new(title) { Panels = [.. columns.SelectMany(PlaceInColumn)] };
     }
 
-    private static IReadOnlyList<Figure> RequireNoPanels(IReadOnlyList<Figure> figures) =>
-        figures.Count > 0 && figures.All(figure => figure.Panels.IsEmpty)
-            ? figures
-            : throw new ArgumentException("Give at least one figure, and none that is itself made of figures.");
+    private static IEnumerable<Panel> PlaceInColumn(Figure figure, int column)
+    {
+        if (figure.Panels.IsEmpty) return [new Panel(figure, Row: 0, column, Heading: "")];
+        return figure.Panels.Select(panel => panel with { Column = column, Heading = figure.Title });
+    }
 }

@@ -4,12 +4,13 @@ public sealed partial record Figure
 {
     /// <summary>A dashed line from bottom to top, with a label at its upper end.</summary>
     /// <exception cref="ArgumentException">A coordinate is not finite.</exception>
-    public Figure VerticalLine(double x, string label = "") => AddReference(new(ReferenceKind.Vertical, RequireFinite(x), 0, label));
+    public Figure VerticalLine(double x, string label = "") =>
+        AddReference(new(ReferenceKind.Vertical, RequireFinite(x), Y: 0, label));
 
     /// <summary>A dashed line from left to right, with a label at its right end.</summary>
     /// <exception cref="ArgumentException">A coordinate is not finite.</exception>
     public Figure HorizontalLine(double y, string label = "") =>
-        AddReference(new(ReferenceKind.Horizontal, 0, RequireFinite(y), label));
+        AddReference(new(ReferenceKind.Horizontal, X: 0, RequireFinite(y), label));
 
     /// <summary>
     /// Marks the point that a text discusses, with a ring and a few words. The words stand above
@@ -42,7 +43,8 @@ internal enum ReferenceKind
 internal sealed record Reference(ReferenceKind Kind, double X, double Y, string Label)
 {
     public const int RowHeight = 16;
-    private const int RingRadius = 7, NoteLineLength = 16;
+    private const int RingRadius = 7;
+    private const int NoteLineLength = 16;
     private const string LineColor = "#808080";
 
     /// <summary>Whether its label goes at the upper edge of the figure.</summary>
@@ -58,55 +60,71 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
     /// <summary>
     /// The shape. Plotly wants a shape's coordinates in data units, even on logarithmic axes.
     /// </summary>
-    public JsonMembers ToShape(string x, string y)
+    public JsonMembers ToShape(string xAxisName, string yAxisName)
     {
-        var line = JsonMembers.None.With("layer", "below").With("xref", x).With("yref", y);
-        return Kind switch
-        {
-            ReferenceKind.Vertical => CreateDashedLine(line.With("yref", $"{y} domain"), (X, X), (0, 1)),
-            ReferenceKind.Horizontal => CreateDashedLine(line.With("xref", $"{x} domain"), (0, 1), (Y, Y)),
-            _ => line.With("layer", "above").With("type", "circle").With("line.color", LineColor).With("line.width", 2)
-                .With("xsizemode", "pixel").With("xanchor", X).With("x0", -RingRadius).With("x1", RingRadius)
-                .With("ysizemode", "pixel").With("yanchor", Y).With("y0", -RingRadius).With("y1", RingRadius),
-        };
+        var shape = JsonMembers.None.With("layer", "below").With("xref", xAxisName).With("yref", yAxisName);
+
+        // In Plotly's "domain" coordinates, the plot runs from 0 to 1.
+        if (Kind == ReferenceKind.Vertical)
+            return CreateDashedLine(shape.With("yref", $"{yAxisName} domain"), x: (X, X), y: (0, 1));
+        if (Kind == ReferenceKind.Horizontal)
+            return CreateDashedLine(shape.With("xref", $"{xAxisName} domain"), x: (0, 1), y: (Y, Y));
+
+        return shape.With("layer", "above").With("type", "circle")
+            .With("line.color", LineColor).With("line.width", 2)
+            .With("xsizemode", "pixel").With("xanchor", X).With("x0", -RingRadius).With("x1", RingRadius)
+            .With("ysizemode", "pixel").With("yanchor", Y).With("y0", -RingRadius).With("y1", RingRadius);
     }
 
     /// <summary>
     /// The label. Plotly wants an annotation's coordinates as exponents on logarithmic axes.
     /// </summary>
-    /// <param name="x">Plotly's name of the horizontal axis.</param>
-    /// <param name="y">Plotly's name of the vertical axis.</param>
-    /// <param name="on">The axes themselves.</param>
-    /// <param name="row">The label's row, for the kinds whose labels are arranged in rows.</param>
-    /// <param name="left">Whether it lies to the left of its place.</param>
-    /// <param name="inside">Whether the rows go down from the upper edge; otherwise they go up from
-    /// it.</param>
-    public JsonMembers ToAnnotation(string x, string y, (Axis X, Axis Y) on, int row, bool left, bool inside)
+    /// <param name="xAxisName">Plotly's name of the horizontal axis.</param>
+    /// <param name="yAxisName">Plotly's name of the vertical axis.</param>
+    /// <param name="axes">The axes themselves.</param>
+    /// <param name="row">The label's row, if it belongs to a vertical line.</param>
+    /// <param name="isLeft">Whether the label lies to the left of its line or point.</param>
+    /// <param name="isInsidePlot">Whether the rows go down from the upper edge, and not up.</param>
+    public JsonMembers ToAnnotation(
+        string xAxisName, string yAxisName, (Axis X, Axis Y) axes, int row, bool isLeft, bool isInsidePlot)
     {
-        var atX = on.X.PositionOf(X);
-        var atY = on.Y.PositionOf(Y);
-        var note = JsonMembers.None.With("text", PlotlyText.Escape(Label))
-            .With("xref", x)
-            .With("yref", y)
-            .With("showarrow", false)
-            ;
-        return Kind switch
+        var x = axes.X.PositionOf(X);
+        var y = axes.Y.PositionOf(Y);
+        var xAnchor = isLeft ? "right" : "left";
+        var annotation = JsonMembers.None
+            .With("text", PlotlyText.Escape(Label))
+            .With("xref", xAxisName)
+            .With("yref", yAxisName)
+            .With("showarrow", false);
+
+        if (Kind == ReferenceKind.Horizontal)
         {
-            ReferenceKind.Horizontal =>
-                note.With("xref", $"{x} domain").With("x", 1).With("y", atY).With("xanchor", "right")
-                    .With("yanchor", "bottom"),
-            ReferenceKind.Note =>
-                note.With("text", string.Join("<br>", PlotlyText.Wrap(Label, NoteLineLength).Select(PlotlyText.Escape)))
-                    .With("x", atX).With("y", atY).With("showarrow", true).With("arrowhead", 0).With("arrowwidth", 1.5)
-                    .With("arrowcolor", LineColor).With("standoff", RingRadius).With("ax", left ? -14 : 14).With("ay", -24)
-                    .With("xanchor", left ? "right" : "left").With("yanchor", "bottom")
-                    .With("align", left ? "right" : "left"),
-            _ => note.With("yref", $"{y} domain").With("x", atX).With("y", 1).With("xanchor", left ? "right" : "left")
-                .With("yanchor", inside ? "top" : "bottom").With("yshift", (inside ? -1 : 1) * RowHeight * row),
-        };
+            return annotation.With("xref", $"{xAxisName} domain")
+                .With("x", 1).With("xanchor", "right")
+                .With("y", y).With("yanchor", "bottom");
+        }
+
+        if (Kind == ReferenceKind.Vertical)
+        {
+            var rowOffset = RowHeight * row;
+            return annotation.With("yref", $"{yAxisName} domain")
+                .With("x", x).With("xanchor", xAnchor)
+                .With("y", 1).With("yanchor", isInsidePlot ? "top" : "bottom")
+                .With("yshift", isInsidePlot ? -rowOffset : rowOffset);
+        }
+
+        var lines = PlotlyText.Wrap(Label, NoteLineLength).Select(PlotlyText.Escape);
+        var pointer = JsonMembers.None
+            .With("showarrow", true).With("arrowhead", 0).With("arrowwidth", 1.5).With("arrowcolor", LineColor)
+            .With("standoff", RingRadius).With("ax", isLeft ? -14 : 14).With("ay", -24);
+        return annotation.With("text", string.Join("<br>", lines)).With("align", xAnchor)
+            .With("x", x).With("xanchor", xAnchor)
+            .With("y", y).With("yanchor", "bottom")
+            .With(pointer);
     }
 
-    private static JsonMembers CreateDashedLine(JsonMembers shape, (double From, double To) x, (double From, double To) y) =>
+    private static JsonMembers CreateDashedLine(
+        JsonMembers shape, (double From, double To) x, (double From, double To) y) =>
         shape.With("type", "line")
             .With("x0", x.From).With("x1", x.To).With("y0", y.From).With("y1", y.To)
             .With("line.color", LineColor).With("line.width", 1.5).With("line.dash", "dash");

@@ -17,8 +17,9 @@ public sealed partial record Figure
         var (xs, ys) = ToCoordinates(x, y, name);
         var members = CreateTraceMembers("scatter", name).With("mode", "lines").With("x", xs).With("y", ys);
         if (stepped) members = members.With("line.shape", "hv");
-        return AddTrace(
-            new(SeriesKind.Line, name, members, Extent.Of(xs), Extent.Of(ys), FigureAlt.Course(xs, ys), "line.color"));
+
+        var description = FigureAlt.Course(xs, ys);
+        return AddTrace(new(SeriesKind.Line, name, members, Extent.Of(xs), Extent.Of(ys), description, "line.color"));
     }
 
     /// <summary>A line through points given as pairs.</summary>
@@ -44,10 +45,16 @@ public sealed partial record Figure
         var (xs, ys) = ToCoordinates(x, y, name);
         var members = CreateTraceMembers("scatter", name).With("mode", "markers").With("x", xs).With("y", ys)
             .With("marker.size", xs.Count > 200 ? 5 : 8);
-        if (labels?.Select(PlotlyText.Escape).ToList() is { } texts)
-            members = members.With("text", RequireCount(texts, xs.Count, "labels", "points"));
-        return AddTrace(new(
-            SeriesKind.Scatter, name, members, Extent.Of(xs), Extent.Of(ys), FigureAlt.Cloud(xs, ys), "marker.color"));
+        if (labels is not null)
+        {
+            var tooltips = labels.Select(PlotlyText.Escape).ToList();
+            RequireSameCount(tooltips.Count, "labels", xs.Count, "points");
+            members = members.With("text", tooltips);
+        }
+
+        var description = FigureAlt.Cloud(xs, ys);
+        return AddTrace(
+            new(SeriesKind.Scatter, name, members, Extent.Of(xs), Extent.Of(ys), description, "marker.color"));
     }
 
     /// <summary>Draws a scatter plot of (x, y) pairs.</summary>
@@ -73,21 +80,27 @@ public sealed partial record Figure
         IEnumerable<string> categories, IEnumerable<T> values, string? name = null, bool horizontal = false)
         where T : INumber<T>
     {
-        var texts = categories.ToList();
-        var numbers = RequireCount(ToDoubles(values), texts.Count, "values", "categories");
-        var literal = texts.Select(PlotlyText.Escape);
-        var members = CreateTraceMembers("bar", name);
-        members = horizontal
-            ? members.With("orientation", "h").With("x", numbers).With("y", literal)
-            : members.With("x", literal).With("y", numbers);
-        var figure = horizontal
-            ? this with { Y = Y with { Members = Y.Members.With("autorange", "reversed").With("type", "category") } }
-            : this with { X = X with { Members = X.Members.With("type", "category") } };
-        var lengths = Extent.Of(numbers).With(0);
-        var text = FigureAlt.Bars(texts, numbers);
-        return figure.AddTrace(horizontal
-            ? new(SeriesKind.Bar, name, members, lengths, Extent.Empty, text, "marker.color")
-            : new(SeriesKind.Bar, name, members, Extent.Empty, lengths, text, "marker.color"));
+        var categoryNames = categories.ToList();
+        var numbers = ToDoubles(values);
+        RequireSameCount(numbers.Count, "values", categoryNames.Count, "categories");
+
+        var labels = categoryNames.Select(PlotlyText.Escape);
+        var range = Extent.Of(numbers).With(0);
+        var description = FigureAlt.Bars(categoryNames, numbers);
+        if (horizontal)
+        {
+            var members = CreateTraceMembers("bar", name).With("orientation", "h").With("x", numbers).With("y", labels);
+            var categoryAxis = Y with { Members = Y.Members.With("autorange", "reversed").With("type", "category") };
+            var trace = new Trace(SeriesKind.Bar, name, members, range, Extent.Empty, description, "marker.color");
+            return AddTrace(trace) with { Y = categoryAxis };
+        }
+        else
+        {
+            var members = CreateTraceMembers("bar", name).With("x", labels).With("y", numbers);
+            var categoryAxis = X with { Members = X.Members.With("type", "category") };
+            var trace = new Trace(SeriesKind.Bar, name, members, Extent.Empty, range, description, "marker.color");
+            return AddTrace(trace) with { X = categoryAxis };
+        }
     }
 
     /// <summary>Draws one bar per entry.</summary>
@@ -112,20 +125,23 @@ public sealed partial record Figure
     private static List<double> ToDoubles<T>(IEnumerable<T> values)
         where T : INumber<T> => [.. values.Select(double.CreateChecked)];
 
-    private static (List<double> X, List<double> Y) ToCoordinates<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? name)
+    private static (List<double> X, List<double> Y) ToCoordinates<TX, TY>(
+        IEnumerable<TX> x, IEnumerable<TY> y, string? name)
         where TX : INumber<TX> where TY : INumber<TY>
     {
         var xs = ToDoubles(x);
         var ys = ToDoubles(y);
-        return xs.Count == ys.Count
-            ? (xs, ys)
-            : throw new ArgumentException(
-                $"{(name is null ? "The series" : $"'{name}'")} has {Words.Count(xs.Count, "x value")} "
-                + $"but {Words.Count(ys.Count, "y value")}; "
+        if (xs.Count == ys.Count) return (xs, ys);
+
+        var series = name is null ? "The series" : $"'{name}'";
+        throw new ArgumentException(
+            $"{series} has {Words.Count(xs.Count, "x value")} but {Words.Count(ys.Count, "y value")}; "
                 + "give the same number of each.");
     }
 
-    private static List<T> RequireCount<T>(List<T> items, int count, string what, string than) => items.Count == count
-        ? items
-        : throw new ArgumentException($"There are {items.Count} {what} for {count} {than}; give one for each.");
+    private static void RequireSameCount(int count, string noun, int otherCount, string otherNoun)
+    {
+        if (count != otherCount)
+            throw new ArgumentException($"There are {count} {noun} for {otherCount} {otherNoun}; give one for each.");
+    }
 }

@@ -79,13 +79,16 @@ public sealed partial record Figure : IDisplay
     /// Sets a member of the trace added last, by Plotly's path: <c>Trace("line.dash", "dot")</c>.
     /// </summary>
     /// <exception cref="InvalidOperationException">The figure has no trace yet.</exception>
-    public Figure Trace(string path, object? value) => Traces.IsEmpty
-        ? throw new InvalidOperationException($"There is no trace yet to set \"{path}\" on; add a line or bars first.")
-        : this with
-        {
-            Traces =
-                Traces.SetItem(Traces.Count - 1, Traces[^1] with { Members = Traces[^1].Members.With(path, value) }),
-        };
+    public Figure Trace(string path, object? value)
+    {
+        if (Traces.IsEmpty)
+            throw new InvalidOperationException(
+                $"There is no trace yet to set \"{path}\" on; add a line or bars first.");
+
+        var lastTrace = Traces[^1];
+        var changedTrace = lastTrace with { Members = lastTrace.Members.With(path, value) };
+        return this with { Traces = Traces.SetItem(Traces.Count - 1, changedTrace) };
+    }
 
     /// <summary>
     /// Sets a member of the layout, by Plotly's path: <c>Layout("xaxis.showgrid", false)</c>. It
@@ -117,15 +120,16 @@ public sealed partial record Figure : IDisplay
         ? throw new ArgumentException($"{Words.Capital(description)} must not be empty.", nameof(text))
         : text;
 
-    private static Axis ValidateAxis(Axis axis) => axis.Range switch
+    private static Axis ValidateAxis(Axis axis)
     {
-        null => axis,
-        { } range when !double.IsFinite(range.From) || !double.IsFinite(range.To) || range.From == range.To =>
+        if (axis.Range is null) return axis;
+
+        var (from, to) = axis.Range.Value;
+        if (!double.IsFinite(from) || !double.IsFinite(to) || from == to)
+            throw new ArgumentException($"An axis cannot run from {from} to {to}; give two different finite numbers.");
+        if (axis.IsLog && (from <= 0 || to <= 0))
             throw new ArgumentException(
-                $"An axis cannot run from {range.From} to {range.To}; give two different finite numbers."),
-        { } range when axis.IsLog && (range.From <= 0 || range.To <= 0) =>
-            throw new ArgumentException(
-                $"A logarithmic axis cannot run from {range.From} to {range.To}; both ends must be above 0."),
-        _ => axis,
-    };
+                $"A logarithmic axis cannot run from {from} to {to}; both ends must be above 0.");
+        return axis;
+    }
 }

@@ -13,33 +13,32 @@ internal sealed record FigureFrame(int Height, int TopMargin, int BottomMargin, 
     private const int TitleHeight = 46;
     private const int LegendHeight = 30;
     private const int PanelHeight = 190;
+    private const int SinglePlotHeight = 320;
+    private const int MinPlotHeight = 40;
+    private const int XAxisHeight = 56;
+    private const int LeftMargin = 64;
+    private const int MinRightMargin = 24;
 
     public static FigureFrame Of(Figure figure, ImmutableArray<Panel> panels, LineLabels labels)
     {
         var isGrid = !figure.Panels.IsEmpty;
-        // A single series needs no legend, because the title names it.
-        var names = panels.SelectMany(panel => panel.Figure.Traces)
-            .Where(trace => trace.Name is not null)
-            .Select(trace => trace.Name)
-            .Distinct()
-            .Count();
-        var hasLegend = names > 1 && panels.Index().Any(panel => panel.Item.Figure.Traces.Index()
-            .Any(trace => trace.Item.Name is not null && !labels.HasLabel(panel.Index, trace.Index)));
-        var headings = !isGrid ? 6 : panels.Any(panel => panel.Heading.Length > 0) ? 42 : 22;
-        var top = TitleHeight + headings;
-        var bottom = 56;
-        var body = isGrid ? (panels.Max(panel => panel.Row) + 1) * PanelHeight : 320;
-        var wanted = figure.HeightInPixels ?? (isGrid ? null : panels[0].Figure.HeightInPixels);
-        var height = wanted is { } pixels
-            ? Math.Max(pixels, top + bottom + 40)
-            : body + top + bottom + (hasLegend ? LegendHeight : 0);
-        return new(height, top, bottom, Math.Max(24, labels.Width), hasLegend);
+        var hasLegend = NeedsLegend(panels, labels);
+        var topMargin = TitleHeight + MeasureHeadingsHeight(panels, isGrid);
+        var rightMargin = Math.Max(MinRightMargin, labels.Width);
+
+        var rowCount = panels.Max(panel => panel.Row) + 1;
+        var plotHeight = isGrid ? rowCount * PanelHeight : SinglePlotHeight;
+        var legendHeight = hasLegend ? LegendHeight : 0;
+        var height = figure.HeightInPixels is { } requestedHeight
+            ? Math.Max(requestedHeight, topMargin + MinPlotHeight + XAxisHeight)
+            : topMargin + plotHeight + XAxisHeight + legendHeight;
+        return new(height, topMargin, BottomMargin: XAxisHeight, rightMargin, hasLegend);
     }
 
     /// <summary>The height of the plotted part, in pixels.</summary>
     private int PlotHeight => Height - TopMargin - BottomMargin - (HasLegend ? LegendHeight : 0);
 
-    /// <summary>The height of each of so many stacked panels, in pixels.</summary>
+    /// <summary>The height of each panel in a stack, in pixels.</summary>
     public double ComputePanelHeight(int rows) => (PlotHeight - PanelGap * (rows - 1.0)) / rows;
 
     /// <summary>
@@ -51,9 +50,38 @@ internal sealed record FigureFrame(int Height, int TopMargin, int BottomMargin, 
     /// <param name="rowsAbove">The number of label rows between the title and the plot.</param>
     public JsonMembers ToMembers(int rowsAbove)
     {
-        var extra = rowsAbove * Reference.RowHeight;
-        return JsonMembers.None.With("height", Height + extra)
-            .With("margin", JsonMembers.None.With("t", TopMargin + extra).With("b", BottomMargin).With("l", 64).With("r", RightMargin))
+        var labelsHeight = rowsAbove * Reference.RowHeight;
+        var margins = JsonMembers.None
+            .With("t", TopMargin + labelsHeight).With("b", BottomMargin)
+            .With("l", LeftMargin).With("r", RightMargin);
+        return JsonMembers.None
+            .With("height", Height + labelsHeight)
+            .With("margin", margins)
             .With("showlegend", HasLegend);
+    }
+
+    private static bool NeedsLegend(ImmutableArray<Panel> panels, LineLabels labels)
+    {
+        // A single series needs no legend, because the title names it.
+        var names = panels.SelectMany(panel => panel.Figure.Traces).Select(trace => trace.Name).OfType<string>();
+        if (names.Distinct().Count() <= 1) return false;
+
+        foreach (var (panelIndex, panel) in panels.Index())
+        {
+            foreach (var (traceIndex, trace) in panel.Figure.Traces.Index())
+            {
+                if (trace.Name is not null && !labels.HasLabel(panelIndex, traceIndex)) return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static int MeasureHeadingsHeight(ImmutableArray<Panel> panels, bool isGrid)
+    {
+        if (!isGrid) return 6;
+
+        var hasColumnHeadings = panels.Any(panel => panel.Heading.Length > 0);
+        return hasColumnHeadings ? 42 : 22;
     }
 }

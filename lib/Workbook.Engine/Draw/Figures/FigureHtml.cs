@@ -26,9 +26,15 @@ internal static class FigureHtml
 
     private static readonly Lazy<string> Script = new(() => EmbeddedAssets.Engine.Text("figure.js"));
 
-    /// <summary>An expression that loads plotly.js, and gives a promise for that.</summary>
-    public static string Loader =>
-        $"{EmbeddedAssets.Engine.Text("plotly-loader.js").TrimEnd()}(\"{PlotlyUrl}\", \"{Integrity}\")";
+    /// <summary>A JavaScript expression that loads plotly.js, and returns a promise.</summary>
+    public static string Loader
+    {
+        get
+        {
+            var loadFunction = EmbeddedAssets.Engine.Text("plotly-loader.js").TrimEnd();
+            return $"{loadFunction}(\"{PlotlyUrl}\", \"{Integrity}\")";
+        }
+    }
 
     /// <summary>A function that finds out what is missing in a drawn chart.</summary>
     public static string Check => EmbeddedAssets.Engine.Text("chart-check.js").TrimEnd();
@@ -39,10 +45,12 @@ internal static class FigureHtml
     {
         var hash = Hash(json);
         var encodedAlt = WebUtility.HtmlEncode(alt);
+        var drawFunction = Script.Value.TrimEnd();
+        var attributes = $"data-figure=\"{hash}\" role=\"img\" aria-label=\"{encodedAlt}\"";
         return string.Create(CultureInfo.InvariantCulture, $"""
-            <div class="wb-figure" data-figure="{hash}" role="img" aria-label="{encodedAlt}" style="min-width:240px">{encodedAlt}</div>
+            <div class="wb-figure" {attributes} style="min-width:240px">{encodedAlt}</div>
             <script>
-            {Script.Value.TrimEnd()}({json}, "{hash}", {Check}, () => {Loader});
+            {drawFunction}({json}, "{hash}", {Check}, () => {Loader});
             </script>
             """);
     }

@@ -10,7 +10,8 @@ internal static class FigureLayout
     private const double ColumnGap = 0.05;
 
     /// <summary>Plotly's name of the n-th axis: <c>x</c>, <c>x2</c>, <c>x3</c>…</summary>
-    public static string AxisNameOf(string letter, int panel) => panel == 0 ? letter : $"{letter}{panel + 1}";
+    public static string AxisNameOf(string prefix, int panelIndex) =>
+        panelIndex == 0 ? prefix : $"{prefix}{panelIndex + 1}";
 
     public static JsonMembers Of(Figure figure, ImmutableArray<Panel> panels, LineLabels labels)
     {
@@ -21,11 +22,20 @@ internal static class FigureLayout
             .With("title.text", PlotlyText.Escape(figure.Title))
             .With("template", FigureTheme.Template)
             .With(frame.ToMembers(notes.RowsAbove));
-        layout = panels.Select((_, at) => CreateAxes(panels, at, isGrid, frame.ToShareOfPlot(FigureFrame.PanelGap)))
-            .Aggregate(layout, (all, axes) => all.With(axes));
+
+        var rowGap = frame.ToShareOfPlot(FigureFrame.PanelGap);
+        for (var index = 0; index < panels.Length; index++)
+        {
+            layout = layout
+                .With(AxisNameOf("xaxis", index), CreateXAxis(panels, index, isGrid))
+                .With(AxisNameOf("yaxis", index), CreateYAxis(panels, index, isGrid, rowGap));
+        }
+
         layout = layout.With(notes.ToMembers());
-        layout = panels.Select((panel, at) => MoveToPanelAxes(panel.Figure.LayoutMembers, at))
-            .Aggregate(layout, (all, own) => all.With(own));
+
+        // The author's settings come last, so that they override ours.
+        foreach (var (index, panel) in panels.Index())
+            layout = layout.With(panel.Figure.LayoutMembers.RenamePaths(path => ToPanelPath(path, index)));
         return layout.With(figure.LayoutMembers);
     }
 
@@ -33,77 +43,81 @@ internal static class FigureLayout
     /// A panel's axis settings move to that panel's axes. All other settings, such as the bar mode,
     /// apply to the whole figure.
     /// </summary>
-    private static JsonMembers MoveToPanelAxes(JsonMembers own, int at) => own.RenamePaths(path =>
-        path.Split('.')[0] is "xaxis" or "yaxis" ? AxisNameOf(path[..5], at) + path[5..] : path);
-
-    private static JsonMembers CreateAxes(ImmutableArray<Panel> panels, int at, bool isGrid, double gapY)
+    private static string ToPanelPath(string path, int panelIndex)
     {
-        var panel = panels[at];
-        var x = panel.Figure.X.ToMembers(Reach(Same.X, trace => trace.X));
-        var y = panel.Figure.Y.ToMembers(Reach(Same.Y, trace => trace.Y));
-        if (panel.Figure.Traces.All(trace => trace.IsEmpty)) (x, y) = (FigureTheme.HideTicksAndGrid(x), FigureTheme.HideTicksAndGrid(y));
-        if (isGrid)
-        {
-            var columns = panels.Max(other => other.Column) + 1;
-            var rows = panels.Max(other => other.Row) + 1;
-            x = Domain(x, panel.Column, columns, ColumnGap).With("anchor", AxisNameOf("y", at));
-            y = Domain(y, rows - 1 - panel.Row, rows, gapY).With("anchor", AxisNameOf("x", at));
-            x = Shared(x, "x", at, First(panels, at, Same.X), panels.Any(other =>
-                other.Column == panel.Column && other.Row > panel.Row && Same.X(other, panel)));
-            y = Shared(y, "y", at, First(panels, at, Same.Y), panels.Any(other =>
-                other.Row == panel.Row && other.Column < panel.Column && Same.Y(other, panel)));
-            x = SelfFitting(x, panels.Where(other => Same.X(other, panel))
-                .Any(other => IsRanged(other.Figure, other.Figure.X, "xaxis")));
-            y = SelfFitting(y, panels.Where(other => Same.Y(other, panel))
-                .Any(other => IsRanged(other.Figure, other.Figure.Y, "yaxis")));
-        }
-
-        return JsonMembers.None.With(AxisNameOf("xaxis", at), x).With(AxisNameOf("yaxis", at), y);
-
-        Extent Reach(Func<Panel, Panel, bool> same, Func<Trace, Extent> extent) =>
-            Extent.UnionOf(panels.Where(other => same(other, panel))
-                .SelectMany(other => other.Figure.Traces)
-                .Select(extent));
+        var root = path.Split('.')[0];
+        if (root is not ("xaxis" or "yaxis")) return path;
+        return AxisNameOf(root, panelIndex) + path[root.Length..];
     }
 
-    private static JsonMembers Domain(JsonMembers axis, int at, int of, double gap)
+    /// <summary>Panels with equal horizontal axes zoom together. The lowest shows labels.</summary>
+    private static JsonMembers CreateXAxis(ImmutableArray<Panel> panels, int index, bool isGrid)
     {
-        var size = (1 - gap * (of - 1)) / of;
-        return axis.With("domain", new[] { Math.Round(at * (size + gap), 4), Math.Round(at * (size + gap) + size, 4) });
+        var panel = panels[index];
+        var linkedPanels = panels.Where(other => IsSameAxis(other.Figure.X, panel.Figure.X)).ToList();
+        var traces = linkedPanels.SelectMany(other => other.Figure.Traces);
+        var axis = panel.Figure.X.ToMembers(Extent.UnionOf(traces.Select(trace => trace.X)));
+        if (panel.IsEmpty) axis = FigureTheme.HideTicksAndGrid(axis);
+        if (!isGrid) return axis;
+
+        var columnCount = panels.Max(other => other.Column) + 1;
+        axis = axis.With("domain", ComputeDomain(panel.Column, columnCount, ColumnGap))
+            .With("anchor", AxisNameOf("y", index));
+        if (linkedPanels.Any(other => other.Column == panel.Column && other.Row > panel.Row)) axis = HideLabels(axis);
+
+        var firstLinkedIndex = panels.IndexOf(linkedPanels[0]);
+        if (firstLinkedIndex != index) axis = axis.With("matches", AxisNameOf("x", firstLinkedIndex));
+
+        var hasRange = linkedPanels.Any(other => HasRangeSetting(other.Figure, other.Figure.X, "xaxis"));
+        return hasRange ? axis : WithAutoRange(axis);
     }
 
-    private static int First(ImmutableArray<Panel> panels, int at, Func<Panel, Panel, bool> same)
+    /// <summary>Equal vertical axes in one row zoom together. The leftmost shows labels.</summary>
+    private static JsonMembers CreateYAxis(ImmutableArray<Panel> panels, int index, bool isGrid, double rowGap)
     {
-        for (var i = 0; i < at; i++)
-        {
-            if (same(panels[i], panels[at])) return i;
-        }
+        var panel = panels[index];
+        var linkedPanels =
+            panels.Where(other => other.Row == panel.Row && IsSameAxis(other.Figure.Y, panel.Figure.Y)).ToList();
+        var traces = linkedPanels.SelectMany(other => other.Figure.Traces);
+        var axis = panel.Figure.Y.ToMembers(Extent.UnionOf(traces.Select(trace => trace.Y)));
+        if (panel.IsEmpty) axis = FigureTheme.HideTicksAndGrid(axis);
+        if (!isGrid) return axis;
 
-        return at;
+        var rowCount = panels.Max(other => other.Row) + 1;
+        var rowFromBottom = rowCount - 1 - panel.Row;
+        axis = axis.With("domain", ComputeDomain(rowFromBottom, rowCount, rowGap))
+            .With("anchor", AxisNameOf("x", index));
+        if (linkedPanels.Any(other => other.Column < panel.Column)) axis = HideLabels(axis);
+
+        var firstLinkedIndex = panels.IndexOf(linkedPanels[0]);
+        if (firstLinkedIndex != index) axis = axis.With("matches", AxisNameOf("y", firstLinkedIndex));
+
+        var hasRange = linkedPanels.Any(other => HasRangeSetting(other.Figure, other.Figure.Y, "yaxis"));
+        return hasRange ? axis : WithAutoRange(axis);
     }
 
-    private static JsonMembers Shared(JsonMembers axis, string letter, int at, int first, bool hidden)
+    /// <summary>The start and the end of a row or column, as shares of the whole plot.</summary>
+    private static double[] ComputeDomain(int index, int count, double gap)
     {
-        if (hidden) axis = axis.With("showticklabels", false).With("title.text", "");
-        return first == at ? axis : axis.With("matches", AxisNameOf(letter, first));
+        var size = (1 - gap * (count - 1)) / count;
+        var start = index * (size + gap);
+        return [Math.Round(start, 4), Math.Round(start + size, 4)];
     }
+
+    private static JsonMembers HideLabels(JsonMembers axis) =>
+        axis.With("showticklabels", false).With("title.text", "");
 
     /// <summary>
     /// When one group of matched axes has a range, plotly.js computes none for the other groups,
     /// unless they ask for it.
     /// </summary>
-    private static JsonMembers SelfFitting(JsonMembers axis, bool isRanged) => isRanged ? axis : axis.With("autorange", true);
+    private static JsonMembers WithAutoRange(JsonMembers axis) => axis.With("autorange", true);
 
-    private static bool IsRanged(Figure figure, Axis axis, string name) =>
-        axis.Range is not null || axis.Members.Has("autorange")
-            || figure.LayoutMembers.Has($"{name}.range") || figure.LayoutMembers.Has($"{name}.autorange");
+    private static bool HasRangeSetting(Figure figure, Axis axis, string axisName) =>
+        axis.Range is not null
+        || axis.Members.Has("autorange")
+        || figure.LayoutMembers.Has($"{axisName}.range")
+        || figure.LayoutMembers.Has($"{axisName}.autorange");
 
-    private static class Same
-    {
-        public static bool X(Panel a, Panel b) => Alike(a.Figure.X, b.Figure.X);
-
-        public static bool Y(Panel a, Panel b) => a.Row == b.Row && Alike(a.Figure.Y, b.Figure.Y);
-
-        private static bool Alike(Axis a, Axis b) => a.Caption == b.Caption && a.IsLog == b.IsLog;
-    }
+    private static bool IsSameAxis(Axis left, Axis right) => left.Caption == right.Caption && left.IsLog == right.IsLog;
 }

@@ -3,12 +3,13 @@ using System.Collections.Immutable;
 namespace Workbook.Draw;
 
 /// <summary>
-/// The lines, shaded stretches, notes and headings of a figure, as Plotly's shapes and annotations.
+/// The reference lines, notes and headings of a figure, as Plotly's shapes and annotations.
 /// </summary>
-/// <param name="Shapes">The lines and bands.</param>
+/// <param name="Shapes">The lines and rings.</param>
 /// <param name="Annotations">The texts.</param>
 /// <param name="RowsAbove">The number of label rows above the plot.</param>
-internal sealed record FigureNotes(ImmutableList<JsonMembers> Shapes, ImmutableList<JsonMembers> Annotations, int RowsAbove)
+internal sealed record FigureNotes(
+    ImmutableList<JsonMembers> Shapes, ImmutableList<JsonMembers> Annotations, int RowsAbove)
 {
     /// <summary>
     /// The assumed width of the plot in pixels. It only has to keep labels apart on a typical page.
@@ -19,20 +20,17 @@ internal sealed record FigureNotes(ImmutableList<JsonMembers> Shapes, ImmutableL
 
     public static FigureNotes Of(ImmutableArray<Panel> panels, bool isGrid, LineLabels labels)
     {
-        var notes = new FigureNotes([], [], 0);
-        for (var at = 0; at < panels.Length; at++)
+        var notes = new FigureNotes(Shapes: [], Annotations: [], RowsAbove: 0);
+        foreach (var (index, panel) in panels.Index())
         {
-            var x = FigureLayout.AxisNameOf("x", at);
-            var y = FigureLayout.AxisNameOf("y", at);
-            notes = notes.WithReferences(panels[at].Figure, x, y, isGrid);
-            if (panels[at].Figure.Traces.All(trace => trace.IsEmpty))
-                notes = notes with { Annotations = notes.Annotations.Add(FigureTheme.CreateNoDataNote(x, y)) };
-            if (isGrid)
-                notes = notes with { Annotations = notes.Annotations.AddRange(FigureTheme.CreateHeadings(panels[at], x, y)) };
+            var xAxisName = FigureLayout.AxisNameOf("x", index);
+            var yAxisName = FigureLayout.AxisNameOf("y", index);
+            notes = notes.WithReferences(panel.Figure, xAxisName, yAxisName, isGrid);
+            if (panel.IsEmpty) notes = notes.WithAnnotations([FigureTheme.CreateNoDataNote(xAxisName, yAxisName)]);
+            if (isGrid) notes = notes.WithAnnotations(FigureTheme.CreateHeadings(panel, xAxisName, yAxisName));
         }
 
-        var names = labels.Labels.Select(label => label.ToAnnotation());
-        return notes with { Annotations = notes.Annotations.AddRange(names) };
+        return notes.WithAnnotations(labels.Labels.Select(label => label.ToAnnotation()));
     }
 
     public JsonMembers ToMembers()
@@ -41,48 +39,62 @@ internal sealed record FigureNotes(ImmutableList<JsonMembers> Shapes, ImmutableL
         return Annotations.Count > 0 ? members.With("annotations", Annotations) : members;
     }
 
-    private FigureNotes WithReferences(Figure figure, string x, string y, bool isGrid)
+    private FigureNotes WithAnnotations(IEnumerable<JsonMembers> annotations) =>
+        this with { Annotations = Annotations.AddRange(annotations) };
+
+    private FigureNotes WithReferences(Figure figure, string xAxisName, string yAxisName, bool isGrid)
     {
-        var shapes = figure.References.Select(reference => reference.ToShape(x, y));
+        var dataRange = Extent.UnionOf(figure.Traces.Select(trace => trace.X));
+        var verticalLines = figure.References.Where(reference => reference.HasLabelAtTop);
+        var range = dataRange.With(Extent.Of(verticalLines.Select(line => line.X)));
+
         var annotations = new List<JsonMembers>();
-        var rows = new List<double>();
-        var extent = Extent.UnionOf(figure.Traces.Select(trace => trace.X)
-            .Append(Extent.Of(figure.References.Where(line => line.HasLabelAtTop).Select(line => line.X))));
-        foreach (var reference in figure.References.Where(reference => reference.Label.Length > 0)
-            .OrderBy(reference => reference.X))
+        var rowEnds = new List<double>();
+        var labeledReferences = figure.References.Where(reference => reference.Label.Length > 0);
+        foreach (var reference in labeledReferences.OrderBy(reference => reference.X))
         {
-            var share = ToShareOfWidth(reference.X, extent, figure.X.IsLog);
-            var place = reference.HasLabelAtTop ? Row(reference, share, rows) : (Row: 0, Left: share > 0.5);
-            annotations.Add(reference.ToAnnotation(x, y, (figure.X, figure.Y), place.Row, place.Left, isGrid));
+            var share = ToShareOfWidth(reference.X, range, figure.X.IsLog);
+            var row = 0;
+            var isLeft = share > 0.5;
+            if (reference.HasLabelAtTop) (row, isLeft) = PlaceLabel(reference.Label, share, rowEnds);
+            annotations.Add(
+                reference.ToAnnotation(xAxisName, yAxisName, (figure.X, figure.Y), row, isLeft, isInsidePlot: isGrid));
         }
 
-        return new(
-            Shapes.AddRange(shapes), Annotations.AddRange(annotations), isGrid ? 0 : Math.Max(RowsAbove, rows.Count));
+        var shapes = figure.References.Select(reference => reference.ToShape(xAxisName, yAxisName));
+        var rowsAbove = isGrid ? 0 : Math.Max(RowsAbove, rowEnds.Count);
+        return new(Shapes.AddRange(shapes), Annotations.AddRange(annotations), rowsAbove);
     }
 
     /// <summary>How far to the right a value lies, from 0 to 1.</summary>
-    private static double ToShareOfWidth(double x, Extent extent, bool isLog) => extent.Max <= extent.Min ? 0
-        : isLog ? Math.Log(x / extent.Min) / Math.Log(extent.Max / extent.Min)
-        : (x - extent.Min) / (extent.Max - extent.Min);
+    private static double ToShareOfWidth(double x, Extent range, bool isLog)
+    {
+        if (range.Max <= range.Min) return 0;
+        if (isLog) return Math.Log(x / range.Min) / Math.Log(range.Max / range.Min);
+        return (x - range.Min) / (range.Max - range.Min);
+    }
 
     /// <summary>
-    /// The lowest row with room for the label, and whether the label goes left of its position
-    /// because the right side is too short.
+    /// Puts a label into the lowest row that has room, and moves that row's end. The label goes to
+    /// the left of its line if the right side is too short.
     /// </summary>
-    private static (int Row, bool Left) Row(Reference label, double share, List<double> rows)
+    private static (int Row, bool IsLeft) PlaceLabel(string label, double share, List<double> rowEnds)
     {
-        var place = share * PlotWidth;
-        var width = label.Label.Length * CharacterWidth + 8;
-        var left = place + width > PlotWidth + 20 && place > width;
-        var (from, to) = left ? (place - width, place) : (place, place + width);
-        var row = rows.FindIndex(taken => taken <= from);
+        const double maxOverhang = 20;
+        var x = share * PlotWidth;
+        var width = label.Length * CharacterWidth + 8;
+        var overflowsRight = x + width > PlotWidth + maxOverhang;
+        var isLeft = overflowsRight && x > width;
+        var start = isLeft ? x - width : x;
+
+        var row = rowEnds.FindIndex(rowEnd => rowEnd <= start);
         if (row < 0)
         {
-            row = rows.Count;
-            rows.Add(0);
+            row = rowEnds.Count;
+            rowEnds.Add(0);
         }
 
-        rows[row] = to;
-        return (row, left);
+        rowEnds[row] = isLeft ? x : x + width;
+        return (row, isLeft);
     }
 }

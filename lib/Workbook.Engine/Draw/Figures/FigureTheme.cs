@@ -10,27 +10,39 @@ internal static class FigureTheme
     private const string TextColor = "#808080";
     private const string GridColor = "rgba(128,128,128,0.22)";
     private const string FrameColor = "rgba(128,128,128,0.6)";
+    private const string Transparent = "rgba(0,0,0,0)";
 
     public static readonly JsonMembers Template = JsonMembers.None
-        .With("layout.font", JsonMembers.None.With("color", TextColor).With("size", 13)
-            .With("family", "Inter, system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', sans-serif"))
-        .With("layout.paper_bgcolor", "rgba(0,0,0,0)")
-        .With("layout.plot_bgcolor", "rgba(0,0,0,0)")
+        .With("layout.font", CreateFont())
+        .With("layout.paper_bgcolor", Transparent)
+        .With("layout.plot_bgcolor", Transparent)
         .With("layout.colorway", Enumerable.Range(0, Palette.Count).Select(Palette.Color))
-        .With("layout.title", JsonMembers.None.With("x", 0).With("xref", "container").With("xanchor", "left")
-            .With("y", 1).With("yref", "container").With("yanchor", "top").With("pad.t", 14).With("pad.l", 12)
-            .With("font", JsonMembers.None.With("size", 17)
-                .With("family", "'Noto Serif', Charter, Georgia, serif")))
-        .With(
-            "layout.legend",
-            JsonMembers.None.With("orientation", "h").With("traceorder", "normal").With("x", 0).With("xanchor", "left")
-                .With("y", 0).With("yref", "container").With("yanchor", "bottom").With("bgcolor", "rgba(0,0,0,0)"))
-        .With(
-            "layout.modebar",
-            JsonMembers.None.With("bgcolor", "rgba(0,0,0,0)").With("color", FrameColor).With("activecolor", TextColor))
+        .With("layout.title", CreateTitleStyle())
+        .With("layout.legend", CreateLegendStyle())
+        .With("layout.modebar", CreateToolbarStyle())
         .With("layout.hovermode", "closest")
         .With("layout.xaxis", CreateAxisStyle())
         .With("layout.yaxis", CreateAxisStyle());
+
+    private static JsonMembers CreateFont() => JsonMembers.None
+        .With("color", TextColor)
+        .With("size", 13)
+        .With("family", "Inter, system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', sans-serif");
+
+    private static JsonMembers CreateTitleStyle() => JsonMembers.None
+        .With("x", 0).With("xref", "container").With("xanchor", "left")
+        .With("y", 1).With("yref", "container").With("yanchor", "top")
+        .With("pad.t", 14).With("pad.l", 12)
+        .With("font.size", 17).With("font.family", "'Noto Serif', Charter, Georgia, serif");
+
+    private static JsonMembers CreateLegendStyle() => JsonMembers.None
+        .With("orientation", "h").With("traceorder", "normal")
+        .With("x", 0).With("xanchor", "left")
+        .With("y", 0).With("yref", "container").With("yanchor", "bottom")
+        .With("bgcolor", Transparent);
+
+    private static JsonMembers CreateToolbarStyle() =>
+        JsonMembers.None.With("bgcolor", Transparent).With("color", FrameColor).With("activecolor", TextColor);
 
     private static JsonMembers CreateAxisStyle() => JsonMembers.None.With("gridcolor", GridColor)
         .With("zerolinecolor", FrameColor)
@@ -44,9 +56,11 @@ internal static class FigureTheme
         .With("title.font.size", 13)
         .With("minor.tickcolor", FrameColor);
 
-    public static JsonMembers CreateNoDataNote(string xAxisName, string yAxisName) => JsonMembers.None.With("text", "no data").With("xref", $"{xAxisName} domain")
-        .With("yref", $"{yAxisName} domain")
-        .With("x", 0.5).With("y", 0.5).With("showarrow", false).With("font.size", 20);
+    public static JsonMembers CreateNoDataNote(string xAxisName, string yAxisName) => JsonMembers.None
+        .With("text", "no data").With("font.size", 20)
+        .With("xref", $"{xAxisName} domain").With("x", 0.5)
+        .With("yref", $"{yAxisName} domain").With("y", 0.5)
+        .With("showarrow", false);
 
     /// <summary>Removes the ticks and the grid from an axis without data.</summary>
     public static JsonMembers HideTicksAndGrid(JsonMembers axis) =>
@@ -54,12 +68,14 @@ internal static class FigureTheme
             .With("showgrid", false);
 
     /// <summary>
-    /// A panel's own title over it, and over the first row the heading of its column.
+    /// The title above a panel. A panel in the first row also gets its column's heading.
     /// </summary>
     public static IEnumerable<JsonMembers> CreateHeadings(Panel panel, string xAxisName, string yAxisName)
     {
-        var heading = JsonMembers.None.With("xref", $"{xAxisName} domain").With("yref", $"{yAxisName} domain").With("x", 0).With("y", 1)
-            .With("xanchor", "left").With("yanchor", "bottom").With("showarrow", false);
+        var heading = JsonMembers.None
+            .With("xref", $"{xAxisName} domain").With("x", 0).With("xanchor", "left")
+            .With("yref", $"{yAxisName} domain").With("y", 1).With("yanchor", "bottom")
+            .With("showarrow", false);
         yield return heading.With("text", PlotlyText.Escape(panel.Figure.Title)).With("yshift", 2);
         if (panel.Row == 0 && panel.Heading.Length > 0)
         {

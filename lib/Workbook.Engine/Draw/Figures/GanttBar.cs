@@ -63,8 +63,8 @@ internal static class GanttOutline
 
         // Plotly's simplification moves points by less than a pixel, and then the pen no longer
         // returns along the same line.
-        return JsonMembers.None.With("mode", "lines").With("fill", "toself").With("line.width", 0).With(
-            "line.simplify", false)
+        return JsonMembers.None.With("mode", "lines").With("fill", "toself")
+            .With("line.width", 0).With("line.simplify", false)
             .With("hoverinfo", "skip").With("x", xs).With("y", ys);
 
         void AddPoint(double time, double rowPosition)
@@ -87,7 +87,7 @@ internal static class GanttOutline
             .With("x", bars.Select(bar => RoundToMilliseconds((bar.Start + bar.End) / 2)))
             .With("y", bars.Select(bar => (double)rowIndexByName[bar.Row]))
             .With("text", bars.Select(FormatTooltip));
-        return new(SeriesKind.Gantt, null, members, Extent.Empty, Extent.Empty, "", null);
+        return new(SeriesKind.Gantt, Name: null, members, Extent.Empty, Extent.Empty, Description: "", ColorPath: null);
     }
 
     public static string FormatTooltip(GanttBar bar) =>

@@ -45,8 +45,8 @@ internal sealed class JsonMembers
     /// </summary>
     private static object? Freeze(object? value) => value switch
     {
-        null or string or bool or int
-            or long or double or JsonMembers or ImmutableArray<double?> or ImmutableArray<string> => value,
+        null or string or bool or int or long or double => value,
+        JsonMembers or ImmutableArray<double?> or ImmutableArray<string> => value,
         JsonNode node => node.DeepClone(),
         IEnumerable<JsonMembers> objects => objects.ToImmutableArray(),
         IEnumerable<double> numbers => numbers.Select(ToFiniteOrNull).ToImmutableArray(),
@@ -63,23 +63,26 @@ internal sealed class JsonMembers
         foreach (var (path, value) in _assignments)
         {
             var parts = path.Split('.');
-            var at = root;
+            var parent = root;
             foreach (var part in parts.SkipLast(1))
             {
-                if (!(at.TryGetValue(part, out var inner) && inner is Dictionary<string, object?> found))
-                    at[part] = found = [];
-                at = found;
+                if (parent.GetValueOrDefault(part) is not Dictionary<string, object?> child)
+                {
+                    child = [];
+                    parent[part] = child;
+                }
+
+                parent = child;
             }
 
-            at[parts[^1]] = ExpandObject(value);
+            parent[parts[^1]] = ExpandObject(value);
         }
 
         return root;
     }
 
     /// <summary>
-    /// Objects are opened, so that a later path may set a member inside one that was set as a
-    /// whole.
+    /// Turns an object into a dictionary, so that a later path can set a member inside it.
     /// </summary>
     private static object? ExpandObject(object? value) => value switch
     {

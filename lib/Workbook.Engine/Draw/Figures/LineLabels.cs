@@ -25,12 +25,12 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     public int Width => Labels.Select(label => label.Width).DefaultIfEmpty().Max();
 
     /// <summary>
-    /// Labels all named lines or none. They stay in the legend if the figure moves or has columns,
+    /// Labels all named lines or none. They stay in the legend if the figure has columns,
     /// if a line ends early, or if the names are together higher than the plot.
     /// </summary>
     /// <param name="figure">The whole figure.</param>
-    /// <param name="data">The members of each panel's traces, with their colors.</param>
-    public static LineLabels Of(Figure figure, ImmutableArray<Panel> panels, List<List<JsonMembers>> data)
+    /// <param name="tracesByPanel">The members of each panel's traces, with their colors.</param>
+    public static LineLabels Of(Figure figure, ImmutableArray<Panel> panels, List<List<JsonMembers>> tracesByPanel)
     {
         var frame = FigureFrame.Of(figure, panels, None);
         var settings = panels.Select(panel => panel.Figure.LayoutMembers).Append(figure.LayoutMembers);
@@ -39,10 +39,11 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
 
         var height = frame.ComputePanelHeight(panels.Length);
         var labels = ImmutableList<LineLabel>.Empty;
-        foreach (var (at, panel) in panels.Index())
+        foreach (var (index, panel) in panels.Index())
         {
-            if (PlaceLabels(panel.Figure, at, data[at], height) is not { } own) return None;
-            labels = labels.AddRange(own);
+            var panelLabels = PlaceLabels(panel.Figure, index, tracesByPanel[index], height);
+            if (panelLabels is null) return None;
+            labels = labels.AddRange(panelLabels);
         }
 
         return new(labels);
@@ -52,21 +53,28 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     public bool HasLabel(int panel, int trace) => Labels.Any(label => label.Panel == panel && label.Trace == trace);
 
     /// <summary>The labels of one panel; null if they don't fit.</summary>
-    private static List<LineLabel>? PlaceLabels(Figure figure, int panel, List<JsonMembers> data, double height)
+    private static List<LineLabel>? PlaceLabels(Figure figure, int panel, List<JsonMembers> traceMembers, double height)
     {
-        var xs = FindXRange(figure);
-        var ys = FindYRange(figure);
+        var xRange = FindXRange(figure);
+        var yRange = FindYRange(figure);
         var labels = new List<LineLabel>();
-        foreach (var (index, trace) in figure.Traces.Index().Where(each => NeedsLabel(each.Item)))
+        foreach (var (index, trace) in figure.Traces.Index())
         {
-            var (x, y) = PointsOf(figure, trace).LastOrDefault(point => ToShareOfRange(point.X, xs) <= 1, (double.NaN, 0));
-            if (ToShareOfRange(x, xs) is not >= MinCoverage) return null;
-            y = Math.Clamp(y, Math.Min(ys.From, ys.To), Math.Max(ys.From, ys.To));
-            labels.Add(new(panel, index, trace.Name!, data[index]["line.color"], y, ToShareOfRange(y, ys) * height));
+            if (!NeedsLabel(trace)) continue;
+
+            var visiblePoints = PointsOf(figure, trace).Where(point => ToShareOfRange(point.X, xRange) <= 1).ToList();
+            if (visiblePoints.Count == 0) return null;
+
+            var lineEnd = visiblePoints[^1];
+            if (ToShareOfRange(lineEnd.X, xRange) < MinCoverage) return null;
+
+            var y = Math.Clamp(lineEnd.Y, Math.Min(yRange.From, yRange.To), Math.Max(yRange.From, yRange.To));
+            var color = traceMembers[index]["line.color"];
+            labels.Add(new(panel, index, trace.Name!, color, y, PixelY: ToShareOfRange(y, yRange) * height));
         }
 
-        var fits = labels.Sum(label => label.Height) <= height && labels.All(label => label.IsNarrow);
-        return fits ? SpreadLabels([.. labels.OrderBy(label => label.PixelY)], height) : null;
+        var hasRoom = labels.Sum(label => label.Height) <= height && labels.All(label => label.IsNarrow);
+        return hasRoom ? SpreadLabels([.. labels.OrderBy(label => label.PixelY)], height) : null;
     }
 
     private static bool NeedsLabel(Trace trace) =>
@@ -75,6 +83,7 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
 
     /// <summary>
     /// Moves labels apart. Those that would overlap form a pile, centered on their lines' ends.
+    /// Each label starts a new pile, which merges with the pile below for as long as they overlap.
     /// </summary>
     /// <param name="labels">The labels, from the lowest.</param>
     /// <param name="height">The plot's height in pixels.</param>
@@ -84,22 +93,36 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
         foreach (var label in labels)
         {
             piles.Add([label]);
-            while (piles is [.., var lower, var upper] && Bottom(lower) + Size(lower) > Bottom(upper))
+            while (piles.Count >= 2 && TopOf(piles[^2]) > BottomOf(piles[^1]))
             {
-                lower.AddRange(upper);
+                piles[^2].AddRange(piles[^1]);
                 piles.RemoveAt(piles.Count - 1);
             }
         }
 
-        return [.. piles.SelectMany(pile => pile.Select((label, below) => label with
+        var shiftedLabels = new List<LineLabel>();
+        foreach (var pile in piles)
         {
-            Shift = Bottom(pile) + Size(pile.Take(below)) + label.Height / 2.0 - label.PixelY,
-        }))];
+            var heightBelow = 0;
+            foreach (var label in pile)
+            {
+                var center = BottomOf(pile) + heightBelow + label.Height / 2.0;
+                shiftedLabels.Add(label with { Shift = center - label.PixelY });
+                heightBelow += label.Height;
+            }
+        }
 
-        static double Size(IEnumerable<LineLabel> pile) => pile.Sum(label => label.Height);
+        return shiftedLabels;
 
-        double Bottom(List<LineLabel> pile) =>
-            Math.Clamp(pile.Average(label => label.PixelY) - Size(pile) / 2, 0, height - Size(pile));
+        static double HeightOf(List<LineLabel> pile) => pile.Sum(label => label.Height);
+
+        double TopOf(List<LineLabel> pile) => BottomOf(pile) + HeightOf(pile);
+
+        double BottomOf(List<LineLabel> pile)
+        {
+            var center = pile.Average(label => label.PixelY);
+            return Math.Clamp(center - HeightOf(pile) / 2, 0, height - HeightOf(pile));
+        }
     }
 
     /// <summary>The ends of the horizontal axis.</summary>
@@ -109,7 +132,8 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     /// <summary>The ends of the vertical axis, as Plotly will choose them.</summary>
     private static (double From, double To) FindYRange(Figure figure)
     {
-        var referenceYs = figure.References.Where(reference => !reference.HasLabelAtTop).Select(reference => reference.Y);
+        var referenceYs = figure.References.Where(reference => !reference.HasLabelAtTop)
+            .Select(reference => reference.Y);
         var values = figure.Traces.SelectMany(trace => NumbersAt(trace, "y")).Concat(referenceYs);
         var showsZero = figure.LayoutMembers["yaxis.rangemode"] is "tozero"
             || figure.Traces.Any(trace => trace.Kind == SeriesKind.Bar);
@@ -120,6 +144,7 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     {
         if (axis.Range is { } range) return (axis.PositionOf(range.From), axis.PositionOf(range.To));
         var (min, max) = Extent.Of(values.Select(axis.PositionOf));
+        // The padding is a share of the whole axis, which includes both margins.
         var margin = max > min ? (max - min) * padding / (1 - 2 * padding) : 1;
         return (min - margin, max + margin);
     }
@@ -128,9 +153,12 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
         (position - range.From) / (range.To - range.From);
 
     /// <summary>The places of a line's points on the axes, without its gaps.</summary>
-    private static IEnumerable<(double X, double Y)> PointsOf(Figure figure, Trace trace) =>
-        NumbersAt(trace, "x").Zip(NumbersAt(trace, "y"), (x, y) => (X: figure.X.PositionOf(x), Y: figure.Y.PositionOf(y)))
-            .Where(point => double.IsFinite(point.X) && double.IsFinite(point.Y));
+    private static IEnumerable<(double X, double Y)> PointsOf(Figure figure, Trace trace)
+    {
+        var xs = NumbersAt(trace, "x").Select(figure.X.PositionOf);
+        var ys = NumbersAt(trace, "y").Select(figure.Y.PositionOf);
+        return xs.Zip(ys).Where(point => double.IsFinite(point.First) && double.IsFinite(point.Second));
+    }
 
     private static IEnumerable<double> NumbersAt(Trace trace, string path) =>
         trace.Members[path] is ImmutableArray<double?> numbers ? numbers.Select(number => number ?? double.NaN) : [];
@@ -148,7 +176,11 @@ internal sealed record LineLabel(int Panel, int Trace, string Name, object? Colo
     /// <summary>Longer rows would leave a phone too little room for the plot.</summary>
     private const int LineLength = 13;
 
-    private const int MaxWordLength = 18, LetterWidth = 7, RowHeight = 17, Gap = 6, StrokeLength = 18;
+    private const int MaxWordLength = 18;
+    private const int LetterWidth = 7;
+    private const int RowHeight = 17;
+    private const int Gap = 6;
+    private const int StrokeLength = 18;
 
     /// <summary>The pixels by which the name stands higher than the line's end.</summary>
     public double Shift { get; init; }
@@ -161,12 +193,20 @@ internal sealed record LineLabel(int Panel, int Trace, string Name, object? Colo
 
     private List<string> Rows { get; } = PlotlyText.Wrap(Name, LineLength);
 
-    public JsonMembers ToAnnotation() => JsonMembers.None
-        .With("text", string.Join("<br>", Rows.Select(PlotlyText.Escape))).With("align", "left")
-        .With("xref", $"{FigureLayout.AxisNameOf("x", Panel)} domain").With("x", 1).With("xanchor", "left")
-        .With("yref", FigureLayout.AxisNameOf("y", Panel)).With("y", Y).With("yanchor", "middle")
-        .With("ax", StrokeLength).With("ay", (int)Math.Round(-Shift))
-        .With("showarrow", true).With("arrowhead", 0).With("arrowcolor", Color)
+    public JsonMembers ToAnnotation()
+    {
         // The stroke is thin and begins after a gap, so that nobody takes it for data.
-        .With("arrowwidth", 1.2).With("standoff", 5);
+        var stroke = JsonMembers.None
+            .With("showarrow", true).With("arrowhead", 0).With("arrowcolor", Color)
+            .With("arrowwidth", 1.2).With("standoff", 5)
+            .With("ax", StrokeLength).With("ay", (int)Math.Round(-Shift));
+
+        var text = string.Join("<br>", Rows.Select(PlotlyText.Escape));
+        var xAxisName = FigureLayout.AxisNameOf("x", Panel);
+        var yAxisName = FigureLayout.AxisNameOf("y", Panel);
+        return stroke
+            .With("text", text).With("align", "left")
+            .With("xref", $"{xAxisName} domain").With("x", 1).With("xanchor", "left")
+            .With("yref", yAxisName).With("y", Y).With("yanchor", "middle");
+    }
 }

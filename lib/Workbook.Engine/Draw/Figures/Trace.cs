@@ -33,9 +33,16 @@ internal sealed record Trace(
 /// <summary>One of a figure's two axes.</summary>
 internal sealed record Axis(string Title, string Unit, bool IsLog, (double From, double To)? Range, JsonMembers Members)
 {
-    public static readonly Axis Default = new("", "", false, null, JsonMembers.None);
+    public static readonly Axis Default = new(Title: "", Unit: "", IsLog: false, Range: null, JsonMembers.None);
 
-    public string Caption => Unit.Length == 0 ? Title : Title.Length == 0 ? Unit : $"{Title} ({Unit})";
+    public string Caption
+    {
+        get
+        {
+            if (Unit.Length == 0) return Title;
+            return Title.Length == 0 ? Unit : $"{Title} ({Unit})";
+        }
+    }
 
     /// <summary>A value's place on the axis: its exponent, if the axis is logarithmic.</summary>
     public double PositionOf(double value) => IsLog ? Math.Log10(value) : value;
@@ -49,9 +56,7 @@ internal sealed record Axis(string Title, string Unit, bool IsLog, (double From,
         var members = AxisTicks.Of(this, data);
         if (Caption.Length > 0) members = members.With("title.text", PlotlyText.Escape(Caption));
         if (IsLog) members = members.With("type", "log").With("minor.ticks", "inside").With("minor.dtick", "D1");
-        if (Range is { } range)
-            members = members.With(
-                "range", IsLog ? [Math.Log10(range.From), Math.Log10(range.To)] : new[] { range.From, range.To });
+        if (Range is { } range) members = members.With("range", new[] { PositionOf(range.From), PositionOf(range.To) });
         return members.With(Members);
     }
 }
@@ -63,6 +68,9 @@ internal static class PlotlyText
     public static string Escape(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;");
 
     /// <summary>Breaks a text into rows, because Plotly doesn't. A long word stays whole.</summary>
-    public static List<string> Wrap(string text, int letters) =>
-        Words.Wrap(text, Math.Max(letters, text.Split(' ').Max(word => word.Length)));
+    public static List<string> Wrap(string text, int lineLength)
+    {
+        var longestWordLength = text.Split(' ').Max(word => word.Length);
+        return Words.Wrap(text, Math.Max(lineLength, longestWordLength));
+    }
 }
