@@ -23,13 +23,15 @@ public sealed record LogGrid : IDisplay
         Title = Figure.Wanted(title, "a title");
         Rows = [.. rows];
         if (Rows.Count == 0) throw new ArgumentException("A log grid needs at least one log.", nameof(rows));
-        if (Rows.FirstOrDefault(row => row.First < 0) is { } early)
+        if (Rows.FirstOrDefault(row => row.First < 0) is { } negativeRow)
             throw new ArgumentException(
-                $"The log of {early.Name} begins at index {early.First}; indexes begin at 0 or 1.", nameof(rows));
-        if (Rows.FirstOrDefault(row => row.Cells.Count > 0 && row.Snapshot >= row.First) is { } doubled)
+                $"The log of {negativeRow.Name} begins at index {negativeRow.First}; indexes begin at 0 or 1.",
+                nameof(rows));
+        if (Rows.FirstOrDefault(row => row.Cells.Count > 0 && row.Snapshot >= row.First) is { } overlappingRow)
             throw new ArgumentException(
-                $"The log of {doubled.Name} begins at index {doubled.First}, but its snapshot reaches to {doubled.Snapshot}; "
-                    + "an entry cannot be in both.", nameof(rows));
+                $"The log of {overlappingRow.Name} begins at index {overlappingRow.First}, "
+                    + $"but its snapshot reaches to {overlappingRow.Snapshot}; an entry cannot be in both.",
+                nameof(rows));
     }
 
     /// <summary>The title above the grid. It also begins the text alternative.</summary>
@@ -39,15 +41,22 @@ public sealed record LogGrid : IDisplay
     public IReadOnlyList<LogRow> Rows { get; }
 
     /// <summary>The text alternative.</summary>
-    public string Alt =>
-        $"{(Title[^1] is '.' or '?' or '!' ? Title : Title + ".")} Logs of {Words.Count(ServerNames.Count, "server")} ({Words.List(ServerNames)}), "
-            + FormattableString.Invariant(
-                $"indexes {FirstShownIndex} to {LastShownIndex}{(FirstShownIndex > FirstIndex ? "; earlier ones are not shown" : "")}.");
+    public string Alt
+    {
+        get
+        {
+            var servers = $"{Words.Count(ServerNames.Count, "server")} ({Words.List(ServerNames)})";
+            var indexes = FormattableString.Invariant($"indexes {FirstShownIndex} to {LastShownIndex}");
+            if (FirstShownIndex > FirstIndex) indexes += "; earlier ones are not shown";
+            return $"{FigureAlt.Sentence(Title)} Logs of {servers}, {indexes}.";
+        }
+    }
 
     private List<string> ServerNames => [.. Rows.Select(row => row.Name).Distinct()];
 
     /// <summary>The first index that is drawn.</summary>
-    internal long FirstShownIndex => Math.Max(Math.Max(FirstIndex, MinSnapshotIndex - 1), LastShownIndex - MaxIndexes + 1);
+    internal long FirstShownIndex =>
+        Math.Max(Math.Max(FirstIndex, MinSnapshotIndex - 1), LastShownIndex - MaxIndexes + 1);
 
     /// <summary>The last index that is drawn.</summary>
     internal long LastShownIndex => Math.Max(FirstIndex, Rows.Max(row => Math.Max(row.Last, row.Snapshot)));
@@ -58,6 +67,7 @@ public sealed record LogGrid : IDisplay
     /// </summary>
     private long MinSnapshotIndex => Rows.Where(row => !row.IsDown).Select(row => row.Snapshot).DefaultIfEmpty().Min();
 
+    /// <summary>The lowest index of any log. A snapshot reaches back to index 1.</summary>
     private long FirstIndex => Rows.Min(row => row.Snapshot > 0 ? Math.Min(1, row.First) : row.First);
 
     /// <summary>
@@ -65,25 +75,36 @@ public sealed record LogGrid : IDisplay
     /// </summary>
     public string ToSvg() => new LogGridSvg(this, Svg.PageWidth).ToString();
 
-    /// <summary>The logs as lines of text, index under index, under the text alternative.</summary>
+    /// <summary>The text alternative, followed by the logs in aligned columns.</summary>
     public string ToText()
     {
-        var names = Rows.Max(row => row.Name.Length);
-        var shown = Rows.Select(row => (Row: row, Cells: ListShownIndexes().Select(index => FormatCell(row, index)).ToList()))
-            .ToList();
-        var widths = ListShownIndexes().Select(
-            (index, at) => shown.Select(row => row.Cells[at].Length).Append($"{index}".Length).Max()).ToList();
-        var lines = shown.Select(row => Line(row.Row.Name, row.Cells) + FormatRemarks(row.Row));
-        return string.Join(
-            '\n', [Alt, Line("", ListShownIndexes().Select(index => $"{index}")), .. lines.Select(line => line.TrimEnd())]);
+        var indexes = ListShownIndexes().ToList();
+        var nameWidth = Rows.Max(row => row.Name.Length);
+        var columnWidths = indexes.Select(MeasureColumnWidth).ToList();
 
-        string Line(string name, IEnumerable<string> cells) =>
-            $"{name.PadRight(names)}  {string.Join(' ', cells.Zip(widths, (cell, width) => cell.PadRight(width)))}";
+        List<string> lines = [Alt, FormatLine(name: "", indexes.Select(index => $"{index}"))];
+        foreach (var row in Rows)
+        {
+            var cells = indexes.Select(index => FormatCell(row, index));
+            var line = FormatLine(row.Name, cells) + FormatRemarks(row);
+            lines.Add(line.TrimEnd());
+        }
+
+        return string.Join('\n', lines);
+
+        int MeasureColumnWidth(long index) =>
+            Math.Max($"{index}".Length, Rows.Max(row => FormatCell(row, index).Length));
+
+        string FormatLine(string name, IEnumerable<string> cells)
+        {
+            var paddedCells = cells.Zip(columnWidths, (cell, width) => cell.PadRight(width));
+            return $"{name.PadRight(nameWidth)}  {string.Join(' ', paddedCells)}";
+        }
     }
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Fitting.Bundle(Title, room => new LogGridSvg(this, room).ToString(), ToText(), note: "");
+        Fitting.Bundle(Title, maxWidth => new LogGridSvg(this, maxWidth).ToString(), ToText(), note: "");
 
     public override string ToString() => Alt;
 
@@ -95,15 +116,19 @@ public sealed record LogGrid : IDisplay
     /// <summary>A row's notes, in words.</summary>
     private static string FormatRemarks(LogRow row)
     {
-        List<string> remarks =
-        [
-            row.Note, row.IsDown ? "down" : "", row.Committed > 0 ? $"committed up to {row.Committed}" : "",
-            row.Ringed.Count > 0 ? $"{RingLegend}: {Words.List(row.Ringed.Select(index => $"{index}"))}" : "",
-            row.Snapshot > 0 ? $"snapshot up to {row.Snapshot}" : "",
-        ];
-        return string.Concat(remarks.Where(remark => remark.Length > 0).Select(remark => $"  ({remark})"));
+        var ringedIndexes = Words.List(row.Ringed.Select(index => $"{index}"));
+        var remarks = new List<string>();
+        if (row.Note.Length > 0) remarks.Add(row.Note);
+        if (row.IsDown) remarks.Add("down");
+        if (row.Committed > 0) remarks.Add($"committed up to {row.Committed}");
+        if (row.Ringed.Count > 0) remarks.Add($"{RingLegend}: {ringedIndexes}");
+        if (row.Snapshot > 0) remarks.Add($"snapshot up to {row.Snapshot}");
+        return string.Concat(remarks.Select(remark => $"  ({remark})"));
     }
 
-    private static string FormatCell(LogRow row, long index) => index <= row.Snapshot ? "~"
-        : row[index]?.ToString() ?? "";
+    private static string FormatCell(LogRow row, long index)
+    {
+        if (index <= row.Snapshot) return "~";
+        return row[index]?.ToString() ?? "";
+    }
 }

@@ -12,36 +12,45 @@ internal sealed class LogGridSvg
     private const double CellHeight = 40;
     private const double CellGap = 4;
     private const int MaxLabelLength = 16;
+    private const double NameCharacterWidth = 8.6;
+    private const double DigitWidth = 8.5;
 
     private readonly LogGrid _grid;
     private readonly double _cellsLeft;
     private readonly double _cellWidth;
     private readonly double _width;
     private readonly int _indexesPerBlock;
-    private readonly bool _hasCommitted;
+    private readonly bool _hasCommittedEntries;
     private readonly List<object?> _parts = [];
+
+    /// <summary>The log indexes of the block that is being drawn.</summary>
     private long[] _block = [];
+
+    /// <summary>The top of the next part. It moves down as the parts are drawn.</summary>
     private double _y;
 
-    public LogGridSvg(LogGrid grid, double room)
+    public LogGridSvg(LogGrid grid, double maxWidth)
     {
         _grid = grid;
-        _cellsLeft = 42 + grid.Rows.Max(row => row.Name.Length) * 8.6;
-        _hasCommitted = grid.Rows.Any(row => row.Committed > 0);
-        var labels = grid.Rows.SelectMany(row => grid.ListShownIndexes().Select(index => row[index]?.Label?.Length ?? 0)).Max();
-        var least = Math.Max(Math.Min(labels, MaxLabelLength) * Svg.Character + 10, $"{grid.LastShownIndex}".Length * 8.5);
-        var count = grid.ListShownIndexes().Count();
-        var free = room - _cellsLeft - 2;
-        _cellWidth = Math.Max(least, Math.Clamp(Math.Floor(free / count) - CellGap, 17, 38));
-        _indexesPerBlock = Math.Clamp((int)(free / (_cellWidth + CellGap)), 1, count);
-        var cells = _cellsLeft + _indexesPerBlock * (_cellWidth + CellGap) + 2;
-        _width = Fitting.ChooseWidth(Math.Max(cells, Math.Min(room, cells + grid.Rows.Max(NoteWidthOf))), grid.Title, room);
+        _cellsLeft = 42 + grid.Rows.Max(row => row.Name.Length) * NameCharacterWidth;
+        _hasCommittedEntries = grid.Rows.Any(row => row.Committed > 0);
+
+        var indexCount = grid.ListShownIndexes().Count();
+        var availableWidth = maxWidth - _cellsLeft - 2;
+        var preferredCellWidth = Math.Clamp(Math.Floor(availableWidth / indexCount) - CellGap, min: 17, max: 38);
+        _cellWidth = Math.Max(MeasureMinCellWidth(grid), preferredCellWidth);
+        _indexesPerBlock = Math.Clamp((int)(availableWidth / (_cellWidth + CellGap)), 1, indexCount);
+
+        var cellsRight = _cellsLeft + _indexesPerBlock * (_cellWidth + CellGap) + 2;
+        var notesRight = Math.Min(maxWidth, cellsRight + grid.Rows.Max(NoteWidthOf));
+        _width = Fitting.ChooseWidth(Math.Max(cellsRight, notesRight), grid.Title, maxWidth);
     }
 
     public override string ToString()
     {
-        _parts.Add(Fitting.DrawTitle("wb-lg-title", _grid.Title, _width, out _y));
-        _y -= 14;
+        var title = Fitting.DrawTitle("wb-lg-title", _grid.Title, _width, out var nextBaseline);
+        _parts.Add(title);
+        _y = nextBaseline - 14;
         foreach (var block in _grid.ListShownIndexes().Chunk(_indexesPerBlock))
         {
             _block = block;
@@ -53,17 +62,34 @@ internal sealed class LogGridSvg
 
         DrawLegend();
         var text = _grid.ToText();
-        var size = (_width, _y + 8);
-        return Svg.Drawing(
-            "wb-lg", $"lg-{FigureHtml.Hash($"{text}{_width:0}")}", "log-grid.css", size, _grid.Title, text, _parts);
+        var hash = FigureHtml.Hash($"{text}{_width:0}");
+        return Svg.Drawing("wb-lg", $"lg-{hash}", "log-grid.css", (_width, _y + 8), _grid.Title, text, _parts);
+    }
+
+    private static double MeasureMinCellWidth(LogGrid grid)
+    {
+        var cells = grid.Rows.SelectMany(row => grid.ListShownIndexes().Select(index => row[index]));
+        var longestLabelLength = cells.Max(cell => cell?.Label?.Length ?? 0);
+        var labelWidth = Math.Min(longestLabelLength, MaxLabelLength) * Svg.Character + 10;
+        var indexWidth = $"{grid.LastShownIndex}".Length * DigitWidth;
+        return Math.Max(labelWidth, indexWidth);
     }
 
     private double LeftOf(long index) => _cellsLeft + (index - _block[0]) * (_cellWidth + CellGap);
 
     private double CenterOf(long index) => LeftOf(index) + _cellWidth / 2;
 
-    private static string NoteOf(LogRow row) =>
-        row.IsDown ? $"{row.Note}{(row.Note.Length > 0 ? ", " : "")}down" : row.Note;
+    private static string NoteOf(LogRow row)
+    {
+        if (!row.IsDown) return row.Note;
+        return row.Note.Length > 0 ? $"{row.Note}, down" : "down";
+    }
+
+    private static string SymbolOf(LogRow row)
+    {
+        if (row.IsDown) return "server-crashed";
+        return Cast.IsLeaderRole(row.Note) ? "server-leader" : "server";
+    }
 
     private static double NoteWidthOf(LogRow row) => NoteOf(row).Length * Svg.Character + 10;
 
@@ -73,14 +99,18 @@ internal sealed class LogGridSvg
         if (row.Snapshot >= _block[0]) content.Add(DrawSnapshot(row));
         content.AddRange(_block.Where(index => row[index] is not null).Select(index => DrawCell(row, index)));
         content.AddRange(DrawRings(row));
-        var end = LeftOf(_block[^1] + 1);
-        var middle = _y + 25;
+
+        var cellsRight = LeftOf(_block[^1] + 1);
+        var baseline = _y + 25;
         _y += CellHeight + 6;
-        if (NoteOf(row).Length > 0 && _block[^1] == _grid.LastShownIndex)
+
+        var note = NoteOf(row);
+        var isLastBlock = _block[^1] == _grid.LastShownIndex;
+        if (note.Length > 0 && isLastBlock)
         {
-            content.AddRange(end + NoteWidthOf(row) <= _width
-                ? [Svg.Text("wb-lg-label", end + 4, middle, NoteOf(row))]
-                : DrawNoteBelow($"{row.Name}: {NoteOf(row)}"));
+            var fitsBesideCells = cellsRight + NoteWidthOf(row) <= _width;
+            if (fitsBesideCells) content.Add(Svg.Text("wb-lg-label", cellsRight + 4, baseline, note));
+            else content.AddRange(DrawNoteBelow($"{row.Name}: {note}"));
         }
 
         _parts.Add(Svg.Group(row.IsDown ? "wb-lg-row wb-lg-dead" : "wb-lg-row", content));
@@ -97,7 +127,7 @@ internal sealed class LogGridSvg
 
     private List<XElement> DrawNameAndBackground(LogRow row) =>
     [
-        Cast.Draw(row.IsDown ? "server-crashed" : Cast.IsLeaderRole(row.Note) ? "server-leader" : "server", 21, _y + 36, 0.36),
+        Cast.Draw(SymbolOf(row), 21, _y + 36, scale: 0.36),
         Svg.Text("wb-lg-name", 37, _y + 25, row.Name),
         Svg.Rect("wb-lg-card", _cellsLeft - 2, _y - 2, LeftOf(_block[^1] + 1) - _cellsLeft, CellHeight + 4),
     ];
@@ -106,34 +136,42 @@ internal sealed class LogGridSvg
     {
         var cell = row.Cells[(int)(index - row.First)];
         var isCommitted = index <= row.Committed;
-        FormattableString said =
-            $"index {index}, term {cell.Term}{(cell.Label is { Length: > 0 } label ? $": {label}" : "")}{(isCommitted ? ", committed" : "")}";
-        var body = Svg.Group(
-            isCommitted ? "wb-lg-committed" : _hasCommitted ? "wb-lg-open" : "wb-lg-cell",
-            Svg.Hue(cell.Term),
-            Svg.Title(FormattableString.Invariant(said)),
-            Svg.Rect("wb-lg-box", LeftOf(index) + 1, _y + 1, _cellWidth - 2, CellHeight - 2));
         var hasLabel = !string.IsNullOrEmpty(cell.Label);
-        body.Add(Svg.Text(
-            "wb-lg-term",
-            CenterOf(index),
-            _y + (hasLabel ? 17 : 25),
-            cell.Term.ToString(CultureInfo.InvariantCulture),
-            "middle"));
+
+        var tooltip = FormattableString.Invariant($"index {index}, term {cell.Term}");
+        if (hasLabel) tooltip += $": {cell.Label}";
+        if (isCommitted) tooltip += ", committed";
+
+        var uncommittedClass = _hasCommittedEntries ? "wb-lg-open" : "wb-lg-cell";
+        var term = cell.Term.ToString(CultureInfo.InvariantCulture);
+        var termY = _y + (hasLabel ? 17 : 25);
+        var group = Svg.Group(
+            isCommitted ? "wb-lg-committed" : uncommittedClass,
+            Svg.Hue(cell.Term),
+            Svg.Title(tooltip),
+            Svg.Rect("wb-lg-box", LeftOf(index) + 1, _y + 1, _cellWidth - 2, CellHeight - 2),
+            Svg.Text("wb-lg-term", CenterOf(index), termY, term, "middle"));
         if (hasLabel)
-            body.Add(Svg.Text("wb-lg-small", CenterOf(index), _y + 32, Words.Cut(cell.Label, MaxLabelLength), "middle"));
-        return body;
+        {
+            var label = Words.Cut(cell.Label, MaxLabelLength);
+            group.Add(Svg.Text("wb-lg-small", CenterOf(index), _y + 32, label, "middle"));
+        }
+
+        return group;
     }
 
-    /// <summary>Ringed places that lie side by side have one ring.</summary>
+    /// <summary>Consecutive ringed indexes share one ring.</summary>
     private IEnumerable<XElement> DrawRings(LogRow row)
     {
-        var shown = row.Ringed.Intersect(_block).Order().ToList();
-        foreach (var run in shown.Select((index, at) => (index, Start: index - at))
-            .GroupBy(place => place.Start, place => place.index))
+        var indexes = row.Ringed.Intersect(_block).Order().ToList();
+        var ringStarts = indexes.Where(index => !indexes.Contains(index - 1));
+        foreach (var first in ringStarts)
         {
-            yield return Svg.Rect(
-                "wb-lg-ring", LeftOf(run.First()) - 2, _y - 2, LeftOf(run.Last()) - LeftOf(run.First()) + _cellWidth + 4, CellHeight + 4);
+            var last = first;
+            while (indexes.Contains(last + 1)) last++;
+
+            var width = LeftOf(last) - LeftOf(first) + _cellWidth;
+            yield return Svg.Rect("wb-lg-ring", LeftOf(first) - 2, _y - 2, width + 4, CellHeight + 4);
         }
     }
 
@@ -141,51 +179,73 @@ internal sealed class LogGridSvg
     {
         var left = LeftOf(_block[0]);
         var right = LeftOf(Math.Min(row.Snapshot, _block[^1])) + _cellWidth;
-        var stripes = new List<object?>
-        {
+        var group = Svg.Group("wb-lg-cell",
             Svg.Title(FormattableString.Invariant($"in a snapshot up to index {row.Snapshot}")),
-            Svg.Rect("wb-lg-snapshot", left + 1, _y + 1, right - left - 2, CellHeight - 2),
-        };
+            Svg.Rect("wb-lg-snapshot", left + 1, _y + 1, right - left - 2, CellHeight - 2));
+
+        // Each stripe runs from (x, hatchTop) down to the left at 45°, and is clipped to the box.
+        const double stripeSpacing = 9;
+        var hatchTop = _y + 2;
         var hatchHeight = CellHeight - 4;
         var hatchRight = right - 2;
-        for (var x = left + 9; x < hatchRight + hatchHeight - 4; x += 9)
+        for (var x = left + stripeSpacing; x < hatchRight + hatchHeight - 4; x += stripeSpacing)
         {
-            // A stripe begins above, or at the right edge, and ends below, or at the left one.
             var startDepth = Math.Max(0, x - hatchRight);
             var endDepth = Math.Min(hatchHeight, x - left - 2);
-            stripes.Add(Svg.Line("wb-lg-hatch", x - startDepth, _y + 2 + startDepth, x - endDepth, _y + 2 + endDepth));
+            group.Add(
+                Svg.Line("wb-lg-hatch", x - startDepth, hatchTop + startDepth, x - endDepth, hatchTop + endDepth));
         }
 
-        return Svg.Group("wb-lg-cell", stripes);
+        return group;
     }
 
     private void DrawLegend()
     {
-        var x = 14.0;
-        foreach (var (cssClass, text) in ListLegendEntries())
+        const double left = 14;
+        const double textOffset = 24;
+        const double entryGap = 14;
+        var entries = ListLegendEntries();
+        var x = left;
+        foreach (var (cssClass, text) in entries)
         {
-            var length = 24 + text.Length * Svg.Character;
-            if (x > 14 && x + length > _width) (x, _y) = (14, _y + 22);
-            _parts.Add(cssClass == "wb-lg-ring" ? Svg.Rect(cssClass, x, _y + 6, 18, 14) : cssClass == "wb-lg-hatched"
-                ? Svg.Group(
-                    "",
-                    Svg.Rect("wb-lg-snapshot", x, _y + 6, 18, 14),
-                    Svg.Line("wb-lg-hatch", x + 12, _y + 7, x + 2, _y + 17))
-                : Svg.Group(cssClass, Svg.Rect("wb-lg-box", x, _y + 6, 18, 14)));
-            _parts.Add(Svg.Text("wb-lg-label", x + 24, _y + 17, text));
-            x += length + 14;
+            var entryWidth = textOffset + text.Length * Svg.Character;
+            var needsNewLine = x > left && x + entryWidth > _width;
+            if (needsNewLine)
+            {
+                x = left;
+                _y += 22;
+            }
+
+            _parts.Add(DrawLegendSample(cssClass, x));
+            _parts.Add(Svg.Text("wb-lg-label", x + textOffset, _y + 17, text));
+            x += entryWidth + entryGap;
         }
 
-        if (x > 14) _y += 26;
+        if (entries.Count > 0) _y += 26;
+    }
+
+    private XElement DrawLegendSample(string cssClass, double x)
+    {
+        return cssClass switch
+        {
+            "wb-lg-ring" => DrawBox(cssClass),
+            "wb-lg-hatched" => Svg.Group("", DrawBox("wb-lg-snapshot"), DrawStripe()),
+            _ => Svg.Group(cssClass, DrawBox("wb-lg-box")),
+        };
+
+        XElement DrawBox(string boxClass) => Svg.Rect(boxClass, x, _y + 6, width: 18, height: 14);
+
+        XElement DrawStripe() => Svg.Line("wb-lg-hatch", x + 12, _y + 7, x + 2, _y + 17);
     }
 
     /// <summary>The legend lists only the signs that the drawing uses.</summary>
     private List<(string Class, string Text)> ListLegendEntries()
     {
         var entries = new List<(string, string)>();
-        if (_hasCommitted)
+        if (_hasCommittedEntries)
             entries.AddRange([("wb-lg-committed", "committed"), ("wb-lg-open", "not known to be committed")]);
-        if (_grid.Rows.Any(row => row.Snapshot >= _grid.FirstShownIndex)) entries.Add(("wb-lg-hatched", "in a snapshot"));
+        if (_grid.Rows.Any(row => row.Snapshot >= _grid.FirstShownIndex))
+            entries.Add(("wb-lg-hatched", "in a snapshot"));
         if (_grid.Rows.Any(row => row.Ringed.Any(index => index >= _grid.FirstShownIndex)))
             entries.Add(("wb-lg-ring", LogGrid.RingLegend));
         return entries;

@@ -39,15 +39,18 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     /// </summary>
     public LogRow ComparedTo(LogRow other)
     {
-        var ringed = new List<long>();
-        for (var index = Math.Max(Math.Min(First, other.First), Math.Max(Snapshot, other.Snapshot) + 1);
-            index <= Math.Max(Last, other.Last);
-            index++)
+        var firstEntryIndex = Math.Min(First, other.First);
+        var lastSnapshotIndex = Math.Max(Snapshot, other.Snapshot);
+        var firstIndex = Math.Max(firstEntryIndex, lastSnapshotIndex + 1);
+        var lastIndex = Math.Max(Last, other.Last);
+
+        var differingIndexes = new List<long>();
+        for (var index = firstIndex; index <= lastIndex; index++)
         {
-            if (this[index] != other[index]) ringed.Add(index);
+            if (this[index] != other[index]) differingIndexes.Add(index);
         }
 
-        return this with { Ringed = ringed };
+        return this with { Ringed = differingIndexes };
     }
 
     /// <summary>
@@ -59,8 +62,11 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     /// <param name="first">The index of the first entry.</param>
     /// <exception cref="FormatException">An entry does not begin with a term, a whole
     /// number.</exception>
-    public static LogRow Of(string name, string entries, long first = 1) =>
-        new(name, [.. entries.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Select(ParseCell)], first);
+    public static LogRow Of(string name, string entries, long first = 1)
+    {
+        var words = entries.Split().Where(word => word.Length > 0);
+        return new(name, [.. words.Select(ParseCell)], first);
+    }
 
     /// <summary>The entry at the index; null when the row has none.</summary>
     internal LogCell? this[long index] => index >= First && index <= Last ? Cells[(int)(index - First)] : null;
@@ -68,10 +74,9 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     private static LogCell ParseCell(string entry)
     {
         var parts = entry.Split(':', 2);
-        return long.TryParse(parts[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var term)
-            ? new(term, parts.Length > 1 ? parts[1] : "")
-            : throw new FormatException(
-                $"'{entry}' is not a log entry; write its term, a colon and its label: 3:x=1.");
+        if (!long.TryParse(parts[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var term))
+            throw new FormatException($"'{entry}' is not a log entry; write its term, a colon and its label: 3:x=1.");
+        return new(term, Label: parts.Length > 1 ? parts[1] : "");
     }
 }
 

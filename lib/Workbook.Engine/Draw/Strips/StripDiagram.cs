@@ -29,17 +29,9 @@ public sealed record StripDiagram : IDisplay
     /// it.</exception>
     public StripDiagram(string title, IEnumerable<Strip> strips)
     {
-        (Title, Strips) = (Figure.Wanted(title, "a title"), [.. strips]);
-        foreach (var strip in Strips)
-        {
-            var end = double.MinValue;
-            foreach (var cell in strip.Cells)
-            {
-                end = end <= cell.From && cell.From < cell.To && double.IsFinite(cell.To) ? cell.To
-                    : throw new ArgumentException($"The cell '{cell.Label}' of {strip.Name} is empty or overlaps; "
-                        + "give each cell a width, and list them from left to right.");
-            }
-        }
+        Title = Figure.Wanted(title, "a title");
+        Strips = [.. strips];
+        foreach (var strip in Strips) ValidateCells(strip);
     }
 
     /// <summary>The line above the rows.</summary>
@@ -57,42 +49,92 @@ public sealed record StripDiagram : IDisplay
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
-        var places = Strips.SelectMany(strip => strip.Cells).SelectMany(cell => new[] { cell.From, cell.To })
-            .Concat(Ticks.Select(mark => mark.At)).DefaultIfEmpty().ToList();
-        var start = places.Min();
-        var length = Math.Max(places.Max() - places.Min(), double.Epsilon);
-        var rows = Strips.Select(Row).Append(Ticks.Count > 0 ? Axis() : "");
-        return new($"""
+        var cellEdges = Strips.SelectMany(strip => strip.Cells).SelectMany(cell => new[] { cell.From, cell.To });
+        var positions = cellEdges.Concat(Ticks.Select(tick => tick.At)).DefaultIfEmpty().ToList();
+        var range = new Extent(positions.Min(), positions.Max());
+
+        var rows = string.Concat(Strips.Select(strip => RenderStrip(strip, range)));
+        if (Ticks.Count > 0) rows += RenderAxis(range);
+
+        var symbols = Strips.Select(strip => Cast.For(strip.Name)).OfType<string>();
+        var html = $"""
             <div class="wb-sp"><style>{EmbeddedAssets.Engine.Style("strips.css", "wb-sp")}</style>
             <p class="wb-sp-title">{EscapeHtml(Title)}</p>
-            <div class="wb-sp-rows" role="img" aria-label="{EscapeHtml(ToString())}">{string.Concat(rows)}</div>
-            {Cast.DefineSymbols(Strips.Select(strip => Cast.For(strip.Name)).OfType<string>())}
+            <div class="wb-sp-rows" role="img" aria-label="{EscapeHtml(ToString())}">{rows}</div>
+            {Cast.DefineSymbols(symbols)}
             </div>{MimeBundle.Caption(Note)}
-            """, ToString());
-
-        string Share(double part) => FormattableString.Invariant($"{100 * part / length:0.##}%");
-
-        string Row(Strip strip) => $"<b>{RenderSymbol(strip)}{EscapeHtml(strip.Name)}</b><div class=\"wb-sp-strip\">"
-            + string.Concat(strip.Cells.Zip(strip.Cells.Select(cell => cell.To).Prepend(start), Cell)) + "</div>";
-
-        string Cell(StripCell cell, double before) =>
-            $"<span class=\"{Svg.AccentClass("wb-sp", cell.Accent)}\" style=\"margin-left:{Share(cell.From - before)};"
-            + $"width:{Share(cell.To - cell.From)}\"{$" {Svg.Hue(cell.Hue)}".TrimEnd()}>{EscapeHtml(cell.Label)}</span>";
-
-        string Axis() => "<div class=\"wb-sp-ticks\">"
-            + string.Concat(Ticks.Select(mark =>
-                $"<span style=\"--at:{Share(mark.At - start)}\">{EscapeHtml(mark.Label)}</span>")) + "</div>";
+            """;
+        return new(html, ToString());
     }
 
     /// <summary>The rows in words, a line each.</summary>
-    public override string ToString() => string.Join('\n', [
-        Title,
-        .. Strips.Select(strip => $"{strip.Name}: " + string.Join(", ", strip.Cells.Select(cell =>
-            $"{cell.Label} ({Words.Number(cell.From)} to {Words.Number(cell.To)})"))),
-        Note]).TrimEnd();
+    public override string ToString() => string.Join('\n', [Title, .. Strips.Select(DescribeStrip), Note]).TrimEnd();
 
-    private static string RenderSymbol(Strip strip) =>
-        Cast.For(strip.Name) is { } symbol ? Svg.ToMarkup(Svg.Element("svg", Cast.Draw(symbol, 12, 31, 0.36))) : "";
+    private static void ValidateCells(Strip strip)
+    {
+        var previousEnd = double.MinValue;
+        foreach (var cell in strip.Cells)
+        {
+            var isValid = previousEnd <= cell.From && cell.From < cell.To && double.IsFinite(cell.To);
+            if (!isValid)
+                throw new ArgumentException($"The cell '{cell.Label}' of {strip.Name} is empty or overlaps; "
+                    + "give each cell a width, and list them from left to right.");
+            previousEnd = cell.To;
+        }
+    }
+
+    private static string DescribeStrip(Strip strip)
+    {
+        var cells = strip.Cells.Select(cell => $"{cell.Label} ({Words.Number(cell.From)} to {Words.Number(cell.To)})");
+        return $"{strip.Name}: {string.Join(", ", cells)}";
+    }
+
+    private static string RenderStrip(Strip strip, Extent range)
+    {
+        var cells = new List<string>();
+        var previousEnd = range.Min;
+        foreach (var cell in strip.Cells)
+        {
+            cells.Add(RenderCell(cell, previousEnd, range));
+            previousEnd = cell.To;
+        }
+
+        var name = RenderSymbol(strip) + EscapeHtml(strip.Name);
+        return $"<b>{name}</b><div class=\"wb-sp-strip\">{string.Concat(cells)}</div>";
+    }
+
+    private static string RenderCell(StripCell cell, double previousEnd, Extent range)
+    {
+        var cssClass = Svg.AccentClass("wb-sp", cell.Accent);
+        var gap = FormatPercentage(cell.From - previousEnd, range);
+        var width = FormatPercentage(cell.To - cell.From, range);
+
+        var attributes = $"class=\"{cssClass}\" style=\"margin-left:{gap};width:{width}\"";
+        if (cell.Hue is not null) attributes += $" {Svg.Hue(cell.Hue)}";
+        return $"<span {attributes}>{EscapeHtml(cell.Label)}</span>";
+    }
+
+    private string RenderAxis(Extent range)
+    {
+        var labels = Ticks.Select(tick =>
+        {
+            var position = FormatPercentage(tick.At - range.Min, range);
+            return $"<span style=\"--at:{position}\">{EscapeHtml(tick.Label)}</span>";
+        });
+        return $"<div class=\"wb-sp-ticks\">{string.Concat(labels)}</div>";
+    }
+
+    private static string FormatPercentage(double length, Extent range)
+    {
+        var totalLength = Math.Max(range.Max - range.Min, double.Epsilon);
+        return FormattableString.Invariant($"{100 * length / totalLength:0.##}%");
+    }
+
+    private static string RenderSymbol(Strip strip)
+    {
+        if (Cast.For(strip.Name) is not { } symbol) return "";
+        return Svg.ToMarkup(Svg.Element("svg", Cast.Draw(symbol, x: 12, y: 31, scale: 0.36)));
+    }
 
     private static string EscapeHtml(string text) => WebUtility.HtmlEncode(text);
 }
