@@ -28,7 +28,8 @@ public sealed record Replay : IDisplay
     public Replay(string title, IEnumerable<string> nodes, IEnumerable<ReplayStep> steps)
     {
         Title = Figure.Wanted(title, "a title");
-        (Nodes, Steps) = ([.. nodes], [.. steps]);
+        Nodes = [.. nodes];
+        Steps = [.. steps];
         Id = ToSlug(title);
         ReplayCheck.Validate(this);
     }
@@ -60,10 +61,22 @@ public sealed record Replay : IDisplay
     /// The index of the step that a reader sees first: the one before a property breaks, or else
     /// the first landmark, or else the first that sends a message.
     /// </summary>
-    internal int OpeningStepIndex => Math.Max(0, FindStepIndex(step => step.Verdicts.Any(verdict => !verdict.Holds)) - 1
-        ?? FindStepIndex(step => step.Landmarks.Count > 0) ?? FindStepIndex(step => step.Sent.Count > 0) ?? 0);
+    internal int OpeningStepIndex
+    {
+        get
+        {
+            var firstViolation = FindStepIndex(step => step.Verdicts.Any(verdict => !verdict.Holds));
+            if (firstViolation is { } index) return Math.Max(0, index - 1);
 
-    private int? FindStepIndex(Predicate<ReplayStep> picks) => Steps.ToList().FindIndex(picks) is >= 0 and var at ? at : null;
+            return FindStepIndex(step => step.Landmarks.Count > 0) ?? FindStepIndex(step => step.Sent.Count > 0) ?? 0;
+        }
+    }
+
+    private int? FindStepIndex(Predicate<ReplayStep> isMatch)
+    {
+        var index = Steps.ToList().FindIndex(isMatch);
+        return index >= 0 ? index : null;
+    }
 
     /// <summary>The text alternative.</summary>
     public string Alt => ReplayAlt.Of(Last(MaxSteps));
@@ -82,11 +95,11 @@ public sealed record Replay : IDisplay
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(steps, 1);
         if (steps >= Steps.Count) return this;
-        var from = Steps.Count - steps;
+        var droppedCount = Steps.Count - steps;
         return this with
         {
-            Steps = [ReplayState.MergeStepsThrough(this, from), .. Steps.Skip(from + 1)],
-            LeftOut = LeftOut + from,
+            Steps = [ReplayState.MergeStepsThrough(this, droppedCount), .. Steps.Skip(droppedCount + 1)],
+            LeftOut = LeftOut + droppedCount,
         };
     }
 
@@ -105,20 +118,23 @@ public sealed record Replay : IDisplay
     /// <summary>
     /// The replay as JSON, with only the changes of each step. It contains no <c>&lt;</c>.
     /// </summary>
-    public string ToJson() => ReplayJson.Of(Title, Id, [("", Last(MaxSteps))], null);
+    public string ToJson() => ReplayJson.Of(Title, Id, [(Name: "", Run: Last(MaxSteps))], difference: null);
 
     /// <summary>The first and the last state of each node under the text alternative.</summary>
     public string ToText() => Alt + "\n" + ReplayAlt.TabulateStates(Last(MaxSteps)).ToText();
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() =>
-        new(ReplayHtml.Of(Title, Id, Alt, Nodes, [ReplayAlt.TabulateStates(Last(MaxSteps))], ToJson()), ToText());
+    public MimeBundle ToMimeBundle()
+    {
+        var states = ReplayAlt.TabulateStates(Last(MaxSteps));
+        return new(ReplayHtml.Of(Title, Id, Alt, Nodes, [states], ToJson()), ToText());
+    }
 
     public override string ToString() => Alt;
 
     /// <summary>
-    /// <c>Figure 8, rule off</c> as <c>figure-8-rule-off</c>; a title without such letters by its
-    /// hash.
+    /// Turns <c>Figure 8, rule off</c> into <c>figure-8-rule-off</c>. A title without ASCII letters
+    /// or digits becomes its hash.
     /// </summary>
     internal static string ToSlug(string title)
     {
@@ -127,6 +143,7 @@ public sealed record Replay : IDisplay
         foreach (var letter in title)
             words.Append(char.IsAsciiLetterOrDigit(letter) ? char.ToLowerInvariant(letter) : ' ');
         var slug = string.Join('-', words.ToString().Split(' ', StringSplitOptions.RemoveEmptyEntries));
-        return slug.Length == 0 ? FigureHtml.Hash(title) : slug[..Math.Min(slug.Length, maxLength)].TrimEnd('-');
+        if (slug.Length == 0) return FigureHtml.Hash(title);
+        return slug[..Math.Min(slug.Length, maxLength)].TrimEnd('-');
     }
 }

@@ -10,25 +10,33 @@ internal static class ReplayCheck
         if (replay.Nodes.Count == 0 || replay.Steps.Count == 0)
             throw new ArgumentException(
                 "A replay needs at least one node and one step; the first step is the state that the run begins with.");
-        if (replay.Nodes.GroupBy(node => node).FirstOrDefault(group => group.Count() > 1) is { } twice)
-            throw new ArgumentException($"The node '{twice.Key}' is named twice; name each node once.");
-        var known = replay.Nodes.ToHashSet();
-        var sent = new HashSet<long>();
-        var now = TimeSpan.MinValue;
-        foreach (var (at, step) in replay.Steps.Index())
+        if (replay.Nodes.GroupBy(node => node).FirstOrDefault(group => group.Count() > 1) is { } duplicate)
+            throw new ArgumentException($"The node '{duplicate.Key}' is named twice; name each node once.");
+
+        var knownNodes = replay.Nodes.ToHashSet();
+        var sentIds = new HashSet<long>();
+        var previousTime = TimeSpan.MinValue;
+        foreach (var (index, step) in replay.Steps.Index())
         {
-            if (step.Time < now)
+            var number = index + 1;
+            if (step.Time < previousTime)
                 throw new ArgumentException(
-                    $"Step {at + 1} is at {Words.Time(step.Time)}, earlier than the previous step; sort them by time.");
-            now = step.Time;
-            if (ListMentionedNodes(step).FirstOrDefault(node => !known.Contains(node)) is { } unknown)
+                    $"Step {number} is at {Words.Time(step.Time)}, earlier than the previous step; sort them by time.");
+            previousTime = step.Time;
+
+            if (ListMentionedNodes(step).FirstOrDefault(node => !knownNodes.Contains(node)) is { } unknownNode)
                 throw new ArgumentException(
-                    $"Step {at + 1} names the node '{unknown}', which is not among the nodes; add it.");
-            if (step.Sent.FirstOrDefault(message => !sent.Add(message.Id)) is { } again)
-                throw new ArgumentException(
-                    $"Message {again.Id} is sent again in step {at + 1}; give each message a number of its own.");
-            if (step.Ended.FirstOrDefault(end => !sent.Contains(end.Id)) is { } odd)
-                throw new ArgumentException($"Message {odd.Id} ends in step {at + 1}, but no step sent it.");
+                    $"Step {number} names the node '{unknownNode}', which is not among the nodes; add it.");
+
+            foreach (var message in step.Sent)
+            {
+                if (!sentIds.Add(message.Id))
+                    throw new ArgumentException(
+                        $"Message {message.Id} is sent again in step {number}; give each message a number of its own.");
+            }
+
+            if (step.Ended.FirstOrDefault(end => !sentIds.Contains(end.Id)) is { } unsentMessage)
+                throw new ArgumentException($"Message {unsentMessage.Id} ends in step {number}, but no step sent it.");
         }
     }
 
@@ -42,7 +50,7 @@ internal static class ReplayCheck
             yield return message.To;
         }
 
-        foreach (var affected in step.Crashed.Concat(step.Restarted)) yield return affected;
+        foreach (var faultyNode in step.Crashed.Concat(step.Restarted)) yield return faultyNode;
         foreach (var (from, to) in step.Cuts ?? [])
         {
             yield return from;

@@ -16,12 +16,14 @@ internal static class ReplayHtml
     {
         var hash = FigureHtml.Hash(json);
         string[] symbols = [.. nodes.Select(Cast.SymbolOfNode), "server-leader", "server-candidate", "server-crashed"];
+        var label = WebUtility.HtmlEncode(title);
+        var stateTables = string.Join('\n', states.Select(table => table.ToHtml()));
         return $$"""
             <style>{{Style.Value}}</style>
-            <div class="wb-replay" id="replay-{{id}}" data-replay="{{hash}}" role="group" aria-label="{{WebUtility.HtmlEncode(title)}}">
+            <div class="wb-replay" id="replay-{{id}}" data-replay="{{hash}}" role="group" aria-label="{{label}}">
             <p>{{WebUtility.HtmlEncode(alt)}}</p>
             <noscript><p>Stepping through the run needs JavaScript. Here are its first and last states.</p></noscript>
-            {{string.Join('\n', states.Select(table => table.ToHtml()))}}
+            {{stateTables}}
             <script type="application/json">{{json}}</script>
             </div>
             {{Cast.DefineSymbols([.. symbols, "request"])}}

@@ -20,7 +20,7 @@ internal static class ReplayJson
     public static string Of(string title, string id, IReadOnlyList<(string Name, Replay Run)> runs, int? difference)
     {
         var texts = new ReplayTexts();
-        var deltas = runs.Select(run => (run.Name, run.Run, Deltas: new ReplayDeltas(run.Run, texts))).ToList();
+        var encodedRuns = runs.Select(side => new ReplayDeltas(side.Run, texts)).ToList();
         using var bytes = new MemoryStream();
         using (var json = new Utf8JsonWriter(bytes, Options))
         {
@@ -31,7 +31,7 @@ internal static class ReplayJson
             WriteStrings(json, "hues", Enumerable.Range(0, Palette.Count).Select(Palette.Color));
             WriteStrings(json, "texts", texts.All);
             json.WriteStartArray("runs");
-            foreach (var (name, run, numbers) in deltas) WriteRun(json, name, run, numbers);
+            foreach (var (side, deltas) in runs.Zip(encodedRuns)) WriteRun(json, side.Name, side.Run, deltas);
             json.WriteEndArray();
             json.WriteEndObject();
         }
@@ -95,17 +95,14 @@ internal sealed class ReplayTexts
 
     public IReadOnlyList<string> All => _texts;
 
-    public int this[string text]
+    /// <summary>Returns the text's index in <see cref="All"/>, and adds it if it is new.</summary>
+    public int Intern(string text)
     {
-        get
-        {
-            if (!_idsByText.TryGetValue(text, out var number))
-            {
-                _idsByText[text] = number = _texts.Count;
-                _texts.Add(text);
-            }
+        if (_idsByText.TryGetValue(text, out var knownId)) return knownId;
 
-            return number;
-        }
+        var id = _texts.Count;
+        _texts.Add(text);
+        _idsByText[text] = id;
+        return id;
     }
 }

@@ -11,10 +11,16 @@ public sealed record ReplayPair : IDisplay
         Title = Figure.Wanted(title, "a title");
         Figure.Wanted(left.Name, "the name of the left run");
         Figure.Wanted(right.Name, "the name of the right run");
-        if (Math.Max(left.Run.Steps.Count, right.Run.Steps.Count) is var most and > Replay.MaxSteps)
+
+        var stepCount = Math.Max(left.Run.Steps.Count, right.Run.Steps.Count);
+        if (stepCount > Replay.MaxSteps)
             throw new ArgumentException(
-                $"One of the runs has {most:N0} steps; the limit is {Replay.MaxSteps:N0}, so end them earlier.");
-        (Left, Right, Id, FirstDifference) = (left, right, Replay.ToSlug(title), FindFirstDifference(left.Run, right.Run));
+                $"One of the runs has {stepCount:N0} steps; the limit is {Replay.MaxSteps:N0}, so end them earlier.");
+
+        Left = left;
+        Right = right;
+        Id = Replay.ToSlug(title);
+        FirstDifference = FindFirstDifference(left.Run, right.Run);
     }
 
     /// <summary>The title above both runs.</summary>
@@ -50,13 +56,17 @@ public sealed record ReplayPair : IDisplay
     public string ToText() => string.Join('\n', Alt, TabulateStates(Left).ToText(), "", TabulateStates(Right).ToText());
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => new(
-        ReplayHtml.Of(Title, Id, Alt, [.. Left.Run.Nodes, .. Right.Run.Nodes], [TabulateStates(Left), TabulateStates(Right)], ToJson()),
-        ToText());
+    public MimeBundle ToMimeBundle()
+    {
+        string[] nodes = [.. Left.Run.Nodes, .. Right.Run.Nodes];
+        Table[] states = [TabulateStates(Left), TabulateStates(Right)];
+        return new(ReplayHtml.Of(Title, Id, Alt, nodes, states, ToJson()), ToText());
+    }
 
     public override string ToString() => Alt;
 
-    private static Table TabulateStates((string Name, Replay Run) side) => ReplayAlt.TabulateStates(side.Run, side.Name);
+    private static Table TabulateStates((string Name, Replay Run) side) =>
+        ReplayAlt.TabulateStates(side.Run, side.Name);
 
     private static int? FindFirstDifference(Replay left, Replay right)
     {

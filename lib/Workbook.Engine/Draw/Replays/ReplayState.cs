@@ -39,27 +39,41 @@ internal sealed class ReplayState
     /// </summary>
     public static ReplayStep MergeStepsThrough(Replay replay, int index)
     {
+        var mergedSteps = replay.Steps.Take(index + 1).ToList();
         var state = new ReplayState();
-        var done = replay.Steps.Take(index + 1).ToList();
-        done.ForEach(state.Apply);
-        var ended = done.SelectMany(step => step.Ended).Select(end => end.Id).ToHashSet();
-        // A duplicated message may have arrived once and still be in flight.
-        ended.ExceptWith(replay.Steps.Skip(index + 1).SelectMany(step => step.Ended).Select(end => end.Id));
-        return new(done[^1].Time, done[^1].Text, done[^1].Node, ReplayKind.Start)
+        foreach (var step in mergedSteps) state.Apply(step);
+
+        var changes = new List<ReplayChange>();
+        foreach (var node in replay.Nodes)
         {
-            Changes = [.. replay.Nodes.SelectMany(
-                node => state[node].Select(field => new ReplayChange(node, field.Field, field.View)))],
-            Sent = [.. done.SelectMany(step => step.Sent).Where(message => !ended.Contains(message.Id))],
+            foreach (var (field, view) in state[node]) changes.Add(new(node, field, view));
+        }
+
+        // A duplicated message may have arrived once and still be in flight.
+        var laterSteps = replay.Steps.Skip(index + 1);
+        var endedIds = ListEndedMessageIds(mergedSteps).Except(ListEndedMessageIds(laterSteps)).ToHashSet();
+        var sentMessages = mergedSteps.SelectMany(step => step.Sent);
+
+        var lastStep = mergedSteps[^1];
+        return new(lastStep.Time, lastStep.Text, lastStep.Node, ReplayKind.Start)
+        {
+            Changes = [.. changes],
+            Sent = [.. sentMessages.Where(message => !endedIds.Contains(message.Id))],
             Crashed = [.. state._downNodes],
             Verdicts = [.. state._verdicts],
             Cuts = state._cuts,
-            Source = done[^1].Source,
+            Source = lastStep.Source,
         };
     }
 
+    private static IEnumerable<long> ListEndedMessageIds(IEnumerable<ReplayStep> steps) =>
+        steps.SelectMany(step => step.Ended).Select(end => end.Id);
+
     private void Apply(ReplayChange change)
     {
-        if (!_fieldsByNode.TryGetValue(change.Node, out var fields)) _fieldsByNode[change.Node] = fields = [];
+        if (!_fieldsByNode.ContainsKey(change.Node)) _fieldsByNode[change.Node] = [];
+
+        var fields = _fieldsByNode[change.Node];
         var index = fields.FindIndex(field => field.Field == change.Field);
         if (change.View is not { } view)
         {

@@ -34,10 +34,14 @@ public abstract record ReplayView
         IEnumerable<string> columns, params IEnumerable<(string Name, IEnumerable<long> Cells)> rows)
     {
         var table = new ReplayTable([.. columns], [.. rows.Select(row => (row.Name, row.Cells.ToArray()))]);
-        return table.Rows.FirstOrDefault(row => row.Cells.Length != table.Columns.Length) is { Name: not null } odd
-            ? throw new ArgumentException(
-                $"The row '{odd.Name}' has {odd.Cells.Length} cells for {table.Columns.Length} columns; give one for each.")
-            : table;
+        foreach (var (name, cells) in table.Rows)
+        {
+            if (cells.Length != table.Columns.Length)
+                throw new ArgumentException($"The row '{name}' has {cells.Length} cells "
+                    + $"for {table.Columns.Length} columns; give one for each.");
+        }
+
+        return table;
     }
 
     /// <summary>A log, as a row of cells colored by term.</summary>
@@ -83,15 +87,28 @@ internal sealed record ReplayList(string[] Items) : ReplayView
 
 internal sealed record ReplayTable(string[] Columns, (string Name, long[] Cells)[] Rows) : ReplayView
 {
-    public bool Equals(ReplayTable? other) => other is not null && Columns.AsSpan().SequenceEqual(other.Columns)
-        && Rows.Length == other.Rows.Length
-        && Rows.Zip(other.Rows).All(
-            pair => pair.First.Name == pair.Second.Name && pair.First.Cells.AsSpan().SequenceEqual(pair.Second.Cells));
+    public bool Equals(ReplayTable? other)
+    {
+        if (other is null || Rows.Length != other.Rows.Length) return false;
+        if (!Columns.AsSpan().SequenceEqual(other.Columns)) return false;
+
+        foreach (var (row, otherRow) in Rows.Zip(other.Rows))
+        {
+            if (row.Name != otherRow.Name || !row.Cells.AsSpan().SequenceEqual(otherRow.Cells)) return false;
+        }
+
+        return true;
+    }
 
     public override int GetHashCode() => Rows.Length;
 
-    public override string ToString() => string.Join("; ", Rows.Select(row =>
-        $"{row.Name} {string.Join(' ', Columns.Zip(row.Cells, (column, cell) => FormattableString.Invariant($"{column}={cell}")))}"));
+    public override string ToString() => string.Join("; ", Rows.Select(FormatRow));
+
+    private string FormatRow((string Name, long[] Cells) row)
+    {
+        var cells = Columns.Zip(row.Cells, (column, cell) => FormattableString.Invariant($"{column}={cell}"));
+        return $"{row.Name} {string.Join(' ', cells)}";
+    }
 }
 
 internal sealed record ReplayLog(LogCell[] Cells, long Committed, long First) : ReplayView
@@ -109,9 +126,11 @@ internal sealed record ReplayLog(LogCell[] Cells, long Committed, long First) : 
     public override string ToString()
     {
         if (Cells.Length == 0) return First > 1 ? FormattableString.Invariant($"empty after {First - 1}") : "empty";
-        var from = Math.Max(0, Cells.Length - MaxPrintedCells);
-        var entries = string.Join(' ', Cells.Skip(from));
-        return FormattableString.Invariant(
-            $"{(First + from > 1 ? $"… {First + from}: " : "")}{entries} ({Committed} committed)");
+
+        var skippedCount = Math.Max(0, Cells.Length - MaxPrintedCells);
+        var firstPrintedIndex = First + skippedCount;
+        var prefix = firstPrintedIndex > 1 ? $"… {firstPrintedIndex}: " : "";
+        var entries = string.Join(' ', Cells.Skip(skippedCount));
+        return FormattableString.Invariant($"{prefix}{entries} ({Committed} committed)");
     }
 }
