@@ -5,74 +5,88 @@ namespace Workbook.Draw;
 /// <summary>Says in words what a space-time diagram shows.</summary>
 internal static class SpaceTimeAlt
 {
+    private const int MaxListedFaults = 6;
+
     public static string Of(SpaceTimeDiagram diagram, SpaceTimeWindow window)
     {
-        var lost = window.Arrows.Count(arrow => arrow.Fate is ArrowFate.LostAtReceiver or ArrowFate.LostInFlight);
-        var text = new StringBuilder(
-            $"{diagram.Title}. Space-time diagram of {Words.Count(window.Nodes.Count, "node")} "
-                + $"({Words.List(window.Nodes)}) from {Words.Time(window.From)} to {Words.Time(window.To)}: "
-                + Words.Count(window.Arrows.Count, "message")
-                + (lost > 0 ? $", {Words.Number(lost)} of them lost." : "."));
-        var faults = window.StateSpans.Where(span => span.Kind != StateSpanKind.State)
-            .OrderBy(span => span.From);
-        foreach (var span in faults.Take(6)) text.Append($" {DescribeSpan(span)}.");
-        var states = window.StateSpans.Where(span => span.Kind == StateSpanKind.State && span.Label.Length > 0)
-            .OrderBy(span => span.From).ToList();
-        if (states.Count > 0) text.Append($" States: {Words.List(states.Select(Since))}.");
+        var text = new StringBuilder($"{diagram.Title}. ");
+        text.Append($"Space-time diagram of {Words.Count(window.Nodes.Count, "node")} ({Words.List(window.Nodes)}) ");
+        text.Append($"from {Words.Time(window.From)} to {Words.Time(window.To)}: ");
+
+        var lostCount = window.Arrows.Count(arrow => arrow.IsLost);
+        text.Append(Words.Count(window.Arrows.Count, "message"));
+        text.Append(lostCount > 0 ? $", {Words.Number(lostCount)} of them lost." : ".");
+
+        var spans = window.StateSpans.OrderBy(span => span.From).ToList();
+        var faults = spans.FindAll(span => span.IsFault);
+        var states = spans.FindAll(span => !span.IsFault && span.Label.Length > 0);
+        foreach (var fault in faults.Take(MaxListedFaults)) text.Append($" {DescribeSpan(fault)}.");
+        if (states.Count > 0) text.Append($" States: {Words.List(states.Select(DescribeStart))}.");
+
         if (window.Note.Length > 0) text.Append($" Shown: {window.Note}.");
         if (diagram.Omitted > 0) text.Append($" {diagram.OmittedNote}");
         if (diagram.Subtitle.Length > 0) text.Append($" {diagram.Subtitle}");
         if (diagram.Note.Length > 0) text.Append($" {diagram.Note}");
         return text.ToString();
 
-        static string Since(StateSpan state) =>
+        static string DescribeStart(StateSpan state) =>
             $"{Words.List(state.Nodes)} {state.Label} from {Words.Time(state.From)}";
     }
 
     public static string ListEvents(SpaceTimeDiagram diagram, SpaceTimeWindow window)
     {
-        var lines = window.Arrows.Select(arrow => (At: arrow.Sent, Text: Of(arrow)))
-            .Concat(window.Marks.Select(mark => (mark.At, Of(mark))))
-            .Concat(window.StateSpans.Select(span => (span.From, DescribeSpan(span))))
-            .Concat(window.NodeValues.Select(holding => (holding.At, $"{holding.Node} has {holding}")))
-            .Concat(window.Callouts.Select((callout, index) => (callout.At, $"({index + 1}) {callout.Text}")))
-            .OrderBy(line => line.Item1)
-            .Select(line => $"{Words.Time(line.Item1),10}  {line.Item2}");
+        var events = new List<(TimeSpan At, string Text)>();
+        foreach (var arrow in window.Arrows) events.Add((arrow.Sent, Of(arrow)));
+        foreach (var mark in window.Marks) events.Add((mark.At, Of(mark)));
+        foreach (var span in window.StateSpans) events.Add((span.From, DescribeSpan(span)));
+        foreach (var value in window.NodeValues) events.Add((value.At, $"{value.Node} has {value}"));
+        foreach (var (index, callout) in window.Callouts.Index())
+            events.Add((callout.At, $"({index + 1}) {callout.Text}"));
+
+        var lines = events.OrderBy(entry => entry.At).Select(entry => $"{Words.Time(entry.At),10}  {entry.Text}");
         return Of(diagram, window) + "\n" + string.Join('\n', lines);
     }
 
     public static string Of(Arrow arrow)
     {
-        var end = arrow.Fate switch
-        {
-            ArrowFate.Received =>
-                $"received {Words.Time(arrow.Ended!.Value)} ({Words.Time(arrow.Ended.Value - arrow.Sent)})",
-            ArrowFate.LostInFlight => arrow.Ended is { } at ? $"lost on the way {Words.Time(at)}" : "lost on the way",
-            ArrowFate.LostAtReceiver =>
-                arrow.Ended is { } at ? $"lost at {arrow.To} {Words.Time(at)}" : $"lost at {arrow.To}",
-            _ => "still under way",
-        };
-        var label = arrow.Label.Length > 0 ? $"{arrow.Label}: " : "";
-        if (arrow.Accent == Accent.Culprit) end += ", and breaks the property";
-        return $"{label}{arrow.From} → {arrow.To}, sent {Words.Time(arrow.Sent)}, {end}"
-            + (arrow.Detail.Length > 0 ? $"; {arrow.Detail}" : "");
+        var text = $"{arrow.From} → {arrow.To}, sent {Words.Time(arrow.Sent)}, {DescribeFate(arrow)}";
+        if (arrow.Label.Length > 0) text = $"{arrow.Label}: {text}";
+        if (arrow.Accent == Accent.Culprit) text += ", and breaks the property";
+        if (arrow.Detail.Length > 0) text += $"; {arrow.Detail}";
+        return text;
     }
 
-    public static string Of(Mark mark) => (mark.Node is { } node ? $"{node}: " : "")
-        + (mark is { Kind: MarkKind.Fatal, Label: "" } ? "here it went wrong" : mark.Label)
-        + (mark.Detail.Length > 0 ? $"; {mark.Detail}" : "");
+    private static string DescribeFate(Arrow arrow)
+    {
+        var timeSuffix = arrow.Ended is { } endTime ? $" {Words.Time(endTime)}" : "";
+        return arrow.Fate switch
+        {
+            ArrowFate.Received => $"received{timeSuffix} ({Words.Time(arrow.Ended!.Value - arrow.Sent)})",
+            ArrowFate.LostInFlight => $"lost on the way{timeSuffix}",
+            ArrowFate.LostAtReceiver => $"lost at {arrow.To}{timeSuffix}",
+            _ => "still under way",
+        };
+    }
+
+    public static string Of(Mark mark)
+    {
+        var text = mark is { Kind: MarkKind.Fatal, Label: "" } ? "here it went wrong" : mark.Label;
+        if (mark.Node is not null) text = $"{mark.Node}: {text}";
+        if (mark.Detail.Length > 0) text += $"; {mark.Detail}";
+        return text;
+    }
 
     public static string DescribeSpan(StateSpan span)
     {
         var time = span.To is { } to
             ? $"from {Words.Time(span.From)} to {Words.Time(to)}"
             : $"from {Words.Time(span.From)} on";
-        var what = span.Kind switch
+        var condition = span.Kind switch
         {
             StateSpanKind.Crashed => "down",
             StateSpanKind.Partitioned => span.Label.Length > 0 ? $"cut off ({span.Label})" : "cut off",
             _ => span.Label,
         };
-        return $"{Words.List(span.Nodes)} {what} {time}";
+        return $"{Words.List(span.Nodes)} {condition} {time}";
     }
 }

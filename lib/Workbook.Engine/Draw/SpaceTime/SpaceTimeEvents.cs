@@ -45,6 +45,8 @@ public sealed record Arrow(
     /// <summary>The arrow's emphasis. A thick arrow never loses its label.</summary>
     public Accent Accent { get; init; }
 
+    internal bool IsLost => Fate is ArrowFate.LostInFlight or ArrowFate.LostAtReceiver;
+
     /// <summary>A message that was lost.</summary>
     /// <param name="from">The node that sent it.</param>
     /// <param name="to">The node it was meant for.</param>
@@ -58,7 +60,7 @@ public sealed record Arrow(
 
     /// <summary>A message that had not arrived when the record ended.</summary>
     public static Arrow InFlight(string from, string to, TimeSpan sent, string label = "") =>
-        new(from, to, sent, null, label, ArrowFate.InFlight);
+        new(from, to, sent, Ended: null, label, ArrowFate.InFlight);
 }
 
 /// <summary>
@@ -144,6 +146,9 @@ public sealed record StateSpan(
     /// For a term, use its number.
     /// </summary>
     public int Hue { get; init; }
+
+    /// <summary>Whether it is a crash or a partition.</summary>
+    internal bool IsFault => Kind != StateSpanKind.State;
 }
 
 /// <summary>

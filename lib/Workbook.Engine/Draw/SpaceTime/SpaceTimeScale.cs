@@ -13,10 +13,15 @@ internal sealed class SpaceTimeScale
     private const double MaxQuietHeight = 130;
     private const double CutHeight = 34;
     private const double Padding = 22;
+    private const double MinTickSpacing = 56;
+    private const double MinTickSpacingAcrossCut = 30;
+    private const double RoundingTolerance = 1e-9;
 
     private readonly double _pixelsPerSecond;
-    private readonly List<Cut> _cuts = [];
     private readonly TimeSpan _startTime;
+
+    /// <summary>Sorted by time. No two cuts overlap.</summary>
+    private readonly List<Cut> _cuts = [];
 
     /// <summary>The position of every moment, if time is not to scale.</summary>
     private readonly SortedList<TimeSpan, double> _stepYByTime = [];
@@ -38,12 +43,17 @@ internal sealed class SpaceTimeScale
     {
         _startTime = window.From;
         var times = ListEventTimes(window);
-        _pixelsPerSecond = height / (window.To - window.From).TotalSeconds
-            ?? ChoosePixelsPerSecond(window, times) * (isFrame && window.Marks.Count < 2 ? 0.6 : 1);
+        var isSparseFrame = isFrame && window.Marks.Count < 2;
+        var zoom = isSparseFrame ? 0.6 : 1;
+        _pixelsPerSecond = height is { } fixedHeight
+            ? fixedHeight / (window.To - window.From).TotalSeconds
+            : ChoosePixelsPerSecond(window, times) * zoom;
+
         foreach (var (before, after) in times.Zip(times.Skip(1)))
         {
-            if (height is null && (after - before).TotalSeconds * _pixelsPerSecond > MaxQuietHeight)
-                _cuts.Add(new(before, after, CutHeight - (after - before).TotalSeconds * _pixelsPerSecond));
+            var gapHeight = (after - before).TotalSeconds * _pixelsPerSecond;
+            if (height is null && gapHeight > MaxQuietHeight)
+                _cuts.Add(new(before, after, Shift: CutHeight - gapHeight));
         }
 
         Height = this[window.To] + Padding;
@@ -62,7 +72,8 @@ internal sealed class SpaceTimeScale
             {
                 var seconds = (To - From).TotalSeconds;
                 var precision = Math.Pow(10, Math.Floor(Math.Log10(seconds)) - 1);
-                return $"+ {Words.Time(TimeSpan.FromSeconds(Math.Round(seconds / precision) * precision))}";
+                var roundedSeconds = Math.Round(seconds / precision) * precision;
+                return $"+ {Words.Time(TimeSpan.FromSeconds(roundedSeconds))}";
             }
         }
     }
@@ -81,69 +92,92 @@ internal sealed class SpaceTimeScale
             var y = Padding + (time - _startTime).TotalSeconds * _pixelsPerSecond;
             foreach (var cut in _cuts)
             {
-                if (time >= cut.To) y += cut.Shift;
-                else if (time > cut.From) y += cut.Shift * ((time - cut.From) / (cut.To - cut.From));
+                if (time <= cut.From) break;
+
+                var elapsedShare = time >= cut.To ? 1 : (time - cut.From) / (cut.To - cut.From);
+                y += cut.Shift * elapsedShare;
             }
 
             return y;
         }
     }
 
-    /// <summary>The times on the ruler. Steps get whole milliseconds or seconds.</summary>
-    public IEnumerable<(TimeSpan At, string Label)> ListTicks(SpaceTimeWindow window)
+    /// <summary>The times on the ruler, with their labels.</summary>
+    public IEnumerable<(TimeSpan At, string Label)> ListTicks(SpaceTimeWindow window) =>
+        _stepYByTime.Count == 0 ? ListRoundTicks(window) : ListStepTicks(window).DistinctBy(tick => tick.Label);
+
+    /// <summary>The steps that have room for a label, in whole milliseconds or seconds.</summary>
+    private IEnumerable<(TimeSpan At, string Label)> ListStepTicks(SpaceTimeWindow window)
     {
-        if (_stepYByTime.Count == 0) return ListRoundTicks(window);
-        var end = Math.Max(1e-3, window.To.TotalSeconds);
-        return _stepYByTime.Keys.Where((_, at) => _stepYByTime.Values[at] - _stepYByTime.Values.ElementAtOrDefault(at - 1) > RowHeight)
-            .Select(time => (At: time, Label: FormatTick(time.TotalSeconds, end < 10 ? 1e-3 : 1, end)))
-            .DistinctBy(tick => tick.Label);
+        const double millisecond = 1e-3;
+        var endSeconds = Math.Max(millisecond, window.To.TotalSeconds);
+        var precision = endSeconds < 10 ? millisecond : 1;
+        var previousY = 0.0;
+        foreach (var (time, y) in _stepYByTime)
+        {
+            if (y - previousY > RowHeight) yield return (time, FormatTick(time.TotalSeconds, precision, endSeconds));
+            previousY = y;
+        }
     }
 
     /// <summary>Round times with their labels, far enough apart and outside the cuts.</summary>
     private IEnumerable<(TimeSpan At, string Label)> ListRoundTicks(SpaceTimeWindow window)
     {
-        var step = ChooseTickInterval();
-        var last = double.NegativeInfinity;
-        for (var next = Math.Ceiling(window.From.TotalSeconds / step - 1e-9);
-            next * step <= window.To.TotalSeconds + 1e-12;
-            next++)
+        var interval = ChooseTickInterval();
+        var firstTick = Math.Ceiling(window.From.TotalSeconds / interval - RoundingTolerance);
+        var endWithTolerance = window.To.TotalSeconds + 1e-12;
+        var previousY = double.NegativeInfinity;
+        for (var tick = firstTick; tick * interval <= endWithTolerance; tick++)
         {
-            var time = TimeSpan.FromSeconds(next * step);
-            if (_cuts.Find(cut => time > cut.From && time < cut.To) is { } cut)
+            var time = TimeSpan.FromSeconds(tick * interval);
+            if (_cuts.Find(cut => time > cut.From && time < cut.To) is { } enclosingCut)
             {
-                next = Math.Floor(cut.To.TotalSeconds / step);
+                // Skip the other ticks in this cut.
+                tick = Math.Floor(enclosingCut.To.TotalSeconds / interval);
             }
-            else if (this[time] - last >= 30)
+            else if (this[time] - previousY >= MinTickSpacingAcrossCut)
             {
-                last = this[time];
-                yield return (time, FormatTick(next * step, step, window.To.TotalSeconds));
+                previousY = this[time];
+                yield return (time, FormatTick(tick * interval, interval, window.To.TotalSeconds));
             }
         }
     }
 
+    /// <summary>The first of 1 µs, 2 µs, 5 µs, 10 µs… that keeps ticks apart, in seconds.</summary>
     private double ChooseTickInterval()
     {
-        for (var i = 0; ; i++)
+        int[] digits = [1, 2, 5];
+        for (var power = -6; ; power++)
         {
-            var step = Math.Pow(10, i / 3 - 6) * (i % 3 == 0 ? 1 : i % 3 == 1 ? 2 : 5);
-            if (step * _pixelsPerSecond >= 56) return step;
+            foreach (var digit in digits)
+            {
+                var interval = Math.Pow(10, power) * digit;
+                if (interval * _pixelsPerSecond >= MinTickSpacing) return interval;
+            }
         }
     }
 
-    private static string FormatTick(double seconds, double step, double end)
+    private static string FormatTick(double seconds, double precision, double endSeconds)
     {
         if (seconds >= 2 * TimeSpan.SecondsPerDay)
         {
             var days = Math.Floor(seconds / TimeSpan.SecondsPerDay);
-            var rest = seconds % TimeSpan.SecondsPerDay;
-            return $"{Words.Number(days)} days + {FormatTick(rest, step, end)}";
+            var secondsOfDay = seconds % TimeSpan.SecondsPerDay;
+            return $"{Words.Number(days)} days + {FormatTick(secondsOfDay, precision, endSeconds)}";
         }
 
-        var (scale, unit) = end >= 1 ? (1, "s") : end >= 1e-3 ? (1e3, "ms") : (1e6, "µs");
-        var decimals = Math.Max(0, (int)-Math.Floor(Math.Log10(step * scale) + 1e-9));
-        // Adding zero turns a negative zero, which rounding up to the first tick can give, into
-        // zero.
-        return (seconds * scale + 0.0).ToString($"N{decimals}", CultureInfo.InvariantCulture) + " " + unit;
+        var (unitsPerSecond, unit) = endSeconds switch
+        {
+            >= 1 => (1.0, "s"),
+            >= 1e-3 => (1e3, "ms"),
+            _ => (1e6, "µs"),
+        };
+        var precisionExponent = Math.Floor(Math.Log10(precision * unitsPerSecond) + RoundingTolerance);
+        var decimals = Math.Max(0, (int)-precisionExponent);
+
+        // The first tick can be a negative zero. Adding zero removes its sign.
+        var value = seconds * unitsPerSecond + 0.0;
+        return value.ToString($"N{decimals}", CultureInfo.InvariantCulture) + " " + unit;
     }
 
     private static List<TimeSpan> ListEventTimes(SpaceTimeWindow window)
@@ -167,18 +201,24 @@ internal sealed class SpaceTimeScale
     /// </summary>
     private static double ChoosePixelsPerSecond(SpaceTimeWindow window, List<TimeSpan> times)
     {
-        var flights = window.Arrows.Where(
-            arrow => arrow.Fate == ArrowFate.Received && arrow.Ended > arrow.Sent && arrow.From != arrow.To)
-            .Select(arrow => (arrow.Ended!.Value - arrow.Sent).TotalSeconds).Order().ToList();
+        var latencies = window.Arrows
+            .Where(arrow => arrow.Fate == ArrowFate.Received && arrow.Ended > arrow.Sent && arrow.From != arrow.To)
+            .Select(arrow => (arrow.Ended!.Value - arrow.Sent).TotalSeconds)
+            .Order()
+            .ToList();
         var gaps = times.Zip(times.Skip(1), (before, after) => (after - before).TotalSeconds)
             .Where(gap => gap > 0)
             .Order()
             .ToList();
         if (gaps.Count == 0) return 1;
-        var typical = flights.Count > 0 ? flights[flights.Count / 2] : gaps[gaps.Count / 2];
-        // The quietest quarter of the gaps will be cut or is idle; the rows are meant for the busy
-        // rest.
-        var busy = gaps.Take(Math.Max(1, gaps.Count * 3 / 4)).Sum();
-        return Math.Clamp(RowHeight * gaps.Count * 3 / 4 / busy, TypicalFlightHeight / typical, 2.5 * TypicalFlightHeight / typical);
+
+        var medianLatency = latencies.Count > 0 ? latencies[latencies.Count / 2] : gaps[gaps.Count / 2];
+        var minScale = TypicalFlightHeight / medianLatency;
+        var maxScale = 2.5 * TypicalFlightHeight / medianLatency;
+
+        // The longest quarter of the gaps is idle time. Each of the others should get one row.
+        var busySeconds = gaps.Take(Math.Max(1, gaps.Count * 3 / 4)).Sum();
+        var busyHeight = RowHeight * gaps.Count * 3 / 4;
+        return Math.Clamp(busyHeight / busySeconds, minScale, maxScale);
     }
 }

@@ -10,6 +10,9 @@ namespace Workbook.Draw;
 internal sealed partial class SpaceTimeSvg
 {
     private const double LineHeight = 15;
+    private const double ParagraphLineHeight = 19;
+    private const double TextMargin = 12;
+    private const int MaxStatesInLegend = 10;
 
     private readonly SpaceTimeDiagram _diagram;
     private readonly SpaceTimeWindow _window;
@@ -24,6 +27,8 @@ internal sealed partial class SpaceTimeSvg
 
     /// <summary>A narrow drawing gives the room of its ruler to the lanes.</summary>
     private readonly bool _isNarrow;
+
+    /// <summary>The y at which the lanes begin. It is final once the header is drawn.</summary>
     private double _top;
     private int _omittedLabelCount;
 
@@ -33,15 +38,19 @@ internal sealed partial class SpaceTimeSvg
         _isNarrow = isNarrow;
         _window = SpaceTimeWindow.Of(diagram);
         _scale = new(_window, diagram.IsFrame, diagram.Height);
-        var times = _scale.ListTicks(_window).Select(tick => tick.Label).Concat(_scale.Cuts.Select(cut => cut.Label));
-        var gaps = Math.Max(1, _window.Nodes.Count - 1);
-        var (maxWidth, right) =
-            isNarrow ? (Svg.PhoneWidth, Math.Max(28, 80.0 / gaps)) : (Svg.PageWidth, gaps > 4 ? 64 : 130);
-        _firstLaneX = isNarrow ? right : times.Aggregate(96.0, (most, time) => Math.Max(most, 52 + MeasureWidth(time)));
-        if (diagram.IsStepwise && !isNarrow) (_firstLaneX, right) = gaps == 1 ? (240, 200) : (124, 64);
-        _laneSpacing = Math.Clamp((maxWidth - _firstLaneX - right) / gaps, isNarrow ? 26 : 44, 300);
-        foreach (var (at, node) in _window.Nodes.Index()) _laneXByNode[node] = _firstLaneX + at * _laneSpacing;
-        _width = Math.Max(isNarrow ? maxWidth : 600, _firstLaneX + gaps * _laneSpacing + right);
+
+        var gapCount = Math.Max(1, _window.Nodes.Count - 1);
+        var margins = ChooseMargins(gapCount);
+        var pageWidth = isNarrow ? Svg.PhoneWidth : Svg.PageWidth;
+        var minLaneSpacing = isNarrow ? 26 : 44;
+        _firstLaneX = margins.Left;
+        _laneSpacing = Math.Clamp((pageWidth - margins.Left - margins.Right) / gapCount, minLaneSpacing, max: 300);
+        foreach (var (index, node) in _window.Nodes.Index()) _laneXByNode[node] = _firstLaneX + index * _laneSpacing;
+
+        var minWidth = isNarrow ? pageWidth : 600;
+        _width = Math.Max(minWidth, margins.Left + gapCount * _laneSpacing + margins.Right);
+
+        // The heights of steps depend on how the labels wrap, so they need the lanes' positions.
         if (diagram.IsStepwise) _scale = new(_window, MeasureRoomAt);
     }
 
@@ -54,156 +63,202 @@ internal sealed partial class SpaceTimeSvg
 
     public override string ToString()
     {
-        _top = NamesHeight + 96 * SymbolScale + 4;
-        List<object?> parts = [_diagram.IsFrame ? null : DrawHeader(), DrawShading(), DrawRuler(), DrawLanes(), DrawCuts(), DrawArrows()];
-        parts.Add(DrawRemarks().ToList());
-        foreach (var ring in _window.Marks.Where(mark => mark is { Kind: MarkKind.Fatal, Node: not null }))
-            _labels.Reserve(new(_laneXByNode[ring.Node!] - 16, YAt(ring.At) - 16, 32, 32));
-        // Texts take their places by importance: numbers, the cause, marks, state, other messages.
-        var numbers = DrawCallouts();
-        var causes = DrawArrowLabels(thick: true);
-        var marks = DrawMarksAndSpanEdges();
-        parts.AddRange([DrawNodeValues(), DrawArrowLabels(thick: false), DrawRepeatedNames(), marks, causes, numbers]);
-        parts.Add(DrawNames(_top - NamesHeight + 16));
-        parts.Add(_laneXByNode.Select(lane => Cast.Draw(Cast.SymbolOfNode(lane.Key), lane.Value, _top - NamesHeight, SymbolScale)));
-        var y = Bottom + 10;
-        if (!_diagram.IsFrame)
-        {
-            parts.Add(DrawNames(Bottom + 20));
-            y += NamesHeight + 12;
-            parts.Add(DrawLegend(ref y));
-            if (_omittedLabelCount > 0)
-                parts.Add(DrawParagraph($"No room for {Words.Count(_omittedLabelCount, "label")}: tap an arrow or a dot.", ref y));
-        }
+        var symbolsHeight = 96 * SymbolScale;
+        _top = NamesHeight + symbolsHeight + 4;
 
-        var id = FigureHtml.Hash($"{SpaceTimeAlt.ListEvents(_diagram, _window)}{_isNarrow}");
-        return Svg.Drawing(
-            "wb-st", $"st-{id}", "space-time.css", (_width, y), _diagram.Title,
-            SpaceTimeAlt.Of(_diagram, _window), parts);
+        var parts = new List<object?>();
+        if (!_diagram.IsFrame) parts.Add(DrawHeader());
+        parts.AddRange([DrawShading(), DrawRuler(), DrawLanes(), DrawCuts(), DrawArrows(), DrawRemarks()]);
+        parts.Add(DrawLabels());
+
+        var namesTop = _top - NamesHeight;
+        parts.Add(DrawNames(namesTop + 16));
+        foreach (var (node, x) in _laneXByNode) parts.Add(Cast.Draw(Cast.SymbolOfNode(node), x, namesTop, SymbolScale));
+
+        var y = Bottom + 10;
+        if (!_diagram.IsFrame) parts.Add(DrawFooter(ref y));
+
+        var hash = FigureHtml.Hash($"{SpaceTimeAlt.ListEvents(_diagram, _window)}{_isNarrow}");
+        var alt = SpaceTimeAlt.Of(_diagram, _window);
+        return Svg.Drawing("wb-st", $"st-{hash}", "space-time.css", (_width, y), _diagram.Title, alt, parts);
     }
 
-    private List<object?> DrawHeader()
+    /// <summary>The room to the left of the first lane, and to the right of the last.</summary>
+    private (double Left, double Right) ChooseMargins(int gapCount)
+    {
+        if (_isNarrow)
+        {
+            var margin = Math.Max(28, 80.0 / gapCount);
+            return (margin, margin);
+        }
+
+        if (_diagram.IsStepwise) return gapCount == 1 ? (Left: 240, Right: 200) : (Left: 124, Right: 64);
+
+        var tickLabels = _scale.ListTicks(_window).Select(tick => tick.Label);
+        var cutLabels = _scale.Cuts.Select(cut => cut.Label);
+        var rulerWidth = tickLabels.Concat(cutLabels).Select(MeasureWidth).DefaultIfEmpty().Max();
+        return (Left: Math.Max(96, 52 + rulerWidth), Right: gapCount > 4 ? 64 : 130);
+    }
+
+    /// <summary>The most important labels choose their places first, and lie on top.</summary>
+    private List<XElement> DrawLabels()
+    {
+        foreach (var ring in _window.Marks.Where(mark => mark is { Kind: MarkKind.Fatal, Node: not null }))
+            _labels.Reserve(new(_laneXByNode[ring.Node!] - 16, YAt(ring.At) - 16, Width: 32, Height: 32));
+
+        var callouts = Svg.Group("wb-st-callouts", _window.Callouts.Select(DrawCallout));
+        var thickArrowLabels = DrawArrowLabels(ofThickArrows: true);
+        var marks = DrawMarksAndSpanLabels();
+        var nodeValues = DrawNodeValues();
+        var thinArrowLabels = DrawArrowLabels(ofThickArrows: false);
+        var repeatedNames = DrawRepeatedNames();
+        return [nodeValues, thinArrowLabels, repeatedNames, marks, thickArrowLabels, callouts];
+    }
+
+    private List<XElement> DrawHeader()
     {
         var y = 24.0;
-        List<object?> header =
-        [
-            _diagram.IsBroken ? DrawFramedHeadline(ref y) : DrawHeadline(ref y, 12),
-            DrawParagraph(_window.Note, ref y),
-            DrawParagraph(_diagram.OmittedNote, ref y),
-        ];
+        var header = _diagram.IsBroken ? [DrawFramedHeadline(ref y)] : DrawHeadline(ref y, TextMargin);
+        header.AddRange(DrawParagraph(_window.Note, ref y));
+        header.AddRange(DrawParagraph(_diagram.OmittedNote, ref y));
         _top += y - 10;
         return header;
     }
 
-    private List<XElement> DrawHeadline(ref double y, double left) =>
-    [
-        .. DrawParagraph(_diagram.Title, ref y, "wb-st-title", Svg.TitleCharacterWidth, left),
-        .. DrawParagraph(_diagram.Subtitle, ref y, left: left),
-    ];
+    private List<XElement> DrawFooter(ref double y)
+    {
+        List<XElement> footer = [DrawNames(Bottom + 20)];
+        y += NamesHeight + 12;
+        footer.AddRange(DrawLegend(ref y));
+        if (_omittedLabelCount > 0)
+        {
+            var hint = $"No room for {Words.Count(_omittedLabelCount, "label")}: tap an arrow or a dot.";
+            footer.AddRange(DrawParagraph(hint, ref y));
+        }
+
+        return footer;
+    }
+
+    private List<XElement> DrawHeadline(ref double y, double left)
+    {
+        var title = DrawParagraph(_diagram.Title, ref y, "wb-st-title", Svg.TitleCharacterWidth, left);
+        var subtitle = DrawParagraph(_diagram.Subtitle, ref y, left: left);
+        return [.. title, .. subtitle];
+    }
 
     /// <summary>The headline in a red frame, beside a warning sign.</summary>
     private XElement DrawFramedHeadline(ref double y)
     {
         y += 10;
-        var words = DrawHeadline(ref y, 60);
-        var high = y - 14;
+        var headline = DrawHeadline(ref y, left: 60);
+        var height = y - 14;
         y += 16;
-        return Svg.Element("g", Svg.Rect("wb-st-verdict", 9, 9, _width - 18, high), words,
-            Svg.Group("wb-st-flag", Svg.Path("", $"M50 9H19q-10 0-10 10v{high - 20}q0 10 10 10H50z"),
-                Cast.Draw("broken", 29, 9 + high / 2, 0.8)));
+
+        var frame = Svg.Rect("wb-st-verdict", 9, 9, _width - 18, height);
+        var signBackground = Svg.Path("", $"M50 9H19q-10 0-10 10v{height - 20}q0 10 10 10H50z");
+        var sign = Cast.Draw("broken", 29, 9 + height / 2, scale: 0.8);
+        return Svg.Element("g", frame, headline, Svg.Group("wb-st-flag", signBackground, sign));
     }
 
     private List<XElement> DrawParagraph(
-        string text, ref double y, string cssClass = "wb-st-soft", double characterWidth = Svg.Character, double left = 12)
+        string text,
+        ref double y,
+        string cssClass = "wb-st-soft",
+        double characterWidth = Svg.Character,
+        double left = TextMargin)
     {
         var top = y;
-        var lines = Words.Wrap(text, CountFittingCharacters(_width - left - 12, characterWidth));
-        y += 19 * lines.Count;
-        return [.. lines.Select((line, index) => Svg.Text(cssClass, left, top + 19 * index, line))];
+        var lines = Words.Wrap(text, CountFittingCharacters(_width - left - TextMargin, characterWidth));
+        y += ParagraphLineHeight * lines.Count;
+        return [.. lines.Select((line, index) => Svg.Text(cssClass, left, top + ParagraphLineHeight * index, line))];
     }
 
-    /// <summary>Each number is beside its event, and joined to it by a short line.</summary>
-    private XElement DrawCallouts() => Svg.Group("wb-st-callouts", _window.Callouts.Select((callout, index) =>
+    /// <summary>The number is beside its event, and joined to it by a short line.</summary>
+    private XElement DrawCallout(Callout callout, int index)
     {
+        const double radius = 9;
         var x = _laneXByNode.GetValueOrDefault(callout.Node ?? "", _firstLaneX);
         var y = YAt(callout.At);
-        var box = PlaceRequiredLabel([.. from down in (double[])[0, -20, 20, -40, 40]
-                             from across in (double[])[-18, 18, -27, 27]
-                             select new LabelSpace.Box(x + across - 9, y + down - 9, 18, 18)]);
-        return Svg.Group("wb-st-hit", Svg.Title(callout.Text),
-            Svg.Line("wb-st-again", x, y, box.Left + 9, box.Top + 9),
-            Svg.Rect("wb-st-badge", box.Left, box.Top, 18, 18),
-            Svg.Text("wb-st-number", box.Left + 9, box.Top + 13.5, $"{index + 1}", "middle"));
-    }));
 
-    private List<object?> DrawLegend(ref double y)
-    {
-        var entries = ListLegendEntries();
-        var items = new List<object?>();
-        var x = 14.0;
-        foreach (var (sample, text) in entries)
+        double[] xOffsets = [-18, 18, -27, 27];
+        double[] yOffsets = [0, -20, 20, -40, 40];
+        var candidates = new List<LabelSpace.Box>();
+        foreach (var dy in yOffsets)
         {
-            var needed = 34 + text.Length * Svg.Character + 22;
-            if (x + needed > _width && x > 14) (x, y) = (14, y + 20);
-            items.Add(Svg.Group(
-                "wb-st-legend",
-                new XAttribute("transform", FormattableString.Invariant($"translate({x:0.#} {y:0.#})")),
-                sample,
-                Svg.Text("wb-st-label", 32, 0, text)));
-            x += needed;
+            foreach (var dx in xOffsets) candidates.Add(new(x + dx - radius, y + dy - radius, 2 * radius, 2 * radius));
+        }
+
+        var box = PlaceRequiredLabel(candidates);
+        return Svg.Group("wb-st-hit", Svg.Title(callout.Text),
+            Svg.Line("wb-st-again", x, y, box.Left + radius, box.Top + radius),
+            Svg.Rect("wb-st-badge", box.Left, box.Top, box.Width, box.Height),
+            Svg.Text("wb-st-number", box.Left + radius, box.Top + 13.5, $"{index + 1}", "middle"));
+    }
+
+    /// <summary>The legend lists only the signs that the drawing uses.</summary>
+    private List<XElement> DrawLegend(ref double y)
+    {
+        const double left = 14;
+        const double sampleWidth = 34;
+        const double entryGap = 22;
+        var items = new List<XElement>();
+        var x = left;
+        foreach (var (sample, text) in ListArrowLegendEntries().Concat(ListLaneLegendEntries()))
+        {
+            var entryWidth = sampleWidth + MeasureWidth(text) + entryGap;
+            var needsNewLine = x > left && x + entryWidth > _width;
+            if (needsNewLine)
+            {
+                x = left;
+                y += 20;
+            }
+
+            items.Add(Svg.Group("wb-st-legend", Svg.Translate(x, y), sample, Svg.Text("wb-st-label", 32, 0, text)));
+            x += entryWidth;
         }
 
         if (items.Count > 0) y += 18;
         return items;
     }
 
-    /// <summary>The legend lists only the signs that the drawing uses.</summary>
-    private List<(object Sample, string Text)> ListLegendEntries()
+    private IEnumerable<(object?[] Sample, string Text)> ListArrowLegendEntries()
     {
-        var entries = new List<(object, string)>();
-        foreach (var arrow in _window.Arrows.Where(arrow => arrow.Kind.Length > 0)
-            .DistinctBy(arrow => arrow.Kind)
-            .OrderBy(arrow => arrow.Hue))
-        {
-            entries.Add((Sample(arrow.Hue), arrow.Kind));
-        }
+        var arrows = _window.Arrows;
+        var oneOfEachKind = arrows.Where(arrow => arrow.Kind.Length > 0).DistinctBy(arrow => arrow.Kind).ToList();
+        foreach (var arrow in oneOfEachKind.OrderBy(arrow => arrow.Hue))
+            yield return (DrawSampleArrow(arrow.Hue), arrow.Kind);
 
-        if (_window.Arrows.Any(arrow => arrow is { Fate: ArrowFate.Received, Kind: "" }))
-            entries.Add((Sample(null), entries.Count > 0 ? "other messages" : "message"));
-        if (_window.Arrows.Any(arrow => arrow.Fate is ArrowFate.LostInFlight or ArrowFate.LostAtReceiver))
-            entries.Add((new object[] { Svg.Line("wb-st-lost", 0, -4, 18, -4), DrawCross(23, -4, 4) }, "lost"));
-        if (_window.Arrows.Any(arrow => arrow.Fate == ArrowFate.InFlight))
-            entries.Add((Svg.Line("wb-st-lost", 0, -4, 26, -4), "still under way"));
-        if (_window.StateSpans.Any(stretch => stretch.Kind == StateSpanKind.Crashed))
-        {
-            entries.Add((
-                new object[] { Svg.Rect("wb-st-dead", 0, -11, 26, 14), Svg.Line("wb-st-down", 13, -11, 13, 3) },
-                "down"));
-        }
+        if (arrows.Any(arrow => arrow is { Fate: ArrowFate.Received, Kind: "" }))
+            yield return (DrawSampleArrow(hue: null), oneOfEachKind.Count > 0 ? "other messages" : "message");
+        if (arrows.Any(arrow => arrow.IsLost))
+            yield return ([Svg.Line("wb-st-lost", 0, -4, 18, -4), DrawCross(23, -4, size: 4)], "lost");
+        if (arrows.Any(arrow => arrow.Fate == ArrowFate.InFlight))
+            yield return ([Svg.Line("wb-st-lost", 0, -4, 26, -4)], "still under way");
 
-        if (_window.StateSpans.Any(stretch => stretch.Kind == StateSpanKind.Partitioned))
-            entries.Add((Svg.Rect("wb-st-apart", 0, -11, 26, 14), "cut off"));
-        if (_window.Marks.Any(mark => mark.Kind == MarkKind.Fatal))
-            entries.Add((DrawRing(13, -4, 8), "here it went wrong"));
-        if (_window.NodeValues.Any(holding => holding.Value is ReplayLog { Committed: > 0 }))
-        {
-            entries.AddRange([
-                (Svg.Rect("wb-st-tile wb-st-firm", 1, -12, 24, 15), "committed"),
-                (Svg.Rect("wb-st-tile wb-st-open", 1, -12, 24, 15), "not known to be committed"),
-            ]);
-        }
-
-        foreach (var state in _window.StateSpans.Where(
-            stretch => stretch.Kind == StateSpanKind.State && stretch.Label.Length > 0)
-            .DistinctBy(stretch => (stretch.Label, stretch.Hue)).OrderBy(stretch => stretch.Hue).Take(10))
-        {
-            entries.Add((DrawStateBar(13, -11, 3, state.Hue), state.Label));
-        }
-
-        return entries;
-
-        static object?[] Sample(int? hue) =>
+        static object?[] DrawSampleArrow(int? hue) =>
             [Svg.Hue(hue), Svg.Line("wb-st-arrow", 0, -4, 20, -4), Svg.Path("wb-st-head", $"M27 -4L19 -8L19 0Z")];
+    }
+
+    private IEnumerable<(object?[] Sample, string Text)> ListLaneLegendEntries()
+    {
+        if (_window.StateSpans.Any(span => span.Kind == StateSpanKind.Crashed))
+            yield return ([Svg.Rect("wb-st-dead", 0, -11, 26, 14), Svg.Line("wb-st-down", 13, -11, 13, 3)], "down");
+        if (_window.StateSpans.Any(span => span.Kind == StateSpanKind.Partitioned))
+            yield return ([Svg.Rect("wb-st-apart", 0, -11, 26, 14)], "cut off");
+        if (_window.Marks.Any(mark => mark.Kind == MarkKind.Fatal))
+            yield return ([Svg.Circle("wb-st-ring", 13, -4, radius: 8)], "here it went wrong");
+        if (_window.NodeValues.Any(value => value.Value is ReplayLog { Committed: > 0 }))
+        {
+            yield return ([Svg.Rect("wb-st-tile wb-st-firm", 1, -12, 24, 15)], "committed");
+            yield return ([Svg.Rect("wb-st-tile wb-st-open", 1, -12, 24, 15)], "not known to be committed");
+        }
+
+        var states = _window.StateSpans
+            .Where(span => !span.IsFault && span.Label.Length > 0)
+            .DistinctBy(state => (state.Label, state.Hue))
+            .OrderBy(state => state.Hue);
+        foreach (var state in states.Take(MaxStatesInLegend))
+            yield return ([DrawStateBar(x: 13, from: -11, to: 3, state.Hue)], state.Label);
     }
 
     /// <summary>Whether the names need two rows, because neighbors would touch.</summary>
@@ -213,33 +268,45 @@ internal sealed partial class SpaceTimeSvg
 
     private double SymbolScale => _isNarrow || _laneSpacing < 60 ? 0.38 : 0.55;
 
-    private XElement DrawNames(double y) => Svg.Group("wb-st-names", _window.Nodes.Select((node, index) =>
+    private XElement DrawNames(double y)
     {
-        var name = TruncateToWidth(node, Math.Min(2 * _laneSpacing - 4, _width / 2), Svg.BoldCharacterWidth);
-        var half = name.Length * Svg.BoldCharacterWidth / 2 + 2;
-        var row = HasCloseNames ? index % 2 * 14 : 0;
-        return Svg.Text("wb-st-node", Math.Clamp(_laneXByNode[node], half, _width - half), y + row, name, "middle");
-    }));
+        var maxWidth = Math.Min(2 * _laneSpacing - 4, _width / 2);
+        var group = Svg.Group("wb-st-names");
+        foreach (var (index, node) in _window.Nodes.Index())
+        {
+            var name = TruncateToWidth(node, maxWidth, Svg.BoldCharacterWidth);
+            var halfWidth = name.Length * Svg.BoldCharacterWidth / 2 + 2;
+            var x = Math.Clamp(_laneXByNode[node], halfWidth, _width - halfWidth);
+            var isInSecondRow = HasCloseNames && index % 2 == 1;
+            group.Add(Svg.Text("wb-st-node", x, isInSecondRow ? y + 14 : y, name, "middle"));
+        }
 
-    /// <summary>
-    /// In a tall diagram the nodes' names come again and again, so that a reader in its middle need
-    /// not scroll.
-    /// </summary>
+        return group;
+    }
+
+    /// <summary>A tall diagram repeats the nodes' names, so that nobody has to scroll up.</summary>
     private XElement DrawRepeatedNames()
     {
-        var names = new List<object?>();
-        for (var y = _top + (_diagram.IsStepwise ? 1040 : 520); y < Bottom - 300; y += 520)
+        const double interval = 520;
+        const double minDistanceToBottom = 300;
+        double[] yOffsets = [0, -16, 16, -32, 32];
+
+        var group = Svg.Group("wb-st-names");
+        var firstY = _top + (_diagram.IsStepwise ? 2 * interval : interval);
+        for (var y = firstY; y < Bottom - minDistanceToBottom; y += interval)
         {
             foreach (var node in _window.Nodes)
             {
-                var text = TruncateToWidth(node, MaxLabelWidth);
-                var places = new[] { 0.0, -16, 16, -32, 32 }.Select(shift =>
-                    new LabelSpace.Box(_laneXByNode[node] + 8, y + shift - 10, MeasureWidth(text), LineHeight));
-                if (TryPlaceLabel(places, line: -1) is { } box) names.Add(Svg.Text("wb-st-soft", box.Left, box.Top + 10, text));
+                var name = TruncateToWidth(node, MaxLabelWidth);
+                var left = _laneXByNode[node] + 8;
+                var width = MeasureWidth(name);
+                var candidates = yOffsets.Select(dy => new LabelSpace.Box(left, y + dy - 10, width, LineHeight));
+                var place = TryPlaceLabel(candidates);
+                if (place is { } box) group.Add(Svg.Text("wb-st-soft", box.Left, box.Top + 10, name));
             }
         }
 
-        return Svg.Group("wb-st-names", names);
+        return group;
     }
 
     /// <summary>Cuts a text to fit. The tooltip has the whole text.</summary>
@@ -254,20 +321,20 @@ internal sealed partial class SpaceTimeSvg
     {
         var maxLength = CountFittingCharacters(maxWidth, characterWidth);
         var lines = Words.Wrap(text, maxLength);
-        return lines.Count > 3 ? [.. lines[..2], Words.Cut(string.Join(' ', lines[2..]), maxLength)] : lines;
+        if (lines.Count <= 3) return lines;
+
+        var remainingText = string.Join(' ', lines[2..]);
+        return [lines[0], lines[1], Words.Cut(remainingText, maxLength)];
     }
 
     /// <summary>The number of letters that fit the room.</summary>
-    private static int CountFittingCharacters(double maxWidth, double characterWidth) => Math.Max(1, (int)(maxWidth / characterWidth));
+    private static int CountFittingCharacters(double maxWidth, double characterWidth) =>
+        Math.Max(1, (int)(maxWidth / characterWidth));
 
     private static double MeasureWidth(string text) => text.Length * Svg.Character;
 
     private static XElement DrawCross(double x, double y, double size) => Svg.Path("wb-st-cross",
         $"M{x - size} {y - size}L{x + size} {y + size}M{x - size} {y + size}L{x + size} {y - size}");
-
-    private static XElement DrawRing(double x, double y, double radius) =>
-        Svg.Element("circle", new XAttribute("class", "wb-st-ring"),
-            Svg.Attribute("cx", x), Svg.Attribute("cy", y), Svg.Attribute("r", radius));
 
     private static bool IsThick(Accent accent) => accent is Accent.Strong or Accent.Culprit;
 

@@ -30,17 +30,24 @@ public sealed record Story(string Headline, IReadOnlyList<StoryFrame> Frames) : 
     public string Subtitle { get; init; } = "";
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => new(MimeBundle.WithStylesOnce($"""
-        <div class="wb-story"><style>{EmbeddedAssets.Engine.Style("story.css", "wb-story")}</style>
-        {RenderParagraph("headline", Headline)}{RenderParagraph("small", Subtitle)}
-        <ol>{Cast.RemoveRepeatedSymbols(string.Concat(Frames.Select(RenderFrame)))}</ol></div>
-        """), ToString());
+    public MimeBundle ToMimeBundle()
+    {
+        var style = EmbeddedAssets.Engine.Style("story.css", "wb-story");
+        var frames = Cast.RemoveRepeatedSymbols(string.Concat(Frames.Select(RenderFrame)));
+        var html = $"""
+            <div class="wb-story"><style>{style}</style>
+            {RenderParagraph("headline", Headline)}{RenderParagraph("small", Subtitle)}
+            <ol>{frames}</ol></div>
+            """;
+        return new(MimeBundle.WithStylesOnce(html), ToString());
+    }
 
     /// <summary>The headline and the sentences, a line each.</summary>
     public override string ToString()
     {
         var steps = Frames.Select((frame, index) => $"{index + 1}. {frame.Caption} {frame.Otherwise}".TrimEnd());
-        return string.Join('\n', steps.Prepend(Subtitle).Prepend(Headline).Where(line => line.Length > 0));
+        string[] lines = [Headline, Subtitle, .. steps];
+        return string.Join('\n', lines.Where(line => line.Length > 0));
     }
 
     private static string RenderFrame(StoryFrame frame) => $"<li>{RenderParagraph("step", frame.Caption)}"
