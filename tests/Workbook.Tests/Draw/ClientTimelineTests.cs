@@ -102,7 +102,7 @@ public sealed class ClientTimelineTests
     public void An_unanswered_operation_has_room_for_its_label_and_its_dashed_tail()
     {
         var timeline = new ClientTimeline("t", [new("a", 0, 1, "Wx1?") { GaveUp = true }]);
-        var layout = TimelineLayout.Of(timeline, room: 0);
+        var layout = TimelineLayout.Of(timeline, maxWidth: 0);
         Assert.True(layout[0].Right - layout[0].Left > layout.MinWidthOf(timeline.Bars[0]) + 10);
     }
 

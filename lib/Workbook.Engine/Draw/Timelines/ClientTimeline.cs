@@ -29,7 +29,8 @@ public sealed record ClientTimeline : IDisplay
     public ClientTimeline(string title, IEnumerable<TimelineBar> bars, IEnumerable<TimelineArrow>? arrows = null)
     {
         Title = Figure.Wanted(title, "a title");
-        (Bars, Arrows) = ([.. bars], [.. arrows ?? []]);
+        Bars = [.. bars];
+        Arrows = [.. arrows ?? []];
         Validate();
     }
 
@@ -70,7 +71,7 @@ public sealed record ClientTimeline : IDisplay
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Fitting.Bundle(Title, room => new TimelineSvg(this, room).ToString(), ToText(), Note);
+        Fitting.Bundle(Title, maxWidth => new TimelineSvg(this, maxWidth).ToString(), ToText(), Note);
 
     public override string ToString() => Alt;
 
@@ -85,11 +86,11 @@ public sealed record ClientTimeline : IDisplay
                     + $"before it is called at {Words.Number(bar.From)}.");
         }
 
-        if (Arrows.FirstOrDefault(
-            arrow => Math.Min(arrow.From, arrow.To) < 0 || Math.Max(arrow.From, arrow.To) >= Bars.Count) is { } loose)
+        foreach (var arrow in Arrows)
         {
-            throw new ArgumentException(
-                $"An arrow runs from bar {loose.From} to bar {loose.To}, but the bars are 0 to {Bars.Count - 1}.");
+            if (Math.Min(arrow.From, arrow.To) < 0 || Math.Max(arrow.From, arrow.To) >= Bars.Count)
+                throw new ArgumentException(
+                    $"An arrow runs from bar {arrow.From} to bar {arrow.To}, but the bars are 0 to {Bars.Count - 1}.");
         }
     }
 }
@@ -123,6 +124,7 @@ public sealed record TimelineBar(string Client, double From, double? To, string 
     /// <summary>Whether the bar shows a fault. A narrow picture keeps it, as the cause.</summary>
     internal bool IsFault { get; init; }
 
+    /// <summary>Whether no reply came, so that the bar has an open end.</summary>
     internal bool IsOpen => GaveUp || To is null;
 }
 

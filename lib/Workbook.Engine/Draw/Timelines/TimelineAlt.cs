@@ -10,17 +10,21 @@ internal static class TimelineAlt
 
     public static string Of(ClientTimeline timeline, TimelineWindow window)
     {
-        var bars = window.Bars.Select(bar => timeline.Bars[bar]).ToList();
-        var clients = window.Bars.Order().Select(bar => timeline.Bars[bar].Client).Distinct().ToList();
-        var open = bars.Count(bar => bar.IsOpen);
-        var text = new StringBuilder(
-            $"{timeline.Title}. Timeline of {Words.Count(clients.Count, "client")} ({Words.List(clients)}), "
-                + Words.Count(bars.Count, "operation")
-                + (open > 0 ? $", {Words.Number(open)} of them without a reply." : "."));
-        var placed = bars.Where(bar => bar.Place is not null).OrderBy(bar => bar.Place).ToList();
-        if (placed.Count > 0) text.Append($" Order: {ListLabels(placed)}.");
-        var highlighted = bars.FindAll(bar => bar.StandsOut);
-        if (highlighted.Count > 0) text.Append($" Highlighted: {ListLabels(highlighted)}.");
+        var bars = window.Bars.Select(index => timeline.Bars[index]).ToList();
+        var clients = window.Bars.Order().Select(index => timeline.Bars[index].Client).Distinct().ToList();
+        var text = new StringBuilder($"{timeline.Title}. ");
+        text.Append($"Timeline of {Words.Count(clients.Count, "client")} ({Words.List(clients)}), ");
+
+        var openCount = bars.Count(bar => bar.IsOpen);
+        text.Append(Words.Count(bars.Count, "operation"));
+        text.Append(openCount > 0 ? $", {Words.Number(openCount)} of them without a reply." : ".");
+
+        var orderedBars = bars.Where(bar => bar.Place is not null).OrderBy(bar => bar.Place).ToList();
+        if (orderedBars.Count > 0) text.Append($" Order: {ListLabels(orderedBars)}.");
+
+        var highlightedBars = bars.FindAll(bar => bar.StandsOut);
+        if (highlightedBars.Count > 0) text.Append($" Highlighted: {ListLabels(highlightedBars)}.");
+
         foreach (var arrow in window.Arrows.Take(MaxListedItems)) text.Append($" {Of(timeline, arrow)}.");
         if (window.Note.Length > 0) text.Append($" Shown: {window.Note}.");
         if (timeline.Note.Length > 0) text.Append($" {timeline.Note}");
@@ -30,36 +34,45 @@ internal static class TimelineAlt
     public static string ListOperations(ClientTimeline timeline, TimelineWindow window)
     {
         var text = new StringBuilder(Of(timeline, window));
-        foreach (var bar in window.Bars.Select(bar => timeline.Bars[bar]))
+        foreach (var bar in window.Bars.Select(index => timeline.Bars[index]))
         {
-            text.Append(CultureInfo.InvariantCulture,
-                $"\n{(bar.Place is { } place ? $"{place}." : ""),6}  {bar.Client}: {bar.Label}, ");
-            text.Append(DescribeInterval(bar))
-                .Append(bar.StandsOut ? " (highlighted)" : "")
-                .Append(bar.Detail.Length > 0 ? $"; {bar.Detail}" : "");
+            var number = bar.Place is { } place ? $"{place}." : "";
+            text.Append($"\n{number,6}  {bar.Client}: {bar.Label}, {DescribeInterval(bar)}");
+            if (bar.StandsOut) text.Append(" (highlighted)");
+            if (bar.Detail.Length > 0) text.Append($"; {bar.Detail}");
         }
 
         return text.ToString();
     }
 
-    public static string Of(TimelineBar bar) =>
-        $"{bar.Client}: {bar.Label}, {DescribeInterval(bar)}"
-        + (bar.Place is { } place ? $", number {Words.Number(place)} in the order" : "")
-        + (bar.Detail.Length > 0 ? $"; {bar.Detail}" : "");
+    public static string Of(TimelineBar bar)
+    {
+        var text = $"{bar.Client}: {bar.Label}, {DescribeInterval(bar)}";
+        if (bar.Place is { } place) text += $", number {Words.Number(place)} in the order";
+        if (bar.Detail.Length > 0) text += $"; {bar.Detail}";
+        return text;
+    }
 
     public static string Of(ClientTimeline timeline, TimelineArrow arrow) =>
         $"{timeline.Bars[arrow.From].Label} before {timeline.Bars[arrow.To].Label} ({DescribeReason(arrow)})";
 
-    private static string DescribeReason(TimelineArrow arrow) => arrow.Kind == TimelineArrowKind.Time ? "time" : "value";
+    private static string DescribeReason(TimelineArrow arrow) =>
+        arrow.Kind == TimelineArrowKind.Time ? "time" : "value";
 
-    private static string ListLabels(List<TimelineBar> bars) => bars.Count <= MaxListedItems
-        ? string.Join(", ", bars.Select(bar => bar.Label))
-        : $"{string.Join(", ", bars.Take(MaxListedItems).Select(bar => bar.Label))} "
-            + $"and {Words.Number(bars.Count - MaxListedItems)} more";
+    private static string ListLabels(List<TimelineBar> bars)
+    {
+        var labels = string.Join(", ", bars.Take(MaxListedItems).Select(bar => bar.Label));
+        var omittedCount = bars.Count - MaxListedItems;
+        return omittedCount > 0 ? $"{labels} and {Words.Number(omittedCount)} more" : labels;
+    }
 
-    private static string DescribeInterval(TimelineBar bar) => bar.To is { } to
-        ? $"{FormatTime(bar.From)} to {FormatTime(to)}{(bar.GaveUp ? ", no reply" : "")}"
-        : $"from {FormatTime(bar.From)} on, no reply";
+    private static string DescribeInterval(TimelineBar bar)
+    {
+        if (bar.To is not { } to) return $"from {FormatTime(bar.From)} on, no reply";
+
+        var interval = $"{FormatTime(bar.From)} to {FormatTime(to)}";
+        return bar.GaveUp ? $"{interval}, no reply" : interval;
+    }
 
     private static string FormatTime(double time) => time.ToString("#,0.###", CultureInfo.InvariantCulture);
 }

@@ -1,8 +1,8 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// The positions of all calls, returns and places in the order. Each bar is wide enough for its
-/// label, and the places' numbers do not overlap. Otherwise time is roughly to scale. An earlier
+/// The positions of all calls, returns and linearization points. Each bar is wide enough for its
+/// label, and the points' numbers do not overlap. Otherwise time is roughly to scale. An earlier
 /// event is always further left. A call at the same time as a return comes first, so that the two
 /// bars visibly overlap.
 /// </summary>
@@ -22,36 +22,25 @@ internal sealed class TimelineLayout
     private readonly Dictionary<int, (double Left, double Right)> _edgesByBar = [];
     private readonly Dictionary<int, double> _pointXByBar = [];
 
-    private TimelineLayout(ClientTimeline timeline, TimelineWindow window, int letters, double stretch)
+    private TimelineLayout(ClientTimeline timeline, TimelineWindow window, int lineLength, double zoom)
     {
         _timeline = timeline;
         Window = window;
-        _lineLength = letters;
+        _lineLength = lineLength;
         var moments = TimelineMoment.Of(timeline, window.Bars);
         var order = new TimelineOrder(timeline, window.Bars, moments);
-        Width = PlaceMoments(moments, order, stretch * ChooseScale(moments));
+        Width = PlaceMoments(moments, order, zoom * ChooseScale(moments));
         foreach (var bar in window.Bars.Where(bar => timeline.Bars[bar].To is null))
             _edgesByBar[bar] = (_edgesByBar[bar].Left, Width);
         PlacePoints(order);
     }
 
     /// <summary>
-    /// Fits the room by squeezing time, then by wrapping labels, then by drawing only the bars that
+    /// Fits the width by squeezing time, then by wrapping labels, then by drawing only bars that
     /// stand out. A long history without such bars has to be scrolled.
     /// </summary>
-    public static TimelineLayout Of(ClientTimeline timeline, double room)
-    {
-        var all = TimelineWindow.Of(timeline);
-        // Arrows need room between the bars.
-        double[] stretches = all.Arrows.Count > 0 ? [1.8, 1.4, 1, 0.7, 0.4, 0.2, 0] : [1, 0.7, 0.4, 0.2, 0];
-        return Fitting.ChooseLayout(
-            from window in (TimelineWindow[])[all, all.KeepHighlightedBars(timeline)]
-            from letters in (int[])[36, 20, 12, 8]
-            from stretch in stretches
-            select new TimelineLayout(timeline, window, letters, stretch),
-            layout => layout.Width,
-            room);
-    }
+    public static TimelineLayout Of(ClientTimeline timeline, double maxWidth) =>
+        Fitting.ChooseLayout(ListCandidates(timeline), layout => layout.Width, maxWidth);
 
     /// <summary>The operations that are drawn.</summary>
     public TimelineWindow Window { get; }
@@ -68,14 +57,37 @@ internal sealed class TimelineLayout
     public double? PointOf(int bar) => _pointXByBar.TryGetValue(bar, out var x) ? x : null;
 
     /// <summary>The lines of a bar's label. A list breaks at its commas first.</summary>
-    public List<string> WrapLabel(TimelineBar bar) => bar.Label.Length <= _lineLength
-        ? [bar.Label]
-        : [.. Words.Cut(bar.Label, MaxLabelLength).Replace(", ", ",\n").Replace(": ", ":\n").Split('\n')
-            .SelectMany(part => Fitting.WrapLabel(part, _lineLength))];
+    public List<string> WrapLabel(TimelineBar bar)
+    {
+        if (bar.Label.Length <= _lineLength) return [bar.Label];
+
+        var label = Words.Cut(bar.Label, MaxLabelLength);
+        var parts = label.Replace(", ", ",\n").Replace(": ", ":\n").Split('\n');
+        return [.. parts.SelectMany(part => Fitting.WrapLabel(part, _lineLength))];
+    }
 
     /// <summary>The width that a bar needs for its label.</summary>
-    public double MinWidthOf(TimelineBar bar) =>
-        WrapLabel(bar).Select(line => line.Length).Append(2).Max() * (bar.StandsOut ? 8 : Svg.Character) + 16;
+    public double MinWidthOf(TimelineBar bar)
+    {
+        const double padding = 16;
+        var longestLineLength = WrapLabel(bar).Select(line => line.Length).DefaultIfEmpty().Max();
+        var characterWidth = bar.StandsOut ? 8 : Svg.Character;
+        return Math.Max(2, longestLineLength) * characterWidth + padding;
+    }
+
+    private static IEnumerable<TimelineLayout> ListCandidates(ClientTimeline timeline)
+    {
+        var fullWindow = TimelineWindow.Of(timeline);
+        TimelineWindow[] windows = [fullWindow, fullWindow.KeepHighlightedBars(timeline)];
+        int[] lineLengths = [36, 20, 12, 8];
+
+        // Arrows need room between the bars.
+        double[] zooms = fullWindow.Arrows.Count > 0 ? [1.8, 1.4, 1, 0.7, 0.4, 0.2, 0] : [1, 0.7, 0.4, 0.2, 0];
+        return from window in windows
+               from lineLength in lineLengths
+               from zoom in zooms
+               select new TimelineLayout(timeline, window, lineLength, zoom);
+    }
 
     /// <summary>
     /// Places the moments from left to right, each at the first position that all rules allow.
@@ -84,21 +96,37 @@ internal sealed class TimelineLayout
     private double PlaceMoments(List<TimelineMoment> moments, TimelineOrder order, double scale)
     {
         var x = 0.0;
-        var reach = 0.0;
-        for (var at = 0; at < moments.Count; at++)
+        var rightEdge = 0.0;
+        foreach (var (index, moment) in moments.Index())
         {
-            var moment = moments[at];
-            if (at > 0 && (moment.Time, moment.IsReturn) != (moments[at - 1].Time, moments[at - 1].IsReturn))
-                x += Math.Clamp((moment.Time - moments[at - 1].Time) * scale, MinGap, MaxGap);
             var bar = _timeline.Bars[moment.Bar];
-            if (moment.IsReturn) x = Math.Max(x, _edgesByBar[moment.Bar].Left + MinWidthOf(bar) + (bar.GaveUp ? MinTailWidth : 0));
-            if (order.Until(at) is { } last) x = Math.Max(x, last + PointInset + 4);
-            _edgesByBar[moment.Bar] = moment.IsReturn ? (_edgesByBar[moment.Bar].Left, x) : (x, x);
-            order.Pass(at, x + PointInset, PointSpacing);
-            if (bar.To is null) reach = Math.Max(reach, x + MinWidthOf(bar) + OpenEndWidth);
+            if (index > 0) x += MeasureGap(moments[index - 1], moment, scale);
+            if (order.FindLastPointBefore(index) is { } pointX) x = Math.Max(x, pointX + PointInset + 4);
+
+            if (moment.IsReturn)
+            {
+                var left = _edgesByBar[moment.Bar].Left;
+                var tailWidth = bar.GaveUp ? MinTailWidth : 0;
+                x = Math.Max(x, left + MinWidthOf(bar) + tailWidth);
+                _edgesByBar[moment.Bar] = (left, x);
+            }
+            else
+            {
+                _edgesByBar[moment.Bar] = (x, x);
+            }
+
+            order.PlacePointsAfter(index, x + PointInset, PointSpacing);
+            if (bar.To is null) rightEdge = Math.Max(rightEdge, x + MinWidthOf(bar) + OpenEndWidth);
         }
 
-        return Math.Max(Math.Max(x, reach), order.Last is { } end ? end + OpenEndWidth : 0);
+        if (order.LastPointX is { } lastPointX) rightEdge = Math.Max(rightEdge, lastPointX + OpenEndWidth);
+        return Math.Max(rightEdge, x);
+    }
+
+    private static double MeasureGap(TimelineMoment previous, TimelineMoment next, double scale)
+    {
+        if (previous.Time == next.Time && previous.IsReturn == next.IsReturn) return 0;
+        return Math.Clamp((next.Time - previous.Time) * scale, MinGap, MaxGap);
     }
 
     /// <summary>
@@ -107,36 +135,48 @@ internal sealed class TimelineLayout
     /// </summary>
     private double ChooseScale(List<TimelineMoment> moments)
     {
-        var lengths = moments.Where(moment => moment.IsReturn)
-            .Select(moment =>
-                MinWidthOf(_timeline.Bars[moment.Bar]) / Math.Max(1e-12, moment.Time - _timeline.Bars[moment.Bar].From))
-            .Order()
-            .ToList();
+        var minScales = moments.Where(moment => moment.IsReturn).Select(ComputeScaleForLabel).Order().ToList();
         var gaps = moments.Zip(moments.Skip(1), (before, after) => after.Time - before.Time)
             .Where(gap => gap > 0)
             .Order()
             .ToList();
-        if (lengths.Count == 0 || gaps.Count == 0) return 1;
-        return Math.Min(
-            1.6 * lengths[lengths.Count * 2 / 3], TargetWidth / gaps.Sum(gap => Math.Min(gap, 4 * gaps[gaps.Count / 2])));
+        if (minScales.Count == 0 || gaps.Count == 0) return 1;
+
+        var scaleForMostLabels = minScales[minScales.Count * 2 / 3];
+        var medianGap = gaps[gaps.Count / 2];
+        var busyTime = gaps.Sum(gap => Math.Min(gap, 4 * medianGap));
+        return Math.Min(1.6 * scaleForMostLabels, TargetWidth / busyTime);
+    }
+
+    /// <summary>The scale at which the bar that ends here is just as wide as its label.</summary>
+    private double ComputeScaleForLabel(TimelineMoment returnMoment)
+    {
+        var bar = _timeline.Bars[returnMoment.Bar];
+        var duration = Math.Max(1e-12, returnMoment.Time - bar.From);
+        return MinWidthOf(bar) / duration;
     }
 
     /// <summary>
-    /// Each place goes midway between its leftmost and rightmost possible positions.
+    /// Each point goes midway between its leftmost and rightmost possible positions.
     /// </summary>
     private void PlacePoints(TimelineOrder order)
     {
-        var latest = Width;
-        foreach (var (bar, earliest, end) in order.Backwards())
+        var maxX = Width;
+        foreach (var point in order.PointsFromLast)
         {
-            var right = end is { } returned ? _edgesByBar[returned].Right - PointInset : Width - PointInset;
-            latest = Math.Min(latest - PointSpacing, right);
-            var (left, until) = _edgesByBar[bar];
-            var point = (earliest + Math.Max(earliest, latest)) / 2;
-            // An operation whose client gave up may take effect at any later time, so its bar is
-            // extended.
-            if (_timeline.Bars[bar].GaveUp) _edgesByBar[bar] = (left, until = Math.Max(until, point + OpenEndWidth));
-            _pointXByBar[bar] = Math.Clamp(point, left, Math.Max(left, until));
+            var limit = point.LimitingBar is { } limitingBar ? _edgesByBar[limitingBar].Right : Width;
+            maxX = Math.Min(maxX - PointSpacing, limit - PointInset);
+            var x = (point.MinX + Math.Max(point.MinX, maxX)) / 2;
+
+            var (left, right) = _edgesByBar[point.Bar];
+            if (_timeline.Bars[point.Bar].GaveUp)
+            {
+                // The operation may take effect at any later time, so its bar is extended.
+                right = Math.Max(right, x + OpenEndWidth);
+                _edgesByBar[point.Bar] = (left, right);
+            }
+
+            _pointXByBar[point.Bar] = Math.Clamp(x, left, Math.Max(left, right));
         }
     }
 }

@@ -1,66 +1,93 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// The operations that have a place in the order, and between which moments each place must lie:
-/// after its own call and those of all before it, before its own return and those of all after it.
+/// The bounds of a timeline's linearization points. Each operation with a place in the order has
+/// one point. It must lie after the calls of this and all earlier operations, and before the
+/// returns of this and all later ones. So a forward pass finds the lower bounds, and a backward
+/// pass finds the upper ones. A bound is an index into the timeline's sorted moments.
 /// </summary>
 internal sealed class TimelineOrder
 {
-    private readonly int[] _placed;
-    private readonly int[] _after;
-    private readonly int[] _until;
-    private readonly int[] _ends;
-    private readonly double[] _earliest;
-    private int _next;
-    private int _ended;
+    /// <summary>The points in their order. Neither bound ever decreases along this list.</summary>
+    private readonly List<LinearizationPoint> _points = [];
+
+    /// <summary>The number of leading points whose leftmost position is known.</summary>
+    private int _placedCount;
+
+    /// <summary>The number of placed points whose upper bound the layout has reached.</summary>
+    private int _dueCount;
 
     public TimelineOrder(ClientTimeline timeline, IReadOnlyList<int> bars, List<TimelineMoment> moments)
     {
-        _placed = [.. bars.Where(bar => timeline.Bars[bar].Place is not null)
+        var callByBar = new Dictionary<int, int>();
+        var returnByBar = new Dictionary<int, int>();
+        foreach (var (index, moment) in moments.Index())
+        {
+            if (!moment.IsReturn) callByBar[moment.Bar] = index;
+            else if (!timeline.Bars[moment.Bar].GaveUp) returnByBar[moment.Bar] = index;
+        }
+
+        var orderedBars = bars.Where(bar => timeline.Bars[bar].Place is not null)
             .OrderBy(bar => timeline.Bars[bar].Place)
-            .ThenBy(bar => bar)];
-        (_after, _until, _ends) = (new int[_placed.Length], new int[_placed.Length], new int[_placed.Length]);
-        _earliest = new double[_placed.Length];
-        var calls = new Dictionary<int, int>();
-        var returns = new Dictionary<int, int>();
-        for (var at = 0; at < moments.Count; at++)
+            .ThenBy(bar => bar);
+        var latestCall = 0;
+        foreach (var bar in orderedBars)
         {
-            if (!moments[at].IsReturn) calls[moments[at].Bar] = at;
-            else if (!timeline.Bars[moments[at].Bar].GaveUp) returns[moments[at].Bar] = at;
+            latestCall = Math.Max(latestCall, callByBar[bar]);
+            _points.Add(new() { Bar = bar, LowerBound = latestCall });
         }
 
-        for (var k = 0; k < _placed.Length; k++) _after[k] = Math.Max(k > 0 ? _after[k - 1] : 0, calls[_placed[k]]);
-        for (var k = _placed.Length - 1; k >= 0; k--)
+        var earliestReturn = int.MaxValue;
+        foreach (var point in PointsFromLast)
         {
-            (_until[k], _ends[k]) = k + 1 < _placed.Length ? (_until[k + 1], _ends[k + 1]) : (int.MaxValue, -1);
-            if (returns.TryGetValue(_placed[k], out var at) && at < _until[k]) (_until[k], _ends[k]) = (at, _placed[k]);
+            if (returnByBar.TryGetValue(point.Bar, out var ownReturn))
+                earliestReturn = Math.Min(earliestReturn, ownReturn);
+            point.UpperBound = earliestReturn;
+            if (earliestReturn != int.MaxValue) point.LimitingBar = moments[earliestReturn].Bar;
         }
     }
 
-    /// <summary>The last place so far.</summary>
-    public double? Last => _next > 0 ? _earliest[_next - 1] : null;
+    public IEnumerable<LinearizationPoint> PointsFromLast => Enumerable.Reverse(_points);
 
-    /// <summary>The last of the places that must lie before this moment.</summary>
-    public double? Until(int moment)
-    {
-        while (_ended < _next && _until[_ended] <= moment) _ended++;
-        return _ended > 0 ? _earliest[_ended - 1] : null;
-    }
-
-    /// <summary>Gives the places that may now come their leftmost positions.</summary>
-    public void Pass(int moment, double x, double spread)
-    {
-        for (; _next < _placed.Length && _after[_next] <= moment; _next++)
-            _earliest[_next] = _next > 0 ? Math.Max(_earliest[_next - 1] + spread, x) : x;
-    }
+    /// <summary>The leftmost position of the last point placed; null before the first.</summary>
+    public double? LastPointX => _placedCount > 0 ? _points[_placedCount - 1].MinX : null;
 
     /// <summary>
-    /// The bars from the last place to the first, with the leftmost position and the bar whose
-    /// return is the right end.
+    /// The leftmost position of the last point that must lie before a moment; null if none must.
+    /// The caller asks for the moments from left to right.
     /// </summary>
-    public IEnumerable<(int Bar, double Earliest, int? End)> Backwards()
+    public double? FindLastPointBefore(int moment)
     {
-        for (var k = _placed.Length - 1; k >= 0; k--)
-            yield return (_placed[k], _earliest[k], _ends[k] < 0 ? null : _ends[k]);
+        while (_dueCount < _placedCount && _points[_dueCount].UpperBound <= moment) _dueCount++;
+        return _dueCount > 0 ? _points[_dueCount - 1].MinX : null;
+    }
+
+    /// <summary>Gives all points that may follow this moment their leftmost positions.</summary>
+    public void PlacePointsAfter(int moment, double minX, double spacing)
+    {
+        while (_placedCount < _points.Count && _points[_placedCount].LowerBound <= moment)
+        {
+            _points[_placedCount].MinX = LastPointX is { } previousX ? Math.Max(previousX + spacing, minX) : minX;
+            _placedCount++;
+        }
+    }
+
+    /// <summary>The instant at which one operation takes effect.</summary>
+    public sealed class LinearizationPoint
+    {
+        /// <summary>The index of the operation's bar.</summary>
+        public required int Bar { get; init; }
+
+        /// <summary>The call after which the point must lie.</summary>
+        public required int LowerBound { get; init; }
+
+        /// <summary>The return before which it must lie, or <see cref="int.MaxValue"/>.</summary>
+        public int UpperBound { get; set; }
+
+        /// <summary>The bar whose return is the upper bound; null if there is none.</summary>
+        public int? LimitingBar { get; set; }
+
+        /// <summary>The point's leftmost possible position, in pixels.</summary>
+        public double MinX { get; set; }
     }
 }

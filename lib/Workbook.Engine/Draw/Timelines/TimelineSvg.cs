@@ -4,13 +4,15 @@ namespace Workbook.Draw;
 
 /// <summary>
 /// Draws one client timeline, from the back to the front: rows, the chain of the order, bars,
-/// places, arrows and their numbers.
+/// linearization points, arrows and their numbers. An <c>int</c> bar is an index into
+/// <see cref="ClientTimeline.Bars"/>.
 /// </summary>
 internal sealed partial class TimelineSvg
 {
     private const double LineHeight = 15;
     private const double Margin = 12;
-    private const double Wide = 1200;
+    private const double BadgeSize = 18;
+    private const int MaxNameLength = 14;
     private const int MaxChainedPoints = 24;
 
     private readonly ClientTimeline _timeline;
@@ -25,36 +27,63 @@ internal sealed partial class TimelineSvg
     private readonly int _rowCount;
     private double _top;
 
-    public TimelineSvg(ClientTimeline timeline, double room)
+    public TimelineSvg(ClientTimeline timeline, double maxWidth)
     {
         _timeline = timeline;
-        var name = timeline.Bars.Select(bar => bar.Client.Length).Append(2).Max();
-        _barsLeft = Margin + Math.Min(name, 14) * Svg.BoldCharacterWidth + 30;
-        _layout = TimelineLayout.Of(timeline, room - _barsLeft - Margin);
+        var longestNameLength = timeline.Bars.Select(bar => bar.Client.Length).DefaultIfEmpty().Max();
+        var namesWidth = Math.Clamp(longestNameLength, 2, MaxNameLength) * Svg.BoldCharacterWidth;
+        _barsLeft = Margin + namesWidth + 30;
+
+        _layout = TimelineLayout.Of(timeline, maxWidth - _barsLeft - Margin);
         _window = _layout.Window;
         _rowCount = AssignRows();
-        _width = Fitting.ChooseWidth(_barsLeft + _layout.Width + Margin, timeline.Title, room);
-        var bars = _window.Bars.Select(bar => timeline.Bars[bar]).ToList();
-        BarHeight = 11 + LineHeight * bars.Select(bar => _layout.WrapLabel(bar).Count).Append(1).Max();
-        _rowHeight = BarHeight + (_window.Arrows.Count > 0 ? 52 : bars.Exists(bar => bar.Place is not null) ? 28 : 14);
+        _width = Fitting.ChooseWidth(_barsLeft + _layout.Width + Margin, timeline.Title, maxWidth);
+
+        var lineCounts = _window.Bars.Select(bar => _layout.WrapLabel(timeline.Bars[bar]).Count);
+        var maxLineCount = Math.Max(1, lineCounts.DefaultIfEmpty().Max());
+        BarHeight = 11 + LineHeight * maxLineCount;
+        _rowHeight = BarHeight + ChooseRowGap();
     }
 
     private double BarHeight { get; }
 
     private bool HasHighlightedBars => _window.Bars.Any(bar => _timeline.Bars[bar].StandsOut);
 
+    private bool HasArrows => _window.Arrows.Count > 0;
+
+    private IEnumerable<int> BarsWithPoints => _window.Bars.Where(bar => _layout.PointOf(bar) is not null);
+
     public override string ToString()
     {
         var header = DrawHeader();
         foreach (var bar in _window.Bars)
-            _labels.TryReserve(new(EdgesOf(bar).Left, CenterYOf(bar) - BarHeight / 2, EdgesOf(bar).Right - EdgesOf(bar).Left, BarHeight));
-        List<object?> body = [DrawRows(), DrawOrderChain(), DrawBars(), DrawPoints(), DrawArrows()];
-        var bottom = _top + _rowCount * _rowHeight + (_window.Arrows.Count > 0 ? 14 : 0);
-        body.AddRange(DrawLegend(ref bottom));
-        return Whole([.. header, .. body], bottom + 10);
+        {
+            var (left, right) = EdgesOf(bar);
+            _labels.TryReserve(new(left, TopOf(bar), right - left, BarHeight));
+        }
+
+        List<object?> parts = [header, DrawRows(), DrawOrderChain(), DrawBars(), DrawPoints(), DrawArrows()];
+        var y = _top + _rowCount * _rowHeight + (HasArrows ? 14 : 0);
+        parts.Add(DrawLegend(ref y));
+
+        var hash = FigureHtml.Hash(TimelineAlt.ListOperations(_timeline, _window));
+        var id = $"tl-{hash}-{_width:0}";
+        var alt = TimelineAlt.Of(_timeline, _window);
+        return Svg.Drawing("wb-tl", id, "client-timeline.css", (_width, y + 10), _timeline.Title, alt, parts);
     }
 
-    private (double Left, double Right) EdgesOf(int bar) => (_barsLeft + _layout[bar].Left, _barsLeft + _layout[bar].Right);
+    private double ChooseRowGap()
+    {
+        if (HasArrows) return 52;
+        return BarsWithPoints.Any() ? 28 : 14;
+    }
+
+    private double TopOf(int bar) => CenterYOf(bar) - BarHeight / 2;
+
+    private double BottomOf(int bar) => CenterYOf(bar) + BarHeight / 2;
+
+    private (double Left, double Right) EdgesOf(int bar) =>
+        (_barsLeft + _layout[bar].Left, _barsLeft + _layout[bar].Right);
 
     /// <summary>The middle line of a bar.</summary>
     private double CenterYOf(int bar) => CenterYOfRow(_rowByBar[bar]);
@@ -63,197 +92,229 @@ internal sealed partial class TimelineSvg
 
     /// <summary>
     /// Assigns bars to rows. A client has one row, unless it continued after a call that never
-    /// returned. Clients appear in the order of the given bars.
+    /// returned. Clients appear in the order of the given bars. Returns the number of rows.
     /// </summary>
     private int AssignRows()
     {
-        var count = 0;
-        var shown = _window.Bars.ToHashSet();
-        var ofClient = _window.Bars.GroupBy(bar => _timeline.Bars[bar].Client)
-            .ToDictionary(group => group.Key, group => group.ToList());
-        foreach (var client in _timeline.Bars.Where((_, bar) => shown.Contains(bar))
-            .Select(bar => bar.Client)
-            .Distinct())
+        var rowCount = 0;
+        foreach (var barsOfClient in _window.Bars.Order().GroupBy(bar => _timeline.Bars[bar].Client))
         {
-            var ends = new List<double>();
-            foreach (var bar in ofClient[client].OrderBy(bar => _layout[bar].Left).ThenBy(bar => bar))
+            var rowEnds = new List<double>();
+            foreach (var bar in barsOfClient.OrderBy(bar => _layout[bar].Left))
             {
-                var row = ends.FindIndex(end => end < _layout[bar].Left);
+                var row = rowEnds.FindIndex(end => end < _layout[bar].Left);
                 if (row < 0)
                 {
-                    row = ends.Count;
-                    ends.Add(0);
+                    row = rowEnds.Count;
+                    rowEnds.Add(0);
                 }
 
-                ends[row] = _layout[bar].Right;
-                _rowByBar[bar] = count + row;
+                rowEnds[row] = _layout[bar].Right;
+                _rowByBar[bar] = rowCount + row;
             }
 
-            _clients.Add((client, count));
-            count += ends.Count;
+            _clients.Add((barsOfClient.Key, rowCount));
+            rowCount += rowEnds.Count;
         }
 
-        return count;
+        return rowCount;
     }
 
-    private string Whole(List<object?> content, double height) =>
-        Svg.Drawing("wb-tl", $"tl-{FigureHtml.Hash(TimelineAlt.ListOperations(_timeline, _window))}-{_width:0}",
-            "client-timeline.css", (_width, height), _timeline.Title, TimelineAlt.Of(_timeline, _window), content);
-
-    private List<object?> DrawHeader()
+    private List<XElement> DrawHeader()
     {
-        List<object?> header =
-        [
-            Fitting.DrawTitle("wb-tl-title", _timeline.Title, _width, out var y),
-            Fitting.DrawParagraph("wb-tl-soft", _window.Note, (Margin, _width - Margin), ref y),
-        ];
+        var title = Fitting.DrawTitle("wb-tl-title", _timeline.Title, _width, out var y);
+        var note = Fitting.DrawParagraph("wb-tl-soft", _window.Note, (Margin, _width - Margin), ref y);
         _top = y - 10;
-        return header;
+        return [.. title, .. note];
     }
 
     private XElement DrawRows()
     {
-        var parts = new List<object?>();
-        for (var (row, high) = (0, BarHeight + 10); row < _rowCount; row++)
-            parts.Add(Svg.Rect("wb-tl-row", _barsLeft - 5, CenterYOfRow(row) - high / 2, _width - _barsLeft - 2, high));
-        foreach (var (client, row) in _clients)
+        var group = Svg.Group("wb-tl-rows");
+        var height = BarHeight + 10;
+        for (var row = 0; row < _rowCount; row++)
         {
-            var name = Svg.Text("wb-tl-client", Margin + 19, CenterYOfRow(row) + 4, Words.Cut(client, 14));
-            name.Add(Svg.Title(client));
-            parts.AddRange(Cast.Draw(SymbolOf(client), Margin + 6, CenterYOfRow(row) + 15, 0.36), name);
+            var top = CenterYOfRow(row) - height / 2;
+            group.Add(Svg.Rect("wb-tl-row", _barsLeft - 5, top, _width - _barsLeft - 2, height));
         }
 
-        return Svg.Group("wb-tl-rows", parts, DrawRepeatedNames());
+        foreach (var (client, row) in _clients)
+        {
+            var symbol = Cast.Draw(SymbolOf(client), Margin + 6, CenterYOfRow(row) + 15, scale: 0.36);
+            var name = Svg.Text("wb-tl-client", Margin + 19, CenterYOfRow(row) + 4, Words.Cut(client, MaxNameLength));
+            name.Add(Svg.Title(client));
+            group.Add(symbol, name);
+        }
+
+        group.Add(DrawRepeatedNames());
+        return group;
     }
 
     private string SymbolOf(string client) =>
         Cast.For(client) ?? Cast.SymbolOfClient(_clients.FindIndex(row => row.Client == client));
 
-    /// <summary>
-    /// In a wide drawing the clients' names come again and again where their rows are free, so that
-    /// a reader in its middle need not scroll.
-    /// </summary>
+    /// <summary>A wide drawing repeats the clients' names, so that nobody has to scroll.</summary>
     private IEnumerable<XElement> DrawRepeatedNames()
     {
-        var ofRow = _rowByBar.ToLookup(bar => bar.Value, bar => EdgesOf(bar.Key));
-        for (var x = _barsLeft + Wide / 2; x < _width - Wide / 4; x += Wide / 2)
+        const double interval = 600;
+        for (var x = _barsLeft + interval; x < _width - interval / 2; x += interval)
         {
             foreach (var (client, row) in _clients)
             {
-                var text = Words.Cut(client, 14);
-                var places = Enumerable.Range(0, 10).Select(step => x + 40 * step);
-                var width = text.Length * Svg.Character + 8;
-                var free = places.FirstOrDefault(place => place + width < _width
-                    && ofRow[row].All(bar => bar.Left > place + width || bar.Right < place - 8));
-                if (free > 0) yield return Svg.Text("wb-tl-soft", free, CenterYOfRow(row) - 4, text);
+                var name = Words.Cut(client, MaxNameLength);
+                var width = name.Length * Svg.Character + 8;
+                if (FindFreeX(row, x, width) is { } freeX)
+                    yield return Svg.Text("wb-tl-soft", freeX, CenterYOfRow(row) - 4, name);
             }
         }
     }
 
+    /// <summary>Looks a little to the right for a place in the row that no bar covers.</summary>
+    private double? FindFreeX(int row, double startX, double width)
+    {
+        const int maxAttempts = 10;
+        const double stepWidth = 40;
+        var barsInRow = _window.Bars.Where(bar => _rowByBar[bar] == row).Select(EdgesOf).ToList();
+        for (var attempt = 0; attempt < maxAttempts; attempt++)
+        {
+            var x = startX + stepWidth * attempt;
+            var isFree = barsInRow.All(bar => bar.Left > x + width || bar.Right < x - 8);
+            if (isFree && x + width < _width) return x;
+        }
+
+        return null;
+    }
+
     /// <summary>
-    /// A dotted line from each place of the order to the next; where arrows are drawn, or very many
-    /// places, the numbers must do.
+    /// A dotted line from each linearization point to the next. It is left out if there are arrows
+    /// or very many points.
     /// </summary>
     private XElement? DrawOrderChain()
     {
-        var placed = _window.Bars.Where(bar => _layout.PointOf(bar) is not null)
-            .OrderBy(bar => _timeline.Bars[bar].Place)
-            .ToList();
-        if (placed.Count is < 2 or > MaxChainedPoints || _window.Arrows.Count > 0) return null;
-        var path = string.Join('L', placed.Select(
-            bar => FormattableString.Invariant($"{_barsLeft + _layout.PointOf(bar)!.Value:0.#} {BadgeYOf(bar):0.#}")));
-        return Svg.Path("wb-tl-chain", $"M{path}");
+        var orderedBars = BarsWithPoints.OrderBy(bar => _timeline.Bars[bar].Place).ToList();
+        if (HasArrows || orderedBars.Count < 2 || orderedBars.Count > MaxChainedPoints) return null;
+
+        var points = orderedBars.Select(bar => FormattableString.Invariant($"{PointXOf(bar):0.#} {BadgeYOf(bar):0.#}"));
+        return Svg.Path("wb-tl-chain", $"M{string.Join('L', points)}");
     }
 
-    private double BadgeYOf(int bar) => CenterYOf(bar) - BarHeight / 2 - 7;
+    private double PointXOf(int bar) => _barsLeft + _layout.PointOf(bar)!.Value;
+
+    private double BadgeYOf(int bar) => TopOf(bar) - 7;
 
     private XElement DrawBars() => Svg.Group("wb-tl-bars", _window.Bars.Select(DrawBar));
 
-    private XElement DrawBar(int number)
+    private XElement DrawBar(int bar)
     {
-        var bar = _timeline.Bars[number];
-        var (from, to) = EdgesOf(number);
-        var y = CenterYOf(number);
-        var look = bar.StandsOut ? "wb-tl-wrong" : HasHighlightedBars ? "wb-tl-aside" : "wb-tl-usual";
-        var group = Svg.Group(look, Svg.Hue(Cast.Shirt(SymbolOf(bar.Client))), Svg.Title(TimelineAlt.Of(bar)));
-        if (!bar.IsOpen)
-        {
-            var rect = Svg.Rect("wb-tl-bar", from, y - BarHeight / 2, to - from, BarHeight);
-            rect.Add(new XAttribute("rx", "7"));
-            group.Add(rect);
-        }
-        else
-        {
-            var solid = from + _layout.MinWidthOf(bar);
-            var over = y - BarHeight / 2;
-            var under = y + BarHeight / 2;
-            group.Add(Svg.Path("wb-tl-bar",
-                $"M{solid} {over}L{from + 4} {over}Q{from} {over} {from} {over + 4}L{from} {under - 4}Q{from} {under} {from + 4} {under}L{solid} {under}"));
-            group.Add(Svg.Path("wb-tl-tail", $"M{solid} {over}L{to} {over}M{solid} {under}L{to} {under}"));
-        }
+        var operation = _timeline.Bars[bar];
+        var hue = Cast.Shirt(SymbolOf(operation.Client));
+        var group = Svg.Group(CssClassOf(operation), Svg.Hue(hue), Svg.Title(TimelineAlt.Of(operation)));
+        if (operation.IsOpen) group.Add(DrawOpenOutline(bar));
+        else group.Add(DrawClosedOutline(bar));
 
-        var lines = _layout.WrapLabel(bar);
-        var first = y + 4 - (lines.Count - 1) * LineHeight / 2;
-        group.Add(lines.Select((line, at) => Svg.Text("wb-tl-label", from + 8, first + at * LineHeight, line)));
+        var lines = _layout.WrapLabel(operation);
+        var firstBaseline = CenterYOf(bar) + 4 - (lines.Count - 1) * LineHeight / 2;
+        foreach (var (index, line) in lines.Index())
+            group.Add(Svg.Text("wb-tl-label", EdgesOf(bar).Left + 8, firstBaseline + index * LineHeight, line));
         return group;
     }
 
-    private XElement DrawPoints() =>
-        Svg.Group("wb-tl-places", _window.Bars.Where(bar => _layout.PointOf(bar) is not null).Select(bar =>
-        {
-            var x = _barsLeft + _layout.PointOf(bar)!.Value;
-            return Svg.Group(
-                "wb-tl-at",
-                Svg.Title(TimelineAlt.Of(_timeline.Bars[bar])),
-                Svg.Line("wb-tl-tick", x, BadgeYOf(bar), x, CenterYOf(bar) - BarHeight / 2 + 6),
-                Svg.Line("wb-tl-tick", x, CenterYOf(bar) + BarHeight / 2 - 3, x, CenterYOf(bar) + BarHeight / 2 + 4),
-                DrawBadge(x, BadgeYOf(bar), _timeline.Bars[bar].Place!.Value));
-        }));
+    private string CssClassOf(TimelineBar bar)
+    {
+        if (bar.StandsOut) return "wb-tl-wrong";
+        return HasHighlightedBars ? "wb-tl-aside" : "wb-tl-usual";
+    }
+
+    private XElement DrawClosedOutline(int bar)
+    {
+        var (left, right) = EdgesOf(bar);
+        var rect = Svg.Rect("wb-tl-bar", left, TopOf(bar), right - left, BarHeight);
+        rect.Add(new XAttribute("rx", "7"));
+        return rect;
+    }
+
+    /// <summary>A box around the label that is open to the right, followed by a tail.</summary>
+    private List<XElement> DrawOpenOutline(int bar)
+    {
+        var (left, right) = EdgesOf(bar);
+        var top = TopOf(bar);
+        var bottom = BottomOf(bar);
+        var tailX = left + _layout.MinWidthOf(_timeline.Bars[bar]);
+
+        var topCorner = Svg.FormatPath($"L{left + 4} {top}Q{left} {top} {left} {top + 4}");
+        var bottomCorner = Svg.FormatPath($"L{left} {bottom - 4}Q{left} {bottom} {left + 4} {bottom}");
+        return
+        [
+            Svg.Path("wb-tl-bar", $"M{tailX} {top}{topCorner}{bottomCorner}L{tailX} {bottom}"),
+            Svg.Path("wb-tl-tail", $"M{tailX} {top}L{right} {top}M{tailX} {bottom}L{right} {bottom}"),
+        ];
+    }
+
+    private XElement DrawPoints() => Svg.Group("wb-tl-places", BarsWithPoints.Select(DrawPoint));
+
+    private XElement DrawPoint(int bar)
+    {
+        var operation = _timeline.Bars[bar];
+        var x = PointXOf(bar);
+        return Svg.Group(
+            "wb-tl-at",
+            Svg.Title(TimelineAlt.Of(operation)),
+            Svg.Line("wb-tl-tick", x, BadgeYOf(bar), x, TopOf(bar) + 6),
+            Svg.Line("wb-tl-tick", x, BottomOf(bar) - 3, x, BottomOf(bar) + 4),
+            DrawBadge(x, BadgeYOf(bar), operation.Place!.Value));
+    }
 
     private static XElement DrawBadge(double x, double y, int number)
     {
         var text = number.ToString(System.Globalization.CultureInfo.InvariantCulture);
-        var width = Math.Max(18, text.Length * Svg.BoldCharacterWidth + 8);
-        var plate = Svg.Rect("wb-tl-place", x - width / 2, y - 9, width, 18);
-        plate.Add(new XAttribute("rx", "9"));
-        return Svg.Group("wb-tl-numbered", plate, Svg.Text("wb-tl-number", x, y + 4, text, "middle"));
+        var width = Math.Max(BadgeSize, text.Length * Svg.BoldCharacterWidth + 8);
+        var background = Svg.Rect("wb-tl-place", x - width / 2, y - BadgeSize / 2, width, BadgeSize);
+        background.Add(Svg.Attribute("rx", BadgeSize / 2));
+        return Svg.Group("wb-tl-numbered", background, Svg.Text("wb-tl-number", x, y + 4, text, "middle"));
     }
 
-    /// <summary>The legend lists only the signs that the drawing uses.</summary>
-    private List<object?> DrawLegend(ref double y)
+    private List<XElement> DrawLegend(ref double y)
     {
-        var entries = new List<(object Sample, string Text)>();
-        if (_window.Bars.Any(bar => _layout.PointOf(bar) is not null))
-            entries.Add((DrawBadge(12, -4, 1), "place in the order"));
-        if (_window.Bars.Any(bar => _timeline.Bars[bar].IsOpen))
-            entries.Add((Svg.Group("wb-tl-usual", Svg.Path("wb-tl-tail", $"M0 -10L24 -10M0 2L24 2")), "no reply"));
-        foreach (var kind in _window.Arrows.Select(arrow => arrow.Kind).Distinct().Order())
-        {
-            entries.Add((Svg.Path(CssClassOf(kind), $"M0 -4L24 -4M19 -8L24 -4L19 0"),
-                kind == TimelineArrowKind.Time ? "comes before, by time" : "comes before, by value"));
-        }
-
-        // Beside such arrows, one for the direction of time would look like a third kind.
-        if (_window.Arrows.Count == 0)
-        {
-            entries.Add((Svg.Path("wb-tl-time", $"M0 -4L24 -4M19 -8L24 -4L19 0"), "time"));
-        }
-
-        var items = new List<object?>();
-        var x = Margin + 2;
+        const double left = Margin + 2;
+        const double sampleWidth = 32;
+        const double entryGap = 18;
+        var items = new List<XElement>();
+        var x = left;
         y += 26;
-        foreach (var (sample, text) in entries)
+        foreach (var (sample, text) in ListLegendEntries())
         {
-            var needed = 32 + text.Length * Svg.Character + 18;
-            if (x + needed > _width && x > Margin + 2) (x, y) = (Margin + 2, y + 22);
-            items.Add(Svg.Group(
-                "wb-tl-legend",
-                new XAttribute("transform", FormattableString.Invariant($"translate({x:0.#} {y:0.#})")),
-                sample,
-                Svg.Text("wb-tl-soft", 32, 0, text)));
-            x += needed;
+            var entryWidth = sampleWidth + text.Length * Svg.Character + entryGap;
+            var needsNewLine = x > left && x + entryWidth > _width;
+            if (needsNewLine)
+            {
+                x = left;
+                y += 22;
+            }
+
+            var label = Svg.Text("wb-tl-soft", sampleWidth, 0, text);
+            items.Add(Svg.Group("wb-tl-legend", Svg.Translate(x, y), sample, label));
+            x += entryWidth;
         }
 
         return items;
+    }
+
+    /// <summary>The legend lists only the signs that the drawing uses.</summary>
+    private IEnumerable<(XElement Sample, string Text)> ListLegendEntries()
+    {
+        if (BarsWithPoints.Any()) yield return (DrawBadge(12, -4, number: 1), "place in the order");
+        if (_window.Bars.Any(bar => _timeline.Bars[bar].IsOpen))
+            yield return (Svg.Group("wb-tl-usual", Svg.Path("wb-tl-tail", $"M0 -10L24 -10M0 2L24 2")), "no reply");
+
+        foreach (var kind in _window.Arrows.Select(arrow => arrow.Kind).Distinct().Order())
+        {
+            var text = kind == TimelineArrowKind.Time ? "comes before, by time" : "comes before, by value";
+            yield return (DrawSampleArrow(CssClassOf(kind)), text);
+        }
+
+        // Beside such arrows, one for the direction of time would look like a third kind.
+        if (!HasArrows) yield return (DrawSampleArrow("wb-tl-time"), "time");
+
+        static XElement DrawSampleArrow(string cssClass) => Svg.Path(cssClass, $"M0 -4L24 -4M19 -8L24 -4L19 0");
     }
 }

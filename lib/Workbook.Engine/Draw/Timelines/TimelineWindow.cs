@@ -9,32 +9,45 @@ internal sealed record TimelineWindow(IReadOnlyList<int> Bars, IReadOnlyList<Tim
     public static TimelineWindow Of(ClientTimeline timeline)
     {
         var (first, count) = timeline.OperationRange;
-        var all = timeline.Bars.Count;
-        var shown = Enumerable.Range(0, all)
+        var shownBars = Enumerable.Range(0, timeline.Bars.Count)
             .OrderBy(bar => timeline.Bars[bar].From)
             .ThenBy(bar => bar)
             .Skip(first)
             .Take(count)
             .ToList();
-        var known = shown.ToHashSet();
-        var arrows = timeline.Arrows.Where(
-            arrow => known.Contains(arrow.From) && known.Contains(arrow.To) && arrow.From != arrow.To).Distinct();
-        var note = shown.Count == all ? ""
-            : shown.Count == 0 ? $"none of {Words.Number(all)} operations"
-            : $"operations {Words.Number(first + 1)}–{Words.Number(first + shown.Count)} of {Words.Number(all)}";
-        return new(shown, [.. arrows], note);
+
+        var barSet = shownBars.ToHashSet();
+        var arrows = timeline.Arrows
+            .Where(arrow => barSet.Contains(arrow.From) && barSet.Contains(arrow.To) && arrow.From != arrow.To)
+            .Distinct();
+        return new(shownBars, [.. arrows], DescribeShownPart(first, shownBars.Count, timeline.Bars.Count));
     }
 
-    /// <summary>Only the bars that stand out or have an arrow; all if none stands out.</summary>
+    /// <summary>
+    /// Keeps only the bars that stand out, show a fault or have an arrow; all if none stands out.
+    /// </summary>
     public TimelineWindow KeepHighlightedBars(ClientTimeline timeline)
     {
-        var linked = Arrows.SelectMany(arrow => (int[])[arrow.From, arrow.To]).ToHashSet();
-        var kept = Bars.Where(bar => timeline.Bars[bar] is { StandsOut: true } or { IsFault: true }
-            || linked.Contains(bar)).ToList();
-        if (kept.Count == Bars.Count || !kept.Exists(bar => timeline.Bars[bar].StandsOut)) return this;
-        var few = kept.Count(bar => !timeline.Bars[bar].IsFault);
-        var all = timeline.Bars.Count(bar => !bar.IsFault);
-        return new(kept, Arrows, $"the {few} of {Words.Number(all)} operations that matter");
+        if (!Bars.Any(bar => timeline.Bars[bar].StandsOut)) return this;
+
+        var barsWithArrows = Arrows.SelectMany(arrow => new[] { arrow.From, arrow.To }).ToHashSet();
+        var keptBars = Bars
+            .Where(bar => timeline.Bars[bar].StandsOut || timeline.Bars[bar].IsFault || barsWithArrows.Contains(bar))
+            .ToList();
+        if (keptBars.Count == Bars.Count) return this;
+
+        var keptCount = keptBars.Count(bar => !timeline.Bars[bar].IsFault);
+        var totalCount = timeline.Bars.Count(bar => !bar.IsFault);
+        return new(keptBars, Arrows, $"the {keptCount} of {Words.Number(totalCount)} operations that matter");
+    }
+
+    private static string DescribeShownPart(int firstIndex, int shownCount, int totalCount)
+    {
+        if (shownCount == totalCount) return "";
+
+        var total = Words.Number(totalCount);
+        if (shownCount == 0) return $"none of {total} operations";
+        return $"operations {Words.Number(firstIndex + 1)}–{Words.Number(firstIndex + shownCount)} of {total}";
     }
 }
 
@@ -54,8 +67,6 @@ internal readonly record struct TimelineMoment(double Time, bool IsReturn, int B
             if (timeline.Bars[number].To is { } to) moments.Add(new(to, IsReturn: true, number));
         }
 
-        moments.Sort(
-            (left, right) => (left.Time, left.IsReturn, left.Bar).CompareTo((right.Time, right.IsReturn, right.Bar)));
-        return moments;
+        return [.. moments.OrderBy(moment => (moment.Time, moment.IsReturn, moment.Bar))];
     }
 }
