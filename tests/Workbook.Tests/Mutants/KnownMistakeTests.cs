@@ -20,7 +20,7 @@ public sealed class KnownMistakeTests
         ["A leader's lease begins when the reply arrives"] =
             (Reads, "_leaseStart = oldestRound.SentAt;", "_leaseStart = Now;"),
         ["A tail's lease begins when the reply arrives"] =
-            ("ChainReplication/ConfiguredServer.cs", "asked + options.Lease", "Now + options.Lease"),
+            ("ChainReplication/ConfiguredServer.cs", "sentAt + options.Lease", "Now + options.Lease"),
         ["A snapshot stores an uncommitted group"] =
             (Snapshots, "state, ConfigurationAt(index));", "state, Configuration.ToString());"),
         ["A candidate counts votes of an earlier term"] =

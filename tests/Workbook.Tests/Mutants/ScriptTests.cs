@@ -7,7 +7,7 @@ namespace Workbook.Tests.Mutants;
 public sealed class ScriptTests
 {
     private static readonly Mutant LateLease =
-        Mutant.Of("ChainReplication/ConfiguredServer.cs", "asked + options.Lease", "Now + options.Lease");
+        Mutant.Of("ChainReplication/ConfiguredServer.cs", "sentAt + options.Lease", "Now + options.Lease");
 
     [Fact]
     public void The_properties_judge_a_script_that_ends_with_its_cluster()

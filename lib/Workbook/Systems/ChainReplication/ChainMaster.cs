@@ -3,11 +3,11 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>The master of a chain.</summary>
-/// <param name="first">The chain that the service begins with.</param>
+/// <param name="initial">The chain that the service begins with.</param>
 /// <param name="clients">The clients, which also hear of each change.</param>
 /// <param name="options">The timeouts and intervals.</param>
-public sealed class ChainMaster(Configuration first, IReadOnlyList<NodeId> clients, ChainOptions options)
-    : ConfigurationMaster(first, clients, options)
+public sealed class ChainMaster(Configuration initial, IReadOnlyList<NodeId> clients, ChainOptions options)
+    : ConfigurationMaster(initial, clients, options)
 {
     /// <summary>
     /// Closes each gap as in Figure 3. The master first tells the server after the gap, which
@@ -19,17 +19,18 @@ public sealed class ChainMaster(Configuration first, IReadOnlyList<NodeId> clien
     /// The change is final before any server hears of it. A server that hears it may be the new
     /// tail, and acknowledges updates that the old tail lacks. So the old tail must not return.
     /// </remarks>
-    protected override async Task<Configuration?> Arrange(Configuration next)
+    protected override async Task<Configuration?> PrepareServers(Configuration next)
     {
-        Decide(next);
-        for (var place = next.Servers.Count - 1; place > 0; place--)
+        CommitConfiguration(next);
+        for (var index = next.Servers.Count - 1; index > 0; index--)
         {
-            var (before, behind) = (next.Servers[place - 1], next.Servers[place]);
-            if (Configuration.After(before) == behind) continue;
-            var last = await Call<LastReceived>(behind, new NewPredecessor(next), Options.FailureTimeout);
+            var predecessor = next.Servers[index - 1];
+            var successor = next.Servers[index];
+            if (Configuration.SuccessorOf(predecessor) == successor) continue;
+            var lastReceived = await Call<LastReceived>(successor, new NewPredecessor(next), Options.FailureTimeout);
 
             // Without an answer, the server before the gap resends all that it keeps.
-            Send(before, new NewSuccessor(next, last?.Sequence ?? 0));
+            Send(predecessor, new NewSuccessor(next, lastReceived?.Sequence ?? 0));
         }
 
         return next;

@@ -8,23 +8,31 @@ namespace Workbook.ChainReplication;
 /// replies to updates, and answers queries from its own copy. So every value that a client sees is
 /// on every server.
 /// </summary>
-/// <param name="first">
+/// <param name="initial">
 /// The chain that the service begins with. Null for a server that joins later or reboots.
 /// </param>
 /// <param name="options">The timeouts and intervals.</param>
-public class ChainServer(NodeId master, Configuration? first, ChainRules rules, ChainOptions options)
-    : ConfiguredServer(master, first, options)
+public class ChainServer(NodeId master, Configuration? initial, ChainRules rules, ChainOptions options)
+    : ConfiguredServer(master, initial, options)
 {
     private readonly SortedDictionary<string, string> _objects = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, StateChange> _requests = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, StateChange> _lastUpdateByClient = new(StringComparer.Ordinal);
+
+    /// <summary>In order. It holds every update that a later server may still lack.</summary>
     private readonly List<StateChange> _sent = [];
     private readonly List<StateChange> _hist = [];
-    private readonly List<(Get Query, Caller Client)> _held = [];
-    private readonly bool _isRuleOff = rules != ChainRules.All;
-    private long _since;
-    private List<StateChange>? _missed;
-    private long _successorHas;
-    private Instant _reminded;
+    private readonly List<(Get Query, Caller Client)> _waitingQueries = [];
+    private readonly bool _isAnyRuleOff = rules != ChainRules.All;
+
+    /// <summary>The number of the configuration in which this server got its predecessor.</summary>
+    private long _predecessorSince;
+
+    /// <summary>The updates since this tail began to copy its data to a new server.</summary>
+    private List<StateChange>? _updatesSinceCopy;
+
+    /// <summary>The last update that a new successor has, or 0 if that is unknown.</summary>
+    private long _successorSequence;
+    private Instant _lastResendAt;
 
     /// <summary>The value of each key.</summary>
     public IReadOnlyDictionary<string, string> Objects => _objects;
@@ -56,16 +64,19 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     public bool IsTail => IsMember && Successor is null;
 
     /// <summary>Whether it answers queries now.</summary>
-    public bool AnswersQueries => IsMember
-        && (!rules.OnlyTailAnswers
-            || !rules.QueryAtTail
-            || (IsTail && (HasLease || !rules.TailLease || !rules.MasterDecides)));
+    public bool AnswersQueries => IsMember && (CanAnyMemberAnswer || IsAuthorizedTail);
 
     /// <summary>The number of the configuration in which this server got its successor.</summary>
     internal long SuccessorSince { get; private set; }
 
     /// <summary>Whether it tells clients that their updates are done: the tail does.</summary>
     protected virtual bool AnswersUpdates => IsTail;
+
+    private bool CanAnyMemberAnswer => !rules.OnlyTailAnswers || !rules.QueryAtTail;
+
+    private bool IsAuthorizedTail => IsTail && (HasLease || !NeedsLease);
+
+    private bool NeedsLease => rules.TailLease && rules.MasterDecides;
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -78,11 +89,11 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
             case KeyValueRequest update:
                 Receive(update, from.Caller, isPassedOn: false);
                 break;
-            case Forwarded { Request: Get query } passed:
-                Receive(query, passed.Client, isPassedOn: true);
+            case Forwarded { Request: Get query } forwarded:
+                Receive(query, forwarded.Client, isPassedOn: true);
                 break;
-            case Forwarded passed:
-                Receive(passed.Request, passed.Client, isPassedOn: true);
+            case Forwarded forwarded:
+                Receive(forwarded.Request, forwarded.Client, isPassedOn: true);
                 break;
             case StateChange change:
                 Receive(change, from);
@@ -104,7 +115,7 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     protected virtual void Receive(Get query, Caller client, bool isPassedOn)
     {
         if (AnswersQueries) Reply(client, query.On(_objects.GetValueOrDefault(query.Key)).Reply);
-        else if (Configuration?.Tail == Self) _held.Add((query, client));
+        else if (Configuration?.Tail == Self) _waitingQueries.Add((query, client));
         else if (!isPassedOn && Configuration is { } chain) Send(chain.Tail, new Forwarded(query, client));
     }
 
@@ -119,17 +130,19 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
             if (!isPassedOn) Send(chain.Head, new Forwarded(update, client));
         }
         else if (rules.RememberRequests
-            && _requests.TryGetValue(update.ClientId, out var known)
+            && _lastUpdateByClient.TryGetValue(update.ClientId, out var known)
             && known.Number >= update.Sequence)
         {
             // A duplicate. If its update is still in flight, the tail will reply. If the client has
             // moved on, nobody waits for a reply.
             if (known.Number == update.Sequence && known.Sequence <= Acknowledged) Reply(client, known.Reply);
         }
-        else if (Outcome(update) is var (value, reply))
+        else if (Outcome(update) is { } outcome)
         {
-            Apply(new StateChange(
-                chain.Number, LastSequence + 1, update.Key, value, reply, update.ClientId, update.Sequence, client));
+            var (value, reply) = outcome;
+            var change = new StateChange(
+                chain.Number, LastSequence + 1, update.Key, value, reply, update.ClientId, update.Sequence, client);
+            Apply(change);
         }
     }
 
@@ -141,7 +154,9 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
 
     private void Receive(StateChange change, NodeId from)
     {
-        if (rules.IgnoreOldHead && (from != Predecessor || change.Configuration < _since)) return;
+        var isFromOldChain = from != Predecessor || change.Configuration < _predecessorSince;
+        if (rules.IgnoreOldHead && isFromOldChain) return;
+
         if (rules.KeepOrder && change.Sequence <= LastSequence)
         {
             // The update is a duplicate, because an acknowledgment was lost.
@@ -157,23 +172,23 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     private void Apply(StateChange change)
     {
         // Updates are applied in order and without gaps (§3, Update Propagation).
-        Assert(_isRuleOff || change.Sequence == LastSequence + 1);
+        Assert(_isAnyRuleOff || change.Sequence == LastSequence + 1);
         LastSequence = change.Sequence;
         Store(change);
-        _requests[change.ClientId] = change;
+        _lastUpdateByClient[change.ClientId] = change;
         _hist.Add(change);
-        _missed?.Add(change);
+        _updatesSinceCopy?.Add(change);
         _sent.Add(change);
         if (IsTail)
         {
             Acknowledge(change.Sequence);
-            Assert(_isRuleOff || _sent.Count == 0);
+            Assert(_isAnyRuleOff || _sent.Count == 0);
             return;
         }
 
         // Without the rule an update counts as done as soon as a second server has it.
         if (!rules.ReplyFromTail && Predecessor == Configuration?.Head) Reply(change.Client, change.Reply);
-        SendOn(change);
+        SendToSuccessor(change);
     }
 
     /// <summary>Stores the key's new value.</summary>
@@ -182,7 +197,7 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
         if (change.Value is { } value) _objects[change.Key] = value;
     }
 
-    private void SendOn(StateChange change)
+    private void SendToSuccessor(StateChange change)
     {
         if (Successor is { } next) Send(next, change with { Configuration = Configuration!.Number });
     }
@@ -190,11 +205,11 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     /// <summary>
     /// Answers the queries that arrived before this server had its lease as the tail.
     /// </summary>
-    protected override void Trust()
+    protected override void AnswerWaitingQueries()
     {
-        (Get Query, Caller Client)[] held = [.. _held];
-        _held.Clear();
-        foreach (var (query, client) in held) Receive(query, client, isPassedOn: true);
+        (Get Query, Caller Client)[] queries = [.. _waitingQueries];
+        _waitingQueries.Clear();
+        foreach (var (query, client) in queries) Receive(query, client, isPassedOn: true);
     }
 
     /// <summary>
@@ -203,15 +218,15 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     private void Acknowledge(long sequence)
     {
         if (sequence <= Acknowledged) return;
-        foreach (var change in _sent.Where(
-            change => AnswersUpdates && change.Sequence > Acknowledged && change.Sequence <= sequence))
+        foreach (var change in _sent)
         {
-            Reply(change.Client, change.Reply);
+            var isNewlyAcknowledged = change.Sequence > Acknowledged && change.Sequence <= sequence;
+            if (AnswersUpdates && isNewlyAcknowledged) Reply(change.Client, change.Reply);
         }
 
         Acknowledged = sequence;
         if (rules.ForgetAcknowledged) _sent.RemoveAll(change => change.Sequence <= sequence);
-        if (Predecessor is { } before) Send(before, new Ack(Configuration!.Number, sequence));
+        if (Predecessor is { } predecessor) Send(predecessor, new Ack(Configuration!.Number, sequence));
     }
 
     /// <summary>
@@ -228,7 +243,7 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
                 break;
             case NewSuccessor news:
                 // Old news may be about an earlier successor, which had more updates.
-                if (news.Configuration.Number > Configuration?.Number) _successorHas = news.Sequence;
+                if (news.Configuration.Number > Configuration?.Number) _successorSequence = news.Sequence;
                 AdoptConfiguration(news.Configuration);
                 break;
             case NewConfiguration news:
@@ -238,31 +253,46 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
                 from.Reply(new NewConfiguration(chain));
                 break;
             case Extend extend when IsTail:
-                Spawn(() => CopyTo(extend.Next));
+                Spawn(() => CopyToNewTail(extend.Next));
                 break;
-            // A late copy from an earlier tail would roll this server back. After a reboot, only
-            // the master can tell which copies are late.
-            case Copy { Next.Number: var next } copy
-                when !IsMember && next > Published && !(next < Configuration?.Number):
+            case Copy copy when !IsMember && IsFresh(copy):
                 Receive(copy);
                 break;
-            case TakeOver take when take.Next.Number == Configuration?.Number:
+            case TakeOver takeOver when takeOver.Next.Number == Configuration?.Number:
                 // Without the rule, the server skips the updates that it missed.
-                if (!rules.CatchUpBeforeServing) LastSequence = CopiedUpTo = take.Sequence;
-                if (LastSequence >= take.Sequence) Send(Master, new CaughtUp(take.Next.Number));
+                if (!rules.CatchUpBeforeServing)
+                {
+                    CopiedUpTo = takeOver.Sequence;
+                    LastSequence = takeOver.Sequence;
+                }
+
+                if (LastSequence >= takeOver.Sequence) Send(Master, new CaughtUp(takeOver.Next.Number));
                 break;
         }
     }
 
+    /// <summary>
+    /// A late copy from an earlier tail would roll this server back. After a reboot, only the
+    /// master can tell which copies are late, so no copy is fresh before the master's first reply.
+    /// </summary>
+    private bool IsFresh(Copy copy)
+    {
+        var knowsNewerConfiguration = copy.Next.Number < Configuration?.Number;
+        return copy.Next.Number > LatestPublishedNumber && !knowsNewerConfiguration;
+    }
+
     /// <inheritdoc/>
-    protected override void Moved(Configuration? before)
+    protected override void OnConfigurationChanged(Configuration? before)
     {
         Assert(before is null || Configuration!.Number > before.Number);
-        if (before?.Before(Self) != Predecessor) _since = Configuration!.Number;
-        if (before?.After(Self) != Successor) SuccessorSince = Configuration!.Number;
+        var hasNewPredecessor = before?.PredecessorOf(Self) != Predecessor;
+        var hasNewSuccessor = before?.SuccessorOf(Self) != Successor;
+        if (hasNewPredecessor) _predecessorSince = Configuration!.Number;
+        if (hasNewSuccessor) SuccessorSince = Configuration!.Number;
+
         if (Successor is null) BecomeTail();
-        else if (before?.After(Self) != Successor && rules.ResendSent) SendAgain();
-        _successorHas = 0;
+        else if (hasNewSuccessor && rules.ResendSent) ResendUpdates();
+        _successorSequence = 0;
     }
 
     /// <summary>
@@ -272,12 +302,12 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     /// </summary>
     protected virtual void BecomeTail() => Acknowledge(LastSequence);
 
-    private void SendAgain()
+    private void ResendUpdates()
     {
-        _reminded = Now;
+        _lastResendAt = Now;
         foreach (var change in _sent)
         {
-            if (change.Sequence > _successorHas) SendOn(change);
+            if (change.Sequence > _successorSequence) SendToSuccessor(change);
         }
     }
 
@@ -287,36 +317,37 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     /// </summary>
     protected override void OnHeartbeat()
     {
-        if (rules.ResendSent && LastSequence > Acknowledged && Now - _reminded >= Options.RetryAfter) SendAgain();
+        var isResendDue = Now - _lastResendAt >= Options.RetryAfter;
+        if (rules.ResendSent && LastSequence > Acknowledged && isResendDue) ResendUpdates();
     }
 
     /// <summary>
     /// Copies all objects to a new server, and keeps serving as the tail meanwhile. Then this
     /// server stops answering, sends the updates since the copy, and hands over.
     /// </summary>
-    private async Task CopyTo(Configuration next)
+    private async Task CopyToNewTail(Configuration next)
     {
-        List<StateChange> missed = [];
-        _missed = missed;
+        List<StateChange> updatesSinceCopy = [];
+        _updatesSinceCopy = updatesSinceCopy;
         var copy = new Copy(
             next,
             new Dictionary<string, string>(_objects),
-            new Dictionary<string, StateChange>(_requests),
+            new Dictionary<string, StateChange>(_lastUpdateByClient),
             LastSequence);
         await Sleep(Options.CopyTime);
 
         // The master has given up meanwhile, and may have started again.
-        if (_missed != missed || !IsTail || Configuration!.Number >= next.Number) return;
-        _missed = null;
+        if (_updatesSinceCopy != updatesSinceCopy || !IsTail || Configuration!.Number >= next.Number) return;
+        _updatesSinceCopy = null;
         Send(next.Tail, copy);
         if (rules.CatchUpBeforeServing)
         {
             // The new server does not have these updates yet.
-            _sent.AddRange(missed);
+            _sent.AddRange(updatesSinceCopy);
             Acknowledged = copy.Sequence;
         }
 
-        _successorHas = copy.Sequence;
+        _successorSequence = copy.Sequence;
         AdoptConfiguration(next);
         Send(next.Tail, new TakeOver(next, LastSequence));
     }
@@ -325,51 +356,55 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     {
         Forget();
         foreach (var (key, value) in copy.Objects) _objects[key] = value;
-        foreach (var (client, request) in copy.Requests) _requests[client] = request;
+        foreach (var (client, request) in copy.Requests) _lastUpdateByClient[client] = request;
         LastSequence = CopiedUpTo = Acknowledged = copy.Sequence;
-        Prepare(copy.Next);
+        PrepareToJoin(copy.Next);
     }
 
     /// <inheritdoc/>
     protected override void Forget()
     {
         _objects.Clear();
-        _requests.Clear();
+        _lastUpdateByClient.Clear();
         _sent.Clear();
         _hist.Clear();
-        _held.Clear();
-        _missed = null;
-        (LastSequence, CopiedUpTo, Acknowledged, _since) = (0, 0, 0, 0);
+        _waitingQueries.Clear();
+        _updatesSinceCopy = null;
+        LastSequence = 0;
+        CopiedUpTo = 0;
+        Acknowledged = 0;
+        _predecessorSince = 0;
     }
 
     /// <summary>
     /// Without <see cref="ChainRules.MasterDecides"/>, a server removes any peer that it cannot
     /// reach.
     /// </summary>
-    protected override async Task Listen()
+    protected override async Task SendHeartbeat()
     {
         if (rules.MasterDecides)
         {
-            await base.Listen();
+            await base.SendHeartbeat();
             return;
         }
 
         await Sleep(Options.HeartbeatInterval);
-        foreach (var other in Configuration?.Servers.Where(other => other != Self) ?? [])
+        var peers = Configuration?.Servers.Where(server => server != Self) ?? [];
+        foreach (var peer in peers)
         {
-            if (await Call<NewConfiguration>(other, new GetConfiguration(), Options.FailureTimeout) is not null
-                || Configuration?.Has(other) != true)
-            {
-                continue;
-            }
+            var reply = await Call<NewConfiguration>(peer, new GetConfiguration(), Options.FailureTimeout);
+            if (reply is not null || Configuration is null || !Configuration.Has(peer)) continue;
 
-            Note($"decides alone that {other} is dead");
-            AdoptConfiguration(new Configuration(
-                Configuration.Number + 1, [.. Configuration.Servers.Where(server => server != other)]));
+            Note($"decides alone that {peer} is dead");
+            var survivors = Configuration.Servers.Where(server => server != peer);
+            AdoptConfiguration(new Configuration(Configuration.Number + 1, [.. survivors]));
         }
     }
 
-    /// <summary><c>s2, 3 updates, 1 on its way: x=1 y=2</c></summary>
-    public override string ToString() =>
-        $"{Self}, {LastSequence} updates, {_sent.Count} on their way: {string.Join(' ', _objects.Select(pair => $"{pair.Key}={pair.Value}"))}";
+    /// <summary><c>s2, 3 updates, 1 on their way: x=1 y=2</c></summary>
+    public override string ToString()
+    {
+        var objects = string.Join(' ', _objects.Select(pair => $"{pair.Key}={pair.Value}"));
+        return $"{Self}, {LastSequence} updates, {_sent.Count} on their way: {objects}";
+    }
 }

@@ -14,46 +14,51 @@ internal sealed record MasterDecision(Configuration Configuration, long Highest)
 /// is one machine, which persists its decisions. The authors' prototype replicates it, and notebook
 /// 05 shows how.
 /// </summary>
-/// <param name="first">The configuration that the service begins with.</param>
+/// <param name="initial">The configuration that the service begins with.</param>
 /// <param name="clients">The clients, which also hear of each change.</param>
 /// <param name="options">The timeouts and intervals.</param>
-public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<NodeId> clients, ChainOptions options)
+public abstract class ConfigurationMaster(Configuration initial, IReadOnlyList<NodeId> clients, ChainOptions options)
     : Process
 {
     /// <summary>
     /// A clock may be 10 % slow, so the master assumes that a lease lasts 10 % longer.
     /// </summary>
-    private const double SlowClocks = 1.1;
+    private const double ClockDriftFactor = 1.1;
 
-    private readonly SortedDictionary<string, Instant> _heard = new(StringComparer.Ordinal);
-    private readonly Dictionary<NodeId, Instant> _leases = [];
+    private readonly SortedDictionary<string, Instant> _lastHeartbeatByServer = new(StringComparer.Ordinal);
+    private readonly Dictionary<NodeId, Instant> _leaseEndByServer = [];
+
+    /// <summary>The configuration that the master is working towards, if any.</summary>
     private Configuration? _next;
-    private long _number = first.Number;
+
+    /// <summary>No configuration number is used twice, not even after a reboot.</summary>
+    private long _highestNumber = initial.Number;
 
     /// <summary>The current configuration.</summary>
-    public Configuration Configuration { get; private set; } = first;
+    public Configuration Configuration { get; private set; } = initial;
 
     /// <summary>
     /// The configuration on its disk. It is ahead of <see cref="Configuration"/> while the master
     /// tells the servers of a change.
     /// </summary>
-    internal Configuration Decided { get; private set; } = first;
+    internal Configuration DurableConfiguration { get; private set; } = initial;
 
     /// <summary>The next configuration, while the master waits for its new tail.</summary>
-    internal Configuration? TakingIn => _next is { } next && !Configuration.Has(next.Tail) ? next : null;
+    internal Configuration? PendingExtension => _next is { } next && !Configuration.Has(next.Tail) ? next : null;
 
     /// <summary>The timeouts and intervals.</summary>
     protected ChainOptions Options => options;
 
     /// <summary>Whether the master adds servers that are not in the configuration.</summary>
-    protected virtual bool Grows => true;
+    protected virtual bool CanAddServers => true;
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        if (new Journal<MasterDecision>(Disk).Read().LastOrDefault() is { } last) Resume(last);
-        foreach (var server in Configuration.Servers) _heard[server.Name] = Now;
-        Spawn(Watch);
+        var decision = new Journal<MasterDecision>(Disk).Read().LastOrDefault();
+        if (decision is not null) RecoverFromCrash(decision);
+        foreach (var server in Configuration.Servers) _lastHeartbeatByServer[server.Name] = Now;
+        Spawn(WatchServers);
     }
 
     /// <inheritdoc/>
@@ -61,8 +66,9 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     {
         switch (message)
         {
-            case Heartbeat beat:
-                from.Reply(new HeartbeatReply(Configuration, Hear(beat, from)));
+            case Heartbeat heartbeat:
+                var hasLease = RecordHeartbeat(heartbeat, from);
+                from.Reply(new HeartbeatReply(Configuration, hasLease));
                 break;
             case GetConfiguration:
                 from.Reply(new NewConfiguration(Configuration));
@@ -78,61 +84,66 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     /// old servers, which is safe only if no server has heard of the new configuration.
     /// </summary>
     /// <param name="next">The configuration without the silent servers.</param>
-    protected abstract Task<Configuration?> Arrange(Configuration next);
+    protected abstract Task<Configuration?> PrepareServers(Configuration next);
 
     /// <summary>Makes a configuration final, so that a crash of the master can't undo it.</summary>
-    protected void Decide(Configuration next)
+    protected void CommitConfiguration(Configuration next)
     {
-        Decided = next;
-        Save();
+        DurableConfiguration = next;
+        PersistDecision();
     }
 
     /// <summary>Notes a heartbeat, and returns whether the server gets a lease.</summary>
-    private bool Hear(Heartbeat beat, NodeId from)
+    private bool RecordHeartbeat(Heartbeat heartbeat, NodeId from)
     {
         // A member that reports no configuration has rebooted and lost its data, so it counts as
         // dead.
         var isMember = Configuration.Has(from);
-        if (isMember && beat.Configuration == 0) _heard.Remove(from.Name);
-        else _heard[from.Name] = Now;
-        if (!isMember || beat.Configuration == 0 || _next?.Has(from) == false) return false;
-        _leases[from] = Now + options.Lease * SlowClocks;
+        var isEmpty = heartbeat.Configuration == 0;
+        if (isMember && isEmpty) _lastHeartbeatByServer.Remove(from.Name);
+        else _lastHeartbeatByServer[from.Name] = Now;
+
+        var isBeingRemoved = _next is not null && !_next.Has(from);
+        if (!isMember || isEmpty || isBeingRemoved) return false;
+        _leaseEndByServer[from] = Now + options.Lease * ClockDriftFactor;
         return true;
     }
 
     private bool IsSilent(NodeId server) =>
-        !_heard.TryGetValue(server.Name, out var last) || Now - last >= options.FailureTimeout;
+        !_lastHeartbeatByServer.TryGetValue(server.Name, out var heardAt) || Now - heardAt >= options.FailureTimeout;
 
-    private async Task Watch()
+    private async Task WatchServers()
     {
         while (true)
         {
             await Sleep(options.HeartbeatInterval / 2);
-            NodeId[] heard = [.. Configuration.Servers.Where(server => !IsSilent(server))];
+            NodeId[] liveServers = [.. Configuration.Servers.Where(server => !IsSilent(server))];
 
             // If all servers are gone, the data is lost. Starting again with an empty server would
             // hide that.
-            if (heard.Length == 0) continue;
-            if (heard.Length < Configuration.Servers.Count)
-                await TakeOut(Propose(heard));
-            else if (Grows && Newcomer() is { } newcomer)
-                await TakeIn(Propose([.. heard, newcomer]));
+            if (liveServers.Length == 0) continue;
+            if (liveServers.Length < Configuration.Servers.Count)
+                await RemoveServers(CreateConfiguration(liveServers));
+            else if (CanAddServers && FindNewServer() is { } newServer)
+                await AddTail(CreateConfiguration([.. liveServers, newServer]));
         }
     }
 
-    private async Task TakeOut(Configuration next)
+    private async Task RemoveServers(Configuration next)
     {
-        NodeId[] gone = [.. Configuration.Servers.Where(server => !next.Has(server))];
-        Note(new ServersTakenOut(gone));
+        NodeId[] removedServers = [.. Configuration.Servers.Where(server => !next.Has(server))];
+        Note(new ServersTakenOut(removedServers));
         _next = next;
-        foreach (var server in gone)
+        foreach (var server in removedServers)
         {
-            if (_leases.TryGetValue(server, out var end) && end > Now) await Sleep(end - Now);
+            if (_leaseEndByServer.TryGetValue(server, out var leaseEnd) && leaseEnd > Now) await Sleep(leaseEnd - Now);
         }
+
+        var prepared = await PrepareServers(next);
 
         // If the change failed, some servers may have stopped for it. They need a configuration
         // with a higher number.
-        Publish(await Arrange(next) ?? Propose(Configuration.Servers));
+        Publish(prepared ?? CreateConfiguration(Configuration.Servers));
         _next = null;
     }
 
@@ -140,20 +151,20 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     /// Lets the tail copy its data to a new server. The master gives up after a timeout, or if a
     /// server falls silent.
     /// </summary>
-    private async Task TakeIn(Configuration next)
+    private async Task AddTail(Configuration next)
     {
         _next = next;
         Send(Configuration.Tail, new Extend(next));
-        var end = Now + options.CopyTime + 2 * options.RetryAfter;
-        while (Configuration.Number < next.Number && Now < end && !next.Servers.Any(IsSilent))
+        var deadline = Now + options.CopyTime + 2 * options.RetryAfter;
+        while (Configuration.Number < next.Number && Now < deadline && !next.Servers.Any(IsSilent))
             await Sleep(options.HeartbeatInterval / 2);
         _next = null;
-        if (Configuration.Number < next.Number) Publish(Propose(Configuration.Servers));
+        if (Configuration.Number < next.Number) Publish(CreateConfiguration(Configuration.Servers));
     }
 
-    private NodeId? Newcomer()
+    private NodeId? FindNewServer()
     {
-        foreach (var name in _heard.Keys)
+        foreach (var name in _lastHeartbeatByServer.Keys)
         {
             if (!Configuration.Has(name) && !IsSilent(name)) return name;
         }
@@ -164,32 +175,36 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     /// <summary>
     /// After a crash, any server may still have a lease, or have heard of an unfinished change.
     /// </summary>
-    private void Resume(MasterDecision last)
+    private void RecoverFromCrash(MasterDecision decision)
     {
-        (Configuration, _number) = last;
-        Decided = Configuration;
-        foreach (var server in Configuration.Servers) _leases[server] = Now + options.Lease * SlowClocks;
-        if (_number > Configuration.Number) Publish(Propose(Configuration.Servers));
+        Configuration = decision.Configuration;
+        _highestNumber = decision.Highest;
+        DurableConfiguration = Configuration;
+        foreach (var server in Configuration.Servers)
+            _leaseEndByServer[server] = Now + options.Lease * ClockDriftFactor;
+        if (_highestNumber > Configuration.Number) Publish(CreateConfiguration(Configuration.Servers));
     }
 
-    private Configuration Propose(IReadOnlyList<NodeId> servers)
+    /// <summary>Gives these servers a new configuration number, and persists it.</summary>
+    private Configuration CreateConfiguration(IReadOnlyList<NodeId> servers)
     {
-        _number++;
-        Save();
-        return new(_number, servers);
+        _highestNumber++;
+        PersistDecision();
+        return new(_highestNumber, servers);
     }
 
-    private void Save()
+    private void PersistDecision()
     {
         // A reboot must never take back a configuration that the master has announced.
-        Assert(Decided.Number >= Configuration.Number);
-        new Journal<MasterDecision>(Disk).Append([new(Decided, _number)]);
+        Assert(DurableConfiguration.Number >= Configuration.Number);
+        new Journal<MasterDecision>(Disk).Append([new(DurableConfiguration, _highestNumber)]);
     }
 
     private void Publish(Configuration next)
     {
         Assert(next.Number >= Configuration.Number);
-        Decide(Configuration = next);
+        Configuration = next;
+        CommitConfiguration(next);
         RecordEvent($"configuration {next}");
         foreach (var node in next.Servers.Concat(clients)) Send(node, new NewConfiguration(next));
     }

@@ -7,21 +7,21 @@ namespace Workbook.ChainReplication;
 /// its lease lasts. It has no disk (fail-stop, §2), so a rebooted server is empty, even under its
 /// old name.
 /// </summary>
-/// <param name="first">
+/// <param name="initial">
 /// The configuration that the service begins with. Null for a server that joins later or reboots.
 /// </param>
 /// <param name="options">The timeouts and intervals.</param>
-public abstract class ConfiguredServer(NodeId master, Configuration? first, ChainOptions options) : Process
+public abstract class ConfiguredServer(NodeId master, Configuration? initial, ChainOptions options) : Process
 {
     /// <summary>
     /// The newest known configuration that includes this server. Null while the server is empty.
     /// </summary>
-    public Configuration? Configuration { get; private set; } = first;
+    public Configuration? Configuration { get; private set; } = initial;
 
     /// <summary>
     /// Whether this server is a full member. It is false while the server catches up.
     /// </summary>
-    public bool IsMember { get; private set; } = first is not null;
+    public bool IsMember { get; private set; } = initial is not null;
 
     /// <summary>Whether it may still trust its configuration.</summary>
     public bool HasLease => Now < LeaseUntil;
@@ -30,7 +30,7 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
     /// The number of the newest configuration in a reply of the master; null before the first
     /// reply since this server booted.
     /// </summary>
-    protected long? Published { get; private set; }
+    protected long? LatestPublishedNumber { get; private set; }
 
     /// <summary>The end of the lease.</summary>
     protected Instant LeaseUntil { get; private set; }
@@ -42,26 +42,26 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
     protected NodeId Master => master;
 
     /// <summary>The server before it; null for the first.</summary>
-    protected NodeId? Predecessor => Configuration?.Before(Self);
+    protected NodeId? Predecessor => Configuration?.PredecessorOf(Self);
 
     /// <summary>The server behind it; null for the last.</summary>
-    protected NodeId? Successor => Configuration?.After(Self);
+    protected NodeId? Successor => Configuration?.SuccessorOf(Self);
 
     /// <summary>Its latest lease.</summary>
-    internal (Instant Since, TimeSpan Length) Lease() => (LeaseUntil - options.Lease, options.Lease);
+    internal (Instant Since, TimeSpan Length) GetLease() => (LeaseUntil - options.Lease, options.Lease);
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        Spawn(Listen);
-        After(options.HeartbeatInterval, Beat);
+        Spawn(SendHeartbeat);
+        After(options.HeartbeatInterval, OnHeartbeatTimer);
     }
 
     /// <summary>
     /// Runs after the configuration has changed. <paramref name="before"/> is the old one, or null
     /// if this server was not a member.
     /// </summary>
-    protected abstract void Moved(Configuration? before);
+    protected abstract void OnConfigurationChanged(Configuration? before);
 
     /// <summary>
     /// Drops all data after this server was removed, because the data may be stale.
@@ -69,7 +69,7 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
     protected abstract void Forget();
 
     /// <summary>Runs when the server gets or renews its lease.</summary>
-    protected virtual void Trust()
+    protected virtual void AnswerWaitingQueries()
     {
     }
 
@@ -83,49 +83,59 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
     /// <summary>
     /// Prepares to join a configuration. The server becomes a member after it has caught up.
     /// </summary>
-    protected void Prepare(Configuration next) => (Configuration, IsMember) = (next, false);
+    protected void PrepareToJoin(Configuration next)
+    {
+        Configuration = next;
+        IsMember = false;
+    }
 
     /// <summary>
     /// Adopts a configuration from the master, unless this server knows a newer one.
     /// </summary>
-    protected void AdoptConfiguration(Configuration news)
+    protected void AdoptConfiguration(Configuration announced)
     {
-        if (!news.Has(Self))
+        if (!announced.Has(Self))
         {
-            if (Configuration is null || news.Number < Configuration.Number) return;
+            if (Configuration is null || announced.Number < Configuration.Number) return;
             Forget();
-            (Configuration, IsMember) = (null, false);
+            Configuration = null;
+            IsMember = false;
         }
-        else if (Configuration is { } known
-            && (news.Number > known.Number || (news.Number == known.Number && !IsMember)))
+        else if (Configuration is { } known && IsNewerOrConfirmsJoin(announced, known))
         {
             var before = IsMember ? known : null;
-            (Configuration, IsMember) = (news, true);
-            Moved(before);
-            if (before is null) Spawn(Listen);
+            Configuration = announced;
+            IsMember = true;
+            OnConfigurationChanged(before);
+            if (before is null) Spawn(SendHeartbeat);
         }
     }
 
     /// <summary>
     /// Sends a heartbeat, and learns the configuration and the lease from the reply.
     /// </summary>
-    protected virtual async Task Listen()
+    protected virtual async Task SendHeartbeat()
     {
-        var asked = Now;
-        var reply = await Call<HeartbeatReply>(
-            master, new Heartbeat(IsMember ? Configuration!.Number : 0), options.FailureTimeout);
+        var sentAt = Now;
+        var heartbeat = new Heartbeat(IsMember ? Configuration!.Number : 0);
+        var reply = await Call<HeartbeatReply>(master, heartbeat, options.FailureTimeout);
         if (reply is null) return;
-        Published = Math.Max(Published ?? 0, reply.Configuration.Number);
+
+        LatestPublishedNumber = Math.Max(LatestPublishedNumber ?? 0, reply.Configuration.Number);
         AdoptConfiguration(reply.Configuration);
         if (!reply.HasLease || !IsMember) return;
-        LeaseUntil = asked + options.Lease;
-        Trust();
+        LeaseUntil = sentAt + options.Lease;
+        AnswerWaitingQueries();
     }
 
-    private void Beat()
+    /// <summary>A joining server knows its configuration before the master confirms it.</summary>
+    private bool IsNewerOrConfirmsJoin(Configuration announced, Configuration known) =>
+        announced.Number > known.Number || (announced.Number == known.Number && !IsMember);
+
+    private void OnHeartbeatTimer()
     {
-        After(options.HeartbeatInterval, Beat);
-        Spawn(Listen);
+        After(options.HeartbeatInterval, OnHeartbeatTimer);
+        Spawn(SendHeartbeat);
         OnHeartbeat();
     }
 }

@@ -20,22 +20,23 @@ public sealed record Configuration(long Number, IReadOnlyList<NodeId> Servers)
     /// <summary>
     /// The next server. Null for the tail, and for a server outside the configuration.
     /// </summary>
-    public NodeId? After(NodeId server) => Has(server) && server != Tail ? Servers[PlaceOf(server) + 1] : (NodeId?)null;
+    public NodeId? SuccessorOf(NodeId server) =>
+        Has(server) && server != Tail ? Servers[IndexOf(server) + 1] : (NodeId?)null;
 
     /// <summary>
     /// The previous server. Null for the head, and for a server outside the configuration.
     /// </summary>
-    public NodeId? Before(NodeId server) =>
-        Has(server) && server != Head ? Servers[PlaceOf(server) - 1] : (NodeId?)null;
+    public NodeId? PredecessorOf(NodeId server) =>
+        Has(server) && server != Head ? Servers[IndexOf(server) - 1] : (NodeId?)null;
 
     /// <summary>Whether the server is in it.</summary>
-    public bool Has(NodeId server) => PlaceOf(server) >= 0;
+    public bool Has(NodeId server) => IndexOf(server) >= 0;
 
-    private int PlaceOf(NodeId server)
+    private int IndexOf(NodeId server)
     {
-        for (var place = 0; place < Servers.Count; place++)
+        for (var index = 0; index < Servers.Count; index++)
         {
-            if (Servers[place] == server) return place;
+            if (Servers[index] == server) return index;
         }
 
         return -1;
@@ -86,7 +87,7 @@ public sealed record Ack(long Configuration, long Sequence) : Message;
 /// </param>
 public sealed record Heartbeat(long Configuration) : Message;
 
-/// <summary>The answer.</summary>
+/// <summary>The master's answer to a heartbeat.</summary>
 /// <param name="Configuration">The newest configuration.</param>
 /// <param name="HasLease">
 /// Whether the server gets a lease. The master names no other tail or primary until the lease ends

@@ -8,25 +8,27 @@ namespace Workbook.ChainReplication;
 /// all backups at once, and replies when all of them have it. It answers queries alone. No server
 /// joins later: it would need a copy from the primary, which is the busiest server.
 /// </summary>
-/// <param name="first">
+/// <param name="initial">
 /// The configuration that the service begins with. Null for a rebooted server, which is empty and
 /// stays out.
 /// </param>
 /// <param name="options">The timeouts and intervals.</param>
 public sealed class PrimaryBackupServer(
-    NodeId master, Configuration? first, PrimaryBackupRules rules, ChainOptions options)
-    : ConfiguredServer(master, first, options)
+    NodeId master, Configuration? initial, PrimaryBackupRules rules, ChainOptions options)
+    : ConfiguredServer(master, initial, options)
 {
     private readonly SortedDictionary<string, string> _objects = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, StateChange> _requests = new(StringComparer.Ordinal);
-    private readonly List<StateChange> _hist = [];
-    private readonly SortedDictionary<string, long> _backupHas = new(StringComparer.Ordinal);
-    private readonly List<(Get Query, Caller Client)> _held = [];
-    private long _stopped;
-    private Instant _reminded;
+    private readonly SortedDictionary<string, StateChange> _lastUpdateByClient = new(StringComparer.Ordinal);
+    private readonly List<StateChange> _history = [];
+    private readonly SortedDictionary<string, long> _lastAckByBackup = new(StringComparer.Ordinal);
+    private readonly List<(Get Query, Caller Client)> _waitingQueries = [];
+
+    /// <summary>A stopped backup accepts no updates until it has this configuration.</summary>
+    private long _stoppedUntilConfiguration;
+    private Instant _lastResendAt;
 
     /// <summary>The number of the last update it has applied.</summary>
-    public long LastSequence => _hist.Count;
+    public long LastSequence => _history.Count;
 
     /// <summary>The last update that every backup has, as far as the primary knows.</summary>
     public long Committed { get; private set; }
@@ -34,27 +36,30 @@ public sealed class PrimaryBackupServer(
     /// <summary>Whether it leads, as far as it knows.</summary>
     public bool IsPrimary => IsMember && Configuration?.Head == Self;
 
+    private IEnumerable<NodeId> Backups => Configuration!.Servers.Skip(1);
+
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
         switch (message)
         {
             case KeyValueRequest request:
-                Receive(request, from.Caller, isPassedOn: false);
+                Receive(request, from.Caller, isForwarded: false);
                 break;
-            case Forwarded passed:
-                Receive(passed.Request, passed.Client, isPassedOn: true);
+            case Forwarded forwarded:
+                Receive(forwarded.Request, forwarded.Client, isForwarded: true);
                 break;
             case StateChange change:
                 Receive(change, from);
                 break;
             case Ack ack when IsPrimary:
-                _backupHas[from.Node.Name] = Math.Max(ack.Sequence, _backupHas.GetValueOrDefault(from.Node.Name));
-                Commit();
+                var backup = from.Node.Name;
+                _lastAckByBackup[backup] = Math.Max(ack.Sequence, _lastAckByBackup.GetValueOrDefault(backup));
+                CommitUpdates();
                 break;
             case Stop stop:
                 // A late copy of an earlier order must not undo a later one.
-                _stopped = Math.Max(_stopped, stop.Configuration);
+                _stoppedUntilConfiguration = Math.Max(_stoppedUntilConfiguration, stop.Configuration);
                 from.Reply(new LastReceived(LastSequence));
                 break;
             case NewConfiguration news:
@@ -63,20 +68,23 @@ public sealed class PrimaryBackupServer(
         }
     }
 
-    private void Receive(KeyValueRequest request, Caller client, bool isPassedOn)
+    private void Receive(KeyValueRequest request, Caller client, bool isForwarded)
     {
         if (!IsPrimary)
         {
-            if (!isPassedOn && Configuration is { } servers) Send(servers.Head, new Forwarded(request, client));
+            if (!isForwarded && Configuration is { } current) Send(current.Head, new Forwarded(request, client));
         }
         else if (request is Get query)
         {
-            _held.Add((query, client));
-            Trust();
+            _waitingQueries.Add((query, client));
+            AnswerWaitingQueries();
         }
-        else if (_requests.TryGetValue(request.ClientId, out var known) && known.Number >= request.Sequence)
+        else if (_lastUpdateByClient.TryGetValue(request.ClientId, out var lastUpdate)
+            && lastUpdate.Number >= request.Sequence)
         {
-            if (known.Number == request.Sequence && known.Sequence <= Committed) Reply(client, known.Reply);
+            // A duplicate. If its update is not committed yet, the client gets its reply later.
+            if (lastUpdate.Number == request.Sequence && lastUpdate.Sequence <= Committed)
+                Reply(client, lastUpdate.Reply);
         }
         else
         {
@@ -85,20 +93,18 @@ public sealed class PrimaryBackupServer(
                 Configuration!.Number, LastSequence + 1, request.Key, value, reply, request.ClientId, request.Sequence,
                 client);
             Apply(change);
-            foreach (var backup in Configuration.Servers.Skip(1)) Send(backup, change);
+            foreach (var backup in Backups) Send(backup, change);
             if (!rules.WaitForAllBackups) Reply(client, reply);
-            Commit();
+            CommitUpdates();
         }
     }
 
     private void Receive(StateChange change, NodeId from)
     {
-        if (rules.IgnoreOldPrimary && (from != Configuration?.Head
+        var isFromOldPrimary = from != Configuration?.Head
             || change.Configuration < Configuration.Number
-            || _stopped > Configuration.Number))
-        {
-            return;
-        }
+            || _stoppedUntilConfiguration > Configuration.Number;
+        if (rules.IgnoreOldPrimary && isFromOldPrimary) return;
 
         if (change.Sequence == LastSequence + 1) Apply(change);
         Send(from, new Ack(change.Configuration, LastSequence));
@@ -108,80 +114,84 @@ public sealed class PrimaryBackupServer(
     {
         Assert(change.Sequence == LastSequence + 1);
         if (change.Value is { } value) _objects[change.Key] = value;
-        _requests[change.ClientId] = change;
-        _hist.Add(change);
+        _lastUpdateByClient[change.ClientId] = change;
+        _history.Add(change);
     }
 
     /// <summary>Commits the updates that every backup has, and replies to their clients.</summary>
-    private void Commit()
+    private void CommitUpdates()
     {
         Assert(IsPrimary);
-        var committed = Configuration!.Servers.Skip(1)
-            .Select(backup => _backupHas.GetValueOrDefault(backup.Name))
+        var committed = Backups
+            .Select(backup => _lastAckByBackup.GetValueOrDefault(backup.Name))
             .Append(LastSequence)
             .Min();
         if (committed <= Committed) return;
-        foreach (var change in _requests.Values)
+        foreach (var change in _lastUpdateByClient.Values)
         {
             if (change.Sequence > Committed && change.Sequence <= committed) Reply(change.Client, change.Reply);
         }
 
         Committed = committed;
-        Trust();
+        AnswerWaitingQueries();
     }
 
     /// <summary>
     /// Answers waiting queries, but only while the primary has a lease, and only with committed
     /// values.
     /// </summary>
-    protected override void Trust()
+    protected override void AnswerWaitingQueries()
     {
         if (!IsPrimary || (rules.PrimaryLease && !HasLease)) return;
-        foreach (var (query, client) in _held)
+        foreach (var (query, client) in _waitingQueries)
         {
-            if (IsSettled(query.Key)) Reply(client, query.On(_objects.GetValueOrDefault(query.Key)).Reply);
+            if (IsCommitted(query.Key)) Reply(client, query.On(_objects.GetValueOrDefault(query.Key)).Reply);
         }
 
-        _held.RemoveAll(held => IsSettled(held.Query.Key));
+        _waitingQueries.RemoveAll(waiting => IsCommitted(waiting.Query.Key));
     }
 
     /// <summary>
     /// Whether every backup has the key's current value. Its value when the query arrived is not
     /// enough.
     /// </summary>
-    private bool IsSettled(string key) =>
-        !rules.HideUncommitted || _hist.FindLastIndex(change => change.Key == key) < Committed;
+    private bool IsCommitted(string key)
+    {
+        if (!rules.HideUncommitted) return true;
+        var lastUpdateOfKey = _history.FindLastIndex(change => change.Key == key) + 1;
+        return lastUpdateOfKey <= Committed;
+    }
 
     /// <summary>
     /// A new primary first brings the backups up to date. An old primary stops waiting for backups
     /// that are gone.
     /// </summary>
-    protected override void Moved(Configuration? before)
+    protected override void OnConfigurationChanged(Configuration? before)
     {
         if (!IsPrimary) return;
         if (before?.Head != Self)
         {
-            foreach (var backup in Configuration!.Servers.Skip(1))
-                _backupHas[backup.Name] = rules.BringBackupsLevel ? 0 : LastSequence;
-            SendMissing();
+            foreach (var backup in Backups)
+                _lastAckByBackup[backup.Name] = rules.BringBackupsLevel ? 0 : LastSequence;
+            SendMissingUpdates();
         }
 
-        Commit();
+        CommitUpdates();
     }
 
     /// <inheritdoc/>
     protected override void OnHeartbeat()
     {
-        if (IsPrimary && Now - _reminded >= Options.RetryAfter) SendMissing();
+        if (IsPrimary && Now - _lastResendAt >= Options.RetryAfter) SendMissingUpdates();
     }
 
-    private void SendMissing()
+    private void SendMissingUpdates()
     {
-        _reminded = Now;
-        foreach (var backup in Configuration!.Servers.Skip(1))
+        _lastResendAt = Now;
+        foreach (var backup in Backups)
         {
-            for (var has = _backupHas.GetValueOrDefault(backup.Name); has < LastSequence; has++)
-                Send(backup, _hist[(int)has] with { Configuration = Configuration.Number });
+            for (var index = _lastAckByBackup.GetValueOrDefault(backup.Name); index < LastSequence; index++)
+                Send(backup, _history[(int)index] with { Configuration = Configuration!.Number });
         }
     }
 
@@ -189,42 +199,46 @@ public sealed class PrimaryBackupServer(
     protected override void Forget()
     {
         _objects.Clear();
-        _requests.Clear();
-        _hist.Clear();
-        _held.Clear();
+        _lastUpdateByClient.Clear();
+        _history.Clear();
+        _waitingQueries.Clear();
     }
 
-    /// <summary><c>s2, 3 updates, 2 of them on all: x=1 y=2</c></summary>
-    public override string ToString() =>
-        $"{Self}{(IsPrimary ? ", primary" : "")}, {LastSequence} updates: {string.Join(' ', _objects.Select(pair => $"{pair.Key}={pair.Value}"))}";
+    /// <summary><c>s2, primary, 3 updates: x=1 y=2</c></summary>
+    public override string ToString()
+    {
+        var role = IsPrimary ? ", primary" : "";
+        var objects = string.Join(' ', _objects.Select(pair => $"{pair.Key}={pair.Value}"));
+        return $"{Self}{role}, {LastSequence} updates: {objects}";
+    }
 }
 
 /// <summary>The master of a primary with backups.</summary>
 public sealed class PrimaryBackupMaster(
-    Configuration first, IReadOnlyList<NodeId> clients, PrimaryBackupRules rules, ChainOptions options)
-    : ConfigurationMaster(first, clients, options)
+    Configuration initial, IReadOnlyList<NodeId> clients, PrimaryBackupRules rules, ChainOptions options)
+    : ConfigurationMaster(initial, clients, options)
 {
     /// <inheritdoc/>
-    protected override bool Grows => false;
+    protected override bool CanAddServers => false;
 
     /// <summary>When the primary is gone, the backup with the most updates takes over.</summary>
-    protected override async Task<Configuration?> Arrange(Configuration next)
+    protected override async Task<Configuration?> PrepareServers(Configuration next)
     {
         if (next.Head == Configuration.Head || !rules.MostUpToDateLeads) return next;
-        var has = await Task.WhenAll(
+
+        var replies = await Task.WhenAll(
             next.Servers.Select(backup => Call<LastReceived>(backup, new Stop(next.Number), Options.FailureTimeout)));
-        return has.Contains(null) ? null : next with
-        {
-            Servers = [.. next.Servers.Zip(has)
-                .OrderByDescending(backup => backup.Second!.Sequence)
-                .Select(backup => backup.First)],
-        };
+        if (replies.Contains(null)) return null;
+
+        var backups = next.Servers.Zip(replies, (name, reply) => (Name: name, LastSequence: reply!.Sequence));
+        var newestFirst = backups.OrderByDescending(backup => backup.LastSequence).Select(backup => backup.Name);
+        return next with { Servers = [.. newestFirst] };
     }
 }
 
 /// <summary>A client that sends all requests to the primary.</summary>
-public sealed class PrimaryBackupClient(NodeId master, Configuration first, ChainOptions options)
-    : ConfiguredClient(master, first, options)
+public sealed class PrimaryBackupClient(NodeId master, Configuration initial, ChainOptions options)
+    : ConfiguredClient(master, initial, options)
 {
     /// <inheritdoc/>
     protected override NodeId Server(KeyValueRequest request) => Configuration.Head;

@@ -37,7 +37,7 @@ public sealed class FailuresTests
     {
         var placement = new Placement(spread, servers: 24, chains: 5000);
 
-        Assert.Equal(lost, placement.LossWhenAsManyFail, lost * 0.01);
+        Assert.Equal(lost, placement.ChainLossProbability, lost * 0.01);
         Assert.Equal(minutes, Math.Round(placement.RepairTime.TotalMinutes));
         Assert.All(placement.Chains, chain => Assert.Equal(3, chain.Distinct().Count()));
     }
@@ -59,6 +59,6 @@ public sealed class FailuresTests
             Assert.Throws<ArgumentException>(() => new Placement(Spread.Ring, 2, 10)).Message);
         Assert.Throws<ArgumentOutOfRangeException>(() => Failures.Figure6(failed: 3));
         Assert.Throws<ArgumentOutOfRangeException>(() => Throughput.Measure(Scheme.Chain, 3, 15));
-        Assert.Throws<ArgumentOutOfRangeException>(() => Cost.Update(Scheme.Chain, 0));
+        Assert.Throws<ArgumentOutOfRangeException>(() => Cost.MeasureUpdateLatency(Scheme.Chain, 0));
     }
 }

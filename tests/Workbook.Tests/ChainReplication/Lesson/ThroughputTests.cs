@@ -21,11 +21,11 @@ public sealed class ThroughputTests
     [InlineData(Scheme.PrimaryBackup, 10, 74)]
     [InlineData(Scheme.Weak, 1, 52)]
     public void An_update_costs_more_the_longer_the_chain(Scheme scheme, int replicas, int milliseconds) =>
-        Assert.Equal(milliseconds.Milliseconds(), Cost.Update(scheme, replicas));
+        Assert.Equal(milliseconds.Milliseconds(), Cost.MeasureUpdateLatency(scheme, replicas));
 
     [Fact]
     public void A_single_client_waits_for_nobody() => Assert.Equal(
-        1 / Cost.Update(Scheme.Chain, replicas: 3).TotalSeconds,
+        1 / Cost.MeasureUpdateLatency(Scheme.Chain, replicas: 3).TotalSeconds,
         Throughput.Measure(Scheme.Chain, replicas: 3, updates: 1, clients: 1).Rate,
         tolerance: 0.01);
 

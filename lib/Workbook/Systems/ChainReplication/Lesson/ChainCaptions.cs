@@ -10,6 +10,7 @@ namespace Workbook.ChainReplication;
 /// </summary>
 internal sealed class ChainCaptions
 {
+    /// <summary>The virtual time that passes in one second on the screen.</summary>
     public static readonly TimeSpan Pace = 20.Milliseconds();
 
     /// <summary>A reader who holds a message has ten seconds before a client asks again.</summary>
@@ -23,8 +24,8 @@ internal sealed class ChainCaptions
 
     public static readonly NetworkOptions Network = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
-    private readonly Dictionary<(NodeId Server, string? Value), NodeId> _sentTo = [];
-    private readonly HashSet<(NodeId Server, Message Request)> _asked = [];
+    private readonly Dictionary<(NodeId Server, string? Value), NodeId> _lastReceiverByUpdate = [];
+    private readonly HashSet<(NodeId Server, Message Request)> _seenRequests = [];
 
     /// <summary>The servers that the master has chosen last, from head to tail.</summary>
     public IReadOnlyList<NodeId> Chain { get; private set; } = ["s1", "s2", "s3"];
@@ -42,14 +43,14 @@ internal sealed class ChainCaptions
 
     /// <summary>The role of a server that needs a lease, with the lease as a ring.</summary>
     public static MachineAppearance LookWithLease(ChainServer server) => server.HasLease
-        ? Look(server) with { Countdown = server.Lease() }
+        ? Look(server) with { Countdown = server.GetLease() }
         : new($"{Look(server).Status}, no lease", Emphasis.Alarm);
 
     public static string Label(Message message) => message switch
     {
         StateChange change => $"update x = {change.Value}",
         Ack => "ack",
-        Forwarded passed => Label(passed.Request),
+        Forwarded forwarded => Label(forwarded.Request),
         Copy => "copy of all data",
         NewPredecessor => "what do you have?",
         NewSuccessor => "close the gap",
@@ -61,15 +62,15 @@ internal sealed class ChainCaptions
     /// </summary>
     public bool IsDeposed(ChainServer server) => server.IsMember && !Chain.Contains(server.Self);
 
-    /// <summary>Whether a server gets this request for the first time. Ask only once.</summary>
-    public bool IsNew(TraceRecord record) => _asked.Add((record.Node, record.Message!));
+    /// <summary>Records a request. Returns whether the server gets it for the first time.</summary>
+    public bool IsNew(TraceRecord record) => _seenRequests.Add((record.Node, record.Message!));
 
     public string? Explain(TraceRecord record, Process? process) => (record.Kind, record.Message, process) switch
     {
-        (TraceKind.State, _, ChainMaster master) => NewChain(master.Configuration),
+        (TraceKind.State, _, ChainMaster master) => ExplainNewChain(master.Configuration),
         (TraceKind.Sent, NewPredecessor, _) =>
             "The master has given up on the middle server. It connects the two neighbors to close the gap.",
-        (TraceKind.Sent, StateChange change, _) => Resent(record, change),
+        (TraceKind.Sent, StateChange change, _) => ExplainResend(record, change),
         (TraceKind.Delivered, Copy, ChainServer { IsMember: false }) =>
             $"{record.Node} may have missed updates, so it gets a copy of all data from {record.Peer} before it joins.",
         (TraceKind.Fault, _, null) when record.Event is NodeCrashed && record.Node == ChainCluster.Master =>
@@ -79,25 +80,29 @@ internal sealed class ChainCaptions
         _ => null,
     };
 
-    private string? Resent(TraceRecord record, StateChange change)
+    private string? ExplainResend(TraceRecord record, StateChange change)
     {
-        var before = _sentTo.GetValueOrDefault((record.Node, change.Value), record.Peer);
-        _sentTo[(record.Node, change.Value)] = record.Peer;
-        return before == record.Peer
+        var previousReceiver = _lastReceiverByUpdate.GetValueOrDefault((record.Node, change.Value), record.Peer);
+        _lastReceiverByUpdate[(record.Node, change.Value)] = record.Peer;
+        return previousReceiver == record.Peer
             ? null
             : $"{record.Node} keeps each update until the tail acknowledges it, so it can resend to {record.Peer}.";
     }
 
-    private string? NewChain(Configuration next)
+    private string? ExplainNewChain(Configuration next)
     {
-        var before = Chain;
+        var oldChain = Chain;
         Chain = next.Servers;
-        if (!before.Contains(next.Tail)) return $"{next.Tail} has caught up, so the master makes it the new tail.";
-        if (before.Count == Chain.Count) return null;
-        if (before[0] == next.Head && before[^1] == next.Tail) return $"The chain is now {next.Head} → {next.Tail}.";
-        var gone = Words.List(before.Except(Chain).Select(server => server.Name));
-        return $"The master assumes that {gone} failed. " + (Chain.Count == 1
+        if (!oldChain.Contains(next.Tail)) return $"{next.Tail} has caught up, so the master makes it the new tail.";
+        if (oldChain.Count == Chain.Count) return null;
+
+        var hasSameEnds = oldChain[0] == next.Head && oldChain[^1] == next.Tail;
+        if (hasSameEnds) return $"The chain is now {next.Head} → {next.Tail}.";
+
+        var removedServers = Words.List(oldChain.Except(Chain).Select(server => server.Name));
+        var roles = Chain.Count == 1
             ? $"{next.Head} is now both head and tail."
-            : $"Now {next.Head} is the head, and {next.Tail} is the tail.");
+            : $"Now {next.Head} is the head, and {next.Tail} is the tail.";
+        return $"The master assumes that {removedServers} failed. {roles}";
     }
 }

@@ -18,18 +18,19 @@ public static class ChainExercises
     /// </param>
     public static ExerciseResult CheckLease(TimeSpan lease, TimeSpan silence)
     {
-        var longest = lease / 0.8;
+        const double SlowestClockRate = 0.8;
+        var longestLease = lease / SlowestClockRate;
         if (lease <= TimeSpan.Zero)
             return ExerciseResult.NotYet(
                 "Then no query is ever answered: the lease runs out as soon as it arrives.");
         if (lease >= silence)
             return ExerciseResult.NotYet(
                 "The old tail still answers when the new one begins, whatever their clocks do.");
-        if (longest > silence)
+        if (longestLease > silence)
             return ExerciseResult.NotYet(string.Create(CultureInfo.InvariantCulture,
-                $"A clock that runs 20 % slow stretches the lease to {longest.TotalMilliseconds:0.#} ms."));
+                $"A clock that runs 20 % slow stretches the lease to {longestLease.TotalMilliseconds:0.#} ms."));
 
-        return ExerciseResult.Right(silence > 10 * longest
+        return ExerciseResult.Right(silence > 10 * longestLease
             ? "Safe. But after a crash the service stands still for all of that silence: shorter would do."
             : "Safe: when the slowest clock has counted the lease, the silence is not over yet.");
     }
@@ -40,21 +41,25 @@ public static class ChainExercises
     /// <param name="messages">Their names: <c>"NewPredecessor LastReceived …"</c>.</param>
     public static ExerciseResult CheckOrder(string messages)
     {
-        string[] right = [nameof(NewPredecessor), nameof(LastReceived), nameof(NewSuccessor), nameof(StateChange)];
-        var given = messages.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
-        if (given.SequenceEqual(right))
+        string[] rightOrder = [nameof(NewPredecessor), nameof(LastReceived), nameof(NewSuccessor), nameof(StateChange)];
+        var givenOrder = messages.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+        if (givenOrder.SequenceEqual(rightOrder))
             return ExerciseResult.Right(
                 "First the server after the gap learns its predecessor. Then that predecessor learns what to resend.");
-        if (given.Except(right).FirstOrDefault() is { } other)
+        if (givenOrder.Except(rightOrder).FirstOrDefault() is { } unknownName)
             return ExerciseResult.NotYet(
-                $"{other} is none of the four: {string.Join(", ", right.Order(StringComparer.Ordinal))}.");
-        if (given.Length != right.Length) return ExerciseResult.NotYet("Four messages, each once.");
+                $"{unknownName} is none of the four: {string.Join(", ", rightOrder.Order(StringComparer.Ordinal))}.");
+        if (givenOrder.Length != rightOrder.Length) return ExerciseResult.NotYet("Four messages, each once.");
+        if (IsBefore(nameof(NewSuccessor), nameof(NewPredecessor)))
+            return ExerciseResult.NotYet(
+                "The server after the gap would ignore the updates, because it does not know its new predecessor yet.");
+        if (IsBefore(nameof(StateChange), nameof(NewSuccessor)))
+            return ExerciseResult.NotYet("Nobody has told the server before the gap yet to whom it should send.");
         return ExerciseResult.NotYet(
-            Array.IndexOf(given, nameof(NewSuccessor)) < Array.IndexOf(given, nameof(NewPredecessor))
-                ? "The server after the gap would ignore the updates, because it does not know its new predecessor yet."
-                : Array.IndexOf(given, nameof(StateChange)) < Array.IndexOf(given, nameof(NewSuccessor))
-                    ? "Nobody has told the server before the gap yet to whom it should send."
-                    : "The master cannot say how far the server behind the gap has come before it has heard it.");
+            "The master cannot say how far the server behind the gap has come before it has heard it.");
+
+        bool IsBefore(string first, string second) =>
+            Array.IndexOf(givenOrder, first) < Array.IndexOf(givenOrder, second);
     }
 
     /// <summary>
@@ -65,12 +70,14 @@ public static class ChainExercises
     /// <param name="answer"><c>head</c> or <c>tail</c>.</param>
     public static ExerciseResult CheckLimit(double updates, string answer)
     {
-        var (head, tail) = (50 * updates, (20 * updates) + (5 * (1 - updates)));
-        var limit = head > tail ? "head" : "tail";
-        var work = string.Create(CultureInfo.InvariantCulture,
-            $"For a hundred requests the head works {100 * head:0} ms and the tail {100 * tail:0} ms.");
-        return answer == limit
-            ? ExerciseResult.Right(work)
-            : ExerciseResult.NotYet($"{work} The busier server sets the limit.");
+        var queries = 1 - updates;
+        var headMs = Cost.OfUpdate.TotalMilliseconds * updates;
+        var tailMs = (Cost.OfCopy.TotalMilliseconds * updates) + (Cost.OfQuery.TotalMilliseconds * queries);
+        var bottleneck = headMs > tailMs ? "head" : "tail";
+        var explanation = string.Create(CultureInfo.InvariantCulture,
+            $"For a hundred requests the head works {100 * headMs:0} ms and the tail {100 * tailMs:0} ms.");
+        return answer == bottleneck
+            ? ExerciseResult.Right(explanation)
+            : ExerciseResult.NotYet($"{explanation} The busier server sets the limit.");
     }
 }

@@ -9,10 +9,10 @@ namespace Workbook.ChainReplication;
 /// <summary>Lecture 10's stage: updates pass down a chain, and the tail answers (§3).</summary>
 public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRules.Table)
 {
-    private readonly ChainCaptions _explanation = new();
+    private readonly ChainCaptions _captions = new();
     private readonly RisingValue _x = new();
-    private readonly HashSet<(NodeId Server, string? Value)> _applied = [];
-    private bool _isDoneAlone;
+    private readonly HashSet<(NodeId Server, string? Value)> _explainedUpdates = [];
+    private bool _hasLoneServerFinishedPut;
 
     protected internal override string Title => "When is a put done?";
 
@@ -25,9 +25,10 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => ChainStageScenarios.All;
 
-    protected internal override Scoreboard Score => Values.Score(Broken);
+    protected internal override Scoreboard Score => ChainPicture.Score(Broken);
 
-    protected internal override StageView Picture => Values.Draw(_explanation.Chain, Updates, Broken is not null);
+    protected internal override StageView Picture =>
+        ChainPicture.Draw(_captions.Chain, DrawUpdates, isBroken: Broken is not null);
 
     protected internal override string VisibleMachines => "c1 master c2 s1 s2 s3";
 
@@ -44,11 +45,11 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         nameof(ChainRules.TailLease));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
-        [new("c1", "put x", Values.Put), new("c2", "get x", Values.Get) { IsRead = true }];
+        [new("c1", "put x", ChainPicture.Put), new("c2", "get x", ChainPicture.Get) { IsRead = true }];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("finish a put with only one server left", () => _isDoneAlone)
+        new("finish a put with only one server left", () => _hasLoneServerFinishedPut)
         {
             Hint = "Does it matter which server is left? Somebody has to notice that the others are gone.",
             Lesson = "Every server has every finished put, so any one of them can go on. Raft would need two of three. "
@@ -60,7 +61,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
                 3ms c1 put x — Is one server of three enough?
                 """,
         },
-        new("make the master throw out a healthy server", () => Cluster.Up.Any(_explanation.IsDeposed))
+        new("make the master throw out a healthy server", () => Cluster.Up.Any(_captions.IsDeposed))
         {
             Hint = "How does the master know that a server is alive? Watch the small dots.",
             Lesson = "The master can't tell a dead server from a broken link. Its mistake is safe, because it alone "
@@ -81,10 +82,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
                 13ms c2 get x — Sooner or later, c2 picks another server.
                 """,
             Missed = () => _x.IsLatestPutDone ? "The put has reached the tail, so the whole chain agrees again." : null,
-            Stopped = record => Asked(record) is { AnswersQueries: true } tail && !_explanation.IsDeposed(tail)
-                && Without == "" && Cluster.Up.Any(server => server.LastSequence > tail.LastSequence)
-                    ? "c2 asks only the tail, and so can't see a value that is still on its way down the chain."
-                    : null,
+            Stopped = ExplainHiddenUpdate,
         },
         new("get an old value from a tail that was replaced", () => BreaksWithout(nameof(ChainRules.TailLease)))
         {
@@ -98,14 +96,11 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
                 100ms c1 put x — The new chain goes on without s3.
                 110ms c2 get x — c2 still believes that s3 is the tail. So does s3.
                 """,
-            Stopped = record => Asked(record) is { IsTail: true, AnswersQueries: false } tail
-                && RisingValue.Number(tail.Objects["x"]) < _x.Written
-                    ? $"{tail.Self} has an old value, but stays silent. Its lease ran out before it was replaced."
-                    : null,
+            Stopped = ExplainExpiredLease,
         },
     ];
 
-    private ChainStagePicture Values => field ??= new(Run, _x);
+    private ChainStagePicture ChainPicture => field ??= new(Run, _x);
 
     protected internal override string NameOfRule(string rule) => rule switch
     {
@@ -117,7 +112,8 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected override ChainCluster Boot(Schedule schedule, ChainRules rules)
     {
-        var chain = new ChainCluster(3, 2, schedule, rules, ChainCaptions.Options, ChainCaptions.Network);
+        var chain = new ChainCluster(
+            servers: 3, clients: 2, schedule, rules, ChainCaptions.Options, ChainCaptions.Network);
 
         // An early “done” reaches c1 before a reader can catch the update that leaves s2 with it.
         chain.Run.Network.SetDelay("s2", "c1", Delay.Constant(0.1.Milliseconds()));
@@ -136,44 +132,79 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
     protected internal override string? Explain(TraceRecord record)
     {
         if (record.Node.Name is null) return null;
-        Values.Follow(record);
-        _isDoneAlone |= record is { Kind: TraceKind.Delivered, Message: KeyValueReply, Node.Name: "c1" }
-            && Run[record.Peer].Process is ChainServer { Configuration.Servers.Count: 1 };
-        return (record.Kind, record.Message, Run[record.Node].Process) switch
+        ChainPicture.Follow(record);
+        if (IsPutAnsweredByLoneServer(record)) _hasLoneServerFinishedPut = true;
+
+        var process = Run[record.Node].Process;
+        return (record.Kind, record.Message, process) switch
         {
-            (TraceKind.Delivered, Get, ChainServer server) when _explanation.IsNew(record) => Query(server),
-            (TraceKind.Delivered, Put put, ChainServer server) => Update(server, put.Value),
-            (TraceKind.Delivered, StateChange change, ChainServer server) => Update(server, change.Value),
-            var (_, _, process) => _explanation.Explain(record, process),
+            (TraceKind.Delivered, Get, ChainServer server) when _captions.IsNew(record) =>
+                ExplainQuery(server),
+            (TraceKind.Delivered, Put put, ChainServer server) => ExplainUpdate(server, put.Value),
+            (TraceKind.Delivered, StateChange change, ChainServer server) => ExplainUpdate(server, change.Value),
+            _ => _captions.Explain(record, process),
         };
     }
 
     /// <summary>A server's last updates. One update has the same height on all servers.</summary>
-    private IEnumerable<TileView> Updates(ChainServer server)
+    private IEnumerable<TileView> DrawUpdates(ChainServer server)
     {
-        var (last, first) = (server.LastSequence, Values.Newest - MaxTiles + 1);
-        var hasGap = Broken is not null && server.CopiedUpTo + server.Hist.Count < last;
-        for (var number = Math.Clamp(first, 1, last); number < last; number++)
+        var lastSequence = server.LastSequence;
+        var firstVisible = ChainPicture.NewestSequence - MaxTiles + 1;
+        var hasGap = Broken is not null && server.CopiedUpTo + server.Hist.Count < lastSequence;
+        for (var sequence = Math.Clamp(firstVisible, 1, lastSequence); sequence < lastSequence; sequence++)
         {
-            yield return server.Hist.LastOrDefault(change => change.Sequence == number) is { } update
-                ? TileOf(number, update.Value)
-                : new(number <= server.CopiedUpTo ? "copied" : "missing") { Hue = Hue.Gray, IsRinged = hasGap };
+            var update = server.Hist.LastOrDefault(change => change.Sequence == sequence);
+            yield return update is null ? DrawPlaceholder(sequence) : DrawUpdate(sequence, update.Value);
         }
 
-        yield return TileOf(last, server.Objects["x"]) with { IsRinged = hasGap };
+        yield return DrawUpdate(lastSequence, server.Objects["x"]) with { IsRinged = hasGap };
 
-        TileView TileOf(long number, string? value) => number > server.Acknowledged
-            ? Tile(value, Finality.Tentative, "no ack yet")
-            : Tile(value, number == server.Acknowledged ? Finality.Final : Finality.Plain);
+        TileView DrawPlaceholder(long sequence) =>
+            new(sequence <= server.CopiedUpTo ? "copied" : "missing") { Hue = Hue.Gray, IsRinged = hasGap };
+
+        TileView DrawUpdate(long sequence, string? value)
+        {
+            if (sequence > server.Acknowledged) return Tile(value, Finality.Tentative, "no ack yet");
+            return Tile(value, sequence == server.Acknowledged ? Finality.Final : Finality.Plain);
+        }
     }
 
-    private ChainServer? Asked(TraceRecord record) =>
+    private bool IsPutAnsweredByLoneServer(TraceRecord record) =>
+        record is { Kind: TraceKind.Delivered, Message: KeyValueReply, Node.Name: "c1" }
+        && Run[record.Peer].Process is ChainServer { Configuration.Servers.Count: 1 };
+
+    private string? ExplainHiddenUpdate(TraceRecord record)
+    {
+        if (FindQueriedServer(record) is not { AnswersQueries: true } tail || _captions.IsDeposed(tail)) return null;
+
+        var hasAllRules = Without == "";
+        var isUpdateInFlight = Cluster.Up.Any(server => server.LastSequence > tail.LastSequence);
+        return hasAllRules && isUpdateInFlight
+            ? "c2 asks only the tail, and so can't see a value that is still on its way down the chain."
+            : null;
+    }
+
+    private string? ExplainExpiredLease(TraceRecord record)
+    {
+        if (FindQueriedServer(record) is not { IsTail: true, AnswersQueries: false } tail) return null;
+
+        var hasOldValue = RisingValue.Number(tail.Objects["x"]) < _x.Written;
+        return hasOldValue
+            ? $"{tail.Self} has an old value, but stays silent. Its lease ran out before it was replaced."
+            : null;
+    }
+
+    private ChainServer? FindQueriedServer(TraceRecord record) =>
         record is { Kind: TraceKind.Delivered, Message: Get } ? Cluster[record.Node] : null;
 
-    private string? Update(ChainServer server, string? value)
+    private string? ExplainUpdate(ChainServer server, string? value)
     {
         var name = server.Self;
-        if (!server.IsMember || server.Objects["x"] != value || !_applied.Add((name, value))) return null;
+        if (!server.IsMember || server.Objects["x"] != value) return null;
+        var isFirstTime = _explainedUpdates.Add((name, value));
+        if (!isFirstTime) return null;
+
         if (server.IsTail)
             return $"x = {value} has reached the tail, so the whole chain has it. {name} tells c1 “done”.";
         if (server.Configuration!.Head == name) return $"The head, {name}, stores x = {value} and passes it on.";
@@ -182,7 +213,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
             : null;
     }
 
-    private static string? Query(ChainServer server) => server switch
+    private static string? ExplainQuery(ChainServer server) => server switch
     {
         { IsTail: true, HasLease: true } =>
             $"The tail, {server.Self}, answers alone. It gets each update last, so its value has passed every server.",

@@ -6,7 +6,7 @@ namespace Workbook.ChainReplication;
 /// <summary>The scenarios of a <see cref="ChainStage"/>. A message takes 1 ms.</summary>
 internal static class ChainStageScenarios
 {
-    private const string Attack = "3.5ms hold message 2 from s2 to s3; 5ms c2 get x";
+    private const string HoldUpdateAndRead = "3.5ms hold message 2 from s2 to s3; 5ms c2 get x";
 
     public static IReadOnlyList<StageScenario> All { get; } = [EarlyDone, MiddleDies];
 
@@ -36,7 +36,7 @@ internal static class ChainStageScenarios
                 ["x = 1", "x = 0", "No answer yet"],
                 "x = 0"),
             Move = "hold message 2 from s2 to s3",
-            Script = Attack,
+            Script = HoldUpdateAndRead,
             Until = 8.Milliseconds(),
         },
         new("The same attack fails.",
@@ -44,7 +44,7 @@ internal static class ChainStageScenarios
             + "because Alice is still waiting. The put has not happened yet.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; 1ms c1 put x; {Attack}",
+            Script = $"seed 1; 1ms c1 put x; {HoldUpdateAndRead}",
             Until = 8.Milliseconds(),
         },
         new("“Done” now means “on every server”.",

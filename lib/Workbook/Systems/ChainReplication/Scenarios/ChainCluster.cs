@@ -34,16 +34,17 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
         ChainRules? rules = null,
         ChainOptions? options = null,
         NetworkOptions? network = null)
-        : base(seed, network, (rules ?? ChainRules.All).KeepOrder)
+        : base(seed, network, inOrder: (rules ?? ChainRules.All).KeepOrder)
     {
-        (rules, options) = (rules ?? ChainRules.All, options ?? new ChainOptions());
+        rules ??= ChainRules.All;
+        options ??= new ChainOptions();
         Run.View = ChainDiagrams.View;
         Boot(
             servers,
             clients,
-            (first, told) => new ChainMaster(first, told, options),
-            first => new ChainServer(Master, first, rules, options),
-            first => new ChainClient(Master, first, rules, options));
+            (initial, clientNames) => new ChainMaster(initial, clientNames, options),
+            initial => new ChainServer(Master, initial, rules, options),
+            initial => new ChainClient(Master, initial, rules, options));
         Recorder = ChainDiagrams.Record(Run);
         Run.Always(() => ChainInvariants.Look(Run));
 

@@ -13,9 +13,7 @@ internal static class ChainDiagrams
         Title = "A chain",
         Shows = message => message is not (Heartbeat or HeartbeatReply),
         Label = LabelOf,
-        Describes = record => Action(record) is { } action
-            ? $"{(record.Node == ChainCluster.Master ? "the " : "")}{record.Node} {action}"
-            : StoreWords.Describe(record),
+        Describes = DescribeRecord,
         Colors =
         [
             ("updates", message => message is StateChange),
@@ -30,13 +28,14 @@ internal static class ChainDiagrams
     /// </summary>
     public static ReplayRecorder? Record(Simulation run)
     {
-        if ((run.Schedule.Trace ?? TraceLimit.Unlimited) != TraceLimit.Unlimited) return null;
-        return new ReplayRecorder(run, Fields)
+        var traceLimit = run.Schedule.Trace ?? TraceLimit.Unlimited;
+        if (traceLimit != TraceLimit.Unlimited) return null;
+        return new ReplayRecorder(run, ListFields)
             .Landmark("a server catches up", "copied up to")
             .Landmark("the chain changes", "chain");
     }
 
-    private static IEnumerable<(string Field, ReplayView View)> Fields(Process process)
+    private static IEnumerable<(string Field, ReplayView View)> ListFields(Process process)
     {
         if (process is ChainMaster master) yield return ("chain", $"{master.Configuration}");
         if (process is not ChainServer server) yield break;
@@ -51,8 +50,8 @@ internal static class ChainDiagrams
     private static string LabelOf(Message message) => message switch
     {
         KeyValueRequest or KeyValueReply => StoreWords.Of(message),
-        Forwarded passed => $"{StoreWords.Of(passed.Request)}, for {passed.Client}",
-        StateChange change => $"#{change.Sequence} {Assignment(change)}",
+        Forwarded forwarded => $"{StoreWords.Of(forwarded.Request)}, for {forwarded.Client}",
+        StateChange change => $"#{change.Sequence} {FormatAssignment(change)}",
         Ack ack => $"ack #{ack.Sequence}",
         NewPredecessor => "new predecessor",
         LastReceived last => last.Sequence == 0 ? "I have nothing" : $"I have #{last.Sequence}",
@@ -67,11 +66,19 @@ internal static class ChainDiagrams
         _ => message.GetType().Name,
     };
 
-    public static string Assignment(StateChange change) => $"{change.Key} = {StoreWords.Short(change.Value ?? "")}";
+    public static string FormatAssignment(StateChange change) =>
+        $"{change.Key} = {StoreWords.Short(change.Value ?? "")}";
 
-    private static string? Action(TraceRecord record) => record.Message switch
+    private static string? DescribeRecord(TraceRecord record)
     {
-        StateChange change => $"passes update {change.Sequence} ({Assignment(change)}) to {record.Peer}",
+        if (DescribeAction(record) is not { } action) return StoreWords.Describe(record);
+        var article = record.Node == ChainCluster.Master ? "the " : "";
+        return $"{article}{record.Node} {action}";
+    }
+
+    private static string? DescribeAction(TraceRecord record) => record.Message switch
+    {
+        StateChange change => $"passes update {change.Sequence} ({FormatAssignment(change)}) to {record.Peer}",
         Ack ack => $"acknowledges update {ack.Sequence} to {record.Peer}",
         Forwarded => $"forwards the request to {record.Peer}",
         NewPredecessor or NewSuccessor => $"gives {record.Peer} a {LabelOf(record.Message)}",
@@ -81,9 +88,10 @@ internal static class ChainDiagrams
         GetConfiguration => $"asks {record.Peer} who serves",
         Extend extend => $"tells {record.Peer} to copy its data to {extend.Next.Tail}",
         Copy copy => $"sends {record.Peer} its data as of update {copy.Sequence}",
-        TakeOver take => $"tells {record.Peer} to take over as tail after update {take.Sequence}",
+        TakeOver takeOver => $"tells {record.Peer} to take over as tail after update {takeOver.Sequence}",
         CaughtUp => "tells the master that it has caught up",
         _ when record.Kind == TraceKind.State => $"announces {record.Text}",
-        _ => record.Kind == TraceKind.Note ? record.Text : null,
+        _ when record.Kind == TraceKind.Note => record.Text,
+        _ => null,
     };
 }

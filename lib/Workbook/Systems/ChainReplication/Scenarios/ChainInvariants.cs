@@ -15,7 +15,7 @@ internal static class ChainInvariants
         "A server's updates are a prefix of its predecessor's: the same order, and no gaps.",
         "Two servers disagree about the updates");
 
-    internal static readonly Property Repaired = new(
+    internal static readonly Property Repair = new(
         "Repair", "Once the faults are over, every server is in the chain again.", "The chain stays short",
         PropertyKind.Liveness);
 
@@ -37,8 +37,9 @@ internal static class ChainInvariants
     internal static Violation? Look(Simulation run)
     {
         if (run.LastRan is not { Process: ChainServer { Configuration: { } configuration } server }) return null;
-        var next = configuration.After(server.Self) is { } behind ? Up(run, behind) : null;
-        return Look(run, configuration.Before(server.Self), server) ?? Look(run, server.Self, next);
+        var predecessor = FindRunningServer(run, configuration.PredecessorOf(server.Self));
+        var successor = FindRunningServer(run, configuration.SuccessorOf(server.Self));
+        return CheckLink(predecessor, server) ?? CheckLink(server, successor);
     }
 
     /// <summary>Returns a violation if two servers would both answer a query now.</summary>
@@ -51,55 +52,77 @@ internal static class ChainInvariants
     }
 
     /// <summary>Returns a violation if two primaries both have a lease now.</summary>
-    internal static Violation? TwoPrimaries(PrimaryBackupCluster group)
+    internal static Violation? CheckOnePrimary(PrimaryBackupCluster group)
     {
         if (group.Run.LastRan?.Process is not PrimaryBackupServer { IsPrimary: true }) return null;
-        PrimaryBackupServer[] leased = [.. group.Up.Where(server => server is { IsPrimary: true, HasLease: true })];
-        if (leased is not [var first, var other, ..]) return null;
-        return new(OnePrimary, $"{first.Self} and {other.Self} both answer queries.");
+        PrimaryBackupServer[] primaries = [.. group.Up.Where(server => server is { IsPrimary: true, HasLease: true })];
+        if (primaries is not [var first, var second, ..]) return null;
+        return new(OnePrimary, $"{first.Self} and {second.Self} both answer queries.");
     }
 
-    private static Violation? Look(Simulation run, NodeId? before, ChainServer? server)
+    private static Violation? CheckLink(ChainServer? predecessor, ChainServer? server)
     {
-        if (server is not { Hist: [.., var last] }) return null;
-        var previous = server.Hist.Count > 1 ? server.Hist[^2].Sequence : server.CopiedUpTo;
-        if (last.Sequence != previous + 1)
-        {
-            return new(UpdatePropagation, $"{server.Self} applies {Said(last)} when {previous + 1} should be next.")
-            {
-                Headline = last.Sequence > previous ? "An update is skipped" : "An update is applied again",
-                Explains = record => record.Kind == TraceKind.Sent
-                    && (record.Message as StateChange)?.Sequence == previous + 1
-                        ? $"{record.Node} sends update {previous + 1} towards {record.Peer}."
-                        : null,
-            };
-        }
-
-        // While the chain changes, the two servers may not know of each other yet.
-        if (before is not { } name || Up(run, name) is not { } other) return null;
-        if (other.Configuration?.After(name) != server.Self || server.Configuration?.Before(server.Self) != name)
-            return null;
-        if (server.Configuration.Number < other.SuccessorSince) return null;
-        if (other.Hist.Count > 0 && last.Sequence >= other.Hist[0].Sequence)
-        {
-            var place = (int)(last.Sequence - other.Hist[0].Sequence);
-            var its = place < other.Hist.Count ? other.Hist[place] : null;
-            if (its is null)
-                return new(UpdatePropagation, $"{server.Self} has {Said(last)}, which its predecessor {name} lacks.");
-            if ((its.Key, its.Value) != (last.Key, last.Value))
-                return new(
-                    UpdatePropagation, $"{server.Self} has {Said(last)}, but its predecessor {name} has {Said(its)}.");
-        }
-
-        return other.LastSequence <= server.LastSequence
-            || (other.Sent is [var first, ..] && first.Sequence <= server.LastSequence + 1)
-            ? null
-            : new(InprocessRequests,
-                $"{server.Self} lacks update {server.LastSequence + 1}, and {name} does not have it in Sent any more.");
+        if (server is null || server.Hist.Count == 0) return null;
+        if (CheckOrder(server) is { } violation) return violation;
+        if (predecessor is null || !AreNeighbors(predecessor, server)) return null;
+        return CheckPrefix(predecessor, server) ?? CheckInprocessRequests(predecessor, server);
     }
 
-    private static ChainServer? Up(Simulation run, NodeId server) => run[server].Process as ChainServer;
+    /// <summary>While the chain changes, the two servers may not know of each other yet.</summary>
+    private static bool AreNeighbors(ChainServer predecessor, ChainServer server) =>
+        predecessor.Configuration?.SuccessorOf(predecessor.Self) == server.Self
+        && server.Configuration?.PredecessorOf(server.Self) == predecessor.Self
+        && server.Configuration.Number >= predecessor.SuccessorSince;
 
-    private static string Said(StateChange change) =>
-        $"update {change.Sequence} ({ChainDiagrams.Assignment(change)})";
+    private static Violation? CheckOrder(ChainServer server)
+    {
+        var update = server.Hist[^1];
+        var previous = server.Hist.Count > 1 ? server.Hist[^2].Sequence : server.CopiedUpTo;
+        var expected = previous + 1;
+        if (update.Sequence == expected) return null;
+
+        return new(UpdatePropagation, $"{server.Self} applies {Describe(update)} when {expected} should be next.")
+        {
+            Headline = update.Sequence > previous ? "An update is skipped" : "An update is applied again",
+            Explains = record => IsSendOfUpdate(record, expected)
+                ? $"{record.Node} sends update {expected} towards {record.Peer}."
+                : null,
+        };
+    }
+
+    private static bool IsSendOfUpdate(TraceRecord record, long sequence) =>
+        record is { Kind: TraceKind.Sent, Message: StateChange change } && change.Sequence == sequence;
+
+    private static Violation? CheckPrefix(ChainServer predecessor, ChainServer server)
+    {
+        var update = server.Hist[^1];
+        if (predecessor.Hist.Count == 0 || update.Sequence < predecessor.Hist[0].Sequence) return null;
+
+        var index = (int)(update.Sequence - predecessor.Hist[0].Sequence);
+        if (index >= predecessor.Hist.Count)
+            return new(UpdatePropagation,
+                $"{server.Self} has {Describe(update)}, which its predecessor {predecessor.Self} lacks.");
+
+        var original = predecessor.Hist[index];
+        if (original.Key == update.Key && original.Value == update.Value) return null;
+        return new(UpdatePropagation,
+            $"{server.Self} has {Describe(update)}, but its predecessor {predecessor.Self} has {Describe(original)}.");
+    }
+
+    private static Violation? CheckInprocessRequests(ChainServer predecessor, ChainServer server)
+    {
+        if (predecessor.LastSequence <= server.LastSequence) return null;
+
+        var firstMissing = server.LastSequence + 1;
+        var canResend = predecessor.Sent.Count > 0 && predecessor.Sent[0].Sequence <= firstMissing;
+        if (canResend) return null;
+        return new(InprocessRequests,
+            $"{server.Self} lacks update {firstMissing}, and {predecessor.Self} does not have it in Sent any more.");
+    }
+
+    private static ChainServer? FindRunningServer(Simulation run, NodeId? name) =>
+        name is null ? null : run[name.Value].Process as ChainServer;
+
+    private static string Describe(StateChange change) =>
+        $"update {change.Sequence} ({ChainDiagrams.FormatAssignment(change)})";
 }

@@ -30,8 +30,10 @@ internal sealed class ChainLitmus : LitmusSystem
 
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
+        var clients = question.Test.Programs.Count;
+
         // The servers answer once their first heartbeats have brought them a lease.
-        var chain = new ChainCluster(3, question.Test.Programs.Count, schedule, question.Rules<ChainRules>())
+        var chain = new ChainCluster(servers: 3, clients, schedule, question.Rules<ChainRules>())
             .RunFor(5.Milliseconds());
         return new(chain.Run, chain.Clients, chain.Servers, OnStore);
     }

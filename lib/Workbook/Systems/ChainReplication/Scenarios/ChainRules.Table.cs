@@ -5,8 +5,12 @@ namespace Workbook.ChainReplication;
 
 public sealed partial record ChainRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<ChainRules> Table { get; } = new("Chain replication", scripted: ChainStories.OfChain)
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. A number after the scenario is the
+    /// minimum number of seeds to explore.
+    /// </summary>
+    public static RuleTable<ChainRules> Table { get; } = new(
+        "Chain replication", scripted: ChainStories.FindChainStory)
     {
         { nameof(ReplyFromTail), "§3", "a client is told “done” and then reads the old value",
             ChainScenarios.SlowLinks },
@@ -34,7 +38,7 @@ public sealed partial record ChainRules
         { nameof(RememberRequests), "§2, L10", "an append that is sent again is done twice",
             ChainScenarios.Partitions },
         { nameof(ForgetAcknowledged), "§3", "every server keeps every update forever",
-            ChainScenarios.CostOfKeepingAll },
+            ChainScenarios.DescribeCostOfKeepingAll },
         new RuleExplanation(nameof(IgnoreOldHead), "s2 ignores s1, which is no longer its predecessor")
         {
             When = record => record.Message is StateChange { Key: "x" },

@@ -14,16 +14,16 @@ public static class ChainStories
 
     /// <summary>c2 reads while only the primary has the update. Then the primary dies.</summary>
     public static ScenarioRun Uncommitted(PrimaryBackupRules? rules = null) =>
-        new PrimaryBackupCluster(2, rules: rules, network: Steady).Play(group =>
+        new PrimaryBackupCluster(servers: 2, rules: rules, network: Steady).Play(group =>
         {
             group.Begin("c1", "c2", "s1", "s2").CutOneWay("s1", "s2");
-            group.Hide(message => message is KeyValueReply { Value: null });
+            group.HideMessages(message => message is KeyValueReply { Value: null });
             group.Write().Do("c2", client => client.Get("x")).RunFor(3.Milliseconds());
             group.Crash("c1").Crash("s1").RunFor(100.Milliseconds()).Get("x", "c2");
         });
 
     /// <summary>The link to the tail is slow. c1 reads as soon as its write is answered.</summary>
-    public static ScenarioRun EarlyReply(ChainRules? rules = null) => Chain(rules).Play(chain =>
+    public static ScenarioRun EarlyReply(ChainRules? rules = null) => CreateChain(rules).Play(chain =>
     {
         chain.Begin().SlowOneWay("s2", "s3", 6.Milliseconds());
         chain.Put("x", "new").Get("x");
@@ -33,13 +33,13 @@ public static class ChainStories
     /// <summary>
     /// The link to the tail is slow. c2 reads at s2 if that is allowed, and then at s3.
     /// </summary>
-    public static ScenarioRun ReadAnywhere(ChainRules? rules = null) => Chain(rules).Play(ReadAheadOfTheTail);
+    public static ScenarioRun ReadAnywhere(ChainRules? rules = null) => CreateChain(rules).Play(ReadAheadOfTheTail);
 
     /// <summary>s2 dies before it has passed the update on. Then c2 writes y.</summary>
-    public static ScenarioRun MiddleDies(ChainRules? rules = null) => Chain(rules).Play(chain =>
+    public static ScenarioRun MiddleDies(ChainRules? rules = null) => CreateChain(rules).Play(chain =>
     {
         chain.Begin("c1", "s1", "s2", "s3", ChainCluster.Master).CutOneWay("s2", "s3");
-        chain.Hide(message => message is Ack);
+        chain.HideMessages(message => message is Ack);
         chain.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, NewPredecessor) => "The master tells s3 that s1 is its predecessor now.",
@@ -53,31 +53,32 @@ public static class ChainStories
     });
 
     /// <summary>The tail and c2 are cut off from all others. c1 writes, and c2 reads.</summary>
-    public static ScenarioRun OldTail(ChainRules? rules = null) => Chain(rules).Play(chain => chain.ReadCutOff("s3"));
+    public static ScenarioRun OldTail(ChainRules? rules = null) =>
+        CreateChain(rules).Play(chain => chain.ReadCutOff("s3"));
 
     /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
-    internal static Story? OfChain(string rule) =>
-        ChainScenario(rule) is { } scenario ? ChainRules.Table.Tell(rule, scenario) : null;
+    internal static Story? FindChainStory(string rule) =>
+        FindChainScenario(rule) is { } scenario ? ChainRules.Table.Tell(rule, scenario) : null;
 
-    internal static Func<ChainRules?, ScenarioRun>? ChainScenario(string rule) => rule switch
+    internal static Func<ChainRules?, ScenarioRun>? FindChainScenario(string rule) => rule switch
     {
         nameof(ChainRules.ReplyFromTail) => EarlyReply,
         nameof(ChainRules.QueryAtTail) => ReadAnywhere,
         nameof(ChainRules.ResendSent) => MiddleDies,
         nameof(ChainRules.TailLease) => OldTail,
-        nameof(ChainRules.KeepOrder) => Overtaken,
-        nameof(ChainRules.IgnoreOldHead) => OldHead,
+        nameof(ChainRules.KeepOrder) => PlayReorderedUpdates,
+        nameof(ChainRules.IgnoreOldHead) => PlayOldHead,
         _ => null,
     };
 
     /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
-    internal static Story? OfPrimary(string rule) =>
-        PrimaryScenario(rule) is { } scenario ? PrimaryBackupRules.Table.Tell(rule, scenario) : null;
+    internal static Story? FindPrimaryBackupStory(string rule) =>
+        FindPrimaryBackupScenario(rule) is { } scenario ? PrimaryBackupRules.Table.Tell(rule, scenario) : null;
 
-    internal static Func<PrimaryBackupRules?, ScenarioRun>? PrimaryScenario(string rule) => rule switch
+    internal static Func<PrimaryBackupRules?, ScenarioRun>? FindPrimaryBackupScenario(string rule) => rule switch
     {
         nameof(PrimaryBackupRules.HideUncommitted) => Uncommitted,
-        nameof(PrimaryBackupRules.IgnoreOldPrimary) => OldPrimary,
+        nameof(PrimaryBackupRules.IgnoreOldPrimary) => PlayOldPrimary,
         _ => null,
     };
 
@@ -87,20 +88,26 @@ public static class ChainStories
         chain.Write().ReadAt("s2").ReadAt("s3").RunFor(2.5.Milliseconds());
     }
 
-    internal static void ReadCutOff<T>(this T chain, NodeId server) where T : StoreCluster<T> =>
-        chain.Begin()
-            .Explain(record => record is { Kind: TraceKind.Delivered, Message: KeyValueReply { Value: "old" } }
-                ? $"{server} does not know that it was removed, and checks no lease. So c2 reads “old” there."
-                : Caption(record))
-            .Partition(server, "c2").RunFor(100.Milliseconds()).Put("x", "new")
-            .Invoke<ConfiguredClient>("c2", client => client.Nearest = server)
-            .Do("c2", client => client.Get("x")).RunFor(5.Milliseconds());
+    internal static void ReadCutOff<T>(this T chain, NodeId server) where T : StoreCluster<T>
+    {
+        chain.Begin().Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, KeyValueReply { Value: "old" }) =>
+                $"{server} does not know that it was removed, and checks no lease. So c2 reads “old” there.",
+            _ => Caption(record),
+        });
+        chain.Partition(server, "c2").RunFor(100.Milliseconds()).Put("x", "new");
+        chain.Invoke<ConfiguredClient>("c2", client => client.Nearest = server);
+        chain.Do("c2", client => client.Get("x")).RunFor(5.Milliseconds());
+    }
 
     /// <summary>Stores “old” everywhere, and begins the picture.</summary>
-    internal static T Begin<T>(this T store, params NodeId[] lanes) where T : StoreCluster<T> =>
-        store.Put("x", "old").RunFor(10.Milliseconds())
-            .DrawFromNow(lanes is [] ? ["c1", .. store.Servers, "c2"] : lanes)
-            .Hide(message => message is NewConfiguration).Explain(Caption);
+    internal static T Begin<T>(this T store, params NodeId[] lanes) where T : StoreCluster<T>
+    {
+        store.Put("x", "old").RunFor(10.Milliseconds());
+        if (lanes.Length == 0) lanes = ["c1", .. store.Servers, "c2"];
+        return store.DrawFromNow(lanes).HideMessages(message => message is NewConfiguration).Explain(Caption);
+    }
 
     /// <summary>Begins c1's write, and gives it time for three hops.</summary>
     internal static T Write<T>(this T store) where T : StoreCluster<T> =>
@@ -126,18 +133,22 @@ public static class ChainStories
         _ => null,
     };
 
-    private static ScenarioRun Overtaken(ChainRules? rules) => Chain(rules).Play(chain =>
+    private static ScenarioRun PlayReorderedUpdates(ChainRules? rules) => CreateChain(rules).Play(chain =>
     {
-        chain.Begin().Explain(record => record is { Kind: TraceKind.Sent, Message: StateChange, Node.Name: "s1" }
+        chain.Begin();
+        chain.Explain(record => record is { Kind: TraceKind.Sent, Message: StateChange, Node.Name: "s1" }
             ? $"{ChainDiagrams.View.Describes(record)}."
             : Caption(record));
         chain.SlowOneWay("s1", "s2", 6.Milliseconds());
-        chain.Write().SlowOneWay("s1", "s2", -6.Milliseconds());
+        chain.Write();
+
+        // The link is fast again, so the next update overtakes the first.
+        chain.SlowOneWay("s1", "s2", -6.Milliseconds());
         chain.Put("x", "newer", "c2");
     });
 
-    private static ScenarioRun OldPrimary(PrimaryBackupRules? rules) =>
-        new PrimaryBackupCluster(2, rules: rules, network: Steady).Play(group =>
+    private static ScenarioRun PlayOldPrimary(PrimaryBackupRules? rules) =>
+        new PrimaryBackupCluster(servers: 2, rules: rules, network: Steady).Play(group =>
         {
             group.Begin().Explain(record => (record.Kind, record.Message) switch
             {
@@ -152,14 +163,15 @@ public static class ChainStories
             group.Write().RunFor(3.Milliseconds()).Get("x", "c2");
         });
 
-    private static ScenarioRun OldHead(ChainRules? rules) =>
-        new ChainCluster(2, 3, rules: rules, network: Steady).Play(chain =>
+    private static ScenarioRun PlayOldHead(ChainRules? rules) =>
+        new ChainCluster(servers: 2, clients: 3, rules: rules, network: Steady).Play(chain =>
         {
             chain.Begin().Explain(record => (record.Kind, record.Message) switch
             {
                 (TraceKind.Delivered, Append) => "c3 appends “!” at s1, which still acts as head and still has “old”.",
                 (TraceKind.Delivered, StateChange { Key: "x" } change) => $"s1 passes “{change.Value}” to s2.",
-                _ => record.Node == "c3" || record.Peer == "s1" ? null : Caption(record),
+                _ when record.Node == "c3" || record.Peer == "s1" => null,
+                _ => Caption(record),
             });
             chain.Partition("s1", "c1", "c3").RunFor(100.Milliseconds()).Put("x", "new", "c2").Heal();
             chain.CutOneWay(ChainCluster.Master, "s1");
@@ -169,12 +181,12 @@ public static class ChainStories
             chain.Do("c3", client => client.Append("x", "!")).RunFor(5.Milliseconds()).Get("x", "c2");
         });
 
-    private static T Hide<T>(this T store, Func<Message, bool> isRoutine) where T : StoreCluster<T>
+    private static T HideMessages<T>(this T store, Func<Message, bool> isRoutine) where T : StoreCluster<T>
     {
         var view = store.Run.View;
         store.Run.View = view with { Shows = message => view.Shows(message) && !isRoutine(message) };
         return store;
     }
 
-    private static ChainCluster Chain(ChainRules? rules) => new(rules: rules, network: Steady);
+    private static ChainCluster CreateChain(ChainRules? rules) => new(rules: rules, network: Steady);
 }

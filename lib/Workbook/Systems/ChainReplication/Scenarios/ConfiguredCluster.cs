@@ -18,7 +18,7 @@ namespace Workbook.ChainReplication;
 /// </param>
 /// <param name="inOrder">Whether links keep the order of messages (§3).</param>
 public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkOptions? network, bool inOrder = true)
-    : StoreCluster<TSelf>(new Simulation(seed ?? 1UL, (network ?? new NetworkOptions()) with { InOrder = inOrder }))
+    : StoreCluster<TSelf>(CreateSimulation(seed, network, inOrder))
     where TSelf : ConfiguredCluster<TSelf, TServer>
     where TServer : ConfiguredServer
 {
@@ -26,7 +26,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     public static readonly NodeId Master = "master";
 
     private readonly List<NodeId> _servers = [];
-    private Func<Configuration?, TServer>? _server;
+    private Func<Configuration?, TServer>? _createServer;
     private ConfigurationMaster _master = null!;
     private Violation? _splitBrain;
 
@@ -40,16 +40,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     public IEnumerable<TServer> Up => _servers.Select(server => Run[server].Process).OfType<TServer>();
 
     /// <inheritdoc/>
-    public override string? UnrecoverableReason =>
-        _master.Decided.Servers.Any(server => Run[server].Process is TServer { Configuration: not null })
-        || (Run[Master].IsUp && _master.TakingIn is { } next && IsCopied(next))
-            ? null
-            : Up.FirstOrDefault(server => server.Configuration is not null) is { } outsider
-            ? $"The service has stopped for good, because all its members have crashed. {outsider.Self} has a copy, "
-                + $"but the master has {(outsider.IsMember ? "removed" : "not added")} it, and can't know whether it "
-                + "has missed a write."
-            : "The data is lost for good. It was only in memory, and every member has crashed. "
-                + "Nobody will answer again, because an empty server would hide the loss.";
+    public override string? UnrecoverableReason => CanRecover() ? null : DescribeLoss();
 
     /// <summary>The server of that name, which must be up.</summary>
     public TServer this[NodeId server] => Run.Process<TServer>(server);
@@ -58,7 +49,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// Boots another, empty server. A chain adds it as its tail; a primary ignores it.
     /// </summary>
     /// <param name="server">Its name, new to the run.</param>
-    public TSelf Add(NodeId server) => Add(server, null);
+    public TSelf Add(NodeId server) => Add(server, initial: null);
 
     /// <summary>
     /// Ends the faults. Then a new write must succeed, and a chain must take in all servers again.
@@ -68,47 +59,51 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         base.Quiesce();
         WriteOnceMore();
         if (_master is ChainMaster && !Run.IsTruncated)
-            Run.Eventually(ChainInvariants.Repaired, LeftOut, LivenessTimeout).RunToDeadlines();
+            Run.Eventually(ChainInvariants.Repair, DescribeMissingServer, LivenessTimeout).RunToDeadlines();
         return (TSelf)this;
     }
 
     /// <summary>One line per server.</summary>
-    public override string ToString() => string.Join("\n", _servers.Select(server => Run[server].Process is TServer up
-        ? $"{up}{(up.IsMember ? "" : " (does not serve)")}"
-        : $"{server}, down"));
+    public override string ToString() => string.Join("\n", _servers.Select(DescribeServer));
 
     /// <summary>Boots the master, servers s1, s2… and clients c1, c2…</summary>
     /// <param name="servers">
     /// The number of servers. The service works as long as one of them is left.
     /// </param>
     /// <param name="clients">The number of clients.</param>
-    /// <param name="master">
+    /// <param name="createMaster">
     /// Makes the master, given the first configuration and the clients.
     /// </param>
-    /// <param name="server">Makes a server, given the first configuration if it begins in
+    /// <param name="createServer">Makes a server, given the first configuration if it begins in
     /// it.</param>
-    /// <param name="client">Makes a client, given the first configuration.</param>
+    /// <param name="createClient">Makes a client, given the first configuration.</param>
     protected void Boot(
         int servers,
         int clients,
-        Func<Configuration, IReadOnlyList<NodeId>, ConfigurationMaster> master,
-        Func<Configuration?, TServer> server,
-        Func<Configuration, ConfiguredClient> client)
+        Func<Configuration, IReadOnlyList<NodeId>, ConfigurationMaster> createMaster,
+        Func<Configuration?, TServer> createServer,
+        Func<Configuration, ConfiguredClient> createClient)
     {
         if (servers < 1)
             throw new ArgumentException("At least one server is needed; each one more survives one more crash.");
-        _server = server;
-        var first = new Configuration(1, [.. Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"))]);
-        var told = ClientNames(clients);
-        Run.Add(Master, () => _master = master(first, told));
-        foreach (var name in first.Servers) Add(name, first);
-        AddClients(clients, () => client(first));
+        _createServer = createServer;
+        var serverNames = Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"));
+        var initial = new Configuration(1, [.. serverNames]);
+        var clientNames = ClientNames(clients);
+
+        Run.Add(Master, () =>
+        {
+            _master = createMaster(initial, clientNames);
+            return _master;
+        });
+        foreach (var name in initial.Servers) Add(name, initial);
+        AddClients(clients, () => createClient(initial));
     }
 
     /// <summary>Notes a split brain. The run goes on, so a client can see its harm.</summary>
-    private protected void WatchForSplitBrain(Func<Violation?> find) => Run.Always(() =>
+    private protected void WatchForSplitBrain(Func<Violation?> findViolation) => Run.Always(() =>
     {
-        _splitBrain ??= find();
+        _splitBrain ??= findViolation();
         return null;
     });
 
@@ -119,8 +114,44 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         return played.Violation is null ? played.WithViolation(_splitBrain) : played;
     }
 
-    private string? LeftOut() => _servers.Where(server => !Configuration.Has(server) || !this[server].IsMember)
-        .Select(server => $"{server} is not in the chain").FirstOrDefault();
+    private static Simulation CreateSimulation(Schedule? seed, NetworkOptions? network, bool inOrder)
+    {
+        network ??= new NetworkOptions();
+        return new Simulation(seed ?? 1UL, network with { InOrder = inOrder });
+    }
+
+    private bool CanRecover()
+    {
+        if (_master.DurableConfiguration.Servers.Any(HasData)) return true;
+        return Run[Master].IsUp && _master.PendingExtension is { } next && IsCopied(next);
+    }
+
+    private bool HasData(NodeId server) => Run[server].Process is TServer { Configuration: not null };
+
+    private string DescribeLoss()
+    {
+        var outsider = Up.FirstOrDefault(server => server.Configuration is not null);
+        if (outsider is null)
+        {
+            return "The data is lost for good. It was only in memory, and every member has crashed. "
+                + "Nobody will answer again, because an empty server would hide the loss.";
+        }
+
+        var decision = outsider.IsMember ? "removed" : "not added";
+        return $"The service has stopped for good, because all its members have crashed. {outsider.Self} has a copy, "
+            + $"but the master has {decision} it, and can't know whether it has missed a write.";
+    }
+
+    private string DescribeServer(NodeId name)
+    {
+        if (Run[name].Process is not TServer server) return $"{name}, down";
+        return server.IsMember ? $"{server}" : $"{server} (does not serve)";
+    }
+
+    private string? DescribeMissingServer() => _servers
+        .Where(server => !Configuration.Has(server) || !this[server].IsMember)
+        .Select(server => $"{server} is not in the chain")
+        .FirstOrDefault();
 
     /// <summary>Whether the new tail has the data, or the copy is on its way there.</summary>
     private bool IsCopied(Configuration next) =>
@@ -131,14 +162,14 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// A rebooted server has no data, so only the first boot of the first servers gets the
     /// configuration.
     /// </summary>
-    private TSelf Add(NodeId server, Configuration? first)
+    private TSelf Add(NodeId server, Configuration? initial)
     {
         _servers.Add(server);
         Run.Add(server, () =>
         {
-            var booting = _server!(first);
-            first = null;
-            return booting;
+            var process = _createServer!(initial);
+            initial = null;
+            return process;
         });
         return (TSelf)this;
     }

@@ -24,13 +24,17 @@ public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluste
         NetworkOptions? network = null)
         : base(seed, network)
     {
-        (rules, options) = (rules ?? PrimaryBackupRules.All, options ?? new ChainOptions());
+        rules ??= PrimaryBackupRules.All;
+        options ??= new ChainOptions();
         Run.View = ChainDiagrams.View with { Title = "A primary and its backups" };
-        Boot(servers, clients, (first, told) => new PrimaryBackupMaster(first, told, rules, options),
-            first => new PrimaryBackupServer(Master, first, rules, options), first => new PrimaryBackupClient(
-                Master, first, options));
+        Boot(
+            servers,
+            clients,
+            (initial, clientNames) => new PrimaryBackupMaster(initial, clientNames, rules, options),
+            initial => new PrimaryBackupServer(Master, initial, rules, options),
+            initial => new PrimaryBackupClient(Master, initial, options));
 
         // With a rule off, only harm that a client sees counts.
-        if (rules == PrimaryBackupRules.All) WatchForSplitBrain(() => ChainInvariants.TwoPrimaries(this));
+        if (rules == PrimaryBackupRules.All) WatchForSplitBrain(() => ChainInvariants.CheckOnePrimary(this));
     }
 }

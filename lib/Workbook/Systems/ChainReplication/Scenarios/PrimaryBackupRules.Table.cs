@@ -4,8 +4,12 @@ namespace Workbook.ChainReplication;
 
 public sealed partial record PrimaryBackupRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<PrimaryBackupRules> Table { get; } = new("Primary/backup", scripted: ChainStories.OfPrimary)
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. A number after the scenario is the
+    /// minimum number of seeds to explore.
+    /// </summary>
+    public static RuleTable<PrimaryBackupRules> Table { get; } = new(
+        "Primary/backup", scripted: ChainStories.FindPrimaryBackupStory)
     {
         { nameof(WaitForAllBackups), "L10",
             "an acknowledged write dies with the primary",

@@ -11,15 +11,19 @@ public static class PrimaryBackupScenarios
     /// Links between servers fail, so that the backups differ. Servers also crash.
     /// </summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    public static ScenarioRun Crashes(Schedule schedule, PrimaryBackupRules? rules = null) =>
-        Play(schedule, rules, [.. ChainTroubles.Crashes(schedule.Seed), .. ChainTroubles.Cuts(schedule.Seed)]);
+    public static ScenarioRun Crashes(Schedule schedule, PrimaryBackupRules? rules = null)
+    {
+        var crashes = ChainTroubles.Crashes(schedule.Seed);
+        var cuts = ChainTroubles.Cuts(schedule.Seed);
+        return Play(schedule, rules, [.. crashes, .. cuts]);
+    }
 
     /// <summary>
     /// The primary dies when only one backup has its last updates. Then the next primary dies.
     /// </summary>
     /// <inheritdoc cref="Crashes"/>
     public static ScenarioRun TwoFailovers(Schedule schedule, PrimaryBackupRules? rules = null) =>
-        Play(schedule, rules, ChainTroubles.Heirs(schedule.Seed));
+        Play(schedule, rules, ChainTroubles.DrawTwoFailovers(schedule.Seed));
 
     /// <summary>
     /// Servers, clients and the master are cut off from each other, one way or both.
@@ -33,7 +37,7 @@ public static class PrimaryBackupScenarios
     /// </summary>
     /// <inheritdoc cref="Crashes"/>
     public static ScenarioRun WithoutMaster(Schedule schedule, PrimaryBackupRules? rules = null) =>
-        Play(schedule, rules, ChainTroubles.WithoutMaster(schedule.Seed));
+        Play(schedule, rules, ChainTroubles.DrawCutsFromMaster(schedule.Seed));
 
     /// <summary>The <see cref="HardScenario"/>, on two to five servers.</summary>
     /// <inheritdoc cref="Crashes"/>
@@ -45,5 +49,5 @@ public static class PrimaryBackupScenarios
     }
 
     private static ScenarioRun Play(Schedule schedule, PrimaryBackupRules? rules, IEnumerable<PlannedFault> faults) =>
-        new PrimaryBackupCluster(3, 3, schedule, rules).Play(ChainTroubles.Load, faults);
+        new PrimaryBackupCluster(servers: 3, clients: 3, schedule, rules).Play(ChainTroubles.Load, faults);
 }

@@ -7,10 +7,11 @@ namespace Workbook.ChainReplication;
 /// <summary>Figure 6: what clients notice when servers fail (§5.3).</summary>
 public static class Failures
 {
-    private const int Queriers = 10;
+    private const int ServerCount = 24;
+    private const int QueryClientCount = 10;
 
-    private static readonly TimeSpan Part = 2.Minutes();
-    private static readonly TimeSpan Noticed = Part + 10.Seconds();
+    private static readonly TimeSpan PhaseLength = 2.Minutes();
+    private static readonly TimeSpan FailureDetectedAt = PhaseLength + 10.Seconds();
 
     /// <summary>
     /// Runs ten clients that query and one that updates, on 24 servers, for six minutes. After two
@@ -26,15 +27,23 @@ public static class Failures
         if (failed is < 0 or > 2)
             throw new ArgumentOutOfRangeException(
                 nameof(failed), failed, "Let 0, 1 or 2 servers fail: each volume has three copies.");
-        var volumes = new Volumes(24, seed);
-        var (whole, dead, repaired) =
-            (volumes.Requests(), volumes.RequestsToDead(failed), volumes.Requests(gone: failed));
-        return new ClosedLoop(Queriers + 1, client =>
+        var volumes = new Volumes(ServerCount, seed);
+        var requestsBeforeFailure = volumes.RouteRequests();
+        var requestsDuringFailure = volumes.RouteRequestsDuringFailure(failed);
+        var requestsAfterRepair = volumes.RouteRequests(removedCount: failed);
+        return new ClosedLoop(QueryClientCount + 1, PickRequest).Run(3 * PhaseLength, seed);
+
+        Route PickRequest(LoadClient client)
         {
-            var (query, update) =
-                client.Random.Pick(client.Now < Part ? whole : client.Now < Noticed ? dead : repaired);
-            return client.Number <= Queriers ? query : update;
-        }).Run(3 * Part, seed);
+            var (query, update) = client.Random.Pick(RequestsAt(client.Now));
+            return client.Number <= QueryClientCount ? query : update;
+        }
+
+        IReadOnlyList<(Route Query, Route Update)> RequestsAt(TimeSpan time)
+        {
+            if (time < PhaseLength) return requestsBeforeFailure;
+            return time < FailureDetectedAt ? requestsDuringFailure : requestsAfterRepair;
+        }
     }
 
     /// <summary>
@@ -46,31 +55,40 @@ public static class Failures
     public static PaperFigure Figure6(int failed = 1, ulong seed = 1)
     {
         var run = Run(failed, seed);
-        (string When, double? Queries, double? Updates)[] paper = failed == 1
-            ? [("before", 105, 10.3), ("when it fails", 95, null), ("later", 104, 10.55)]
-            : [("before", 105, 10.3), ("when they fail", null, null), ("later", 102.7, 10.95)];
-        List<LoadReport> ours = [.. paper.Select((_, at) => run.Between(at * Part, (at + 1) * Part))];
-        return new PaperFigure(
-            Throughput.Paper, "Figure 6", failed == 1 ? "one of 24 servers fails" : "two of 24 servers fail")
+        PaperRates[] phases = failed == 1
+            ? [new("before", 105, 10.3), new("when it fails", 95), new("later", 104, 10.55)]
+            : [new("before", 105, 10.3), new("when they fail"), new("later", 102.7, 10.95)];
+
+        var queries = new List<PaperNumber>();
+        var updates = new List<PaperNumber>();
+        foreach (var (index, paper) in phases.Index())
         {
-            Numbers =
-            [
-                .. paper.Select((part, at) => new PaperNumber(
-                    "queries", part.When, "", part.Queries, ours[at]["query"].Rate / Queriers) { X = (2 * at) - 1 }),
-                .. paper.Select((part, at) => new PaperNumber(
-                    "updates", part.When, "", part.Updates, ours[at]["update"].Rate) { X = (2 * at) - 1 }),
-            ],
+            var load = run.Between(index * PhaseLength, (index + 1) * PhaseLength);
+            var queryRate = load["query"].Rate / QueryClientCount;
+            var updateRate = load["update"].Rate;
+
+            // A point lies in the middle of its phase: at -1, 1 or 3 minutes.
+            var minute = (2 * index) - 1;
+            queries.Add(new("queries", paper.Phase, "", paper.Queries, queryRate) { X = minute });
+            updates.Add(new("updates", paper.Phase, "", paper.Updates, updateRate) { X = minute });
+        }
+
+        var title = failed == 1 ? "one of 24 servers fails" : "two of 24 servers fail";
+        var figure = new PaperFigure(Throughput.Paper, "Figure 6", title)
+        {
+            Numbers = [.. queries, .. updates],
             Axis = "minutes after the failure",
             Quantity = "requests a second of each client",
             Decimals = 2,
             Reason =
-                "The paper's text speaks of the sum over all clients, but its plot has the rate of each. Its numbers are read off the plot. "
+                "The paper's text speaks of the sum over all clients, but its plot has the rate of each. "
+                    + "Its numbers are read off the plot. "
                     + "Copies are made again here by eleven pairs of servers at a time.",
-        }
-        .WithQuotedNumber(
-            "copying what a server held",
-            30,
-            Math.Round(new Placement(Spread.Random, 24, 5000).RepairTime.TotalMinutes),
-            "min");
+        };
+        var repairTime = new Placement(Spread.Random, ServerCount, Volumes.Count).RepairTime;
+        return figure.WithQuotedNumber("copying what a server held", 30, Math.Round(repairTime.TotalMinutes), "min");
     }
+
+    /// <summary>A client's requests per second, where we could read them off the plot.</summary>
+    private sealed record PaperRates(string Phase, double? Queries = null, double? Updates = null);
 }

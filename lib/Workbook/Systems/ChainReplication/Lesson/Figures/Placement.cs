@@ -26,10 +26,10 @@ public enum Spread
 public sealed class Placement
 {
     /// <summary>The time to copy a server's 150 GB over one link of 6.25 MB/s (§5.3).</summary>
-    private static readonly TimeSpan CopyOverOneLink = (150e9 / 6.25e6).Seconds();
+    private static readonly TimeSpan CopyTimeOverOneLink = (150e9 / 6.25e6).Seconds();
 
-    private readonly int _servers;
-    private readonly int _replicas;
+    private readonly int _serverCount;
+    private readonly int _chainLength;
 
     /// <summary>Places the chains.</summary>
     /// <param name="spread">The way to choose each chain's servers.</param>
@@ -43,24 +43,30 @@ public sealed class Placement
             throw new ArgumentException(
                 $"{replicas} replicas on {servers} servers cannot be: give at least as many servers, and one replica.");
         if (chains < 1) throw new ArgumentOutOfRangeException(nameof(chains), chains, "Place at least one chain.");
-        (Spread, _servers, _replicas) = (spread, servers, replicas);
+        Spread = spread;
+        _serverCount = servers;
+        _chainLength = replicas;
         var random = new Rng(seed).Fork("placement");
-        Chains = [.. Enumerable.Range(0, chains).Select(Chain)];
+        var groupCount = servers / replicas;
+        Chains = [.. Enumerable.Range(0, chains).Select(PlaceChain)];
 
-        int[] Chain(int chain) => spread switch
+        int[] PlaceChain(int chain) => spread switch
         {
-            Spread.Groups => [.. Enumerable.Range(chain % (servers / replicas) * replicas, replicas)],
+            Spread.Groups => [.. Enumerable.Range((chain % groupCount) * replicas, replicas)],
             Spread.Ring => [.. Enumerable.Range(chain, replicas).Select(place => place % servers)],
-            _ => Drawn(),
+            _ => DrawRandomChain(),
         };
 
-        int[] Drawn()
+        int[] DrawRandomChain()
         {
             var chain = new int[replicas];
-            for (var at = 0; at < replicas; at++)
+            var length = 0;
+            while (length < replicas)
             {
-                do chain[at] = random.Next(servers);
-                while (chain.AsSpan(0, at).Contains(chain[at]));
+                var server = random.Next(servers);
+                if (chain.AsSpan(0, length).Contains(server)) continue;
+                chain[length] = server;
+                length++;
             }
 
             return chain;
@@ -77,13 +83,12 @@ public sealed class Placement
     /// The chance, 0 to 1, that some chain is lost when as many servers fail together as a chain
     /// has.
     /// </summary>
-    public double LossWhenAsManyFail
+    public double ChainLossProbability
     {
         get
         {
-            var different = Chains.Select(chain => string.Join(' ', chain.Order())).Distinct().Count();
-            return different / Enumerable.Range(0, _replicas)
-                .Aggregate(1.0, (ways, at) => ways * (_servers - at) / (at + 1));
+            var usedServerSets = Chains.Select(chain => string.Join(' ', chain.Order())).Distinct().Count();
+            return usedServerSets / CountCombinations(_serverCount, _chainLength);
         }
     }
 
@@ -91,11 +96,13 @@ public sealed class Placement
     /// The time to copy a failed server's data. A group uses one link, a ring uses one link per
     /// replica (§5.4), and random chains use one link per pair of servers.
     /// </summary>
-    public TimeSpan RepairTime => CopyOverOneLink / Spread switch
+    public TimeSpan RepairTime => CopyTimeOverOneLink / RepairLinkCount;
+
+    private int RepairLinkCount => Spread switch
     {
         Spread.Groups => 1,
-        Spread.Ring => _replicas,
-        _ => Math.Max(1, (_servers - 1) / 2),
+        Spread.Ring => _chainLength,
+        _ => Math.Max(1, (_serverCount - 1) / 2),
     };
 
     /// <summary>
@@ -105,13 +112,23 @@ public sealed class Placement
     public static Table Compare(int servers = 24, int chains = 5000, ulong seed = 1) => Table.Of(
         $"{Words.Number(chains)} chains of three on {servers} servers",
         Enum.GetValues<Spread>().Select(spread => new Placement(spread, servers, chains, seed: seed)),
-        ("chains", placement => placement.Spread switch
-        {
-            Spread.Groups => "fixed groups",
-            Spread.Ring => "neighbors on a ring",
-            _ => "drawn at random",
-        }),
+        ("chains", placement => DescribeSpread(placement.Spread)),
         ("some chain is lost with three servers",
-            placement => string.Create(CultureInfo.InvariantCulture, $"{100 * placement.LossWhenAsManyFail:0.0} %")),
+            placement => string.Create(CultureInfo.InvariantCulture, $"{100 * placement.ChainLossProbability:0.0} %")),
         ("minutes to copy a server again", placement => Math.Round(placement.RepairTime.TotalMinutes)));
+
+    private static string DescribeSpread(Spread spread) => spread switch
+    {
+        Spread.Groups => "fixed groups",
+        Spread.Ring => "neighbors on a ring",
+        _ => "drawn at random",
+    };
+
+    /// <summary>The binomial coefficient: the number of ways to choose k of n things.</summary>
+    private static double CountCombinations(int n, int k)
+    {
+        var combinations = 1.0;
+        for (var i = 0; i < k; i++) combinations = combinations * (n - i) / (i + 1);
+        return combinations;
+    }
 }

@@ -36,26 +36,28 @@ public static class Cost
     /// <summary>The latency of an update when there are no other requests.</summary>
     /// <param name="scheme">The replication scheme.</param>
     /// <param name="replicas">The number of replicas, 1 or more.</param>
-    public static TimeSpan Update(Scheme scheme, int replicas) => Alone(UpdateOn(Replicas(replicas), scheme));
+    public static TimeSpan MeasureUpdateLatency(Scheme scheme, int replicas) =>
+        MeasureLatency(RouteUpdate(NameReplicas(replicas), scheme));
 
-    internal static IReadOnlyList<NodeId> Replicas(int count) => count >= 1
+    internal static IReadOnlyList<NodeId> NameReplicas(int count) => count >= 1
         ? [.. Enumerable.Range(1, count).Select(number => (NodeId)$"s{number}")]
         : throw new ArgumentOutOfRangeException(nameof(count), count, "Give at least one replica.");
 
-    internal static Route QueryAt(NodeId server, TimeSpan before = default) =>
-        new Route("query").Wait(before).To(server, OfQuery);
+    internal static Route RouteQuery(NodeId server, TimeSpan dispatchDelay = default) =>
+        new Route("query").Wait(dispatchDelay).To(server, OfQuery);
 
-    internal static Route UpdateOn(
-        IReadOnlyList<NodeId> replicas, Scheme scheme = Scheme.Chain, TimeSpan before = default)
+    internal static Route RouteUpdate(
+        IReadOnlyList<NodeId> replicas, Scheme scheme = Scheme.Chain, TimeSpan dispatchDelay = default)
     {
-        var first = new Route("update").Wait(before).To(replicas[0], OfUpdate);
-        return scheme == Scheme.PrimaryBackup
-            ? first.ToAll(replicas.Skip(1), OfCopy)
-            : replicas.Skip(1).Aggregate(first, (route, replica) => route.To(replica, OfCopy));
+        var route = new Route("update").Wait(dispatchDelay).To(replicas[0], OfUpdate);
+        if (scheme == Scheme.PrimaryBackup) return route.ToAll(replicas.Skip(1), OfCopy);
+
+        foreach (var replica in replicas.Skip(1)) route = route.To(replica, OfCopy);
+        return route;
     }
 
-    private static TimeSpan Alone(Route request) =>
-        new ClosedLoop(1, _ => request).Run(1.Minutes())[request.Kind].Median;
+    private static TimeSpan MeasureLatency(Route request) =>
+        new ClosedLoop(clients: 1, _ => request).Run(1.Minutes())[request.Kind].Median;
 }
 
 /// <summary>Figure 4: throughput on one set of replicas (§5.1).</summary>
@@ -66,7 +68,7 @@ public static class Throughput
     /// <summary>
     /// The shares of updates, in percent, at which <see cref="Figure4"/> measures.
     /// </summary>
-    public static IReadOnlyList<double> Updates { get; } = [0, 3, 6, 9, 12, 15, 18, 21, 30, 50];
+    public static IReadOnlyList<double> UpdatePercentages { get; } = [0, 3, 6, 9, 12, 15, 18, 21, 30, 50];
 
     /// <summary>Lets clients make requests for 300 s of virtual time.</summary>
     /// <param name="scheme">The replication scheme.</param>
@@ -79,13 +81,13 @@ public static class Throughput
         if (updates is not (>= 0 and <= 1))
             throw new ArgumentOutOfRangeException(
                 nameof(updates), updates, "Give the share of updates from 0 to 1: 0.15 for 15 %.");
-        var servers = Cost.Replicas(replicas);
-        var update = Cost.UpdateOn(servers, scheme);
+        var servers = Cost.NameReplicas(replicas);
+        var update = Cost.RouteUpdate(servers, scheme);
         IReadOnlyList<Route> queries = scheme switch
         {
-            Scheme.Chain => [Cost.QueryAt(servers[^1])],
-            Scheme.PrimaryBackup => [Cost.QueryAt(servers[0])],
-            _ => [.. servers.Select(server => Cost.QueryAt(server))],
+            Scheme.Chain => [Cost.RouteQuery(servers[^1])],
+            Scheme.PrimaryBackup => [Cost.RouteQuery(servers[0])],
+            _ => [.. servers.Select(server => Cost.RouteQuery(server))],
         };
         return new ClosedLoop(clients, client => client.Random.Chance(updates) ? update : client.Random.Pick(queries))
             .Run(300.Seconds(), seed);
@@ -101,27 +103,41 @@ public static class Throughput
         if (replicas < 2)
             throw new ArgumentOutOfRangeException(
                 nameof(replicas), replicas, "One replica alone is the same in all schemes; give two or more.");
-        var (chain, backup, weak) = (Rates(Scheme.Chain), Rates(Scheme.PrimaryBackup), Rates(Scheme.Weak));
-        var ahead = Enumerable.Range(0, Updates.Count).First(at => chain[at] > weak[at]);
-        return new PaperFigure(Paper, "Figure 4", $"25 clients, {replicas} replicas")
+        var chainRates = MeasureRates(Scheme.Chain);
+        var primaryBackupRates = MeasureRates(Scheme.PrimaryBackup);
+        var weakRates = MeasureRates(Scheme.Weak);
+        var crossover = FindCrossover(chainRates, weakRates);
+
+        var figure = new PaperFigure(Paper, "Figure 4", $"25 clients, {replicas} replicas")
         {
             Axis = "updates, %",
             Quantity = "requests a second",
             Reason =
-                "The curves have no numbers in the paper; read off its plot, all points are within 5 % of ours. Its 15 % holds for two, three and ten replicas alike.",
-        }
-            .Curve("chain", Updates, chain)
-            .Curve("primary/backup", Updates, backup)
-            .Curve("queries anywhere", Updates, weak)
-            .WithQuotedNumber("updates from which the chain is faster than queries anywhere", 15, Crossing(ahead), "%");
+                "The curves have no numbers in the paper; read off its plot, all points are within 5 % of ours. "
+                    + "Its 15 % holds for two, three and ten replicas alike.",
+        };
+        return figure
+            .Curve("chain", UpdatePercentages, chainRates)
+            .Curve("primary/backup", UpdatePercentages, primaryBackupRates)
+            .Curve("queries anywhere", UpdatePercentages, weakRates)
+            .WithQuotedNumber("updates from which the chain is faster than queries anywhere", 15, crossover, "%");
 
-        List<double> Rates(Scheme scheme) =>
-            [.. Updates.Select(percent => Measure(scheme, replicas, percent / 100, seed).Rate)];
+        List<double> MeasureRates(Scheme scheme) =>
+            [.. UpdatePercentages.Select(percent => Measure(scheme, replicas, percent / 100, seed).Rate)];
+    }
 
-        double Crossing(int at)
-        {
-            var (before, after) = (weak[at - 1] - chain[at - 1], chain[at] - weak[at]);
-            return Math.Round(Updates[at - 1] + ((Updates[at] - Updates[at - 1]) * before / (before + after)), 1);
-        }
+    /// <summary>
+    /// Finds the percentage of updates at which the chain overtakes the weak scheme, by linear
+    /// interpolation between two measurements.
+    /// </summary>
+    private static double FindCrossover(List<double> chainRates, List<double> weakRates)
+    {
+        var firstAhead = Enumerable.Range(0, UpdatePercentages.Count)
+            .First(index => chainRates[index] > weakRates[index]);
+        var lastBehind = firstAhead - 1;
+        var deficit = weakRates[lastBehind] - chainRates[lastBehind];
+        var lead = chainRates[firstAhead] - weakRates[firstAhead];
+        var step = UpdatePercentages[firstAhead] - UpdatePercentages[lastBehind];
+        return Math.Round(UpdatePercentages[lastBehind] + (step * deficit / (deficit + lead)), 1);
     }
 }
