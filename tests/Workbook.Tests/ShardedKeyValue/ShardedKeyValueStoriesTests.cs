@@ -17,7 +17,7 @@ public sealed class ShardedKeyValueStoriesTests
             .Leave(1, 2)
             .Append("x", "3");
         Assert.Equal("123", store.Get("x"));
-        Assert.Null(store.RunFor(1.Seconds()).PendingMove());
+        Assert.Null(store.RunFor(1.Seconds()).DescribePendingMove());
         Assert.All(store.Groups.SelectMany(group => group.Servers), server => Assert.Empty(store[server].Outgoing));
     }
 
@@ -28,7 +28,7 @@ public sealed class ShardedKeyValueStoriesTests
         var (first, second) = (store.Latest.Shards[0].Number, store.Latest.Shards[9].Number);
         Assert.NotEqual(first, second);
         store.Move(0, second).Move(9, first).RunFor(1.Seconds());
-        Assert.Null(store.PendingMove());
+        Assert.Null(store.DescribePendingMove());
         Assert.Equal(("1", "2"), (store.Get("x"), store.Get("1")));
     }
 

@@ -110,7 +110,7 @@ public sealed class TamperedMessageTests
         var store = new ShardedKeyValueCluster(replicas: 1).Join(1);
         Alter<Query>(store, _ => new());
 
-        var played = store.Play(_ => store.Administrate(admin => admin.Query(0)).RunFor(1.Seconds()));
+        var played = store.Play(_ => store.StartAdminScript(admin => admin.Query(0)).RunFor(1.Seconds()));
 
         Assert.Equal("Assignment", played.Property);
     }

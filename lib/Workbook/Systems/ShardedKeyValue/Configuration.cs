@@ -47,12 +47,16 @@ public sealed record Configuration(long Num, IReadOnlyList<GroupId> Shards, IRea
 
     /// <summary>The servers of a group; none if the group is not in this configuration.</summary>
     public IReadOnlyList<NodeId> ServersOf(GroupId group) =>
-        Groups.FirstOrDefault(joined => joined.Id == group)?.Servers ?? [];
+        Groups.FirstOrDefault(member => member.Id == group)?.Servers ?? [];
 
     /// <summary>The servers of the group that owns a key.</summary>
     public IReadOnlyList<NodeId> ServersOf(string key) => ServersOf(Shards[ShardOf(key)]);
 
     /// <inheritdoc/>
-    public override long WireBytes() =>
-        8 + (4 * ShardCount) + Groups.Sum(group => 4 + group.Servers.Sum(server => server.Name.Length));
+    public override long WireBytes()
+    {
+        var ownerBytes = sizeof(int) * ShardCount;
+        var groupBytes = Groups.Sum(group => sizeof(int) + group.Servers.Sum(server => server.Name.Length));
+        return sizeof(long) + ownerBytes + groupBytes;
+    }
 }

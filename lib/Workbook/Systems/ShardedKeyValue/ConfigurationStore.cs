@@ -10,21 +10,27 @@ namespace Workbook.ShardedKeyValue;
 /// <c>next</c> holds the one that a mover is working towards. Both are equal while no shards are
 /// moving.
 /// </summary>
-/// <param name="first">The initial value of both keys.</param>
-public sealed class ConfigurationStore(Configuration first) : ReplicatedService<KeyValueRequest, ShardContents>
+/// <param name="initial">The initial value of both keys.</param>
+public sealed class ConfigurationStore(Configuration initial) : ReplicatedService<KeyValueRequest, ShardContents>
 {
-    internal const string Current = "current", Next = "next";
+    internal const string CurrentKey = "current";
+    internal const string NextKey = "next";
 
-    private Shard _texts = new(ShardState.Served, Shard.Empty with
+    /// <summary>Holds the two keys, each with a configuration as text.</summary>
+    private Shard _storage = new(ShardState.Served, Shard.Empty with
     {
-        Data = new Dictionary<string, string> { [Current] = RecordText.Of(first), [Next] = RecordText.Of(first) },
+        Data = new Dictionary<string, string>
+        {
+            [CurrentKey] = RecordText.Of(initial),
+            [NextKey] = RecordText.Of(initial),
+        },
     });
 
     /// <inheritdoc/>
     protected override ShardContents State
     {
-        get => _texts.Contents;
-        set => _texts = new Shard(ShardState.Served, value);
+        get => _storage.Contents;
+        set => _storage = new Shard(ShardState.Served, value);
     }
 
     /// <summary>
@@ -32,12 +38,12 @@ public sealed class ConfigurationStore(Configuration first) : ReplicatedService<
     /// </summary>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is Query) from.Reply(RecordText.Parse<Configuration>(_texts.Contents.Data[Current]));
+        if (message is Query) from.Reply(RecordText.Parse<Configuration>(_storage.Contents.Data[CurrentKey]));
         if (message is KeyValueRequest request) Propose(request, from);
     }
 
     /// <inheritdoc/>
-    protected override Message Apply(long index, KeyValueRequest request) => _texts.DoAgain(request);
+    protected override Message Apply(long index, KeyValueRequest request) => _storage.Execute(request);
 
     /// <inheritdoc/>
     protected override Message NotLeader() => new KeyValueReply(Err.WrongLeader);

@@ -7,7 +7,7 @@ public sealed partial record DrivenRules
     public static readonly DrivenRules All = new();
 
     /// <summary>
-    /// Groups remember the highest number that they have obeyed, and refuse lower ones. Without it:
+    /// Groups remember the highest number that they have obeyed, and refuse lower ones. Otherwise
     /// a late order takes away a shard in use.
     /// </summary>
     public bool FenceByNumber { get; init; } = true;

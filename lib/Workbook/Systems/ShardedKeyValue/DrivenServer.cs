@@ -20,18 +20,21 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
 {
     private readonly DrivenRules _rules;
     private readonly Shard[] _shards;
-    private long[] _obeyed;
+
+    /// <summary>The highest configuration number of any obeyed order. It never falls.</summary>
+    private long[] _highestNumByShard;
 
     /// <summary>A server that has not booted yet.</summary>
-    /// <param name="first">Says which shards, still empty, are the group's from the start.</param>
+    /// <param name="initial">Says which empty shards the group owns from the start.</param>
     /// <param name="maxRaftState">A snapshot is taken when Raft's log has that many bytes; null
     /// takes none.</param>
-    public DrivenServer(GroupId group, Configuration first, DrivenRules? rules = null, long? maxRaftState = null)
+    public DrivenServer(GroupId group, Configuration initial, DrivenRules? rules = null, long? maxRaftState = null)
     {
-        (_rules, MaxRaftState) = (rules ?? DrivenRules.All, maxRaftState);
+        _rules = rules ?? DrivenRules.All;
+        MaxRaftState = maxRaftState;
         _shards =
-            [.. first.Shards.Select(owner => new Shard(owner == group ? ShardState.Served : ShardState.Elsewhere))];
-        _obeyed = [.. first.Shards.Select(_ => first.Num)];
+            [.. initial.Shards.Select(owner => new Shard(owner == group ? ShardState.Served : ShardState.Elsewhere))];
+        _highestNumByShard = [.. initial.Shards.Select(_ => initial.Num)];
     }
 
     /// <summary>The ten shards, as far as they are here.</summary>
@@ -40,7 +43,7 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
     /// <summary>
     /// The number of orders from replaced movers that this server has refused since it booted.
     /// </summary>
-    public int Refused { get; private set; }
+    public int RefusedOrderCount { get; private set; }
 
     /// <inheritdoc/>
     protected override long? MaxRaftState { get; }
@@ -48,12 +51,12 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
     /// <inheritdoc/>
     protected override DrivenServerState State
     {
-        get => new([.. _shards.Select(shard => new StoredShard(shard.State, shard.Contents))], _obeyed);
+        get => new([.. _shards.Select(shard => new StoredShard(shard.State, shard.Contents))], _highestNumByShard);
         set
         {
             for (var shard = 0; shard < _shards.Length; shard++)
                 _shards[shard] = new Shard(value.Shards[shard].State, value.Shards[shard].Contents);
-            _obeyed = [.. value.HighestNum];
+            _highestNumByShard = [.. value.HighestNum];
         }
     }
 
@@ -67,35 +70,39 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
     /// <inheritdoc/>
     protected override Message Apply(long index, ShardEntry entry) => entry switch
     {
-        Serve { Request: var request } =>
-            _shards[Configuration.ShardOf(request.Key)] is { State: ShardState.Served } shard
-                ? shard.DoAgain(request) : new KeyValueReply(Err.WrongGroup),
-        FreezeShard freeze => Obey(freeze, freeze.Shard, freeze.Num),
-        InstallShard install => Obey(install, install.Shard, install.Num),
-        DeleteShard delete => Obey(delete, delete.Shard, delete.Num),
+        Serve serve => Execute(serve.Request),
+        FreezeShard freeze => ExecuteOrder(freeze, freeze.Shard, freeze.Num),
+        InstallShard install => ExecuteOrder(install, install.Shard, install.Num),
+        DeleteShard delete => ExecuteOrder(delete, delete.Shard, delete.Num),
         _ => NotLeader(),
     };
 
     /// <inheritdoc/>
     protected override Message NotLeader() => new KeyValueReply(Err.WrongLeader, Leader: OtherLeader);
 
-    /// <summary><c>put x “1”</c>, <c>freeze 4</c>, <c>shard 4 arrives</c></summary>
-    protected override string Label(ShardEntry entry) => entry.Label();
+    /// <summary><c>put x “1”</c>, <c>freeze 4 (#2)</c>, <c>install 4 (#2)</c></summary>
+    protected override string Label(ShardEntry entry) => entry.ToLabel();
+
+    private KeyValueReply Execute(KeyValueRequest request)
+    {
+        var shard = _shards[Configuration.ShardOf(request.Key)];
+        return shard.State is ShardState.Served ? shard.Execute(request) : new KeyValueReply(Err.WrongGroup);
+    }
 
     /// <summary>
     /// Executes an order with a new, higher number. An order with the same number is a repeat,
     /// except for the delete that follows a freeze. An order with a lower number is refused.
     /// </summary>
-    private Message Obey(ShardEntry order, int shard, long num)
+    private Message ExecuteOrder(ShardEntry order, int shard, long num)
     {
-        if (num < _obeyed[shard] && _rules.FenceByNumber)
+        if (num < _highestNumByShard[shard] && _rules.FenceByNumber)
         {
-            Refused++;
-            return new Stale(shard, _obeyed[shard]);
+            RefusedOrderCount++;
+            return new Stale(shard, _highestNumByShard[shard]);
         }
 
-        var isNew = num > _obeyed[shard] || !_rules.FenceByNumber;
-        _obeyed[shard] = Math.Max(num, _obeyed[shard]);
+        var isNew = num > _highestNumByShard[shard] || !_rules.FenceByNumber;
+        _highestNumByShard[shard] = Math.Max(num, _highestNumByShard[shard]);
         if (order is InstallShard install && isNew)
         {
             _shards[shard] = new Shard(ShardState.Served, install.Contents);

@@ -6,11 +6,13 @@ namespace Workbook.ShardedKeyValue;
 internal abstract record MoveStep(IReadOnlyList<int> Shards, long Num) : TraceEvent
 {
     /// <summary><c>awaits shards 3 4</c></summary>
-    public string Action => $"{Verb} shard{(Shards.Count > 1 ? "s" : "")} {string.Join(' ', Shards)}";
+    public string Action => $"{Verb} {ChooseNoun()} {string.Join(' ', Shards)}";
 
     public sealed override string Text => $"{Action} (#{Num})";
 
     protected abstract string Verb { get; }
+
+    private string ChooseNoun() => Shards.Count > 1 ? "shards" : "shard";
 }
 
 /// <summary>The old owner stops serving the shards, and keeps a copy of each.</summary>

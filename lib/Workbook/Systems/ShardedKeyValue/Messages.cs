@@ -38,9 +38,9 @@ public sealed record Move(string ClientId, long Sequence, int Shard, GroupId Gro
 public abstract record ShardEntry : Message
 {
     /// <summary>A few words for the entry, in a log or on an arrow.</summary>
-    internal string Label() => this switch
+    internal string ToLabel() => this switch
     {
-        Serve { Request: var request } => StoreWords.Of(request),
+        Serve serve => StoreWords.Of(serve.Request),
         Configure configure => $"configuration {configure.Next.Num}",
         InstallShard install => $"install {install.Shard} (#{install.Num})",
         ReleaseShard release => $"I have {release.Shard}",
@@ -67,8 +67,13 @@ public sealed record ShardContents(
     IReadOnlyDictionary<string, string> Data, IReadOnlyDictionary<string, Session> Sessions) : Message
 {
     /// <inheritdoc/>
-    public override long WireBytes() =>
-        8 + Data.Sum(pair => 8L + pair.Key.Length + pair.Value.Length) + Sessions.Sum(pair => 16L + pair.Key.Length);
+    public override long WireBytes()
+    {
+        const int HeaderBytes = 8;
+        var dataBytes = Data.Sum(pair => 8L + pair.Key.Length + pair.Value.Length);
+        var sessionBytes = Sessions.Sum(pair => 16L + pair.Key.Length);
+        return HeaderBytes + dataBytes + sessionBytes;
+    }
 }
 
 /// <summary>The shard has arrived, and is served from here on.</summary>

@@ -38,16 +38,20 @@ public sealed class Shard(ShardState state, ShardContents? contents = null)
     public ShardContents Contents => new(_data, _sessions);
 
     /// <summary>The reply to a request that was already executed; null for a new request.</summary>
-    internal KeyValueReply? Known(KeyValueRequest request) =>
-        !_sessions.TryGetValue(request.ClientId, out var last) || request.Sequence > last.Sequence ? null
-        : request.Sequence == last.Sequence ? last.Reply
-        : new KeyValueReply(Err.WrongLeader);
+    internal KeyValueReply? FindCachedReply(KeyValueRequest request)
+    {
+        if (!_sessions.TryGetValue(request.ClientId, out var session)) return null;
+        if (request.Sequence > session.Sequence) return null;
+
+        // The client no longer waits for an older request, so any refusal will do.
+        return request.Sequence == session.Sequence ? session.Reply : new KeyValueReply(Err.WrongLeader);
+    }
 
     /// <summary>Executes a request, unless it is a duplicate.</summary>
-    internal KeyValueReply Do(KeyValueRequest request)
+    internal KeyValueReply ExecuteOnce(KeyValueRequest request)
     {
-        if (Known(request) is { } known) return known;
-        var reply = DoAgain(request);
+        if (FindCachedReply(request) is { } cachedReply) return cachedReply;
+        var reply = Execute(request);
         _sessions[request.ClientId] = new Session(request.Sequence, reply);
         return reply;
     }
@@ -56,17 +60,17 @@ public sealed class Shard(ShardState state, ShardContents? contents = null)
     /// Executes a request without the duplicate table. That is safe for requests that name the
     /// version that they replace.
     /// </summary>
-    internal KeyValueReply DoAgain(KeyValueRequest request)
+    internal KeyValueReply Execute(KeyValueRequest request)
     {
         var (value, reply) = request.On(_data.GetValueOrDefault(request.Key));
         if (value is not null) _data[request.Key] = value;
         return reply;
     }
 
-    private static SortedDictionary<string, T> Copy<T>(IReadOnlyDictionary<string, T> from)
+    private static SortedDictionary<string, T> Copy<T>(IReadOnlyDictionary<string, T> source)
     {
         var copy = new SortedDictionary<string, T>(StringComparer.Ordinal);
-        foreach (var (key, value) in from) copy.Add(key, value);
+        foreach (var (key, value) in source) copy.Add(key, value);
         return copy;
     }
 }

@@ -14,36 +14,51 @@ public class ShardClient : StoreClient
 {
     private readonly ShardedKeyValueOptions _options;
     private readonly Groups _controller;
-    private Configuration _latest = Configuration.First;
-    private RetriedCall? _queries;
-    private int _server;
-    private int _asked;
+    private Configuration _configuration = Configuration.First;
+    private RetriedCall? _pendingQuery;
+    private int _serverIndex;
+    private int _wrongLeaderCount;
 
     /// <summary>A client that has not booted yet.</summary>
     /// <param name="controller">The controller's servers.</param>
     /// <param name="options">Its timeouts.</param>
     public ShardClient(IReadOnlyList<NodeId> controller, ShardedKeyValueOptions? options = null)
-        : base((options ?? new ShardedKeyValueOptions()).Checked().Client)
+        : base((options ?? new ShardedKeyValueOptions()).Validate().ClientOptions)
     {
         _options = options ?? new ShardedKeyValueOptions();
-        _controller = ShardController.At(controller);
+        _controller = ShardController.CreateRouter(controller);
     }
 
     /// <inheritdoc/>
     protected override async Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
     {
-        var servers = _latest.ServersOf(request.Key);
-        var reply = servers.Count == 0 ? null : await Ask(servers[_server % servers.Count], request, atMost);
+        var servers = _configuration.ServersOf(request.Key);
+        var reply = servers.Count == 0 ? null : await Ask(servers[_serverIndex % servers.Count], request, atMost);
         if (reply is { Err: Err.Ok or Err.NoKey }) return reply;
-        _server =
-            reply?.Leader is { } leader && servers.Contains(leader) ? servers.ToList().IndexOf(leader) : _server + 1;
-        if (reply is { Err: Err.WrongLeader } && ++_asked % servers.Count != 0) return null;
+
+        _serverIndex = PickNextServer(servers, reply?.Leader);
+        if (reply is { Err: Err.WrongLeader })
+        {
+            // Try as many servers as the group has before asking the controller.
+            _wrongLeaderCount++;
+            if (_wrongLeaderCount % servers.Count != 0) return null;
+        }
+
         if (reply is not null || servers.Count == 0) await Sleep(LimitToDeadline(_options.Backoff));
-        _queries ??= new(answer => answer is Configuration);
-        var found = await _controller.Ask<Configuration>(
+
+        _pendingQuery ??= new(answer => answer is Configuration);
+        var configuration = await _controller.Ask<Configuration>(
             ShardController.Name,
-            server => Call<Message>(server, new Query(), LimitToDeadline(_options.RetryAfter), _queries));
-        if (found is not null) (_latest, _queries) = (found, null);
+            server => Call<Message>(server, new Query(), LimitToDeadline(_options.RetryAfter), _pendingQuery));
+        if (configuration is not null)
+        {
+            _configuration = configuration;
+            _pendingQuery = null;
+        }
+
         return null;
     }
+
+    private int PickNextServer(IReadOnlyList<NodeId> servers, NodeId? leaderHint) =>
+        leaderHint is { } leader && servers.Contains(leader) ? servers.ToList().IndexOf(leader) : _serverIndex + 1;
 }

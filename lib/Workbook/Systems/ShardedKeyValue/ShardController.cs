@@ -21,14 +21,16 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
     internal const string Name = "controller";
 
     private readonly ShardedKeyValueRules _rules = rules ?? ShardedKeyValueRules.All;
+
+    /// <summary>Configuration n is at index n, and never changes.</summary>
     private readonly List<Configuration> _configurations = [Configuration.First];
-    private readonly SortedDictionary<string, long> _changes = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, long> _lastSequenceByClient = new(StringComparer.Ordinal);
 
     /// <summary>All configurations, from number 0.</summary>
     public IReadOnlyList<Configuration> Configurations => _configurations;
 
     /// <summary>The controller as a group that clients can ask.</summary>
-    internal static Groups At(IReadOnlyList<NodeId> servers) =>
+    internal static Groups CreateRouter(IReadOnlyList<NodeId> servers) =>
         new(new Dictionary<string, IReadOnlyList<NodeId>> { [Name] = servers });
 
     /// <inheritdoc/>
@@ -37,13 +39,13 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
     /// <inheritdoc/>
     protected override ControllerState State
     {
-        get => new(_configurations, _changes);
+        get => new(_configurations, _lastSequenceByClient);
         set
         {
             _configurations.Clear();
             _configurations.AddRange(value.Configurations);
-            _changes.Clear();
-            foreach (var (client, sequence) in value.Changes) _changes.Add(client, sequence);
+            _lastSequenceByClient.Clear();
+            foreach (var (client, sequence) in value.Changes) _lastSequenceByClient.Add(client, sequence);
         }
     }
 
@@ -58,15 +60,16 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
     {
         if (request is Query { Num: >= 0 } query && query.Num < _configurations.Count)
             return _configurations[(int)query.Num];
-        if (request is Change change && change.Sequence > _changes.GetValueOrDefault(change.ClientId))
+        if (request is Change change && change.Sequence > _lastSequenceByClient.GetValueOrDefault(change.ClientId))
         {
-            _changes[change.ClientId] = change.Sequence;
+            _lastSequenceByClient[change.ClientId] = change.Sequence;
             var last = _configurations[^1];
 
             // Nobody could fetch a shard from a group whose servers are not listed.
-            _configurations.Add(change is Move move && last.ServersOf(move.Group).Count == 0
-                ? last with { Num = last.Num + 1 }
-                : After(last, change, _rules.BreakTiesByNumber ? null : Random));
+            var isMoveToUnknownGroup = change is Move move && last.ServersOf(move.Group).Count == 0;
+            var tieBreaker = _rules.BreakTiesByNumber ? null : Random;
+            var next = isMoveToUnknownGroup ? last with { Num = last.Num + 1 } : ApplyChange(last, change, tieBreaker);
+            _configurations.Add(next);
             if (_rules == ShardedKeyValueRules.All) Assert(_configurations[^1].Num == _configurations.Count - 1);
         }
 
@@ -77,10 +80,10 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
     protected override Message NotLeader() => new NotLeader();
 
     /// <summary>
-    /// Applies a change to the last configuration. If <paramref name="chance"/> is given, ties
-    /// between groups are broken at random.
+    /// Applies a change to the last configuration. If <paramref name="tieBreaker"/> is given,
+    /// ties between groups are broken at random.
     /// </summary>
-    internal static Configuration After(Configuration last, Change change, Rng? chance = null)
+    internal static Configuration ApplyChange(Configuration last, Change change, Rng? tieBreaker = null)
     {
         if (change is Move move)
         {
@@ -91,13 +94,19 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
 
         var groups = change switch
         {
-            Join join => last.Groups.Where(group => join.Groups.All(joining => joining.Id != group.Id))
-                .Concat(join.Groups.DistinctBy(joining => joining.Id)),
+            Join join => AddOrReplaceGroups(last.Groups, join.Groups),
             Leave leave => last.Groups.Where(group => !leave.Groups.Contains(group.Id)),
             _ => last.Groups,
         };
-        Group[] sorted = [.. groups.OrderBy(group => group.Id.Number)];
-        return new(last.Num + 1, Rebalanced(last.Shards, [.. sorted.Select(group => group.Id)], chance), sorted);
+        Group[] sortedGroups = [.. groups.OrderBy(group => group.Id.Number)];
+        GroupId[] groupIds = [.. sortedGroups.Select(group => group.Id)];
+        return new(last.Num + 1, Rebalance(last.Shards, groupIds, tieBreaker), sortedGroups);
+    }
+
+    private static IEnumerable<Group> AddOrReplaceGroups(IReadOnlyList<Group> groups, IReadOnlyList<Group> newGroups)
+    {
+        var unchangedGroups = groups.Where(group => newGroups.All(newGroup => newGroup.Id != group.Id));
+        return unchangedGroups.Concat(newGroups.DistinctBy(group => group.Id));
     }
 
     /// <summary>
@@ -105,23 +114,24 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
     /// lowest shard to the emptiest, as long as it has at least two more. The lowest group number
     /// breaks ties, because all servers must get the same result.
     /// </summary>
-    private static GroupId[] Rebalanced(IReadOnlyList<GroupId> shards, GroupId[] groups, Rng? chance)
+    private static GroupId[] Rebalance(IReadOnlyList<GroupId> shards, GroupId[] groups, Rng? tieBreaker)
     {
         if (groups.Length == 0) return new GroupId[Configuration.ShardCount];
-        chance?.Shuffle<GroupId>(groups);
+        tieBreaker?.Shuffle<GroupId>(groups);
         GroupId[] owners = [.. shards];
         for (var shard = 0; shard < owners.Length; shard++)
         {
-            if (!groups.Contains(owners[shard])) owners[shard] = groups.MinBy(Count);
+            if (!groups.Contains(owners[shard])) owners[shard] = groups.MinBy(CountShards);
         }
 
         while (true)
         {
-            var (fullest, emptiest) = (groups.MaxBy(Count), groups.MinBy(Count));
-            if (Count(fullest) < Count(emptiest) + 2) return owners;
+            var fullest = groups.MaxBy(CountShards);
+            var emptiest = groups.MinBy(CountShards);
+            if (CountShards(fullest) < CountShards(emptiest) + 2) return owners;
             owners[Array.IndexOf(owners, fullest)] = emptiest;
         }
 
-        int Count(GroupId group) => owners.Count(owner => owner == group);
+        int CountShards(GroupId group) => owners.Count(owner => owner == group);
     }
 }

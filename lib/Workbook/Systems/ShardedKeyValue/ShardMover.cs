@@ -11,6 +11,9 @@ namespace Workbook.ShardedKeyValue;
 /// <param name="store">The configuration store.</param>
 public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : ScriptedProcess<ShardMover>
 {
+    /// <summary>Nobody keeps a duplicate table here, so requests need no numbers.</summary>
+    private const long NoSequence = 0;
+
     private static readonly TimeSpan RetryAfter = 100.Milliseconds();
 
     private readonly DrivenRules _rules = rules ?? DrivenRules.All;
@@ -19,7 +22,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     /// <summary>A mover that boots again finishes what it may have begun.</summary>
     protected override void Start()
     {
-        if (Incarnation > 1) Spawn(FinishOpen);
+        if (Incarnation > 1) Spawn(FinishPendingChange);
     }
 
     /// <summary>Adds these groups, and gives them their share of the shards.</summary>
@@ -27,30 +30,33 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     /// Whether the change was made. It fails if another mover came first or took over, if this
     /// mover is busy with another change, or if a shard would have no owner.
     /// </returns>
-    public Task<bool> Join(params IReadOnlyList<Group> groups) => ChangeConfigTo(new Join(Self.Name, 0, groups));
+    public Task<bool> Join(params IReadOnlyList<Group> groups) =>
+        ChangeConfigTo(new Join(Self.Name, NoSequence, groups));
 
     /// <summary>Removes these groups, and gives their shards to the others.</summary>
     /// <inheritdoc cref="Join"/>
-    public Task<bool> Leave(params IReadOnlyList<GroupId> groups) => ChangeConfigTo(new Leave(Self.Name, 0, groups));
+    public Task<bool> Leave(params IReadOnlyList<GroupId> groups) =>
+        ChangeConfigTo(new Leave(Self.Name, NoSequence, groups));
 
     /// <summary>Moves a shard to the given group.</summary>
     /// <inheritdoc cref="Join"/>
-    public Task<bool> Move(int shard, GroupId group) => ChangeConfigTo(new Move(Self.Name, 0, shard, group));
+    public Task<bool> Move(int shard, GroupId group) =>
+        ChangeConfigTo(new Move(Self.Name, NoSequence, shard, group));
 
     /// <summary>Finishes a change begun by a mover that may have died.</summary>
     /// <returns>
     /// The configuration that is current afterwards; null if another mover has taken over.
     /// </returns>
-    public async Task<Configuration?> FinishOpen()
+    public async Task<Configuration?> FinishPendingChange()
     {
         while (true)
         {
             // Read in this order: there is no later “next” before this one has become “current”.
-            var next = await Read(ConfigurationStore.Next);
-            var current = await Read(ConfigurationStore.Current);
+            var next = await ReadConfiguration(ConfigurationStore.NextKey);
+            var current = await ReadConfiguration(ConfigurationStore.CurrentKey);
             if (next.Num <= current.Num) return current;
             if (_rules == DrivenRules.All) Assert(next.Num == current.Num + 1);
-            if (!await MoveShards(current, next)) return null;
+            if (!await TryMoveShards(current, next)) return null;
         }
     }
 
@@ -62,67 +68,80 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     {
         if (_isChanging) return false;
         _isChanging = true;
-        var isMade = await Make(change);
+        var isMade = await TryMakeChange(change);
         _isChanging = false;
         return isMade;
     }
 
-    private async Task<bool> Make(Change change)
+    private async Task<bool> TryMakeChange(Change change)
     {
-        if (await FinishOpen() is not { } current) return false;
-        var next = ShardController.After(current, change);
-        if (next.Shards.Any(owner => next.ServersOf(owner).Count == 0)) return false;
-        if (_rules.StoreNextFirst && !await Post(ConfigurationStore.Next, current, next)) return false;
-        return await MoveShards(current, next);
+        if (await FinishPendingChange() is not { } current) return false;
+        var next = ShardController.ApplyChange(current, change);
+        var hasUnownedShard = next.Shards.Any(owner => next.ServersOf(owner).Count == 0);
+        if (hasUnownedShard) return false;
+
+        if (_rules.StoreNextFirst && !await TryPost(ConfigurationStore.NextKey, current, next)) return false;
+        return await TryMoveShards(current, next);
     }
 
     /// <summary>
     /// Repeats each order until it is answered. Gives up if an order is stale, because another
     /// mover has then taken over.
     /// </summary>
-    private async Task<bool> MoveShards(Configuration current, Configuration next)
+    private async Task<bool> TryMoveShards(Configuration current, Configuration next)
     {
         for (var shard = 0; shard < Configuration.ShardCount; shard++)
         {
             if (current.Shards[shard] == next.Shards[shard]) continue;
-            var (old, young) = (current.ServersOf(current.Shards[shard]), next.ServersOf(next.Shards[shard]));
-            if (await Order(old, new FreezeShard(shard, next.Num)) is not ShardContents contents) return false;
-            if (await Order(young, new InstallShard(shard, next.Num, contents)) is Stale) return false;
-            if (await Order(old, new DeleteShard(shard, next.Num)) is Stale) return false;
+            var oldServers = current.ServersOf(current.Shards[shard]);
+            var newServers = next.ServersOf(next.Shards[shard]);
+
+            var freezeReply = await SendOrder(oldServers, new FreezeShard(shard, next.Num));
+            if (freezeReply is not ShardContents contents) return false;
+
+            var installReply = await SendOrder(newServers, new InstallShard(shard, next.Num, contents));
+            if (installReply is Stale) return false;
+
+            var deleteReply = await SendOrder(oldServers, new DeleteShard(shard, next.Num));
+            if (deleteReply is Stale) return false;
         }
 
         // If this fails, another mover has already posted it.
-        await Post(ConfigurationStore.Current, current, next);
+        await TryPost(ConfigurationStore.CurrentKey, current, next);
         return true;
     }
 
-    private async Task<Message> Order(IReadOnlyList<NodeId> servers, ShardEntry order)
+    private async Task<Message> SendOrder(IReadOnlyList<NodeId> servers, ShardEntry order)
     {
-        var attempts = new RetriedCall(answer => answer is not KeyValueReply);
-        for (var at = 0; ; at++)
+        // A KeyValueReply says that the server is not the leader.
+        var call = new RetriedCall(answer => answer is not KeyValueReply);
+        for (var attempt = 0; ; attempt++)
         {
-            var reply = await Call<Message>(servers[at % servers.Count], order, RetryAfter, attempts);
+            var reply = await Call<Message>(servers[attempt % servers.Count], order, RetryAfter, call);
             if (reply is KeyValueReply) await Sleep(RetryAfter / 10);
             else if (reply is not null) return reply;
         }
     }
 
-    private async Task<Configuration> Read(string key) =>
-        RecordText.Parse<Configuration>(
-            (await CallWithRetry<KeyValueReply>(store, new Get(Self.Name, 0, key), RetryAfter)).Value!);
+    private async Task<Configuration> ReadConfiguration(string key)
+    {
+        var reply = await CallWithRetry<KeyValueReply>(store, new Get(Self.Name, NoSequence, key), RetryAfter);
+        return RecordText.Parse<Configuration>(reply.Value!);
+    }
 
     /// <summary>
     /// Replaces the configuration that was read, unless another mover has changed it since.
     /// </summary>
-    private async Task<bool> Post(string key, Configuration old, Configuration young)
+    private async Task<bool> TryPost(string key, Configuration expected, Configuration replacement)
     {
-        var text = RecordText.Of(young);
+        var text = RecordText.Of(replacement);
         KeyValueRequest put = _rules.PostByVersionedPut
-            ? new CompareAndSet(Self.Name, 0, key, RecordText.Of(old), text)
-            : new Put(Self.Name, 0, key, text);
+            ? new CompareAndSet(Self.Name, NoSequence, key, RecordText.Of(expected), text)
+            : new Put(Self.Name, NoSequence, key, text);
         var reply = await CallWithRetry<KeyValueReply>(store, put, RetryAfter);
+        var isStored = reply.Value != "false";
 
         // An earlier attempt may have done it, and its answer got lost.
-        return reply.Value != "false" || RecordText.Of(await Read(key)) == text;
+        return isStored || RecordText.Of(await ReadConfiguration(key)) == text;
     }
 }

@@ -51,9 +51,9 @@ public sealed record ShardedKeyValueOptions
     /// <summary>Whether <see cref="MaxRaftState"/> holds for the controller, too.</summary>
     internal bool ControllerTakesSnapshots { get; init; }
 
-    internal StoreClientOptions Client => new() { RetryAfter = RetryAfter, RequestTimeout = RequestTimeout };
+    internal StoreClientOptions ClientOptions => new() { RetryAfter = RetryAfter, RequestTimeout = RequestTimeout };
 
-    internal ShardedKeyValueOptions Checked()
+    internal ShardedKeyValueOptions Validate()
     {
         if (MaxRaftState is <= 0)
             throw new ArgumentException(

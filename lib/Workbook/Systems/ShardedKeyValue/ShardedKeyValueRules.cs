@@ -22,7 +22,7 @@ public sealed partial record ShardedKeyValueRules
     public bool CheckShardWhenApplied { get; init; } = true;
 
     /// <summary>
-    /// A group takes one configuration after the other. Without it: it never learns that a shard
+    /// A group takes one configuration after the other. Otherwise it never learns that a shard
     /// was given away and came back, or that others wait for it.
     /// </summary>
     public bool OneConfigurationAtATime { get; init; } = true;
@@ -51,25 +51,25 @@ public sealed partial record ShardedKeyValueRules
     public bool InstallOnce { get; init; } = true;
 
     /// <summary>
-    /// The old owner keeps its copy until the new one's whole group has it. Without it: the only
+    /// The old owner keeps its copy until the new one's whole group has it. Otherwise the only
     /// copy is lost with the message that carried it.
     /// </summary>
     public bool KeepUntilInstalled { get; init; } = true;
 
     /// <summary>
-    /// Among groups with the same number of shards the lowest number decides. Without it: the
+    /// Among groups with the same number of shards the lowest number decides. Otherwise the
     /// controller's servers differ.
     /// </summary>
     public bool BreakTiesByNumber { get; init; } = true;
 
     /// <summary>
-    /// The old owner deletes its copy when the new one has the shard. Without it: disks fill with
+    /// The old owner deletes its copy when the new one has the shard. Otherwise disks fill with
     /// copies.
     /// </summary>
     public bool ReleaseMovedShards { get; init; } = true;
 
     /// <summary>
-    /// A group serves its other shards while it waits for one. Without it: a dead group stops
+    /// A group serves its other shards while it waits for one. Otherwise a dead group stops
     /// living ones.
     /// </summary>
     public bool ServeOtherShardsMeanwhile { get; init; } = true;

@@ -13,13 +13,17 @@ namespace Workbook.ShardedKeyValue;
 public sealed class VersionClient(NodeId store, DrivenRules? rules = null) : ShardClient([store])
 {
     private readonly DrivenRules _rules = rules ?? DrivenRules.All;
-    private long _tried;
+    private long _lastAttemptedSequence;
 
     /// <summary>
     /// Prefixes a value with the version after that of the old text: <c>1 abc</c> for a new key.
     /// </summary>
-    public static string Next(string? old, string value) =>
-        $"{(string.IsNullOrEmpty(old) ? 0 : long.Parse(old.Split(' ')[0], CultureInfo.InvariantCulture)) + 1} {value}";
+    public static string WithNextVersion(string? oldValue, string value)
+    {
+        if (string.IsNullOrEmpty(oldValue)) return $"1 {value}";
+        var oldVersion = long.Parse(oldValue.Split(' ')[0], CultureInfo.InvariantCulture);
+        return $"{oldVersion + 1} {value}";
+    }
 
     /// <summary>
     /// A put that finds a new version may have been done by its own earlier attempt, so the client
@@ -27,11 +31,11 @@ public sealed class VersionClient(NodeId store, DrivenRules? rules = null) : Sha
     /// </summary>
     protected override async Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
     {
-        var isFirst = _tried != request.Sequence;
-        _tried = request.Sequence;
+        var isRetry = _lastAttemptedSequence == request.Sequence;
+        _lastAttemptedSequence = request.Sequence;
         var reply = await base.Attempt(request, atMost);
-        return reply is { Value: "false" } && request is CompareAndSet && !isFirst && _rules.RememberEarlierAttempt
-            ? new KeyValueReply(Err.Maybe)
-            : reply;
+
+        var isWrongVersion = request is CompareAndSet && reply is { Value: "false" };
+        return isWrongVersion && isRetry && _rules.RememberEarlierAttempt ? new KeyValueReply(Err.Maybe) : reply;
     }
 }

@@ -14,7 +14,8 @@ namespace Workbook.ShardedKeyValue;
 public sealed class ShardStage()
     : SystemStage<ShardedKeyValueCluster, ShardedKeyValueRules>(ShardedKeyValueRules.Table)
 {
-    internal const string X = AppendedLetters.Key, Y = "y";
+    internal const string X = AppendedLetters.Key;
+    internal const string Y = "y";
 
     internal static readonly Property NeverLost =
         new("Durability", "Some group always has a copy of each shard.", "A shard is lost");
@@ -22,7 +23,7 @@ public sealed class ShardStage()
     internal static readonly int ShardOfX = Configuration.ShardOf(X);
 
     private readonly AppendedLetters _letters = new();
-    private ShardCaptions _explanation = null!;
+    private ShardCaptions _captions = null!;
     private ShardStagePicture _picture = null!;
 
     protected internal override string Title => "Which group has the key?";
@@ -35,7 +36,7 @@ public sealed class ShardStage()
 
     protected internal override IEnumerable<StageScenario> Scenarios => ShardStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
 
     protected internal override StageView Picture => _picture.Draw(Broken);
 
@@ -56,18 +57,13 @@ public sealed class ShardStage()
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
         .. _letters.Buttons("c1"),
-        new("c1", "get y", async process => StoreWords.Of(await ((StoreClient)process).Get(Y))) { IsRead = true },
-        .. Cluster.Groups.Select(group =>
-            new ClientOperation(ShardedKeyValueCluster.Admin, $"x to {group.Servers[0]}", async process =>
-            {
-                await ((Administrator)process).Move(ShardOfX, group.Id);
-                return "";
-            })),
+        new("c1", "get y", GetY) { IsRead = true },
+        .. Cluster.Groups.Select(CreateMoveButton),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("read y while x is stuck between the groups", () => _explanation.IsServedMeanwhile)
+        new("read y while x is stuck between the groups", () => _captions.HasServedYDuringMove)
         {
             Hint = "A move needs both groups. Which of them can you do without, if you want y?",
             Lesson = "Each shard has a state of its own. A group that waits for one shard keeps serving the others, "
@@ -119,19 +115,13 @@ public sealed class ShardStage()
                 16ms lose message 2 from 1a to c1 — The append is done, but c1 will not hear that.
                 30ms admin x to 2a — Move x before c1 asks again.
                 """,
-            Missed = () => Broken is null
-                && Run.Requests.LastOrDefault(request => request.Operation.Name == "append") is { Answer: not null }
-                    ? "c1 has the answer, and will not send that append again."
-                    : null,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: Append append }
-                && StateAt(record.Node) == ShardState.Served && _explanation.ExecutedBy(append) != record.Node
-                    ? $"The duplicate table moved with x, so {record.Node} knows that #{append.Sequence} is done."
-                    : null,
+            Missed = ExplainAnsweredAppend,
+            Stopped = ExplainDetectedDuplicate,
         },
     ];
 
     /// <summary>Whether x, which starts in group 1, is served by group 2.</summary>
-    private bool HasMoved => _picture.Serves("2a");
+    private bool HasMoved => _picture.IsServingX("2a");
 
     protected internal override string NameOfRule(string rule) => rule switch
     {
@@ -150,9 +140,10 @@ public sealed class ShardStage()
             Backoff = 50.Milliseconds(),
         };
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
-        var cluster = new ShardedKeyValueCluster(2, 1, schedule, rules, options, network, replicas: 1);
+        var cluster = new ShardedKeyValueCluster(
+            groups: 2, clients: 1, schedule, rules, options, network, replicas: 1);
         cluster.Join(1, 2).RunFor(250.Milliseconds()).Put(Y, "hi").Put(X, AppendedLetters.First);
-        _explanation = new(this, cluster);
+        _captions = new(this, cluster);
         _picture = new(cluster, _letters);
         return cluster;
     }
@@ -176,7 +167,7 @@ public sealed class ShardStage()
         KeyValueRequest or KeyValueReply => AppendedLetters.Label(message),
         Move move => $"x to {move.Group}a",
         Query { Num: < 0 } => "who has what?",
-        Configuration answer when !IsOldNews(answer) => $"{Owner(answer, X)} owns x",
+        Configuration answer when !IsOldNews(answer) => $"{OwnerOf(answer, X)} owns x",
         FetchShard => "send me x",
         ShardContents contents => $"x = {contents.Data.GetValueOrDefault(X)}",
         ReleaseShard => "x has arrived",
@@ -185,7 +176,7 @@ public sealed class ShardStage()
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
+        _picture.Observe(record);
         if (record is { Kind: TraceKind.Dropped, Message: ShardContents }
             && Without == nameof(ShardedKeyValueRules.KeepUntilInstalled))
         {
@@ -196,21 +187,58 @@ public sealed class ShardStage()
         if (replica.Service is ShardServer server)
         {
             if (record is { Kind: TraceKind.Delivered, Message: KeyValueRequest { Key: X } })
-                Broken ??= _letters.Doubled(server.Self, server.Shards[ShardOfX].Contents.Data.GetValueOrDefault(X));
-            return _explanation.Explain(server, record);
+            {
+                var value = server.Shards[ShardOfX].Contents.Data.GetValueOrDefault(X);
+                Broken ??= _letters.Doubled(server.Self, value);
+            }
+
+            return _captions.Explain(server, record);
         }
 
         if (record is not { Kind: TraceKind.Delivered, Message: Move }) return null;
-        var sentence = $"The controller writes configuration {Cluster.Latest.Num}: {Owner(Cluster.Latest, X)} owns x. "
+        var owner = OwnerOf(Cluster.Latest, X);
+        var sentence = $"The controller writes configuration {Cluster.Latest.Num}: {owner} owns x. "
             + "The groups will find out when they next ask.";
         return Once(sentence);
     }
 
-    private static NodeId Owner(Configuration configuration, string key) => configuration.ServersOf(key)[0];
+    private static async Task<string> GetY(Process client)
+    {
+        var reply = await ((StoreClient)client).Get(Y);
+        return StoreWords.Of(reply);
+    }
+
+    private static ClientOperation CreateMoveButton(Group group) =>
+        new(ShardedKeyValueCluster.Admin, $"x to {group.Servers[0]}", async process =>
+        {
+            await ((Administrator)process).Move(ShardOfX, group.Id);
+            return "";
+        });
+
+    private string? ExplainAnsweredAppend()
+    {
+        if (Broken is not null) return null;
+        var lastAppend = Run.Requests.LastOrDefault(request => request.Operation.Name == "append");
+        return lastAppend?.Answer is null ? null : "c1 has the answer, and will not send that append again.";
+    }
+
+    private string? ExplainDetectedDuplicate(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: Append append }) return null;
+        if (StateOfXAt(record.Node) != ShardState.Served) return null;
+        if (_captions.ExecutorOf(append) == record.Node) return null;
+        return $"The duplicate table moved with x, so {record.Node} knows that #{append.Sequence} is done.";
+    }
+
+    private static NodeId OwnerOf(Configuration configuration, string key) => configuration.ServersOf(key)[0];
 
     /// <summary>Whether a group has asked for a configuration that does not exist yet.</summary>
-    private bool IsOldNews(Configuration answer) => Run.Requests.Count == 0
-        || Run.Trace.Since(Run.Trace.Total - 1).Any(last => last.Message is Query query && query.Num > answer.Num);
+    private bool IsOldNews(Configuration answer)
+    {
+        if (Run.Requests.Count == 0) return true;
+        var latestRecords = Run.Trace.Since(Run.Trace.Total - 1);
+        return latestRecords.Any(record => record.Message is Query query && query.Num > answer.Num);
+    }
 
-    private ShardState StateAt(NodeId server) => Cluster[server].Shards[ShardOfX].State;
+    private ShardState StateOfXAt(NodeId server) => Cluster[server].Shards[ShardOfX].State;
 }

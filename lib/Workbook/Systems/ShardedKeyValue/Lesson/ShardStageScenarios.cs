@@ -6,7 +6,8 @@ namespace Workbook.ShardedKeyValue;
 /// <summary>The scenarios of a <see cref="ShardStage"/>. A message takes about 10 ms.</summary>
 internal static class ShardStageScenarios
 {
-    private const string StuckMove = "1ms cut 1a 2a; 10ms admin x to 2a", Read = "300ms c1 get x";
+    private const string StuckMoveScript = "1ms cut 1a 2a; 10ms admin x to 2a";
+    private const string ReadScript = "300ms c1 get x";
 
     public static IReadOnlyList<StageScenario> All { get; } = [OwnerWithoutData];
 
@@ -23,7 +24,7 @@ internal static class ShardStageScenarios
             + "link between the groups is cut, so the data has not moved.")
         {
             Button = "Cut a link, and move x",
-            Script = StuckMove,
+            Script = StuckMoveScript,
             Until = 290.Milliseconds(),
         },
         new("Alice hears that x does not exist.",
@@ -36,7 +37,7 @@ internal static class ShardStageScenarios
                 ["Her value", "“No such key”", "No answer yet"],
                 "“No such key”"),
             Move = "c1 get x",
-            Script = Read,
+            Script = ReadScript,
             Until = 500.Milliseconds(),
         },
         new("The same attack fails.",
@@ -44,7 +45,7 @@ internal static class ShardStageScenarios
             + "keeps trying. For a while, nobody serves x. That is slow, but never wrong.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {StuckMove}; {Read}",
+            Script = $"seed 1; {StuckMoveScript}; {ReadScript}",
             Until = 500.Milliseconds(),
             Seconds = 7,
         },

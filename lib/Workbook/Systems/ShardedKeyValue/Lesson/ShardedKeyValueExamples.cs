@@ -10,12 +10,20 @@ public static class ShardedKeyValueExamples
     /// Counts how many of ten gets are answered after group 1 dies, after it leaves, and after it
     /// reboots. Groups 1 and 2 share the ten keys.
     /// </summary>
-    public static IReadOnlyList<int> DeadOwner(ShardedKeyValueRules? rules = null)
+    public static IReadOnlyList<int> CountAnswersWithDeadOwner(ShardedKeyValueRules? rules = null)
     {
-        var store = new ShardedKeyValueCluster(2, 31, rules: rules).Join(1, 2);
+        // Each round of gets needs ten idle clients. The last client writes.
+        var store = new ShardedKeyValueCluster(groups: 2, clients: 31, rules: rules).Join(1, 2);
         for (var key = 0; key < 10; key++) store.Put($"{key}", "1", "c31");
-        var dead = Answered(store.CrashGroup(1));
-        var gone = Answered(store.Leave(1).RunFor(500.Milliseconds()), 10);
-        return [dead, gone, Answered(store.RestartGroup(1).RunFor(1.Seconds()), 20)];
+
+        store.CrashGroup(1);
+        var answersAfterCrash = CountAnsweredGets(store);
+
+        store.Leave(1).RunFor(500.Milliseconds());
+        var answersAfterLeave = CountAnsweredGets(store, firstClient: 10);
+
+        store.RestartGroup(1).RunFor(1.Seconds());
+        var answersAfterRestart = CountAnsweredGets(store, firstClient: 20);
+        return [answersAfterCrash, answersAfterLeave, answersAfterRestart];
     }
 }

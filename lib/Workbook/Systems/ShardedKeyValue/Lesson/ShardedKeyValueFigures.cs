@@ -13,30 +13,33 @@ public static class ShardedKeyValueFigures
     /// pace.
     /// </summary>
     /// <param name="maxGroups">The largest number of groups, 1 to 20.</param>
-    public static Figure Rate(int maxGroups = 10)
+    public static Figure DrawThroughput(int maxGroups = 10)
     {
         if (maxGroups is < 1 or > 20)
             throw new ArgumentOutOfRangeException(
                 nameof(maxGroups), maxGroups, "Give 1 to 20 groups; more than 10 have nothing to do.");
         double[] groups = [.. Enumerable.Range(1, maxGroups).Select(count => (double)count)];
-        var baseline = Measured(1);
+        var baseline = MeasureThroughput(groups: 1);
+        var speedups = groups.Select(count => MeasureThroughput((int)count) / baseline);
         return new Figure("Throughput grows with the number of groups")
             .XAxis("groups")
             .YAxis("throughput, relative to one group")
             .Layout("yaxis.rangemode", "tozero")
-            .Line(groups, groups.Select(count => Measured((int)count) / baseline), "measured", stepped: false)
+            .Line(groups, speedups, "measured", stepped: false)
             .Line(groups, groups, "perfect scaling");
     }
 
     /// <summary>
     /// Requests per second with that many groups, 500 clients, and 1 ms per request.
     /// </summary>
-    internal static double Measured(int groups)
+    internal static double MeasureThroughput(int groups)
     {
-        var shards = new ShardedKeyValueCluster(groups, 1, replicas: 1)
-            .Join([.. Enumerable.Range(1, groups)]).Latest.Shards;
-        Route[] routes = [.. shards.Select(group => new Route("request").To($"group {group}", 1.Milliseconds()))];
-        var load = new ClosedLoop(500, client => client.Random.Pick(routes)).Run(12.Seconds());
+        var store = new ShardedKeyValueCluster(groups, clients: 1, replicas: 1);
+        store.Join([.. Enumerable.Range(1, groups)]);
+
+        var owners = store.Latest.Shards;
+        Route[] routes = [.. owners.Select(group => new Route("request").To($"group {group}", 1.Milliseconds()))];
+        var load = new ClosedLoop(clients: 500, client => client.Random.Pick(routes)).Run(12.Seconds());
 
         // After 4 s, nearly all clients are waiting at the fullest group.
         return load.Between(4.Seconds(), 12.Seconds())["request"].Rate;

@@ -18,36 +18,41 @@ internal sealed class ControllerObserver
     private static readonly Property FewMoves = new(
         "Few moves", "A join or a leave moves as few shards as possible.", "Too many shards move", PropertyKind.Cost);
 
-    private readonly Dictionary<long, (ControllerRequest Request, long Known)> _calls = [];
+    private readonly Dictionary<long, (ControllerRequest Request, long LatestNum)> _openCallsById = [];
     private readonly HashSet<string> _administrators = [];
     private Configuration _latest = Configuration.First;
-    private long _answered;
-    private Violation? _damage;
-    private Violation? _cost;
+    private long _lastAnsweredSequence;
+    private Violation? _firstWrongAnswer;
+    private Violation? _firstCostlyAnswer;
 
     /// <summary>The first wrong answer, or else the first costly one; null for none.</summary>
-    public Violation? Violation => _damage ?? _cost;
+    public Violation? Violation => _firstWrongAnswer ?? _firstCostlyAnswer;
 
-    public void Observe(Delivery sent)
+    public void Observe(Delivery delivery)
     {
-        if (sent.Message is Change asked) _administrators.Add(asked.ClientId);
+        if (delivery.Message is Change requestedChange) _administrators.Add(requestedChange.ClientId);
         if (_administrators.Count > 1) return;
-        if (sent is { From.Id.Name: ShardedKeyValueCluster.Admin, Message: ControllerRequest request })
-            _calls[sent.Call] = (request, _latest.Num);
-        if (sent is not { To.Id.Name: ShardedKeyValueCluster.Admin, Message: Configuration answer }) return;
-        if (!_calls.Remove(sent.Call, out var call)) return;
-        if (call.Request is Query query) CheckQuery(query, call.Known, answer);
-        if (call.Request is not Change change || change.Sequence <= _answered) return;
+
+        if (delivery is { From.Id.Name: ShardedKeyValueCluster.Admin, Message: ControllerRequest request })
+            _openCallsById[delivery.Call] = (request, _latest.Num);
+
+        if (delivery is not { To.Id.Name: ShardedKeyValueCluster.Admin, Message: Configuration answer }) return;
+        if (!_openCallsById.Remove(delivery.Call, out var call)) return;
+        if (call.Request is Query query) CheckQuery(query, call.LatestNum, answer);
+
+        if (call.Request is not Change change || change.Sequence <= _lastAnsweredSequence) return;
         CheckChange(change, answer);
-        _answered = change.Sequence;
+        _lastAnsweredSequence = change.Sequence;
         _latest = answer;
     }
 
-    private void CheckQuery(Query query, long known, Configuration answer)
+    private void CheckQuery(Query query, long latestNum, Configuration answer)
     {
-        var exists = query.Num >= 0 && query.Num <= known;
-        if (exists ? answer.Num == query.Num : answer.Num >= known) return;
-        _damage ??= new(Assignment, $"A query for {query.Num} gets configuration {answer.Num} of {known}.");
+        var exists = query.Num >= 0 && query.Num <= latestNum;
+        var isRight = exists ? answer.Num == query.Num : answer.Num >= latestNum;
+        if (isRight) return;
+        _firstWrongAnswer ??=
+            new(Assignment, $"A query for {query.Num} gets configuration {answer.Num} of {latestNum}.");
     }
 
     private void CheckChange(Change change, Configuration next)
@@ -56,7 +61,8 @@ internal sealed class ControllerObserver
         if (change is Join join) groups.UnionWith(join.Groups.Select(group => group.Id));
         if (change is Leave leave) groups.ExceptWith(leave.Groups);
         if (next.Groups.Count != groups.Count || !groups.SetEquals(next.Groups.Select(group => group.Id)))
-            _damage ??= new(Assignment, $"Configuration {next.Num} has the wrong groups.");
+            _firstWrongAnswer ??= new(Assignment, $"Configuration {next.Num} has the wrong groups.");
+
         if (groups.Count == 0) return;
         foreach (var (shard, owner) in next.Shards.Index())
         {
@@ -67,7 +73,7 @@ internal sealed class ControllerObserver
                 _ => groups.Contains(owner),
             };
             if (isRight) continue;
-            _damage ??= new(Assignment, $"Configuration {next.Num} gives shard {shard} to group {owner}.");
+            _firstWrongAnswer ??= new(Assignment, $"Configuration {next.Num} gives shard {shard} to group {owner}.");
         }
 
         if (change is not Move) CheckShares(groups, next);
@@ -75,15 +81,18 @@ internal sealed class ControllerObserver
 
     private void CheckShares(HashSet<GroupId> groups, Configuration next)
     {
-        var shares = SharesIn(next);
-        if (shares[^1] > shares[0] + 1) _cost ??= new(Balance, $"One has {shares[^1]} shards.");
+        var shares = CountSortedShares(next);
+        var smallestShare = shares[0];
+        var largestShare = shares[^1];
+        if (largestShare > smallestShare + 1) _firstCostlyAnswer ??= new(Balance, $"One has {largestShare} shards.");
 
         // The most shards stay if the groups that had the largest shares get the largest again.
-        var couldStay = SharesIn(_latest).Zip(shares, Math.Min).Sum();
-        var stay = _latest.Shards.Zip(next.Shards).Count(owners => owners.First == owners.Second);
-        if (stay < couldStay) _cost ??= new(FewMoves, $"Only {stay} shards stay, although {couldStay} could.");
+        var maxUnmovedCount = CountSortedShares(_latest).Zip(shares, Math.Min).Sum();
+        var unmovedCount = _latest.Shards.Zip(next.Shards).Count(owners => owners.First == owners.Second);
+        if (unmovedCount < maxUnmovedCount)
+            _firstCostlyAnswer ??= new(FewMoves, $"Only {unmovedCount} shards stay, although {maxUnmovedCount} could.");
 
-        int[] SharesIn(Configuration configuration) =>
+        int[] CountSortedShares(Configuration configuration) =>
             [.. groups.Select(group => configuration.Shards.Count(owner => owner == group)).Order()];
     }
 }

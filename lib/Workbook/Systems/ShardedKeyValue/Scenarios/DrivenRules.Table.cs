@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 
 namespace Workbook.ShardedKeyValue;
 
@@ -8,10 +9,7 @@ public sealed partial record DrivenRules
     public static RuleTable<DrivenRules> Table { get; } = new(
         "Sharded key/value store with movers",
         isShrunk: false,
-        scripted: rule => rule == nameof(RememberEarlierAttempt)
-            ? DrivenScenarios.LostReply(All with { RememberEarlierAttempt = false })
-                .Story(DrivenScenarios.LostReply(All))
-            : null)
+        scripted: FindStory)
     {
         { nameof(FenceByNumber), "lab 5C of 2025",
             "a replaced mover's late order removes a shard that is in use again",
@@ -33,4 +31,12 @@ public sealed partial record DrivenRules
         new RuleExplanation(nameof(FenceByNumber), "the groups refuse the orders of an older configuration"),
         new RuleExplanation(nameof(StoreNextFirst), "the next mover finds the stored plan, and finishes it"),
     };
+
+    private static Story? FindStory(string rule)
+    {
+        if (rule != nameof(RememberEarlierAttempt)) return null;
+        var runWithoutRule = DrivenScenarios.PlayLostReply(All with { RememberEarlierAttempt = false });
+        var runWithRule = DrivenScenarios.PlayLostReply(All);
+        return runWithoutRule.Story(runWithRule);
+    }
 }

@@ -11,7 +11,10 @@ namespace Workbook.ShardedKeyValue;
 public static class DrivenScenarios
 {
     private const string Key = "x";
-    private static readonly TimeSpan Length = 1.Seconds();
+    private const int ShardOfX = 0;
+    private const int OtherShard = 5;
+
+    private static readonly TimeSpan RunTime = 1.Seconds();
 
     /// <summary>
     /// m1 is cut off while it moves x to group 2. m2 finishes that, and moves x back to group 1.
@@ -20,10 +23,10 @@ public static class DrivenScenarios
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
     public static ScenarioRun DeposedMover(Schedule schedule, DrivenRules? rules = null) =>
         Play(schedule, rules, (store, random) =>
-            store.StartMover("m1", mover => mover.Move(0, 2))
+            store.StartMover("m1", mover => mover.Move(ShardOfX, group: 2))
                 .RunFor(random.Next(6.Milliseconds(), 16.Milliseconds()))
                 .Partition("m1")
-                .StartMover("m2", mover => mover.Move(0, 1))
+                .StartMover("m2", mover => mover.Move(ShardOfX, group: 1))
                 .RunFor(200.Milliseconds())
                 .Heal());
 
@@ -37,19 +40,23 @@ public static class DrivenScenarios
         new DrivenCluster(groups: 2, clients: 1, schedule, rules).Play(store =>
         {
             var network = store.Run.Network;
-            store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
+            store.Run.SometimesInTheEnd("a mover was refused", () => store.RefusedOrderCount > 0);
             store.CompareAndSet(Key, "", "1 old");
             network.Hold(held => held is { From.Name: "m1", Message: DeleteShard });
-            store.StartMover("m1", mover => mover.Move(0, 2)).Run.RunUntil(() => network.Held.Count > 0, 5.Seconds());
+            store.StartMover("m1", mover => mover.Move(ShardOfX, group: 2));
+            store.Run.RunUntil(() => network.Held.Count > 0, 5.Seconds());
+            store.RunMover("m2", mover => mover.Move(ShardOfX, group: 1));
 
             // This value alone fills the log.
-            store.RunMover("m2", mover => mover.Move(0, 1)).CompareAndSet(Key, "1 old", $"2 {new string('x', 4000)}");
+            store.CompareAndSet(Key, "1 old", $"2 {new string('x', 4000)}");
             store.RunFor(100.Milliseconds());
             foreach (var server in store.Groups[0].Servers) store.Crash(server).Restart(server);
             network.ReleaseAll();
+            store.RunFor(RunTime).Quiesce([Key]);
+
             var isMoved = false;
-            store.RunFor(Length).Quiesce([Key]).StartMover("m2", async mover => isMoved = await mover.Move(0, 2));
-            store.Run.Eventually(ShardedKeyValueCluster.Migration, () => isMoved ? null : "m2 can't move x", Length);
+            store.StartMover("m2", async mover => isMoved = await mover.Move(ShardOfX, group: 2));
+            store.Run.Eventually(ShardedKeyValueCluster.Migration, () => isMoved ? null : "m2 can't move x", RunTime);
         });
 
     /// <summary>
@@ -58,11 +65,11 @@ public static class DrivenScenarios
     /// <inheritdoc cref="DeposedMover"/>
     public static ScenarioRun DyingMover(Schedule schedule, DrivenRules? rules = null) =>
         Play(schedule, rules, (store, random) =>
-            store.StartMover("m1", mover => mover.Move(0, 2))
+            store.StartMover("m1", mover => mover.Move(ShardOfX, group: 2))
                 .RunFor(random.Next(6.Milliseconds(), 16.Milliseconds()))
                 .Crash("m1")
                 .RunFor(50.Milliseconds())
-                .StartMover("m2", mover => mover.FinishOpen()));
+                .StartMover("m2", mover => mover.FinishPendingChange()));
 
     /// <summary>
     /// At the same time m1 moves x to group 2, and m2 moves it to group 3. Messages take 1 to 20
@@ -72,7 +79,9 @@ public static class DrivenScenarios
     public static ScenarioRun TwoMovers(Schedule schedule, DrivenRules? rules = null) => Play(
         schedule,
         rules,
-        (store, _) => store.StartMover("m1", mover => mover.Move(0, 2)).StartMover("m2", mover => mover.Move(0, 3)),
+        (store, _) => store
+            .StartMover("m1", mover => mover.Move(ShardOfX, group: 2))
+            .StartMover("m2", mover => mover.Move(ShardOfX, group: 3)),
         new NetworkOptions { Delay = Delay.Uniform(1.Milliseconds(), 20.Milliseconds()) });
 
     /// <summary>
@@ -82,10 +91,9 @@ public static class DrivenScenarios
     /// <inheritdoc cref="DeposedMover"/>
     public static ScenarioRun EverythingAtOnce(Schedule schedule, DrivenRules? rules = null)
     {
-        var crashes = new FaultProfile { Until = Length, CrashEvery = 2.Seconds(), RestartAfter = 100.Milliseconds() };
-        return Play(
-            schedule, rules, MembershipChaos, new NetworkOptions { Loss = 0.05, Reordering = 0.1 }, replicas: 3,
-            crashes);
+        var crashes = new FaultProfile { Until = RunTime, CrashEvery = 2.Seconds(), RestartAfter = 100.Milliseconds() };
+        var network = new NetworkOptions { Loss = 0.05, Reordering = 0.1 };
+        return Play(schedule, rules, MakeRandomChanges, network, replicas: 3, crashes);
     }
 
     /// <summary>
@@ -98,40 +106,46 @@ public static class DrivenScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var store = new DrivenCluster(
-            random.Next(2, 4), random.Next(2, 5), schedule, rules,
+            groups: random.Next(2, 4), clients: random.Next(2, 5), schedule, rules,
             replicas: random.Pick([1, 3]), raft: RaftScenarios.DrawOptions(random));
         string[] keys = [Key, ShardedKeyValueScenarios.DrawSecondKey(random)];
         store.Run.Operations =
         [
-            .. keys.SelectMany(key => store.Clients.SelectMany(client => DrivenCluster.VersionedRequests(client, key))),
-            .. Changes("let a group join", (mover, group) => mover.Join(group)),
-            .. Changes("let a group leave", (mover, group) => mover.Leave(group.Id)),
-            .. Changes(
-                "move a shard", (mover, group) => mover.Move(Configuration.ShardOf(random.Pick(keys)), group.Id)),
+            .. keys.SelectMany(CreateRequests),
+            .. CreateChanges("let a group join", (mover, group) => mover.Join(group)),
+            .. CreateChanges("let a group leave", (mover, group) => mover.Leave(group.Id)),
+            .. CreateChanges("move a shard", (mover, group) => mover.Move(PickShard(), group.Id)),
         ];
-        store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
-        return HardScenario.Play(
-            store.ExpectFaultCoverage(),
-            RaftScenarios.HardSwarm with { Kinds = FaultKinds.All & ~FaultKinds.Duplicates });
+        store.Run.SometimesInTheEnd("a mover was refused", () => store.RefusedOrderCount > 0);
+        var swarm = RaftScenarios.HardSwarm with { Kinds = FaultKinds.All & ~FaultKinds.Duplicates };
+        return HardScenario.Play(store.ExpectFaultCoverage(), swarm);
 
-        IEnumerable<ClientOperation> Changes(string name, Func<ShardMover, Group, Task<bool>> change) =>
+        int PickShard() => Configuration.ShardOf(random.Pick(keys));
+
+        IEnumerable<ClientOperation> CreateRequests(string key) =>
+            store.Clients.SelectMany(client => DrivenCluster.CreateVersionedRequests(client, key));
+
+        IEnumerable<ClientOperation> CreateChanges(string name, Func<ShardMover, Group, Task<bool>> change) =>
             store.Movers.Select(mover => new ClientOperation(mover, name, async process =>
-                await change((ShardMover)process, random.Pick(store.Groups)) ? "done" : "not done"));
+            {
+                var isDone = await change((ShardMover)process, random.Pick(store.Groups));
+                return isDone ? "done" : "not done";
+            }));
     }
 
     /// <summary>c1's put takes effect, its answer is lost, and c1 sends it again.</summary>
-    internal static ScenarioRun LostReply(DrivenRules rules) =>
+    internal static ScenarioRun PlayLostReply(DrivenRules rules) =>
         new DrivenCluster(groups: 1, clients: 1, rules: rules, replicas: 1).Play(store =>
         {
             store.CompareAndSet(Key, "", "1 old");
-            store.RunFor(1.Milliseconds()).DrawFromNow("c1", "1a")
-                .Explain(record => (record.Kind, record.Message) switch
+            store.RunFor(1.Milliseconds()).DrawFromNow("c1", "1a");
+            var report = rules.RememberEarlierAttempt ? "that it does not know the outcome" : "that its put failed";
+            store.Explain(record => (record.Kind, record.Message) switch
             {
                 (TraceKind.Sent, CompareAndSet) => "c1 asks 1a to replace version 1 of x with “2 new”.",
                 (TraceKind.Dropped, KeyValueReply) => "1a does so, but its answer is lost.",
                 (TraceKind.Delivered, KeyValueReply { Value: "false" }) =>
-                    "c1 tries again, and hears that version 1 is gone. It reports "
-                    + (rules.RememberEarlierAttempt ? "that it does not know the outcome." : "that its put failed."),
+                    $"c1 tries again, and hears that version 1 is gone. It reports {report}.",
                 _ => null,
             });
             store.CutOneWay("1a", "c1");
@@ -139,17 +153,19 @@ public static class DrivenScenarios
             store.Heal().Get(Key);
         });
 
-    private static void MembershipChaos(DrivenCluster store, Rng random)
+    private static void MakeRandomChanges(DrivenCluster store, Rng random)
     {
-        store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
+        store.Run.SometimesInTheEnd("a mover was refused", () => store.RefusedOrderCount > 0);
         store.Run.SometimesInTheEnd(
             "a put of which nobody knows whether it was done",
             () => store.History.Operations.Any(operation => operation.Outcome == Outcome.Unknown));
-        while (store.Run.Now.SinceStart < Length && !store.Run.IsTruncated)
+        while (store.Run.Now.SinceStart < RunTime && !store.Run.IsTruncated)
         {
-            var (mover, group, shard, kind) =
-                (random.Pick(store.Movers), random.Pick(store.Groups), random.Next(2) * 5, random.Next(4));
-            store.Restart(mover).StartMover(mover, process => kind switch
+            var mover = random.Pick(store.Movers);
+            var group = random.Pick(store.Groups);
+            var shard = random.Next(2) == 0 ? ShardOfX : OtherShard;
+            var changeKind = random.Next(4);
+            store.Restart(mover).StartMover(mover, process => changeKind switch
             {
                 0 => process.Join(group),
                 1 when group.Id != 1 => process.Leave(group.Id),
@@ -169,27 +185,28 @@ public static class DrivenScenarios
         int replicas = 1,
         FaultProfile? faults = null)
     {
-        var store = new DrivenCluster(groups: 3, clients: 3, schedule, rules, network, replicas, Write);
+        var store = new DrivenCluster(groups: 3, clients: 3, schedule, rules, network, replicas, KeepWriting);
         if (faults is not null) store.Run.Plan(faults.Draw(schedule.Seed, [.. store.Servers]));
         return store.Play(_ =>
         {
             store.RunFor(300.Milliseconds());
             story(store, new Rng(schedule.Seed).Fork("story"));
-            store.RunFor(Length);
-            if (store.EndFaults([.. store.Servers, .. store.Movers]))
-                store.StartMover("m3", mover => mover.FinishOpen()).Quiesce([Key], 3.Seconds());
+            store.RunFor(RunTime);
+            if (!store.EndFaults([.. store.Servers, .. store.Movers])) return;
+            store.StartMover("m3", mover => mover.FinishPendingChange()).Quiesce([Key], 3.Seconds());
         });
     }
 
     /// <summary>Reads x and puts the next version there, again and again.</summary>
-    private static async Task Write(StoreClient client)
+    private static async Task KeepWriting(StoreClient client)
     {
         for (var number = 1; ; number++)
         {
             await client.Sleep(client.ScriptRandom.Next(5.Milliseconds(), 40.Milliseconds()));
-            if (client.Time.SinceStart > Length) return;
-            var old = (await client.Get(Key)).Value;
-            await client.CompareAndSet(Key, old ?? "", VersionClient.Next(old, $"{client.Self}.{number}"));
+            if (client.Time.SinceStart > RunTime) return;
+            var oldValue = (await client.Get(Key)).Value;
+            var newValue = VersionClient.WithNextVersion(oldValue, $"{client.Self}.{number}");
+            await client.CompareAndSet(Key, oldValue ?? "", newValue);
         }
     }
 }

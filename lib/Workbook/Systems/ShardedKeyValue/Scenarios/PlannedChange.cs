@@ -16,27 +16,33 @@ public sealed record PlannedChange(TimeSpan At, ulong Draw) : PlannedFault(At)
     /// <summary>Draws changes from a seed, on average one per <paramref name="every"/>.</summary>
     public static IReadOnlyList<PlannedChange> From(ulong seed, TimeSpan every, TimeSpan until)
     {
-        var (plan, random) = (new List<PlannedChange>(), new Rng(seed).Fork("changes"));
-        for (var time = Wait(); time < until; time += Wait()) plan.Add(new PlannedChange(time, random.NextUInt64()));
+        var plan = new List<PlannedChange>();
+        var random = new Rng(seed).Fork("changes");
+        for (var time = DrawInterval(); time < until; time += DrawInterval())
+            plan.Add(new PlannedChange(time, random.NextUInt64()));
         return plan;
 
-        TimeSpan Wait() => new((long)random.NextExponential(every.Ticks));
+        TimeSpan DrawInterval() => new((long)random.NextExponential(every.Ticks));
     }
 
     internal override void Apply(Simulation run)
     {
-        if (run[ShardedKeyValueCluster.Admin].Process is Administrator { IsBusy: false } admin) admin.Do(Change);
+        if (run[ShardedKeyValueCluster.Admin].Process is Administrator { IsBusy: false } admin)
+            admin.Do(MakeRandomChange);
     }
 
     /// <summary><c>1.204s change the configuration</c></summary>
     public override string ToString() => Line($"change the configuration");
 
-    private async Task Change(Administrator admin)
+    private async Task MakeRandomChange(Administrator admin)
     {
-        var (random, latest) = (new Rng(Draw), await admin.Query());
-        var (there, group) = (latest.Groups, random.Pick(admin.Groups));
-        if (there.All(joined => joined.Id != group.Id)) await admin.Join(group);
-        else if (there.Count > 1 && random.Chance(0.6)) await admin.Leave(group.Id);
+        var random = new Rng(Draw);
+        var latest = await admin.Query();
+        var group = random.Pick(admin.Groups);
+        var hasJoined = latest.Groups.Any(member => member.Id == group.Id);
+
+        if (!hasJoined) await admin.Join(group);
+        else if (latest.Groups.Count > 1 && random.Chance(0.6)) await admin.Leave(group.Id);
         else await admin.Move(random.Next(Configuration.ShardCount), group.Id);
     }
 }

@@ -10,44 +10,57 @@ namespace Workbook.ShardedKeyValue;
 /// </summary>
 internal sealed class ShardTimes(Simulation run)
 {
-    private readonly Dictionary<GroupId, long> _applied = [];
-    private readonly Dictionary<(GroupId Group, int Shard), TimeSpan> _served = [];
-    private readonly List<(GroupId Group, int Shard, TimeSpan From, TimeSpan To)> _ended = [];
+    private readonly Dictionary<GroupId, long> _lastAppliedByGroup = [];
+    private readonly Dictionary<(GroupId Group, int Shard), TimeSpan> _servedSince = [];
+    private readonly List<Period> _endedPeriods = [];
 
-    /// <summary>Looks at the server that did something last.</summary>
-    public void Look()
+    /// <summary>Notes which shards are served by the server that ran last.</summary>
+    public void ObserveLastEvent()
     {
-        if (run.LastRan?.Process is not Replica { Service: ShardServer server }
-            || server.LastApplied <= _applied.GetValueOrDefault(server.Group))
-        {
-            return;
-        }
+        if (run.LastRan?.Process is not Replica { Service: ShardServer server }) return;
+        if (server.LastApplied <= _lastAppliedByGroup.GetValueOrDefault(server.Group)) return;
 
-        _applied[server.Group] = server.LastApplied;
+        _lastAppliedByGroup[server.Group] = server.LastApplied;
         for (var shard = 0; shard < server.Shards.Count; shard++)
         {
-            var (holding, isServed) = ((server.Group, shard), server.Shards[shard].State == ShardState.Served);
-            if (isServed) _served.TryAdd(holding, run.Now.SinceStart);
-            else if (_served.Remove(holding, out var from)) _ended.Add((server.Group, shard, from, run.Now.SinceStart));
+            var groupAndShard = (server.Group, shard);
+            var isServed = server.Shards[shard].State == ShardState.Served;
+            if (isServed)
+                _servedSince.TryAdd(groupAndShard, run.Now.SinceStart);
+            else if (_servedSince.Remove(groupAndShard, out var from))
+                _endedPeriods.Add(new Period(server.Group, shard, from, run.Now.SinceStart));
         }
     }
 
     /// <summary>For each move, the time during which nobody served the shard.</summary>
-    public IReadOnlyList<TimeSpan> Away => [.. All.GroupBy(period => period.Shard)
-        .SelectMany(shard => shard.OrderBy(period => period.From)
-            .Zip(shard.OrderBy(period => period.From).Skip(1), (old, next) => next.From - old.To))];
+    public IReadOnlyList<TimeSpan> Downtimes =>
+        [.. ListPeriods().GroupBy(period => period.Shard).SelectMany(MeasureGaps)];
 
     /// <summary>
     /// One row per shard and one color per group. A row is white while its shard is moving.
     /// </summary>
-    public Figure Draw() => new Figure("Who serves which shard")
-        .Gantt(
-            All.OrderBy(period => period.Group.Number)
-                .Select(period =>
-                    new GanttBar($"shard {period.Shard}", period.From, period.To, $"group {period.Group}")),
-            Enumerable.Range(0, Configuration.ShardCount).Select(shard => $"shard {shard}"))
-        .XAxis("time", "s");
+    public Figure Draw()
+    {
+        var bars = ListPeriods()
+            .OrderBy(period => period.Group.Number)
+            .Select(period => new GanttBar($"shard {period.Shard}", period.From, period.To, $"group {period.Group}"));
+        var rows = Enumerable.Range(0, Configuration.ShardCount).Select(shard => $"shard {shard}");
+        return new Figure("Who serves which shard").Gantt(bars, rows).XAxis("time", "s");
+    }
 
-    private IEnumerable<(GroupId Group, int Shard, TimeSpan From, TimeSpan To)> All =>
-        _ended.Concat(_served.Select(period => (period.Key.Group, period.Key.Shard, period.Value, run.Now.SinceStart)));
+    private static IEnumerable<TimeSpan> MeasureGaps(IEnumerable<Period> periodsOfShard)
+    {
+        var periods = periodsOfShard.OrderBy(period => period.From).ToList();
+        return periods.Zip(periods.Skip(1), (previous, next) => next.From - previous.To);
+    }
+
+    private IEnumerable<Period> ListPeriods()
+    {
+        foreach (var period in _endedPeriods) yield return period;
+        foreach (var ((group, shard), since) in _servedSince)
+            yield return new Period(group, shard, since, run.Now.SinceStart);
+    }
+
+    /// <summary>A stretch of time during which one group served one shard.</summary>
+    private sealed record Period(GroupId Group, int Shard, TimeSpan From, TimeSpan To);
 }

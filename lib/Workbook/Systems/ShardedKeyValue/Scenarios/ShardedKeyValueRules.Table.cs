@@ -4,9 +4,12 @@ namespace Workbook.ShardedKeyValue;
 
 public sealed partial record ShardedKeyValueRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. A number after the scenario is the
+    /// minimum number of seeds to explore.
+    /// </summary>
     public static RuleTable<ShardedKeyValueRules> Table { get; } = new(
-        "Sharded key/value store", isShrunk: false, scripted: ShardedKeyValueStories.Of)
+        "Sharded key/value store", isShrunk: false, scripted: ShardedKeyValueStories.FindStory)
     {
         { nameof(ConfigureThroughLog), "lab 4B",
             "servers of a group disagree on whether a request came in time",
@@ -34,10 +37,11 @@ public sealed partial record ShardedKeyValueRules
         { nameof(BreakTiesByNumber), "lab 4A",
             "the controller's servers differ, and a group asks the wrong owner for a shard",
             ShardedKeyValueScenarios.NewController },
-        { nameof(ReleaseMovedShards), "lab 4B, challenge 1", "old copies of shards fill the disks", CostOfCopies },
+        { nameof(ReleaseMovedShards), "lab 4B, challenge 1", "old copies of shards fill the disks",
+            DescribeCostOfCopies },
         { nameof(ServeOtherShardsMeanwhile), "lab 4B, challenge 2",
             "a dead group blocks the groups that are alive",
-            CostOfWaiting },
+            DescribeCostOfWaiting },
         new RuleExplanation(nameof(InstallOnce), "the group ignores a shard that it already has")
         {
             When = record => record.Event is ShardInstalled { IsAgain: true },
@@ -45,17 +49,19 @@ public sealed partial record ShardedKeyValueRules
         new RuleExplanation(nameof(OneConfigurationAtATime), "2a first fetches the shard, and then passes it on"),
     };
 
-    private static string CostOfCopies()
+    private static string DescribeCostOfCopies()
     {
-        var (without, with) = (
-            ShardedKeyValueCosts.Copies(All with { ReleaseMovedShards = false }), ShardedKeyValueCosts.Copies(All));
-        return $"After two round trips, 30 kB of data fill {without / 1000} kB of disk instead of {with / 1000} kB.";
+        var bytesWithoutRule = ShardedKeyValueCosts.MeasureDiskBytes(All with { ReleaseMovedShards = false });
+        var bytesWithRule = ShardedKeyValueCosts.MeasureDiskBytes(All);
+        return $"After two round trips, 30 kB of data fill {bytesWithoutRule / 1000} kB of disk "
+            + $"instead of {bytesWithRule / 1000} kB.";
     }
 
-    private static string CostOfWaiting()
+    private static string DescribeCostOfWaiting()
     {
-        var without = ShardedKeyValueCosts.AnsweredByTheLiving(All with { ServeOtherShardsMeanwhile = false });
-        var with = ShardedKeyValueCosts.AnsweredByTheLiving(All);
-        return $"While it waits for a dead group, a healthy group serves {without} of its keys instead of {with}.";
+        var keysWithoutRule = ShardedKeyValueCosts.CountKeysStillServed(All with { ServeOtherShardsMeanwhile = false });
+        var keysWithRule = ShardedKeyValueCosts.CountKeysStillServed(All);
+        return "While it waits for a dead group, "
+            + $"a healthy group serves {keysWithoutRule} of its keys instead of {keysWithRule}.";
     }
 }
