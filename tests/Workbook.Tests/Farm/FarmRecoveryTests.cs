@@ -117,8 +117,8 @@ public sealed class FarmRecoveryTests
         var farm = new FarmCluster();
         farm.Run.Plan([new SlowNetworkFault(TimeSpan.Zero, 1.Hours(), factor)]);
 
-        Assert.True(farm.Commits("C1", FarmStories.Increment));
-        Assert.True(farm.Crash("P1").RunFor(100.Milliseconds()).Commits("C2", FarmStories.Increment));
+        Assert.True(farm.TryTransact("C1", FarmStories.Increment));
+        Assert.True(farm.Crash("P1").RunFor(100.Milliseconds()).TryTransact("C2", FarmStories.Increment));
     }
 
     [Fact]

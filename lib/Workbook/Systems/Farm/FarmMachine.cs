@@ -20,10 +20,10 @@ internal sealed class FarmMemory
     /// The records that have arrived. A card resends unacknowledged records, so duplicates must be
     /// dropped.
     /// </summary>
-    public HashSet<(string Transaction, Type Record)> Received { get; } = [];
+    public HashSet<(string Transaction, Type Record)> ReceivedRecords { get; } = [];
 
     /// <summary>Records of older configurations than this one are refused (§5.3).</summary>
-    public long Drained { get; set; }
+    public long DrainedConfiguration { get; set; }
 }
 
 /// <summary>
@@ -32,7 +32,7 @@ internal sealed class FarmMemory
 /// </summary>
 public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
 {
-    private static readonly TimeSpan Polling = 1.Microseconds();
+    private static readonly TimeSpan PollDelay = 1.Microseconds();
 
     private readonly NodeId _manager;
     private readonly FarmMemory _memory;
@@ -41,13 +41,20 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     private FarmConfiguration _configuration;
     private Instant _busyUntil;
     private Instant _leaseUntil;
-    private bool _isPolling;
+    private bool _isPollScheduled;
+
+    /// <summary>True from a reboot or a promotion until recovery's decisions arrive.</summary>
     private bool _isBlocked;
 
     internal FarmMachine(
-        NodeId manager, FarmConfiguration first, FarmMemory memory, TransactionRecorder history, FarmRules rules)
+        NodeId manager, FarmConfiguration initialConfiguration, FarmMemory memory, TransactionRecorder history,
+        FarmRules rules)
     {
-        (_manager, _configuration, _memory, _history, _rules) = (manager, first, memory, history, rules);
+        _manager = manager;
+        _configuration = initialConfiguration;
+        _memory = memory;
+        _history = history;
+        _rules = rules;
         _isRuleOff = rules != FarmRules.All;
     }
 
@@ -69,7 +76,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         // After a reboot, the machine waits until the manager has run a recovery.
         _isBlocked = Incarnation > 1;
         if (!_isBlocked) _leaseUntil = Now + FarmMaster.LeaseTime;
-        After(FarmMaster.Beat, Beat);
+        After(FarmMaster.HeartbeatInterval, SendHeartbeat);
     }
 
     /// <inheritdoc/>
@@ -77,110 +84,123 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     {
         switch (message)
         {
-            case ReadObject read when MayServe(read.Key):
+            case ReadObject read when CanServe(read.Key):
                 if (_isBlocked) Note($"serves {read.Key} before recovery is over");
                 from.Reply(new ObjectRead(_memory.Objects[read.Key], read.Key));
                 break;
-            case WriteRecord write when write.Record.Configuration >= _memory.Drained:
-                if (_memory.Received.Add((write.Record.Transaction, write.Record.GetType())))
-                    _memory.Log.Add((write.Record, from));
+            case WriteRecord write when write.Record.Configuration >= _memory.DrainedConfiguration:
+                var isNew = _memory.ReceivedRecords.Add((write.Record.Transaction, write.Record.GetType()));
+                if (isNew) _memory.Log.Add((write.Record, from));
                 from.Reply(new HardwareAck());
-                Poll();
+                SchedulePoll();
                 break;
             case LockReply reply:
-                if (_locking.Remove((reply.Transaction, from), out var waiting)) waiting.SetResult(reply.IsLocked);
+                if (_lockReplies.Remove((reply.Transaction, from), out var pendingReply))
+                    pendingReply.SetResult(reply.IsLocked);
                 from.Reply(new HardwareAck());
                 break;
-            case NewConfiguration news:
-                Adopt(news.Configuration);
+            case NewConfiguration announcement:
+                AdoptConfiguration(announcement.Configuration);
                 from.Reply(new ConfigurationAck());
                 break;
             case Drain drain:
-                if (drain.IsNew) Forget(drain.Configuration);
-                if (_rules.DrainLogs) Process();
-                foreach (var (unread, _) in _memory.Log) Note($"drops an unread record of {unread.Transaction}");
-                _memory.Log.Clear();
-                _memory.Drained = drain.Configuration;
-                from.Reply(
-                    new Known([.. _memory.Transactions.Values], new Dictionary<string, FarmObject>(_memory.Objects)));
+                OnDrain(drain, from);
                 break;
             case Decisions decisions:
-                Obey(decisions);
+                OnDecisions(decisions);
                 from.Reply(new ConfigurationAck());
                 break;
         }
+    }
+
+    private void OnDrain(Drain drain, Sender from)
+    {
+        if (drain.IsNew) ForgetTransactionsBefore(drain.Configuration);
+        if (_rules.DrainLogs) ProcessLog();
+        foreach (var (record, _) in _memory.Log) Note($"drops an unread record of {record.Transaction}");
+        _memory.Log.Clear();
+        _memory.DrainedConfiguration = drain.Configuration;
+
+        var objects = new Dictionary<string, FarmObject>(_memory.Objects);
+        from.Reply(new Known([.. _memory.Transactions.Values], objects));
     }
 
     /// <summary>
     /// A backup's copy may lack committed changes until recovery is over (§5.3). A client may hear
     /// of a promotion before the backup does.
     /// </summary>
-    internal bool MayServe(string key) => !_rules.BlockRecovering || (!_isBlocked && IsPrimaryOf(key));
+    internal bool CanServe(string key) => !_rules.BlockRecovering || (!_isBlocked && IsPrimaryOf(key));
 
-    private void Beat()
+    private void SendHeartbeat()
     {
-        After(FarmMaster.Beat, Beat);
+        After(FarmMaster.HeartbeatInterval, SendHeartbeat);
         Spawn(async () =>
         {
-            var asked = Now;
+            var sentAt = Now;
             var answer = await Call<Message>(_manager, new RenewLease(Incarnation), FarmMaster.LeaseTime);
             if (answer is Lease lease && lease.Configuration == _configuration.Number)
-                _leaseUntil = asked + FarmMaster.LeaseTime;
+                _leaseUntil = sentAt + FarmMaster.LeaseTime;
             if (answer is Expelled) Halt("it was expelled; boot it again, and it joins");
         });
     }
 
-    private void Poll()
+    private void SchedulePoll()
     {
-        if (_isPolling) return;
-        _isPolling = true;
-        After(Now >= _busyUntil ? Polling : _busyUntil - Now, () =>
+        if (_isPollScheduled) return;
+        _isPollScheduled = true;
+        var delay = Now >= _busyUntil ? PollDelay : _busyUntil - Now;
+        After(delay, () =>
         {
-            _isPolling = false;
-            if (Now < _busyUntil) Poll();
-            else Process();
+            _isPollScheduled = false;
+            if (Now < _busyUntil) SchedulePoll();
+            else ProcessLog();
         });
     }
 
-    private void Process()
+    private void ProcessLog()
     {
-        foreach (var (record, from) in _memory.Log.ToList()) Do(record, from);
+        foreach (var (record, from) in _memory.Log.ToList()) ProcessRecord(record, from);
         _memory.Log.Clear();
     }
 
-    private void Do(TransactionRecord record, NodeId from)
+    private void ProcessRecord(TransactionRecord record, NodeId from)
     {
-        var known = _memory.Transactions.GetValueOrDefault(record.Transaction)
+        var state = _memory.Transactions.GetValueOrDefault(record.Transaction)
             ?? new KnownTransaction(record.Transaction, record.Configuration);
         switch (record)
         {
             case LockObjects request:
                 var isLocked = TryLock(request);
                 if (isLocked)
-                    Know(known with { Regions = request.Regions, Changes = request.Changes, IsLocked = true });
-                Spawn(() => Write(from, new LockReply(request.Transaction, isLocked), request.Configuration));
+                    SaveState(state with { Regions = request.Regions, Changes = request.Changes, IsLocked = true });
+                var reply = new LockReply(request.Transaction, isLocked);
+                Spawn(() => SendUntilAcknowledged(from, reply, request.Configuration));
                 break;
             case CommitBackup backup:
-                Know(known with { Regions = backup.Regions, Changes = backup.Changes, IsBackedUp = true });
+                SaveState(state with { Regions = backup.Regions, Changes = backup.Changes, IsBackedUp = true });
                 break;
             case CommitPrimary:
-                Assert(_isRuleOff || HoldsItsLocks(known));
-                Know(known with { IsCommitted = true });
-                Install(known);
+                Assert(_isRuleOff || HoldsItsLocks(state));
+                SaveState(state with { IsCommitted = true });
+                InstallChanges(state);
                 break;
             case Abort:
-                Unlock(known.Transaction);
-                _memory.Transactions.Remove(known.Transaction);
+                ReleaseLocks(state.Transaction);
+                _memory.Transactions.Remove(state.Transaction);
                 break;
             case Truncate:
-                if (known.IsBackedUp) Install(known);
-                Know(new KnownTransaction(known.Transaction, known.Configuration)
+                if (state.IsBackedUp) InstallChanges(state);
+                SaveState(new KnownTransaction(state.Transaction, state.Configuration)
                 {
-                    Regions = known.Regions,
+                    Regions = state.Regions,
                     IsTruncated = true,
                 });
-                if (!_rules.RememberTruncated && _memory.Transactions.Remove(known.Transaction))
-                    Note($"forgets that {known.Transaction} committed");
+                if (!_rules.RememberTruncated)
+                {
+                    _memory.Transactions.Remove(state.Transaction);
+                    Note($"forgets that {state.Transaction} committed");
+                }
+
                 break;
         }
     }
@@ -188,10 +208,10 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// <summary>
     /// An old primary may have rejoined as a backup, and installed newer values over its locks.
     /// </summary>
-    private bool HoldsItsLocks(KnownTransaction known) => known.Changes.All(
-        change => !IsPrimaryOf(change.Key) || _memory.Objects[change.Key].LockedBy == known.Transaction);
+    private bool HoldsItsLocks(KnownTransaction state) => state.Changes.All(
+        change => !IsPrimaryOf(change.Key) || _memory.Objects[change.Key].LockedBy == state.Transaction);
 
-    private void Know(KnownTransaction known) => _memory.Transactions[known.Transaction] = known;
+    private void SaveState(KnownTransaction state) => _memory.Transactions[state.Transaction] = state;
 
     /// <summary>
     /// Locks all objects or none. Each lock is a compare-and-swap on the word with the version and
@@ -199,7 +219,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// </summary>
     private bool TryLock(LockObjects request)
     {
-        if (!request.Changes.All(IsAsRead)) return false;
+        if (!request.Changes.All(CanLock)) return false;
         foreach (var stale in request.Changes.Where(change => _memory.Objects[change.Key].Version != change.Version))
             Note($"locks {stale.Key} for {request.Transaction}, although it has changed");
         foreach (var change in request.Changes)
@@ -207,27 +227,28 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         return true;
     }
 
-    private bool IsAsRead(Change change) => MayServe(change.Key)
-        && _memory.Objects[change.Key] is { LockedBy: null } now
-        && (now.Version == change.Version || !_rules.LockAtVersion);
+    private bool CanLock(Change change) => CanServe(change.Key)
+        && _memory.Objects[change.Key] is { LockedBy: null } current
+        && (current.Version == change.Version || !_rules.LockAtVersion);
 
     /// <summary>
     /// Installs a transaction's changes. Logs are processed in any order, so an older value may
     /// come after a newer one.
     /// </summary>
-    private void Install(KnownTransaction known)
+    private void InstallChanges(KnownTransaction state)
     {
-        foreach (var change in known.Changes)
+        foreach (var change in state.Changes)
         {
-            var now = _memory.Objects[change.Key];
-            if (change.Version + 1 < now.Version && !_rules.ApplyNewerOnly)
-                Note($"overwrites {now.Writer}'s {change.Key} with an older version");
-            if (change.Version + 1 > now.Version || !_rules.ApplyNewerOnly)
-                _memory.Objects[change.Key] = new FarmObject(change.Version + 1, null, change.Value, known.Transaction);
+            var current = _memory.Objects[change.Key];
+            var newVersion = change.Version + 1;
+            if (newVersion < current.Version && !_rules.ApplyNewerOnly)
+                Note($"overwrites {current.Writer}'s {change.Key} with an older version");
+            if (newVersion > current.Version || !_rules.ApplyNewerOnly)
+                _memory.Objects[change.Key] = new(newVersion, LockedBy: null, change.Value, state.Transaction);
         }
     }
 
-    private void Unlock(string transaction)
+    private void ReleaseLocks(string transaction)
     {
         foreach (var (key, stored) in _memory.Objects.ToList())
         {
@@ -239,11 +260,12 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// Adopts a newer configuration. A new primary blocks until recovery has decided the open
     /// transactions.
     /// </summary>
-    private void Adopt(FarmConfiguration next)
+    private void AdoptConfiguration(FarmConfiguration next)
     {
         if (next.Number <= _configuration.Number) return;
-        _isBlocked |= next.Regions.Zip(_configuration.Regions)
-            .Any(region => region.First[0] == Self && region.Second[0] != Self);
+        var isPromoted = Enumerable.Range(0, next.Regions.Count)
+            .Any(region => next.Regions[region][0] == Self && _configuration.Regions[region][0] != Self);
+        _isBlocked |= isPromoted;
         _configuration = next;
     }
 
@@ -251,49 +273,54 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// Drops the old transactions of a machine that rejoins, because the others decided them long
     /// ago.
     /// </summary>
-    private void Forget(long before)
+    private void ForgetTransactionsBefore(long configuration)
     {
-        _memory.Log.RemoveAll(written => written.Record.Configuration < before);
-        foreach (var old in _memory.Transactions.Values.Where(known => known.Configuration < before).ToList())
+        _memory.Log.RemoveAll(entry => entry.Record.Configuration < configuration);
+        var oldTransactions = _memory.Transactions.Values.Where(state => state.Configuration < configuration).ToList();
+        foreach (var old in oldTransactions)
         {
-            Unlock(old.Transaction);
+            ReleaseLocks(old.Transaction);
             _memory.Transactions.Remove(old.Transaction);
         }
     }
 
-    private void Obey(Decisions decisions)
+    private void OnDecisions(Decisions decisions)
     {
-        Adopt(decisions.Configuration);
+        AdoptConfiguration(decisions.Configuration);
         if (_configuration.Joining.Contains(Self))
         {
-            foreach (var (key, own) in _memory.Objects.ToList())
+            foreach (var (key, localCopy) in _memory.Objects.ToList())
             {
-                if (own.Version < decisions.Objects[key].Version)
+                if (localCopy.Version < decisions.Objects[key].Version)
                     _memory.Objects[key] = decisions.Objects[key] with { LockedBy = null };
             }
         }
 
         foreach (var (transaction, changes) in decisions.Transactions)
         {
-            Install(new KnownTransaction(transaction, 0)
-            {
-                Changes = [.. (changes ?? []).Where(change => _memory.Objects.ContainsKey(change.Key))],
-            });
-            Unlock(transaction);
+            var localChanges = (changes ?? []).Where(change => _memory.Objects.ContainsKey(change.Key));
+            InstallChanges(new KnownTransaction(transaction, Configuration: 0) { Changes = [.. localChanges] });
+            ReleaseLocks(transaction);
             _memory.Transactions.Remove(transaction);
         }
 
         // A transaction that no replica knows has aborted.
-        foreach (var (transaction, (since, decided)) in _deciding)
+        foreach (var (transaction, commit) in _commitsByTransaction)
         {
-            if (since < decisions.Configuration.Number)
-                decided.TrySetResult(decisions.Transactions.GetValueOrDefault(transaction) is not null);
+            if (commit.Configuration < decisions.Configuration.Number)
+            {
+                var isCommitted = decisions.Transactions.GetValueOrDefault(transaction) is not null;
+                commit.RecoveryDecision.TrySetResult(isCommitted);
+            }
         }
 
         _isBlocked = false;
     }
 
     /// <summary><c>P1, x=1</c></summary>
-    public override string ToString() =>
-        $"{Self}, {string.Join(' ', _memory.Objects.Select(entry => $"{entry.Key}={entry.Value.Value}"))}";
+    public override string ToString()
+    {
+        var values = _memory.Objects.Select(entry => $"{entry.Key}={entry.Value.Value}");
+        return $"{Self}, {string.Join(' ', values)}";
+    }
 }

@@ -8,13 +8,14 @@ namespace Workbook.Farm;
 /// machines agree on the members, and on the outcome of each open transaction. Here it decides all
 /// outcomes itself, while the paper spreads that work over the machines.
 /// </summary>
-/// <param name="first">The configuration that the service begins with.</param>
-public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Process
+/// <param name="initialConfiguration">The configuration that the service begins with.</param>
+public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules rules) : Process
 {
-    internal static readonly TimeSpan LeaseTime = 10.Milliseconds(), Beat = 2.Milliseconds();
+    internal static readonly TimeSpan LeaseTime = 10.Milliseconds();
+    internal static readonly TimeSpan HeartbeatInterval = 2.Milliseconds();
 
-    private readonly FarmConfiguration _first = first;
-    private readonly Dictionary<NodeId, (Instant Last, long Incarnation)> _heard = [];
+    private readonly FarmConfiguration _initialConfiguration = initialConfiguration;
+    private readonly Dictionary<NodeId, (Instant At, long Incarnation)> _lastHeartbeats = [];
 
     /// <summary>The decisions that some member may not have heard yet.</summary>
     private sealed record Unannounced(Dictionary<string, IReadOnlyList<Change>?> Transactions);
@@ -30,22 +31,23 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     }
 
     /// <summary>The current configuration.</summary>
-    public FarmConfiguration Configuration { get; private set; } = first;
+    public FarmConfiguration Configuration { get; private set; } = initialConfiguration;
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        Configuration = new Journal<FarmConfiguration>(Disk).Read().LastOrDefault(_first);
-        foreach (var machine in _first.Machines) _heard[machine] = (Now, Configuration.Incarnations[machine]);
-        Spawn(Watch);
+        Configuration = new Journal<FarmConfiguration>(Disk).Read().LastOrDefault(_initialConfiguration);
+        foreach (var machine in _initialConfiguration.Machines)
+            _lastHeartbeats[machine] = (Now, Configuration.Incarnations[machine]);
+        Spawn(WatchMachines);
     }
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is not RenewLease here) return;
-        _heard[from] = (Now, here.Incarnation);
-        if (Configuration.Incarnations[from] != here.Incarnation) return;
+        if (message is not RenewLease heartbeat) return;
+        _lastHeartbeats[from] = (Now, heartbeat.Incarnation);
+        if (Configuration.Incarnations[from] != heartbeat.Incarnation) return;
         from.Reply(Configuration.Machines.Contains(from) ? new Lease(Configuration.Number) : new Expelled());
     }
 
@@ -53,88 +55,116 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     /// An expelled machine may rejoin only after a reboot, because it does not know the outcome of
     /// its transactions.
     /// </summary>
-    private bool IsAlive(NodeId machine) => Now - _heard[machine].Last < LeaseTime
-        && (Configuration.Machines.Contains(machine) || HasBooted(machine));
+    private bool IsAlive(NodeId machine) =>
+        HasRecentHeartbeat(machine) && (Configuration.Machines.Contains(machine) || HasRebooted(machine));
 
-    private bool HasBooted(NodeId machine) => _heard[machine].Incarnation != Configuration.Incarnations[machine];
+    private bool HasRecentHeartbeat(NodeId machine) => Now - _lastHeartbeats[machine].At < LeaseTime;
 
-    private async Task Watch()
+    private bool IsJoining(NodeId machine) =>
+        !Configuration.Machines.Contains(machine) || Configuration.Joining.Contains(machine);
+
+    private bool HasRebooted(NodeId machine) =>
+        _lastHeartbeats[machine].Incarnation != Configuration.Incarnations[machine];
+
+    private async Task WatchMachines()
     {
         // A manager that has booted again may have been in the middle of a recovery.
-        var isUnsure = Incarnation > 1;
+        var needsRecovery = Incarnation > 1;
         while (true)
         {
-            await Sleep(Beat / 2);
-            List<NodeId> there = [.. _first.Machines.Where(IsAlive)];
-            List<NodeId> lost = [.. Configuration.Machines.Except(there)];
-            List<NodeId> back = [.. there.Where(HasBooted)];
-            if (lost.Count + back.Count == 0 && !isUnsure) continue;
+            await Sleep(HeartbeatInterval / 2);
+            List<NodeId> liveMachines = [.. _initialConfiguration.Machines.Where(IsAlive)];
+            List<NodeId> lostMachines = [.. Configuration.Machines.Except(liveMachines)];
+            List<NodeId> rebootedMachines = [.. liveMachines.Where(HasRebooted)];
+            if (lostMachines.Count + rebootedMachines.Count == 0 && !needsRecovery) continue;
 
             // Memory survives a crash. If no other machine has a region, the manager waits for its
             // machine.
-            List<NodeId> filling = [.. there.Where(
-                machine => !Configuration.Machines.Contains(machine) || Configuration.Joining.Contains(machine))];
-            var full = Configuration.Regions.Select(region => region.Where(there.Contains).Except(filling).ToList())
+            List<NodeId> joiningMachines = [.. liveMachines.Where(IsJoining)];
+            var survivorsByRegion = Configuration.Regions
+                .Select(replicas => replicas.Where(liveMachines.Contains).Except(joiningMachines).ToList())
                 .ToList();
-            if (full.Exists(region => region.Count == 0)) continue;
-            if (lost.Count > 0) Note(new MachinesExpelled(lost));
-            if (back.Count > 0) Note(new RestartsNoticed(back));
-            isUnsure = !await Recover(Configuration with
-            {
-                Number = Configuration.Number + 1,
-                Machines = there,
-                Regions = [.. full.Zip(
-                    _first.Regions, (region, home) => region.Concat(home.Where(filling.Contains)).ToList())],
-                Joining = filling,
-                Incarnations = _heard.ToDictionary(
-                    heard => heard.Key,
-                    heard => (there.Contains(heard.Key)
-                        ? heard.Value.Incarnation
-                        : Configuration.Incarnations[heard.Key])),
-            });
+            if (survivorsByRegion.Exists(survivors => survivors.Count == 0)) continue;
+
+            if (lostMachines.Count > 0) Note(new MachinesExpelled(lostMachines));
+            if (rebootedMachines.Count > 0) Note(new RestartsNoticed(rebootedMachines));
+            var hasRecovered = await Recover(CreateNextConfiguration(liveMachines, joiningMachines, survivorsByRegion));
+            needsRecovery = !hasRecovered;
         }
     }
 
+    /// <summary>A joining machine returns to its original region, behind the survivors.</summary>
+    private FarmConfiguration CreateNextConfiguration(
+        List<NodeId> liveMachines, List<NodeId> joiningMachines, List<List<NodeId>> survivorsByRegion)
+    {
+        return Configuration with
+        {
+            Number = Configuration.Number + 1,
+            Machines = liveMachines,
+            Regions = [.. survivorsByRegion.Select(AddJoiningMachines)],
+            Joining = joiningMachines,
+            Incarnations = _lastHeartbeats.Keys.ToDictionary(machine => machine, IncarnationOf),
+        };
+
+        List<NodeId> AddJoiningMachines(List<NodeId> survivors, int region) =>
+            [.. survivors, .. _initialConfiguration.Regions[region].Where(joiningMachines.Contains)];
+
+        long IncarnationOf(NodeId machine) => liveMachines.Contains(machine)
+            ? _lastHeartbeats[machine].Incarnation
+            : Configuration.Incarnations[machine];
+    }
+
     /// <summary>
-    /// Runs a recovery. It needs every member at every step, so it ends when one falls silent.
+    /// Runs a recovery (§5.2, §5.3). The manager announces the new configuration, waits for the old
+    /// leases to end, collects the members' logs, and decides each open transaction. It needs every
+    /// member at every step, so it ends when one falls silent.
     /// </summary>
     /// <returns>False if it has ended early, so that another recovery must follow.</returns>
     private async Task<bool> Recover(FarmConfiguration next)
     {
-        Adopt(next);
+        AdoptConfiguration(next);
 
         // Only a replica with the whole region may be its primary (§5.4).
         Assert(next.Regions.All(region => !next.Joining.Contains(region[0])));
-        if (await TellAll<ConfigurationAck>(_ => new NewConfiguration(next)) is null) return false;
+        if (await CallAllMembers<ConfigurationAck>(_ => new NewConfiguration(next)) is null) return false;
 
         // An expelled machine that is still alive stops when its lease ends.
         if (rules.PreciseMembership) await Sleep(LeaseTime);
-        var known = await TellAll<Known>(machine => new Drain(next.Number, next.Joining.Contains(machine)));
-        if (known is null) return false;
+        var repliesByMachine =
+            await CallAllMembers<Known>(machine => new Drain(next.Number, next.Joining.Contains(machine)));
+        if (repliesByMachine is null) return false;
 
         // A machine that obeys a decision discards its evidence. So the decisions go to disk first,
         // and the next recovery repeats them if this one does not reach everybody.
         var journal = new Journal<Unannounced>(Disk, "decisions");
         var decisions = journal.Read().LastOrDefault()?.Transactions ?? [];
-        var open = known.SelectMany(reply => reply.Value.Transactions, (reply, transaction) => (reply.Key, transaction))
-            .Where(report => report.transaction.Configuration < next.Number)
-            .GroupBy(report => report.transaction.Transaction);
-        foreach (var reports in open.Where(reports => !decisions.ContainsKey(reports.Key)))
+        foreach (var reports in GroupReportsByTransaction(repliesByMachine, next))
         {
-            decisions[reports.Key] = Decide(next, [.. reports]);
-            if (decisions[reports.Key] is null && reports.Any(report => report.transaction.Changes.Count > 0))
-                Note($"aborts {reports.Key} for lack of evidence");
+            var name = reports.Key;
+            if (decisions.ContainsKey(name)) continue;
+            decisions[name] = DecideTransaction(next, [.. reports]);
+            if (decisions[name] is null && reports.Any(report => report.Record.Changes.Count > 0))
+                Note($"aborts {name} for lack of evidence");
         }
 
-        journal.Append([new(decisions)]);
-        var objects = next.Regions.SelectMany(region => known[region[0]].Objects).ToDictionary();
-        if (await TellAll<ConfigurationAck>(_ => new Decisions(next, decisions, objects)) is null) return false;
-        journal.Append([new([])]);
-        Adopt(next with { Joining = [] });
+        journal.Append([new Unannounced(decisions)]);
+        var objects = next.Regions.SelectMany(region => repliesByMachine[region[0]].Objects).ToDictionary();
+        if (await CallAllMembers<ConfigurationAck>(_ => new Decisions(next, decisions, objects)) is null) return false;
+
+        journal.Append([new Unannounced([])]);
+        AdoptConfiguration(next with { Joining = [] });
         return true;
     }
 
-    private void Adopt(FarmConfiguration next)
+    /// <summary>Collects the machines' records of transactions from older configurations.</summary>
+    private static IEnumerable<IGrouping<string, (NodeId Machine, KnownTransaction Record)>> GroupReportsByTransaction(
+        Dictionary<NodeId, Known> repliesByMachine, FarmConfiguration next) =>
+        from reply in repliesByMachine
+        from record in reply.Value.Transactions
+        where record.Configuration < next.Number
+        group (reply.Key, record) by record.Transaction;
+
+    private void AdoptConfiguration(FarmConfiguration next)
     {
         Assert(next.Number >= Configuration.Number);
         Configuration = next;
@@ -147,39 +177,42 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     /// it held all its locks and passed validation.
     /// </summary>
     /// <returns>Its changes, or null if it aborts.</returns>
-    internal static IReadOnlyList<Change>? Decide(
-        FarmConfiguration configuration, IReadOnlyList<(NodeId Machine, KnownTransaction Transaction)> known)
+    internal static IReadOnlyList<Change>? DecideTransaction(
+        FarmConfiguration configuration, IReadOnlyList<(NodeId Machine, KnownTransaction Transaction)> reports)
     {
-        var regions = known.SelectMany(report => report.Transaction.Regions).Distinct();
-        var votes = regions.Select(region => Vote(At(configuration.Regions[region]))).ToList();
-        var isDone = votes.Contains(RegionVote.CommitPrimary)
+        var regions = reports.SelectMany(report => report.Transaction.Regions).Distinct();
+        var votes = regions.Select(region => ComputeVote(RecordsAt(configuration.Regions[region]))).ToList();
+        var isCommitted = votes.Contains(RegionVote.CommitPrimary)
             || (votes.Contains(RegionVote.CommitBackup) && !votes.Contains(RegionVote.Unknown));
-        return isDone ? [.. known.SelectMany(report => report.Transaction.Changes).Distinct()] : null;
+        return isCommitted ? [.. reports.SelectMany(report => report.Transaction.Changes).Distinct()] : null;
 
-        List<KnownTransaction> At(IReadOnlyList<NodeId> replicas) =>
-            [.. known.Where(report => replicas.Contains(report.Machine)).Select(report => report.Transaction)];
+        List<KnownTransaction> RecordsAt(IReadOnlyList<NodeId> replicas) =>
+            [.. reports.Where(report => replicas.Contains(report.Machine)).Select(report => report.Transaction)];
     }
 
-    private static RegionVote Vote(List<KnownTransaction> replicas) =>
-        replicas.Exists(known => known.IsCommitted) ? RegionVote.CommitPrimary
-            : replicas.Exists(known => known.IsBackedUp) ? RegionVote.CommitBackup
-            : replicas.Exists(known => known.IsLocked) ? RegionVote.Lock
-            : replicas.Exists(known => known.IsTruncated) ? RegionVote.Truncated
-            : RegionVote.Unknown;
+    private static RegionVote ComputeVote(List<KnownTransaction> records)
+    {
+        if (records.Exists(record => record.IsCommitted)) return RegionVote.CommitPrimary;
+        if (records.Exists(record => record.IsBackedUp)) return RegionVote.CommitBackup;
+        if (records.Exists(record => record.IsLocked)) return RegionVote.Lock;
+        if (records.Exists(record => record.IsTruncated)) return RegionVote.Truncated;
+        return RegionVote.Unknown;
+    }
 
     /// <summary>
     /// Sends a message to every machine of the configuration, and retries until each has answered
     /// or fallen silent.
     /// </summary>
     /// <returns>The replies, or null if one is missing.</returns>
-    private async Task<Dictionary<NodeId, T>?> TellAll<T>(Func<NodeId, Message> message) where T : Message
+    private async Task<Dictionary<NodeId, T>?> CallAllMembers<T>(Func<NodeId, Message> createRequest) where T : Message
     {
         var replies = await Task.WhenAll(Configuration.Machines.Select(async machine =>
         {
-            var (attempts, told) = (new RetriedCall(), message(machine));
-            while (Now - _heard[machine].Last < LeaseTime)
+            var attempts = new RetriedCall();
+            var request = createRequest(machine);
+            while (HasRecentHeartbeat(machine))
             {
-                if (await Call<T>(machine, told, 1.Milliseconds(), attempts) is { } reply) return reply;
+                if (await Call<T>(machine, request, 1.Milliseconds(), attempts) is { } reply) return reply;
             }
 
             return null;

@@ -34,13 +34,16 @@ public sealed record FarmConfiguration(
     /// <exception cref="ArgumentException">There is no such object.</exception>
     public int RegionOf(string key)
     {
-        for (var place = 0; place < Objects.Count; place++)
+        for (var index = 0; index < Objects.Count; index++)
         {
-            if (Objects[place] == key) return place % Regions.Count;
+            if (Objects[index] == key) return index % Regions.Count;
         }
 
         throw new ArgumentException($"There is no object {key}; there are {Words.List(Objects)}.");
     }
+
+    /// <summary>The machines that have an object, beginning with its primary.</summary>
+    internal IReadOnlyList<NodeId> ReplicasOf(string key) => Regions[RegionOf(key)];
 
     /// <summary><c>2: P1 C1 C2</c></summary>
     public override string ToString() => $"{Number}: {string.Join(' ', Machines)}";

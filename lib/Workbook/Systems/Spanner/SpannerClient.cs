@@ -85,7 +85,8 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         _underWay++;
         try
         {
-            var (began, outcome) = (_clock.Now().Latest, (bool?)false);
+            var began = _clock.Now().Latest;
+            var outcome = (bool?)false;
             for (var attempt = 0; attempt < MaxAttempts && outcome == false; attempt++)
             {
                 if (attempt > 0) await Sleep(Random.Next(TimeSpan.Zero, 5.Milliseconds()));
@@ -116,7 +117,8 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
             throw new ArgumentException($"There is no replica {number}; the first one is 1.");
         _underWay++;
         var recorded = past is null ? _history.Begin(_history.UnusedClientName(Self.Name), NextName()) : null;
-        var (at, values) = (past ?? ReadTime(), new Dictionary<string, TimestampedValue>());
+        var at = past ?? ReadTime();
+        var values = new Dictionary<string, TimestampedValue>();
         if (!_rules.ReadAtLatest && past is null) Note(new OwnClockTrusted(recorded?.Name));
         if (!_rules.ReadSnapshots) Note($"picks a new timestamp for each read of {recorded?.Name}");
         foreach (var group in groups)
@@ -149,7 +151,9 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
     private async Task<SnapshotReply?> AskAny(string group, SnapshotRead read, int? replica)
     {
-        var (members, until, attempts) = (_placement.Members(group), Now + _options.ClientTimeout, new RetriedCall());
+        var members = _placement.Members(group);
+        var until = Now + _options.ClientTimeout;
+        var attempts = new RetriedCall();
         while (Now < until)
         {
             var asked = replica is { } number ? members[number - 1] : Random.Pick(members);

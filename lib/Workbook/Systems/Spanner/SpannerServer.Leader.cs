@@ -120,7 +120,8 @@ internal sealed partial class SpannerServer
 
     private async Task LockAndRead(Read read, Sender from)
     {
-        var (life, name) = (Life, read.Ticket.Name);
+        var life = Life;
+        var name = read.Ticket.Name;
         if (!_open.TryGetValue(name, out var work))
         {
             _open[name] = work = Open();
@@ -168,7 +169,8 @@ internal sealed partial class SpannerServer
         }
 
         if (coordinator is null) return false;
-        var (life, refusal) = (Life, new Prepared(who.Name, group, null));
+        var life = Life;
+        var refusal = new Prepared(who.Name, group, null);
         _fixed[who.Name] = null;
         Spawn(() => Ask<Decided>(
             coordinator, refusal, options.RetryAfter, () => life == Life && !_outcomes.ContainsKey(who.Name)));
@@ -184,7 +186,9 @@ internal sealed partial class SpannerServer
     /// <summary>Takes the write locks, and checks that the read locks are still held.</summary>
     private async Task Commit(CommitRequest request)
     {
-        var (name, life, arrived) = (request.Ticket.Name, Life, clock.Now().Latest);
+        var name = request.Ticket.Name;
+        var life = Life;
+        var arrived = clock.Now().Latest;
         if (!_open.TryGetValue(name, out var work)) _open[name] = work = Open();
         work.IsEnding = true;
         if (_votes.TryGetValue(name, out var votes) && votes.Over.Task.IsCompleted)
@@ -217,7 +221,8 @@ internal sealed partial class SpannerServer
 
     private async Task Refuse(CommitRequest request)
     {
-        var (name, life) = (request.Ticket.Name, Life);
+        var name = request.Ticket.Name;
+        var life = Life;
         Forget(name);
         var refusal = new Prepared(name, group, null);
         var outcome = await Ask<Decided>(request.Coordinator, refusal, options.RetryAfter, () => life == Life);
@@ -243,7 +248,8 @@ internal sealed partial class SpannerServer
 
     private async Task Coordinate(CommitRequest request, bool isWhole, TimeSpan arrived)
     {
-        var (name, life) = (request.Ticket.Name, Life);
+        var name = request.Ticket.Name;
+        var life = Life;
         var votes = VotesOn(name);
         votes.Wanted = request.Groups - 1;
         votes.Look();

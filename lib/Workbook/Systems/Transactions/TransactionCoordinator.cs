@@ -109,7 +109,8 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
 
     private async Task<bool> Collect(TryToCommit request)
     {
-        var (name, life) = (request.Transaction, Life);
+        var name = request.Transaction;
+        var life = Life;
         var votes = await Task.WhenAll(request.Shares.Select(share => AskForVote(name, share)));
         IReadOnlyList<string> servers = [.. request.Shares.Select(share => share.Server)];
         if (!votes.All(isYes => isYes))
@@ -130,7 +131,8 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
 
     private async Task<bool> AskForVote(string name, Share share)
     {
-        var (attempts, prepare) = (1, new Prepare(name, share));
+        var attempts = 1;
+        var prepare = new Prepare(name, share);
         var vote = await Ask<Vote>(share.Server, prepare, options.RetryAfter, () => attempts++ < MaxAttempts);
         return vote is { IsYes: true };
     }

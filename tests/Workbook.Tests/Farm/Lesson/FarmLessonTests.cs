@@ -9,7 +9,7 @@ public sealed class FarmLessonTests
     [Fact]
     public void A_write_waits_for_a_busy_processor()
     {
-        Assert.InRange(FarmExamples.WhileBusy(FarmStories.Increment).TotalMilliseconds, 100, 101);
+        Assert.InRange(FarmExamples.MeasureWhileBusy(FarmStories.Increment).TotalMilliseconds, 100, 101);
     }
 
     /// <summary>
@@ -18,17 +18,17 @@ public sealed class FarmLessonTests
     [Fact]
     public void Two_increments_at_once_never_both_commit()
     {
-        var inStep = FarmExamples.Increments(TimeSpan.Zero);
+        var inStep = FarmExamples.RunTwoIncrements(TimeSpan.Zero);
         Assert.Equal(
             [TransactionOutcome.Aborted, TransactionOutcome.Committed],
             inStep.History.Transactions.Select(ended => ended.Outcome).OrderDescending());
         Assert.Equal(1, inStep["P1"].Objects["x"].Value);
-        Assert.Equal(2, FarmExamples.Increments(50.Microseconds())["P1"].Objects["x"].Value);
+        Assert.Equal(2, FarmExamples.RunTwoIncrements(50.Microseconds())["P1"].Objects["x"].Value);
     }
 
     [Fact]
     public void A_network_card_answers_for_a_busy_processor() =>
-        Assert.InRange(FarmExamples.WhileBusy(t => t.Read("x")).TotalMicroseconds, 4, 6);
+        Assert.InRange(FarmExamples.MeasureWhileBusy(t => t.Read("x")).TotalMicroseconds, 4, 6);
 
     [Fact]
     public void A_commit_takes_as_many_writes_as_the_paper_counts() =>
@@ -37,8 +37,10 @@ public sealed class FarmLessonTests
     [Fact]
     public void Optimistic_transactions_win_when_there_are_many_objects()
     {
-        Assert.True(Contest.Rate(8, isOptimistic: true) < Contest.Rate(8, isOptimistic: false));
-        Assert.True(Contest.Rate(256, isOptimistic: true) > Contest.Rate(256, isOptimistic: false));
+        Assert.True(ContentionModel.MeasureThroughput(8, isOptimistic: true)
+            < ContentionModel.MeasureThroughput(8, isOptimistic: false));
+        Assert.True(ContentionModel.MeasureThroughput(256, isOptimistic: true)
+            > ContentionModel.MeasureThroughput(256, isOptimistic: false));
     }
 
     [Fact]

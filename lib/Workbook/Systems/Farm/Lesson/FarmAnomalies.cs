@@ -16,29 +16,38 @@ internal sealed class FarmAnomalies
         "Two transactions never both miss each other's write.",
         "Each client misses the other's write");
 
-    private readonly List<FarmTransaction> _committed = [];
+    private readonly List<FarmTransaction> _committedTransactions = [];
 
     /// <summary>The latest anomaly, or null.</summary>
-    public Violation? Found { get; private set; }
+    public Violation? LatestAnomaly { get; private set; }
 
     /// <summary>The two transactions of that anomaly; empty while there is none.</summary>
-    public IReadOnlyList<FarmTransaction> Clash { get; private set; } = [];
+    public IReadOnlyList<FarmTransaction> ClashingTransactions { get; private set; } = [];
 
     /// <summary>Compares a transaction that has written this key with the earlier ones.</summary>
-    public void Committed(FarmTransaction done, string key)
+    public void CheckCommit(FarmTransaction transaction, string key)
     {
-        if (_committed.Find(other => Misses(done, other) && Misses(other, done)) is { } rival)
+        var rival = _committedTransactions.Find(
+            other => HasMissedWrite(transaction, other) && HasMissedWrite(other, transaction));
+        if (rival is not null)
         {
-            Clash = [rival, done];
-            Found = rival.Writes.ContainsKey(key)
-                ? new(LostUpdate, $"Both clients read {key} = {done.Seen[key].Value} and commit. One write is lost.")
-                : new(WriteSkew, "Both commit, and each missed the other's write. No serial order explains that.");
+            ClashingTransactions = [rival, transaction];
+            LatestAnomaly = DescribeAnomaly(transaction, rival, key);
         }
 
-        _committed.Add(done);
+        _committedTransactions.Add(transaction);
+    }
+
+    private static Violation DescribeAnomaly(FarmTransaction transaction, FarmTransaction rival, string key)
+    {
+        if (!rival.Writes.ContainsKey(key))
+            return new(WriteSkew, "Both commit, and each missed the other's write. No serial order explains that.");
+
+        var oldValue = transaction.ReadSet[key].Value;
+        return new(LostUpdate, $"Both clients read {key} = {oldValue} and commit. One write is lost.");
     }
 
     /// <summary>Whether a transaction read a version that another one replaced.</summary>
-    private static bool Misses(FarmTransaction reader, FarmTransaction writer) =>
-        writer.Writes.Keys.Any(key => reader.Seen.GetValueOrDefault(key)?.Version == writer.Seen[key].Version);
+    private static bool HasMissedWrite(FarmTransaction reader, FarmTransaction writer) =>
+        writer.Writes.Keys.Any(key => reader.ReadSet.GetValueOrDefault(key)?.Version == writer.ReadSet[key].Version);
 }

@@ -6,14 +6,14 @@ namespace Workbook.Farm;
 internal sealed class FarmCaptions(FarmCluster farm, bool showsVersions)
 {
     /// <summary>Network cards repeat themselves hundreds of times. The stage shows two.</summary>
-    private const int MaxShown = 2;
+    private const int MaxRepeatsShown = 2;
 
-    private readonly Dictionary<Message, int> _sends = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<string, int> _lockedReads = [];
-    private readonly HashSet<string> _said = [];
+    private readonly Dictionary<Message, int> _sendCounts = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<string, int> _readCountsByLockHolder = [];
+    private readonly HashSet<string> _saidSentences = [];
 
     /// <summary>Each client's latest transaction. A client that boots again has none.</summary>
-    public Dictionary<Process, FarmTransaction> Transactions { get; } = [];
+    public Dictionary<Process, FarmTransaction> TransactionsByClient { get; } = [];
 
     /// <summary>Whether a former backup has answered a read.</summary>
     public bool HasReadBackup { get; private set; }
@@ -23,14 +23,15 @@ internal sealed class FarmCaptions(FarmCluster farm, bool showsVersions)
 
     private Simulation Run => farm.Run;
 
-    public string? Label(Message message) => message switch
+    public string? LabelOf(Message message) => message switch
     {
-        _ when _sends.GetValueOrDefault(message) >= MaxShown => null,
-        WriteRecord when _sends.ContainsKey(message) => "",
-        ReadObject read => Run.Nodes.Any(node => IsReadOften(Stored(node.Id, read.Key))) ? null : $"read {read.Key}",
+        _ when _sendCounts.GetValueOrDefault(message) >= MaxRepeatsShown => null,
+        WriteRecord when _sendCounts.ContainsKey(message) => "",
+        ReadObject read => IsAnyCopyReadOften(read.Key) ? null : $"read {read.Key}",
         ObjectRead { Object.LockedBy: not null } read => IsReadOften(read.Object) ? null : "locked",
-        ObjectRead read => $"{read.Key} = {read.Object.Value}{At(read.Object.Version)}",
-        WriteRecord { Record: LockObjects { Changes: [var change] } } => $"lock {change.Key}{At(change.Version)}",
+        ObjectRead read => $"{read.Key} = {read.Object.Value}{FormatVersion(read.Object.Version)}",
+        WriteRecord { Record: LockObjects { Changes: [var change] } } =>
+            $"lock {change.Key}{FormatVersion(change.Version)}",
         LockReply reply => reply.IsLocked ? "yes" : "no",
         WriteRecord { Record: CommitBackup { Changes: [var change] } } => $"keep {change.Key} = {change.Value}",
         WriteRecord { Record: CommitPrimary } => "commit",
@@ -43,92 +44,119 @@ internal sealed class FarmCaptions(FarmCluster farm, bool showsVersions)
     {
         if (record.Event is MachinesExpelled or RestartsNoticed)
             return $"cm watches everybody's heartbeats, and {record.Text}. It starts a recovery.";
-        if (record is { Kind: TraceKind.Fault, Node.Name: not null }) return Failure(record.Node, record.Event);
+        if (record is { Kind: TraceKind.Fault, Node.Name: not null }) return ExplainFault(record.Node, record.Event);
         if (record is { Kind: TraceKind.Delivered, Message: Decisions decisions })
-            return Recovered(record.Node, decisions);
-        if (record is not { Kind: TraceKind.Sent, Message: { } message } || message is RenewLease or Lease) return null;
-        if ((_sends[message] = _sends.GetValueOrDefault(message) + 1) > 1) return null;
+            return ExplainRecovery(record.Node, decisions);
+        if (record is not { Kind: TraceKind.Sent, Message: { } message }) return null;
+        if (message is RenewLease or Lease) return null;
+
+        _sendCounts[message] = _sendCounts.GetValueOrDefault(message) + 1;
+        if (_sendCounts[message] > 1) return null;
+
         return message switch
         {
-            ObjectRead read => Reading(record, read.Object),
-            LockReply reply => Locking(record, reply),
-            ReadObject read when Latest(record.Node)?.Seen.ContainsKey(read.Key) == true =>
+            ObjectRead read => ExplainRead(record, read.Object),
+            LockReply reply => ExplainLockReply(record, reply),
+            ReadObject read when LatestTransactionOf(record.Node)?.ReadSet.ContainsKey(read.Key) == true =>
                 $"{record.Node} looks at {read.Key} again, to see if anybody has touched it. This is validation.",
             WriteRecord { Record: CommitPrimary } =>
-                Once("The client says “commit” only after every backup has the new value."),
-            _ => FailedValidation(record),
+                SayOnce("The client says “commit” only after every backup has the new value."),
+            _ => ExplainFailedValidation(record),
         };
     }
 
     /// <summary>A client that aborts although it got its lock has failed to validate.</summary>
-    public string? FailedValidation(TraceRecord record) =>
-        record is { Kind: TraceKind.Sent, Message: WriteRecord { Record: Abort abort } }
-        && Stored(record.Peer)?.LockedBy == abort.Transaction
-            ? $"{record.Node} aborts: the object that was only read is now locked or changed."
-            : null;
-
-    public FarmObject? Stored(NodeId node, string? key = null) =>
-        (Run[node].Process as FarmMachine)?.Objects.FirstOrDefault(stored => key is null || stored.Key == key).Value;
-
-    public static string Client(string transaction) => transaction.Split('.')[0];
-
-    private static string? Failure(NodeId node, TraceEvent? fault) => (node.Name[0], fault) switch
+    public string? ExplainFailedValidation(TraceRecord record)
     {
-        ('P' or 'B', NodeCrashed) => $"{node} crashes. A battery saves its memory, but nobody can reach that now.",
-        ('P' or 'B', NodeRestarted) => $"{node} boots with its saved memory, and waits for cm to let it join.",
-        (_, NodeHalted) => $"{node} learns that cm has expelled it, and stops. Restart it, and it joins again.",
-        _ => null,
-    };
+        if (record is not { Kind: TraceKind.Sent, Message: WriteRecord { Record: Abort abort } }) return null;
+        if (FindCopy(record.Peer)?.LockedBy != abort.Transaction) return null;
+        return $"{record.Node} aborts: the object that was only read is now locked or changed.";
+    }
 
-    private string? Reading(TraceRecord record, FarmObject read)
+    /// <summary>Finds a machine's copy of an object. Without a key, any object will do.</summary>
+    public FarmObject? FindCopy(NodeId node, string? key = null)
+    {
+        if (Run[node].Process is not FarmMachine machine) return null;
+        return key is null ? machine.Objects.Values.FirstOrDefault() : machine.Objects.GetValueOrDefault(key);
+    }
+
+    public static string ClientOf(string transaction) => transaction.Split('.')[0];
+
+    private static string? ExplainFault(NodeId node, TraceEvent? fault)
+    {
+        var isServer = node.Name[0] is 'P' or 'B';
+        return fault switch
+        {
+            NodeCrashed when isServer => $"{node} crashes. A battery saves its memory, but nobody can reach that now.",
+            NodeRestarted when isServer => $"{node} boots with its saved memory, and waits for cm to let it join.",
+            NodeHalted => $"{node} learns that cm has expelled it, and stops. Restart it, and it joins again.",
+            _ => null,
+        };
+    }
+
+    private string? ExplainRead(TraceRecord record, FarmObject read)
     {
         HasReadBackup |= record.Node.Name is "B1" or "B2";
         if (read.LockedBy is not { } holder)
-            return Once("The network card answers by itself, with no processor and no lock: one-sided RDMA.");
-        var count = _lockedReads[holder] = _lockedReads.GetValueOrDefault(holder) + 1;
-        return count == MaxShown && Latest(record.Peer)?.Writes.Count == 0
-            ? $"{record.Peer} finds {Client(holder)}'s lock, and reads again and again until the lock is gone."
-            : null;
+            return SayOnce("The network card answers by itself, with no processor and no lock: one-sided RDMA.");
+
+        _readCountsByLockHolder[holder] = _readCountsByLockHolder.GetValueOrDefault(holder) + 1;
+        if (_readCountsByLockHolder[holder] != MaxRepeatsShown) return null;
+
+        var isStillReading = LatestTransactionOf(record.Peer)?.Writes.Count == 0;
+        if (!isStillReading) return null;
+        return $"{record.Peer} finds {ClientOf(holder)}'s lock, and reads again and again until the lock is gone.";
     }
 
-    private string? Locking(TraceRecord record, LockReply reply)
+    private string? ExplainLockReply(TraceRecord record, LockReply reply)
     {
-        var (primary, client, (key, now)) = (record.Node, record.Peer, farm[record.Node].Objects.First());
+        var primary = record.Node;
+        var client = record.Peer;
+        var (key, current) = farm[record.Node].Objects.First();
         if (!reply.IsLocked)
         {
-            if (!farm[primary].MayServe(key)) return $"{primary} waits for a recovery, so {client} must abort.";
-            var reason = now.LockedBy is { } holder ? $"{Client(holder)} has locked {key}" : $"{key} has a new version";
+            if (!farm[primary].CanServe(key)) return $"{primary} waits for a recovery, so {client} must abort.";
+            var reason = current.LockedBy is { } holder
+                ? $"{ClientOf(holder)} has locked {key}"
+                : $"{key} has a new version";
             return $"{reason}, so {client} must abort. Work first, check later: optimistic concurrency control.";
         }
 
-        if (Latest(client)?.Name != reply.Transaction) return null;
+        if (LatestTransactionOf(client)?.Name != reply.Transaction) return null;
         return showsVersions
-            ? $"{key} still has the version that {client} read, v{now.Version}, so {primary} locks it."
+            ? $"{key} still has the version that {client} read, v{current.Version}, so {primary} locks it."
             : $"The lock is free, so {primary} locks {key} for {client}.";
     }
 
-    private string? Recovered(NodeId node, Decisions decisions)
+    private string? ExplainRecovery(NodeId node, Decisions decisions)
     {
-        if (farm[node].Objects.Keys.FirstOrDefault(farm[node].IsPrimaryOf) is not { } key) return null;
+        var machine = farm[node];
+        var key = machine.Objects.Keys.FirstOrDefault(machine.IsPrimaryOf);
+        if (key is null) return null;
+
         var before = decisions.Objects[key];
-        if (Stored(node) is { Writer: { } writer } now && now.Version > before.Version)
+        if (FindCopy(node) is { Writer: { } writer } current && current.Version > before.Version)
         {
-            HasCommittedOrphan |= Latest(Client(writer)) is null;
-            return Once($"Recovery finds {Client(writer)}'s {key} = {now.Value} in a log, so {node} commits it.");
+            HasCommittedOrphan |= LatestTransactionOf(ClientOf(writer)) is null;
+            return SayOnce(
+                $"Recovery finds {ClientOf(writer)}'s {key} = {current.Value} in a log, so {node} commits it.");
         }
 
-        if (before.LockedBy is { } holder && Stored(node)?.LockedBy != holder)
-            return $"Recovery finds only {Client(holder)}'s lock, so it aborts that transaction and unlocks {key}.";
-        return node.Name is "B1" or "B2" ? Once($"Recovery is over, and {node} is now the primary of {key}.") : null;
+        if (before.LockedBy is { } holder && FindCopy(node)?.LockedBy != holder)
+            return $"Recovery finds only {ClientOf(holder)}'s lock, so it aborts that transaction and unlocks {key}.";
+        return node.Name is "B1" or "B2" ? SayOnce($"Recovery is over, and {node} is now the primary of {key}.") : null;
     }
 
-    private string At(long version) => showsVersions ? $" at v{version}" : "";
+    private string FormatVersion(long version) => showsVersions ? $" at v{version}" : "";
 
+    private bool IsAnyCopyReadOften(string key) => Run.Nodes.Any(node => IsReadOften(FindCopy(node.Id, key)));
+
+    /// <summary>Whether the stage has shown enough reads that ran into this lock.</summary>
     private bool IsReadOften(FarmObject? stored) =>
-        stored?.LockedBy is { } holder && _lockedReads.GetValueOrDefault(holder) >= MaxShown;
+        stored?.LockedBy is { } holder && _readCountsByLockHolder.GetValueOrDefault(holder) >= MaxRepeatsShown;
 
-    private FarmTransaction? Latest(NodeId client) =>
-        Run[client].Process is { } process ? Transactions.GetValueOrDefault(process) : null;
+    private FarmTransaction? LatestTransactionOf(NodeId client) =>
+        Run[client].Process is { } process ? TransactionsByClient.GetValueOrDefault(process) : null;
 
-    private string? Once(string sentence) => _said.Add(sentence) ? sentence : null;
+    private string? SayOnce(string sentence) => _saidSentences.Add(sentence) ? sentence : null;
 }

@@ -21,13 +21,17 @@ public static class FarmFigures
             await transaction.Write("x", await transaction.Read("x") + 1);
             await transaction.Write("y", await transaction.Read("y") + 1);
         });
-        var sent = farm.Run.Trace.Records.Where(record => record.Kind == TraceKind.Sent)
+        var sentMessages = farm.Run.Trace.Records.Where(record => record.Kind == TraceKind.Sent)
             .Select(record => record.Message)
             .ToList();
+        var writes = sentMessages.Count(message => message is WriteRecord { Record: not Truncate } or LockReply);
+        var reads = sentMessages.Count(message => message is ReadObject);
+        const int ReadsBeforeCommit = 3;
+
         return new Comparison(Paper, "§4, Figure 4",
             "one-sided operations of a commit, two objects written and one read, one backup each")
-            .Row("writes", 8, sent.Count(message => message is WriteRecord { Record: not Truncate } or LockReply))
-            .Row("reads", 1, sent.Count(message => message is ReadObject) - 3);
+            .Row("writes", 8, writes)
+            .Row("reads", 1, reads - ReadsBeforeCommit);
     }
 
     /// <summary>
@@ -35,18 +39,21 @@ public static class FarmFigures
     /// processors run 32 transactions at a time; each transaction reads four objects and writes one
     /// of them.
     /// </summary>
-    public static Figure AgainstLocking()
+    public static Figure PlotAgainstLocking()
     {
-        double[] objects = [8, 16, 32, 64, 256, 1024];
-        double[] locking = [.. objects.Select(count => Contest.Rate((int)count, isOptimistic: false))];
+        double[] objectCounts = [8, 16, 32, 64, 256, 1024];
+        double[] lockingRates = MeasureThroughputs(isOptimistic: false);
+        double[] optimisticRates = MeasureThroughputs(isOptimistic: true);
         return new Figure("Optimism wins when conflicts are rare")
             .XAxis("objects", log: true)
             .YAxis("thousand transactions per second")
             .Layout("yaxis.rangemode", "tozero")
-            .Line(
-                objects, objects.Select(count => Contest.Rate((int)count, isOptimistic: true)), "validate at the end")
-            .Line(objects, locking, "lock at first use")
-            .Note(objects[1], locking[1], "many conflicts: locks win");
+            .Line(objectCounts, optimisticRates, "validate at the end")
+            .Line(objectCounts, lockingRates, "lock at first use")
+            .Note(objectCounts[1], lockingRates[1], "many conflicts: locks win");
+
+        double[] MeasureThroughputs(bool isOptimistic) =>
+            [.. objectCounts.Select(count => ContentionModel.MeasureThroughput((int)count, isOptimistic))];
     }
 }
 
@@ -54,41 +61,46 @@ public static class FarmFigures
 /// Clients that compete for the same objects. A transaction works for 5 µs, a processor handles a
 /// request in 2 µs, and a round trip takes 5 µs. A lock needs a processor, but a read does not.
 /// </summary>
-internal sealed class Contest(int objects, bool isOptimistic) : Process
+internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
 {
-    private const int Clients = 32, Reads = 4;
+    private const int ClientCount = 32;
+    private const int ReadsPerTransaction = 4;
 
-    private static readonly TimeSpan Working =
-        5.Microseconds(), Look = 2.Microseconds(), Trip = 5.Microseconds(), Length = 20.Milliseconds();
+    private static readonly TimeSpan WorkTime = 5.Microseconds();
+    private static readonly TimeSpan RequestTime = 2.Microseconds();
+    private static readonly TimeSpan RoundTrip = 5.Microseconds();
+    private static readonly TimeSpan RunDuration = 20.Milliseconds();
 
     private readonly ServiceQueue[] _processors = [new(), new(), new(), new()];
     private readonly int[] _versions = new int[objects];
+
+    /// <summary>The waiters for each object's lock, or null while the lock is free.</summary>
     private readonly Queue<TaskCompletionSource>?[] _locks = new Queue<TaskCompletionSource>?[objects];
-    private int _done;
+    private int _commitCount;
 
     /// <summary>Thousand transactions per second.</summary>
-    public static double Rate(int objects, bool isOptimistic)
+    public static double MeasureThroughput(int objects, bool isOptimistic)
     {
         var run = new Simulation(Schedule.FromSeed(1) with { Trace = TraceLimit.Off });
-        var contest = new Contest(objects, isOptimistic);
-        run.Add("all", () => contest);
-        run.RunFor(Length);
-        return contest._done / Length.TotalMilliseconds;
+        var model = new ContentionModel(objects, isOptimistic);
+        run.Add("all", () => model);
+        run.RunFor(RunDuration);
+        return model._commitCount / RunDuration.TotalMilliseconds;
     }
 
     protected override void Start()
     {
-        for (var client = 0; client < Clients; client++)
+        for (var client = 0; client < ClientCount; client++)
         {
             Spawn(async () =>
             {
                 while (true)
                 {
-                    int[] wanted = [.. Enumerable.Range(0, objects)];
-                    Random.Shuffle<int>(wanted);
-                    wanted = [.. wanted.Take(Reads)];
-                    if (isOptimistic) await LookAgain(wanted);
-                    else await LockAll([.. wanted.Order()]);
+                    int[] addresses = [.. Enumerable.Range(0, objects)];
+                    Random.Shuffle<int>(addresses);
+                    addresses = [.. addresses.Take(ReadsPerTransaction)];
+                    if (isOptimistic) await RunOptimistically(addresses);
+                    else await RunWithLocks([.. addresses.Order()]);
                 }
             });
         }
@@ -98,40 +110,50 @@ internal sealed class Contest(int objects, bool isOptimistic) : Process
     {
     }
 
-    private async Task LookAgain(int[] wanted)
+    private async Task RunOptimistically(int[] addresses)
     {
-        await Sleep(Trip);
-        int[] seen = [.. wanted.Select(address => _versions[address])];
-        await Compute(Working);
-        var (written, isLocked) = (wanted[0], false);
-        await Sleep(Trip / 2);
-        await Compute(Look);
-        if (_locks[written] is null && _versions[written] == seen[0]) (_locks[written], isLocked) = ([], true);
-        await Sleep(Trip / 2);
+        await Sleep(RoundTrip);
+        int[] readVersions = [.. addresses.Select(address => _versions[address])];
+        await UseProcessor(WorkTime);
+
+        // Lock the one object that the transaction writes.
+        var writtenAddress = addresses[0];
+        await Sleep(RoundTrip / 2);
+        await UseProcessor(RequestTime);
+        var isLocked = IsAsRead(0);
+        if (isLocked) _locks[writtenAddress] = [];
+        await Sleep(RoundTrip / 2);
+
         if (isLocked)
         {
-            await Sleep(Trip);
-            var isSame = wanted.Skip(1)
-                .Zip(seen.Skip(1))
-                .All(read => _locks[read.First] is null && _versions[read.First] == read.Second);
-            if (isSame) await Sleep(2 * Trip);
-            await Compute(Look);
-            if (isSame) _versions[written]++;
-            if (isSame) _done++;
-            _locks[written] = null;
-            if (isSame) return;
+            // Validate the others. A commit then takes one round trip to the backup, and one to
+            // the primary.
+            await Sleep(RoundTrip);
+            var isValid = Enumerable.Range(1, addresses.Length - 1).All(IsAsRead);
+            if (isValid) await Sleep(2 * RoundTrip);
+            await UseProcessor(RequestTime);
+            _locks[writtenAddress] = null;
+            if (isValid)
+            {
+                _versions[writtenAddress]++;
+                _commitCount++;
+                return;
+            }
         }
 
-        await Sleep(Random.Next(TimeSpan.Zero, 2 * Trip));
+        await Sleep(Random.Next(TimeSpan.Zero, 2 * RoundTrip));
+
+        bool IsAsRead(int index) =>
+            _locks[addresses[index]] is null && _versions[addresses[index]] == readVersions[index];
     }
 
     /// <summary>Takes the locks in the order of their addresses, which prevents deadlock.</summary>
-    private async Task LockAll(int[] wanted)
+    private async Task RunWithLocks(int[] addresses)
     {
-        foreach (var address in wanted)
+        foreach (var address in addresses)
         {
-            await Sleep(Trip / 2);
-            await Compute(Look);
+            await Sleep(RoundTrip / 2);
+            await UseProcessor(RequestTime);
             if (_locks[address] is { } queue)
             {
                 var turn = new TaskCompletionSource();
@@ -143,20 +165,25 @@ internal sealed class Contest(int objects, bool isOptimistic) : Process
                 _locks[address] = new();
             }
 
-            await Sleep(Trip / 2);
+            await Sleep(RoundTrip / 2);
         }
 
-        await Compute(Working);
-        await Sleep(2 * Trip);
-        foreach (var address in wanted)
+        await UseProcessor(WorkTime);
+        await Sleep(2 * RoundTrip);
+        foreach (var address in addresses)
         {
-            await Compute(Look);
+            await UseProcessor(RequestTime);
             if (_locks[address]!.TryDequeue(out var next)) next.SetResult();
             else _locks[address] = null;
         }
 
-        _done++;
+        _commitCount++;
     }
 
-    private Task Compute(TimeSpan cost) => Sleep(_processors[Random.Next(_processors.Length)].Serve(Now, cost) - Now);
+    private Task UseProcessor(TimeSpan cost)
+    {
+        var processor = _processors[Random.Next(_processors.Length)];
+        var finishesAt = processor.Serve(Now, cost);
+        return Sleep(finishesAt - Now);
+    }
 }

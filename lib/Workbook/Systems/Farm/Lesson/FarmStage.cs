@@ -8,7 +8,7 @@ namespace Workbook.Farm;
 public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.Table)
 {
     private readonly FarmAnomalies _anomalies = new();
-    private FarmCaptions _explanation = null!;
+    private FarmCaptions _captions = null!;
     private FarmStagePicture _picture = null!;
     private bool _hasFailedValidation;
 
@@ -25,7 +25,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
 
     protected internal override IEnumerable<StageScenario> Scenarios => [FarmStageScenarios.LostUpdate];
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.CreateScoreboard(Broken);
 
     protected internal override StageView Picture => _picture.Draw();
 
@@ -39,11 +39,16 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         nameof(FarmRules.LockAtVersion), nameof(FarmRules.ValidateReads), nameof(FarmRules.ValidateSeesLocks));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
-        [Button("C1", "x", "x"), Button("C1", "y", "x"), Button("C2", "x", "x"), Button("C2", "x", "y")];
+    [
+        CreateButton("C1", target: "x", source: "x"),
+        CreateButton("C1", target: "y", source: "x"),
+        CreateButton("C2", target: "x", source: "x"),
+        CreateButton("C2", target: "x", source: "y"),
+    ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make a client read from a backup", () => _explanation.HasReadBackup)
+        new("make a client read from a backup", () => _captions.HasReadBackup)
         {
             Hint = "Clients read only from primaries. Can a backup become one?",
             Lesson = "The manager made the backup a primary. Every commit goes to all copies, so one survivor "
@@ -54,7 +59,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 1ms C1 x = x+1 — C1 will ask until somebody answers.
                 """,
         },
-        new("commit a transaction whose client has crashed", () => _explanation.HasCommittedOrphan)
+        new("commit a transaction whose client has crashed", () => _captions.HasCommittedOrphan)
         {
             Hint = "Recovery needs proof that the client had passed all its checks. Who is the first to get that?",
             Lesson = "A client writes to a backup only after all its locks and checks have succeeded. "
@@ -64,9 +69,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.1ms C1 x = x+1 — Start a transaction, and watch for its message to B1.
                 0.28ms crash C1 — x is locked, and C1 will never say “commit”.
                 """,
-            Missed = () => _picture.IsAllOver ? "The client has finished its transaction by itself."
-                : _picture.CrashedEarly is { } client ? $"{client} has crashed before anybody knew that it may commit."
-                : null,
+            Missed = ExplainMissedCrash,
         },
         new("abort a transaction after it has got its lock", () => _hasFailedValidation)
         {
@@ -80,7 +83,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.4ms C2 x = x+1 — Change x meanwhile.
                 1.5ms release message 2 from C1 to P2 — Nobody has touched y, so C1 will get the lock.
                 """,
-            Missed = () => _picture.IsAllOver ? "No transaction is running, so none can abort any more." : null,
+            Missed = () => _picture.HaveAllEnded ? "No transaction is running, so none can abort any more." : null,
         },
         new("make two transactions overlook each other", () => Broken?.Property == FarmAnomalies.WriteSkew)
         {
@@ -92,8 +95,10 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.1ms C1 y = x+1 — C1 will lock only y.
                 0.11ms C2 x = y+1 — C2 will lock only x. One after the other, they would write 1 and 2.
                 """,
-            Missed = () => _picture.IsAllOver ? "No transaction is running, so the next will see every write." : null,
-            Stopped = record => _explanation.FailedValidation(record),
+            Missed = () => _picture.HaveAllEnded
+                ? "No transaction is running, so the next will see every write."
+                : null,
+            Stopped = record => _captions.ExplainFailedValidation(record),
         },
     ];
 
@@ -109,12 +114,12 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
     {
         var farm = new FarmCluster(seed: schedule, rules: rules, objects: ["x", "y"]);
         farm.Run.Network.Options = farm.Run.Network.Options with { Delay = Delay.Constant(40.Microseconds()) };
-        _explanation = new(farm, rules.LockAtVersion);
+        _captions = new(farm, rules.LockAtVersion);
         _picture = new(farm, _anomalies, rules.LockAtVersion);
         return farm;
     }
 
-    protected internal override Violation? Judge() => _anomalies.Found ?? base.Judge();
+    protected internal override Violation? Judge() => _anomalies.LatestAnomaly ?? base.Judge();
 
     protected internal override Shape ShapeOf(NodeId machine) => machine.Name[0] == 'C' ? Shape.Person : Shape.Server;
 
@@ -126,29 +131,38 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         _ => new("manager"),
     };
 
-    protected internal override string? Label(Message message) => _explanation.Label(message);
+    protected internal override string? Label(Message message) => _captions.LabelOf(message);
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
-        _hasFailedValidation |= _explanation.FailedValidation(record) is not null;
-        return _explanation.Explain(record);
+        _picture.Observe(record);
+        _hasFailedValidation |= _captions.ExplainFailedValidation(record) is not null;
+        return _captions.Explain(record);
     }
 
-    private ClientOperation Button(NodeId client, string to, string from) =>
-        new(client, $"{to} = {from}+1", machine => Assign((FarmMachine)machine, to, from));
+    private string? ExplainMissedCrash()
+    {
+        if (_picture.HaveAllEnded) return "The client has finished its transaction by itself.";
+        if (_picture.FindClientCrashedBeforeBackup() is not { } client) return null;
+        return $"{client} has crashed before anybody knew that it may commit.";
+    }
 
-    private async Task<string> Assign(FarmMachine machine, string to, string from)
+    private ClientOperation CreateButton(NodeId client, string target, string source) =>
+        new(client, $"{target} = {source}+1", machine => RunAssignment((FarmMachine)machine, target, source));
+
+    private async Task<string> RunAssignment(FarmMachine machine, string target, string source)
     {
         if (machine.IsWorking) return "still busy";
-        var isDone = await machine.Run(async transaction =>
+        var isCommitted = await machine.Run(async transaction =>
         {
-            _explanation.Transactions[machine] = transaction;
-            _picture.Began(machine, transaction);
-            await transaction.Write(to, await transaction.Read(from) + 1);
+            _captions.TransactionsByClient[machine] = transaction;
+            _picture.RecordBegin(machine, transaction);
+            await transaction.Write(target, await transaction.Read(source) + 1);
         });
-        _picture.Ended(_explanation.Transactions[machine], isDone);
-        if (isDone) _anomalies.Committed(_explanation.Transactions[machine], to);
-        return isDone ? "done" : "aborted";
+
+        var endedTransaction = _captions.TransactionsByClient[machine];
+        _picture.RecordEnd(endedTransaction, isCommitted);
+        if (isCommitted) _anomalies.CheckCommit(endedTransaction, target);
+        return isCommitted ? "done" : "aborted";
     }
 }

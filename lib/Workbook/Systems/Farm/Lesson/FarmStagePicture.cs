@@ -17,123 +17,161 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
 
     /// <summary>Each server's latest process. A battery saves its memory in a crash.</summary>
     private readonly Dictionary<string, FarmMachine> _servers = Servers.ToDictionary(name => name, name => farm[name]);
-    private readonly Dictionary<string, (FarmMachine Client, FarmTransaction Transaction)> _latest = [];
+    private readonly Dictionary<string, (FarmMachine Client, FarmTransaction Transaction)> _latestByClient = [];
     private readonly Dictionary<FarmTransaction, bool> _outcomes = [];
     private readonly Dictionary<FarmTransaction, Step> _steps = [];
-    private readonly HashSet<string?> _installed = [];
-    private int _committed;
+    private readonly HashSet<string?> _installedTransactions = [];
+    private int _commitCount;
 
     /// <summary>The last picture, and the contents of the memories that it shows.</summary>
-    private (StageView Picture, object[] Memories)? _drawn;
+    private (StageView Picture, object[] Memories)? _cache;
 
     private enum Step { Read, Lock, Validate, Backup, Commit }
 
     /// <summary>Whether transactions have begun, and their clients have finished them.</summary>
-    public bool IsAllOver => _latest.Count > 0 && _latest.Values.All(last => _outcomes.ContainsKey(last.Transaction));
-
-    /// <summary>A client that has crashed before it wrote to a backup, or null.</summary>
-    public string? CrashedEarly => _latest.FirstOrDefault(last => farm.Run[last.Key].Process != last.Value.Client
-        && !_outcomes.ContainsKey(last.Value.Transaction)
-        && _steps[last.Value.Transaction] < Step.Backup).Key;
+    public bool HaveAllEnded =>
+        _latestByClient.Count > 0 && _latestByClient.Values.All(latest => _outcomes.ContainsKey(latest.Transaction));
 
     private bool UsesY => farm.Run.Requests.Any(request => request.Operation.Name.Contains('y'));
 
-    private bool HasLostUpdate => anomalies.Found?.Property == FarmAnomalies.LostUpdate;
+    private bool HasLostUpdate => anomalies.LatestAnomaly?.Property == FarmAnomalies.LostUpdate;
 
-    public void Began(FarmMachine client, FarmTransaction transaction) =>
-        (_latest[client.Self.Name], _steps[transaction], _drawn) = ((client, transaction), Step.Read, null);
-
-    public void Ended(FarmTransaction transaction, bool isCommitted)
+    public string? FindClientCrashedBeforeBackup()
     {
-        (_outcomes[transaction], _drawn) = (isCommitted, null);
-        if (isCommitted) _committed++;
+        foreach (var (name, (client, transaction)) in _latestByClient)
+        {
+            var hasCrashed = farm.Run[name].Process != client;
+            if (hasCrashed && !_outcomes.ContainsKey(transaction) && _steps[transaction] < Step.Backup) return name;
+        }
+
+        return null;
+    }
+
+    public void RecordBegin(FarmMachine client, FarmTransaction transaction)
+    {
+        _latestByClient[client.Self.Name] = (client, transaction);
+        _steps[transaction] = Step.Read;
+        _cache = null;
+    }
+
+    public void RecordEnd(FarmTransaction transaction, bool isCommitted)
+    {
+        _outcomes[transaction] = isCommitted;
+        _cache = null;
+        if (isCommitted) _commitCount++;
     }
 
     /// <summary>Notices a client's next step, a restarted server, and installed writes.</summary>
-    public void Follow(TraceRecord record)
+    public void Observe(TraceRecord record)
     {
-        if (record.Event is not null || record.Message is not (null or RenewLease or Lease)) _drawn = null;
+        var isRoutine = record.Event is null && record.Message is null or RenewLease or Lease;
+        if (!isRoutine) _cache = null;
+
         if (record.Node.Name is not { } name) return;
-        if (record.Kind == TraceKind.Sent && _latest.TryGetValue(name, out var latest))
-            Advance(latest.Transaction, record.Message);
+        if (record.Kind == TraceKind.Sent && _latestByClient.TryGetValue(name, out var latest))
+            AdvanceStep(latest.Transaction, record.Message);
         if (!_servers.ContainsKey(name)) return;
         if (farm.Run[name].Process is FarmMachine server) _servers[name] = server;
-        _installed.UnionWith(_servers[name].Objects.Values.Select(stored => stored.Writer));
+        _installedTransactions.UnionWith(_servers[name].Objects.Values.Select(stored => stored.Writer));
     }
 
-    public Scoreboard Score(Violation? broken) => UsesY || (broken is not null && !HasLostUpdate)
-        ? new("Transactions act as if they took turns.", broken is null, ($"{_committed}", "done"))
-        : new("Every addition counts.", broken is null, ($"{_committed}", "done"), ($"{Newest("x")}", "in x"));
+    public Scoreboard CreateScoreboard(Violation? violation)
+    {
+        var holds = violation is null;
+        var commits = ($"{_commitCount}", "done");
+        var hasOtherAnomaly = !holds && !HasLostUpdate;
+        if (UsesY || hasOtherAnomaly) return new("Transactions act as if they took turns.", holds, commits);
+        return new("Every addition counts.", holds, commits, ($"{NewestValueOf("x")}", "in x"));
+    }
 
     /// <summary>Most events are heartbeats, after which the last picture is still right.</summary>
     public StageView Draw()
     {
-        object[] memories =
-            [.. _servers.Values.SelectMany(server => server.Objects.Values.Concat<object>(server.KnownTransactions))];
-        if (_drawn?.Memories.SequenceEqual(memories) != true) _drawn = (DrawAnew(), memories);
-        return _drawn.Value.Picture;
+        object[] memories = [.. _servers.Values.SelectMany(ListMemory)];
+        if (_cache is null || !_cache.Value.Memories.SequenceEqual(memories)) _cache = (Redraw(), memories);
+        return _cache.Value.Picture;
+
+        static IEnumerable<object> ListMemory(FarmMachine server) =>
+            server.Objects.Values.Concat<object>(server.KnownTransactions);
     }
 
-    private static MachineView Client(string name) => new(name, Side.Above) { Size = 66, IsQuiet = true };
+    private static MachineView DrawClient(string name) => new(name, Side.Above) { Size = 66, IsQuiet = true };
 
     /// <summary>The sides keep their room while they are empty, so that P1 is centered.</summary>
-    private static StackView Between(Func<string, StageView> draw, params string[] middle) => StackView.Row(
-        StackView.Row(draw("B1")), StackView.Row(middle.Select(draw)) with { Weight = 3.6 }, StackView.Row(draw("B2")));
+    private static StackView DrawBetweenBackups(Func<string, StageView> draw, params string[] middle) =>
+        StackView.Row(
+            StackView.Row(draw("B1")),
+            StackView.Row(middle.Select(draw)) with { Weight = 3.6 },
+            StackView.Row(draw("B2")));
 
     private static Hue HueOf(string client) => client == "C1" ? 2 : 1;
 
     private static Hue HueOf(FarmObject stored) => VersionHues[stored.Version % VersionHues.Length];
 
-    private static TileView Lock(string? holder) => holder is null
-        ? new("") { Thing = TileShape.Unlocked, Note = "free", Hue = Hue.Gray }
-        : new(FarmCaptions.Client(holder), Finality.Final)
-        {
-            Thing = TileShape.Lock,
-            Note = "locked",
-            Hue = HueOf(FarmCaptions.Client(holder)),
-        };
+    private static TileView DrawLock(string? holder)
+    {
+        if (holder is null) return new("") { Thing = TileShape.Unlocked, Note = "free", Hue = Hue.Gray };
 
-    private static TileView Unknown(string note) => new("–") { Note = note, Hue = Hue.Gray, IsLarge = true };
+        var client = FarmCaptions.ClientOf(holder);
+        return new(client, Finality.Final) { Thing = TileShape.Lock, Note = "locked", Hue = HueOf(client) };
+    }
+
+    private static TileView DrawPlaceholder(string note) => new("–") { Note = note, Hue = Hue.Gray, IsLarge = true };
 
     /// <summary>The new value that a backup keeps until it learns of the commit.</summary>
-    private static TileView Log(FarmMachine backup) =>
-        backup.KnownTransactions.LastOrDefault(known => known.IsBackedUp) is { Changes: [var change, ..] } kept
-            ? new($"{change.Key} = {change.Value}", Finality.Tentative)
-            {
-                Note = "in log",
-                Hue = HueOf(FarmCaptions.Client(kept.Transaction)),
-            }
-            : new("–") { Note = "log", Hue = Hue.Gray };
-
-    private StackView DrawAnew()
+    private static TileView DrawLog(FarmMachine backup)
     {
-        var left = StackView.Row(Card("C1"), Client("C1")) with { TurnsOnPhone = true };
-        var right = StackView.Row(Client("C2"), Card("C2")) with { TurnsOnPhone = true, ReversesOnPhone = true };
+        var record = backup.KnownTransactions.LastOrDefault(transaction => transaction.IsBackedUp);
+        if (record is null || record.Changes.Count == 0) return new("–") { Note = "log", Hue = Hue.Gray };
+
+        var change = record.Changes[0];
+        return new($"{change.Key} = {change.Value}", Finality.Tentative)
+        {
+            Note = "in log",
+            Hue = HueOf(FarmCaptions.ClientOf(record.Transaction)),
+        };
+    }
+
+    private StackView Redraw()
+    {
+        var left = StackView.Row(DrawCard("C1"), DrawClient("C1")) with { TurnsOnPhone = true };
+        var right = StackView.Row(DrawClient("C2"), DrawCard("C2")) with
+        {
+            TurnsOnPhone = true,
+            ReversesOnPhone = true,
+        };
+        var servers = DrawBetweenBackups(DrawServer, "P1", "cm", "P2");
+        var memories = DrawBetweenBackups(DrawMemory, "P1", "P2");
         return StackView.Column(
             StackView.Row(left, right),
             new GapView(),
-            StackView.Column(Between(Server, "P1", "cm", "P2"), Between(Memory, "P1", "P2")),
-            Arrow("C1"),
-            Arrow("C2"));
+            StackView.Column(servers, memories),
+            DrawLostUpdateArrow("C1"),
+            DrawLostUpdateArrow("C2"));
     }
 
     /// <summary>Both writes of a lost update lead to the same object.</summary>
-    private LinkView? Arrow(string client) => HasLostUpdate && _servers["P1"].IsPrimaryOf("x")
+    private LinkView? DrawLostUpdateArrow(string client) => HasLostUpdate && _servers["P1"].IsPrimaryOf("x")
         ? new(client, "P1", LinkStyle.Arrow) { Hue = HueOf(client), Width = 3 }
         : null;
 
-    private bool IsIdle(string server) => server != "P1" && !(server == "P2" && UsesY);
+    private bool IsIdle(string server) => server switch
+    {
+        "P1" => false,
+        "P2" => !UsesY,
+        _ => true,
+    };
 
-    private MachineView Server(string name) => new(name) { Size = 52, WaitsForFreePlay = IsIdle(name) };
+    private MachineView DrawServer(string name) => new(name) { Size = 52, WaitsForFreePlay = IsIdle(name) };
 
     /// <summary>A client's messages show how far its transaction has come (Figure 4).</summary>
-    private void Advance(FarmTransaction transaction, Message? sent)
+    private void AdvanceStep(FarmTransaction transaction, Message? sentMessage)
     {
-        if (sent is WriteRecord { Record.Transaction: var name } && name != transaction.Name) return;
-        var step = sent switch
+        if (sentMessage is WriteRecord write && write.Record.Transaction != transaction.Name) return;
+        var step = sentMessage switch
         {
             WriteRecord { Record: LockObjects } => Step.Lock,
-            ReadObject read when transaction.Seen.ContainsKey(read.Key) => Step.Validate,
+            ReadObject read when transaction.ReadSet.ContainsKey(read.Key) => Step.Validate,
             WriteRecord { Record: CommitBackup } => Step.Backup,
             WriteRecord { Record: CommitPrimary } => Step.Commit,
             _ => Step.Read,
@@ -141,33 +179,41 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
         if (step > _steps[transaction]) _steps[transaction] = step;
     }
 
-    private long? Newest(string key) =>
-        _servers.Values.Select(server => server.Objects.GetValueOrDefault(key)).MaxBy(copy => copy?.Version)?.Value;
+    private long? NewestValueOf(string key)
+    {
+        var copies = _servers.Values.Select(server => server.Objects.GetValueOrDefault(key));
+        return copies.MaxBy(copy => copy?.Version)?.Value;
+    }
 
     /// <summary>A client's latest transaction, or its part in an anomaly.</summary>
-    private PanelView Card(string client)
+    private PanelView DrawCard(string client)
     {
-        var card = new PanelView("“I like it.”", StackView.Row(Unknown("read"), Unknown("write")) with { Weight = 1 })
+        var placeholders = StackView.Row(DrawPlaceholder("read"), DrawPlaceholder("write")) with { Weight = 1 };
+        var card = new PanelView("“I like it.”", placeholders)
         {
             Hue = HueOf(client),
             Finality = Finality.Final,
             Weight = 2.4,
         };
-        if (!_latest.TryGetValue(client, out var latest)) return card;
-        var clashing = anomalies.Clash.FirstOrDefault(party => FarmCaptions.Client(party.Name) == client);
-        var transaction = clashing ?? latest.Transaction;
-        var (words, finality) = Outcome(transaction, farm.Run[client].Process == latest.Client);
-        if (transaction.Writes.Count == 0) return card with { Title = words };
+        if (!_latestByClient.TryGetValue(client, out var latest)) return card;
 
-        var ((key, seen), (target, value)) = (transaction.Seen.First(), transaction.Writes.First());
-        var read = new TileView($"{key} = {seen.Value}")
+        var clashingTransaction = anomalies.ClashingTransactions
+            .FirstOrDefault(candidate => FarmCaptions.ClientOf(candidate.Name) == client);
+        var transaction = clashingTransaction ?? latest.Transaction;
+        var isClientAlive = farm.Run[client].Process == latest.Client;
+        var (title, finality) = DescribeProgress(transaction, isClientAlive);
+        if (transaction.Writes.Count == 0) return card with { Title = title };
+
+        var (key, readObject) = transaction.ReadSet.First();
+        var (target, value) = transaction.Writes.First();
+        var read = new TileView($"{key} = {readObject.Value}")
         {
-            Note = showsVersions ? $"read at v{seen.Version}" : "read",
-            Hue = HueOf(seen),
+            Note = showsVersions ? $"read at v{readObject.Version}" : "read",
+            Hue = HueOf(readObject),
             Key = $"{transaction.Name} read {key}",
-            From = $"value at {(key == "x" ? "P1" : "P2")}",
+            From = key == "x" ? "value at P1" : "value at P2",
             IsLarge = true,
-            IsRinged = clashing is not null && !HasLostUpdate,
+            IsRinged = clashingTransaction is not null && !HasLostUpdate,
         };
         var write = new TileView($"{target} = {value}", finality)
         {
@@ -176,24 +222,24 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
         };
         return card with
         {
-            Title = words,
+            Title = title,
             Content = StackView.Row(read, write) with { Weight = 1 },
-            IsRinged = clashing is not null && HasLostUpdate,
+            IsRinged = clashingTransaction is not null && HasLostUpdate,
         };
     }
 
-    private (string Words, Finality Write) Outcome(FarmTransaction transaction, bool isClientAlive)
+    private (string Title, Finality WriteFinality) DescribeProgress(FarmTransaction transaction, bool isClientAlive)
     {
         if (_outcomes.TryGetValue(transaction, out var isCommitted))
             return isCommitted ? ("“I added 1!”", Finality.Final) : ("“I must abort.”", Finality.Lost);
         if (!isClientAlive)
         {
-            return _installed.Contains(transaction.Name)
+            return _installedTransactions.Contains(transaction.Name)
                 ? ("Recovered", Finality.Final)
                 : ("Unfinished", Finality.Tentative);
         }
 
-        var words = _steps[transaction] switch
+        var title = _steps[transaction] switch
         {
             Step.Read => "“Let me read.”",
             Step.Lock => "“Lock it, please.”",
@@ -201,19 +247,21 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
             Step.Backup => "“Back it up.”",
             _ => "“Commit it.”",
         };
-        return (words, Finality.Tentative);
+        return (title, Finality.Tentative);
     }
 
-    private PanelView Memory(string name)
+    private PanelView DrawMemory(string name)
     {
         var server = _servers[name];
-        var module = new PanelView("", Unknown("no data"))
+        var module = new PanelView("", DrawPlaceholder("no data"))
         {
             Furniture = PanelShape.Memory,
             Finality = farm.Run[name].IsUp ? Finality.Plain : Finality.Lost,
             WaitsForFreePlay = IsIdle(name),
         };
-        if (server.Objects.FirstOrDefault() is not ({ } key, { } stored)) return module;
+        if (server.Objects.Count == 0) return module;
+
+        var (key, stored) = server.Objects.First();
         var isPrimary = server.IsPrimaryOf(key);
 
         // A backup's module is narrow, also after it has become the primary.
@@ -221,16 +269,22 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
         var value = new TileView($"{key} = {stored.Value}", isPrimary ? Finality.Final : Finality.Plain)
         {
             Key = $"value at {name}",
-            Note = isWide ? (UsesY || key == "y" ? "value" : "likes") : showsVersions ? $"v{stored.Version}" : null,
+            Note = DescribeValue(),
             IsLarge = isWide,
-            IsRinged = isPrimary && HasLostUpdate && anomalies.Clash[0].Writes.ContainsKey(key),
+            IsRinged = isPrimary && HasLostUpdate && anomalies.ClashingTransactions[0].Writes.ContainsKey(key),
             Weight = isWide ? 1.2 : 1,
         };
         var version = showsVersions && isWide
             ? new TileView($"v{stored.Version}") { Note = "version", IsLarge = true }
             : null;
-        var header = StackView.Row(isPrimary ? Lock(stored.LockedBy) : Log(server), version);
+        var header = StackView.Row(isPrimary ? DrawLock(stored.LockedBy) : DrawLog(server), version);
         var cells = StackView.Row(header with { Weight = version is null ? 1 : 2 }, value);
         return module with { Content = cells with { TurnsOnPhone = true, Weight = 1 }, Hue = HueOf(stored) };
+
+        string? DescribeValue()
+        {
+            if (isWide) return UsesY || key == "y" ? "value" : "likes";
+            return showsVersions ? $"v{stored.Version}" : null;
+        }
     }
 }

@@ -6,9 +6,9 @@ namespace Workbook.Farm;
 /// <summary>The opening of a <see cref="FarmStage"/>. A message takes 40 microseconds.</summary>
 internal static class FarmStageScenarios
 {
-    private const string Start = "0.1ms C1 x = x+1";
-    private const string Overtake = "0.21ms hold message 2 from C1 to P1; 0.4ms C2 x = x+1";
-    private const string Release = "1.5ms release message 2 from C1 to P1";
+    private const string StartScript = "0.1ms C1 x = x+1";
+    private const string OvertakeScript = "0.21ms hold message 2 from C1 to P1; 0.4ms C2 x = x+1";
+    private const string ReleaseScript = "1.5ms release message 2 from C1 to P1";
 
     public static StageScenario LostUpdate { get; } = new("A lost update",
     [
@@ -22,7 +22,7 @@ internal static class FarmStageScenarios
         {
             Button = "Let Alice add 1",
             Move = "C1 x = x+1",
-            Script = Start,
+            Script = StartScript,
             Until = 200.Microseconds(),
         },
         new("Bob is faster.",
@@ -30,7 +30,7 @@ internal static class FarmStageScenarios
         {
             Button = "Let Bob add 1",
             Move = "hold message 2 from C1 to P1",
-            Script = Overtake,
+            Script = OvertakeScript,
             Until = 1200.Microseconds(),
             Seconds = 7,
         },
@@ -40,7 +40,7 @@ internal static class FarmStageScenarios
         {
             Button = "Deliver Alice's request",
             Move = "release message 2 from C1 to P1",
-            Script = Release,
+            Script = ReleaseScript,
             Guess = new(
                 "Alice's request reaches P1, and the lock is free. What is x when she has finished?",
                 ["x = 0", "x = 1", "x = 2"],
@@ -52,7 +52,7 @@ internal static class FarmStageScenarios
             + "v0, but Bob's write has made it v1. So her transaction aborts.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {Start}; {Overtake}; {Release}",
+            Script = $"seed 1; {StartScript}; {OvertakeScript}; {ReleaseScript}",
             Since = 1400.Microseconds(),
             Until = 2.Milliseconds(),
         },

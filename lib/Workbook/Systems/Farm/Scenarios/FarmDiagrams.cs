@@ -32,7 +32,8 @@ internal static class FarmDiagrams
         WriteRecord { Record: LockObjects or CommitBackup } write =>
             $"{from} asks {to} to {LabelOf(write)} for {write.Record.Transaction}",
         WriteRecord { Record: CommitPrimary or Abort } => $"{from} tells {to} to {LabelOf(message)}",
-        LockReply reply => $"{from} {(reply.IsLocked ? "grants" : "refuses")} the locks for {reply.Transaction}",
+        LockReply { IsLocked: true } reply => $"{from} grants the locks for {reply.Transaction}",
+        LockReply reply => $"{from} refuses the locks for {reply.Transaction}",
         HardwareAck => $"{from}'s network card acknowledges {to}'s write",
         NewConfiguration => $"{from} tells {to} which machines are left",
         Drain => $"{from} asks {to} for its log records",
@@ -44,20 +45,24 @@ internal static class FarmDiagrams
     private static string LabelOf(Message message) => message switch
     {
         ReadObject read => $"read {read.Key}",
-        ObjectRead(var found, var key) =>
-            $"{key} = {found.Value} (v{found.Version}{(found.LockedBy is null ? "" : ", locked")})",
-        WriteRecord { Record: LockObjects { Changes: var changes } } =>
-            $"lock {string.Join(' ', changes.Select(change => change.Key))}",
-        WriteRecord { Record: CommitBackup { Changes: var changes } } =>
-            $"back up {string.Join(' ', changes.Select(change => $"{change.Key}={change.Value}"))}",
+        ObjectRead { Object.LockedBy: null } read => $"{read.Key} = {read.Object.Value} (v{read.Object.Version})",
+        ObjectRead read => $"{read.Key} = {read.Object.Value} (v{read.Object.Version}, locked)",
+        WriteRecord { Record: LockObjects request } => $"lock {ListKeys(request.Changes)}",
+        WriteRecord { Record: CommitBackup request } => $"back up {ListValues(request.Changes)}",
         WriteRecord { Record: CommitPrimary commit } => $"commit {commit.Transaction}",
         WriteRecord { Record: Abort abort } => $"abort {abort.Transaction}",
         LockReply reply => reply.IsLocked ? "locked" : "no",
-        NewConfiguration news => $"configuration {news.Configuration.Number}",
+        NewConfiguration announcement => $"configuration {announcement.Configuration.Number}",
         ConfigurationAck or HardwareAck => "ack",
         Drain => "your log?",
         Known => "log records",
         Decisions => "outcomes",
         _ => message.GetType().Name,
     };
+
+    private static string ListKeys(IEnumerable<Change> changes) =>
+        string.Join(' ', changes.Select(change => change.Key));
+
+    private static string ListValues(IEnumerable<Change> changes) =>
+        string.Join(' ', changes.Select(change => $"{change.Key}={change.Value}"));
 }

@@ -34,14 +34,14 @@ internal sealed class FarmLitmus : TransactionSystem
     {
         var test = question.Test;
         var farm = new FarmCluster(
-            Math.Min(2, test.Keys.Count), test.Programs.Count, schedule, question.Rules<FarmRules>(),
+            regions: Math.Min(2, test.Keys.Count), clients: test.Programs.Count, schedule, question.Rules<FarmRules>(),
             objects: test.Keys);
-        farm.RestartExpelled();
+        farm.KeepRestartingExpelledMachines();
         var servers = farm.Run.Nodes.Select(node => node.Id).Except([FarmCluster.Manager, .. farm.Clients]);
         return new(farm.Run, farm.Clients, [.. servers], new TransactionSteps(this, test).Do);
     }
 
     internal override async Task<bool?> Transact(
         Process client, LitmusTransaction transaction, Func<Records, Task> code) =>
-        await ((FarmMachine)client).Run(open => code(new(open.Read, open.Write)));
+        await ((FarmMachine)client).Run(attempt => code(new Records(attempt.Read, attempt.Write)));
 }

@@ -6,7 +6,7 @@ namespace Workbook.Farm;
 public sealed partial record FarmRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<FarmRules> Table { get; } = new("FaRM", scripted: Scripted)
+    public static RuleTable<FarmRules> Table { get; } = new("FaRM", scripted: FindScriptedStory)
     {
         { nameof(LockAtVersion), "§4",
             "two transactions change the same old value, and one update is lost",
@@ -48,7 +48,7 @@ public sealed partial record FarmRules
         new RuleExplanation(nameof(PreciseMembership), "a client reads nothing once its lease has expired"),
     };
 
-    private static Story? Scripted(string rule) => rule switch
+    private static Story? FindScriptedStory(string rule) => rule switch
     {
         nameof(ValidateReads) => Table.Tell(rule, FarmStories.Skew),
         nameof(RereadLocked) => Table.Tell(rule, FarmStories.EarlyRead),

@@ -10,7 +10,8 @@ namespace Workbook.Farm;
 /// </summary>
 public static class FarmScenarios
 {
-    private static readonly TimeSpan Until = 500.Microseconds();
+    private static readonly TimeSpan WorkDuration = 500.Microseconds();
+    private static readonly string[] Servers = ["P1", "B1", "P2", "B2"];
 
     internal static readonly Property Effects = new(
         "Effects",
@@ -19,7 +20,8 @@ public static class FarmScenarios
 
     /// <summary>No machine fails, but processors are sometimes busy with other work.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    public static ScenarioRun Quiet(Schedule schedule, FarmRules? rules = null) => Play(schedule, rules, (_, _) => { });
+    public static ScenarioRun Quiet(Schedule schedule, FarmRules? rules = null) =>
+        PlayWorkload(schedule, rules, planFaults: (_, _) => { });
 
     /// <summary>
     /// A machine with a region fails for good. A client may fail, too, shortly after one of its
@@ -27,16 +29,17 @@ public static class FarmScenarios
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun Loss(Schedule schedule, FarmRules? rules = null) =>
-        Play(schedule, rules, (farm, random) =>
+        PlayWorkload(schedule, rules, (farm, random) =>
         {
-            NodeId lost = random.Pick((string[])["P1", "B1", "P2", "B2"]);
-            var at = random.Next(50.Microseconds(), Until);
-            farm.Run.At(at, () => farm.Crash(lost));
+            NodeId lostServer = random.Pick(Servers);
+            var crashTime = random.Next(50.Microseconds(), WorkDuration);
+            farm.Run.At(crashTime, () => farm.Crash(lostServer));
             if (!random.Chance(0.7)) return;
-            farm.Run.At(
-                at - random.Next(TimeSpan.Zero, 15.Microseconds()),
-                () => farm.CutOneWay("C1", random.Pick((string[])["P1", "B1", "P2", "B2"])));
-            farm.Run.At(at + random.Next(TimeSpan.Zero, 3.Microseconds()), () => farm.Crash("C1"));
+
+            var cutTime = crashTime - random.Next(TimeSpan.Zero, 15.Microseconds());
+            farm.Run.At(cutTime, () => farm.CutOneWay("C1", random.Pick(Servers)));
+            var clientCrashTime = crashTime + random.Next(TimeSpan.Zero, 3.Microseconds());
+            farm.Run.At(clientCrashTime, () => farm.Crash("C1"));
         });
 
     /// <summary>
@@ -45,12 +48,12 @@ public static class FarmScenarios
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun Busy(Schedule schedule, FarmRules? rules = null) =>
-        Play(schedule, rules, (farm, random) =>
+        PlayWorkload(schedule, rules, (farm, random) =>
         {
-            var at = random.Next(50.Microseconds(), Until);
+            var busyFrom = random.Next(50.Microseconds(), WorkDuration);
             foreach (var machine in (NodeId[])["P1", "B1"])
-                farm.Run.At(at, () => farm[machine].OccupyCpu(50.Milliseconds()));
-            farm.Run.At(at + random.Next(TimeSpan.Zero, 20.Microseconds()), () => farm.Crash("C1"));
+                farm.Run.At(busyFrom, () => farm[machine].OccupyCpu(50.Milliseconds()));
+            farm.Run.At(busyFrom + random.Next(TimeSpan.Zero, 20.Microseconds()), () => farm.Crash("C1"));
         });
 
     /// <summary>
@@ -59,7 +62,7 @@ public static class FarmScenarios
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun CrashDuringTruncation(Schedule schedule, FarmRules? rules = null) =>
-        new FarmCluster(2, 2, schedule, rules).Play(farm =>
+        new FarmCluster(regions: 2, clients: 2, schedule, rules).Play(farm =>
         {
             farm.Transact("C1", async transaction =>
             {
@@ -83,27 +86,28 @@ public static class FarmScenarios
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun WithoutBackup(Schedule schedule, FarmRules? rules = null) =>
-        Tell(schedule, rules, "B1", "P1");
+        PlayInterruptedCommit(schedule, rules, unreachableServer: "B1", lostServer: "P1");
 
     /// <summary>
     /// C1 writes x, loses its link to the primary meanwhile, and crashes together with the backup.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun WithoutPrimary(Schedule schedule, FarmRules? rules = null) =>
-        Tell(schedule, rules, "P1", "B1");
+        PlayInterruptedCommit(schedule, rules, unreachableServer: "P1", lostServer: "B1");
 
-    private static ScenarioRun Tell(Schedule schedule, FarmRules? rules, NodeId cut, NodeId lost)
+    private static ScenarioRun PlayInterruptedCommit(
+        Schedule schedule, FarmRules? rules, NodeId unreachableServer, NodeId lostServer)
     {
         var random = new Rng(schedule.Seed);
-        return new FarmCluster(1, 2, schedule, rules).Play(farm =>
+        return new FarmCluster(regions: 1, clients: 2, schedule, rules).Play(farm =>
         {
             farm.Do("C1", client => client.Run(FarmStories.Increment))
                 .RunFor(random.Next(8.Microseconds(), 20.Microseconds()))
-                .CutOneWay("C1", cut);
+                .CutOneWay("C1", unreachableServer);
             farm.RunFor(10.Microseconds())
                 .Do("C2", client => client.Run(transaction => transaction.Read("x")))
                 .RunFor(random.Next(5.Microseconds(), 15.Microseconds()));
-            farm.Crash("C1").Crash(lost).RunFor(40.Milliseconds());
+            farm.Crash("C1").Crash(lostServer).RunFor(40.Milliseconds());
             if (!farm["C2"].IsWorking) farm.Transact("C2", transaction => transaction.Read("x"));
         });
     }
@@ -113,12 +117,14 @@ public static class FarmScenarios
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun Expelled(Schedule schedule, FarmRules? rules = null) =>
-        Play(schedule, rules, (farm, random) =>
+        PlayWorkload(schedule, rules, (farm, random) =>
         {
             foreach (var machine in (NodeId[])["P1", "C1"])
-                farm.Run.At(
-                    random.Next(TimeSpan.Zero, Until), () => farm.CutOneWay(machine, FarmCluster.Manager));
-        }, until: 30.Milliseconds(), pause: 1.Milliseconds());
+            {
+                var cutTime = random.Next(TimeSpan.Zero, WorkDuration);
+                farm.Run.At(cutTime, () => farm.CutOneWay(machine, FarmCluster.Manager));
+            }
+        }, until: 30.Milliseconds(), maxPause: 1.Milliseconds());
 
     /// <summary>
     /// C1 counts in x and y, until it crashes together with a primary. The manager may crash in the
@@ -128,35 +134,46 @@ public static class FarmScenarios
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun Recovery(Schedule schedule, FarmRules? rules = null) =>
-        new FarmCluster(2, 3, schedule, rules).Play(farm =>
+        new FarmCluster(regions: 2, clients: 3, schedule, rules).Play(farm =>
         {
-            var (random, run) = (new Rng(schedule.Seed), farm.Run);
-            var (lost, key) = random.Pick([("P1", "x"), ("P2", "y")]);
-            var (count, isOver) = (0, false);
+            var random = new Rng(schedule.Seed);
+            var run = farm.Run;
+            var (lostServer, key) = random.Pick([("P1", "x"), ("P2", "y")]);
+            var commitCount = 0;
+            var hasC2Committed = false;
             farm.Do("C1", async client =>
             {
-                while (await client.Run(Count)) count++;
+                while (await client.Run(IncrementBoth)) commitCount++;
             });
-            farm.RunFor(random.Next(50.Microseconds(), 200.Microseconds())).Crash("C1").Crash(lost);
-            farm.Do("C3", client => client.Run(transaction => transaction.Read(key))).Do("C2", async client =>
+            farm.RunFor(random.Next(50.Microseconds(), 200.Microseconds())).Crash("C1").Crash(lostServer);
+
+            farm.Do("C3", client => client.Run(transaction => transaction.Read(key)));
+            farm.Do("C2", async client =>
             {
-                while (!isOver) isOver = await client.Run(Count);
+                while (!hasC2Committed) hasC2Committed = await client.Run(IncrementBoth);
             });
             farm.RunFor(random.Next(10.Milliseconds(), 20.Milliseconds()));
             if (random.Chance(0.5)) farm.Crash(FarmCluster.Manager).Restart(FarmCluster.Manager);
-            run.Eventually(FarmCluster.Progress, () => isOver ? null : "C2 cannot commit", 100.Milliseconds())
+            run.Eventually(FarmCluster.Progress, () => hasC2Committed ? null : "C2 cannot commit", 100.Milliseconds())
                 .RunToDeadlines();
 
-            var (x, y) = (0L, 0L);
-            farm.Transact("C2", async both => (x, y) = (await both.Read("x"), await both.Read("y")));
-            run.Judge(Effects, x == y && x > count ? null : $"x is {x} and y is {y} after {count + 1} additions.");
+            var x = 0L;
+            var y = 0L;
+            farm.Transact("C2", async transaction =>
+            {
+                x = await transaction.Read("x");
+                y = await transaction.Read("y");
+            });
+            var hasAllAdditions = x == y && x > commitCount;
+            run.Judge(Effects, hasAllAdditions ? null : $"x is {x} and y is {y} after {commitCount + 1} additions.");
 
             // The old primary still has its memory, but must not trust it.
-            farm.Restart("C1").Restart(lost).Do(lost, machine => machine.Run(transaction => transaction.Read(key)));
-            run.Eventually(FarmCluster.Progress, farm.Outsider, 100.Milliseconds()).RunToDeadlines();
+            farm.Restart("C1").Restart(lostServer);
+            farm.Do(lostServer, machine => machine.Run(transaction => transaction.Read(key)));
+            run.Eventually(FarmCluster.Progress, farm.DescribeMissingMember, 100.Milliseconds()).RunToDeadlines();
             farm.Quiesce();
 
-            static async Task Count(FarmTransaction transaction)
+            static async Task IncrementBoth(FarmTransaction transaction)
             {
                 await transaction.Write("x", await transaction.Read("x") + 1);
                 await transaction.Write("y", await transaction.Read("x"));
@@ -171,39 +188,44 @@ public static class FarmScenarios
     public static ScenarioRun Hard(Schedule schedule, FarmRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var farm = new FarmCluster(random.Next(1, 4), random.Next(2, 4), schedule, rules, random.Pick([0, 1, 1, 2]));
+        var regions = random.Next(1, 4);
+        var clients = random.Next(2, 4);
+        var backups = random.Pick([0, 1, 1, 2]);
+        var farm = new FarmCluster(regions, clients, schedule, rules, backups);
+
         var run = farm.Run;
         var machines = run.Nodes.Select(node => node.Id).Except([FarmCluster.Manager]);
         run.Operations =
-            [.. run.Operations, .. machines.SelectMany(machine => FarmOperations.More(machine, run))];
+            [.. run.Operations, .. machines.SelectMany(machine => FarmOperations.ForHardScenario(machine, run))];
         run.SometimesInTheEnd(
             "a backup has become a primary",
             () => run[FarmCluster.Manager].Process is FarmMaster master && master.Configuration.Regions[0][0] != "P1");
-        farm.RestartExpelled();
+        farm.KeepRestartingExpelledMachines();
         return HardScenario.Play(farm, new Swarm(20.Microseconds(), 15.Milliseconds()) { ClockDrift = 0.1 });
     }
 
-    private static ScenarioRun Play(
+    private static ScenarioRun PlayWorkload(
         Schedule schedule,
         FarmRules? rules,
-        Action<FarmCluster, Rng> faults,
+        Action<FarmCluster, Rng> planFaults,
         TimeSpan? until = null,
-        TimeSpan? pause = null)
+        TimeSpan? maxPause = null)
     {
-        var (farm, random) = (new FarmCluster(2, 3, schedule, rules), new Rng(schedule.Seed));
+        var farm = new FarmCluster(regions: 2, clients: 3, schedule, rules);
+        var random = new Rng(schedule.Seed);
         return farm.Play(_ =>
         {
-            var end = until ?? Until;
-            foreach (var machine in (string[])["P1", "B1", "P2", "B2"])
+            var end = until ?? WorkDuration;
+            foreach (var machine in Servers)
             {
                 farm.Run.At(
-                    random.Next(TimeSpan.Zero, Until),
+                    random.Next(TimeSpan.Zero, WorkDuration),
                     () => (farm.Run[machine].Process as FarmMachine)?.OccupyCpu(100.Microseconds()));
             }
 
-            faults(farm, random);
+            planFaults(farm, random);
             foreach (var client in farm.Clients)
-                farm.Do(client, machine => Work(machine, farm, end, pause ?? 20.Microseconds()));
+                farm.Do(client, machine => RunRandomTransactions(machine, farm, end, maxPause ?? 20.Microseconds()));
             farm.RunFor(end + 60.Milliseconds());
 
             // A surviving client reads all objects.
@@ -214,24 +236,31 @@ public static class FarmScenarios
         });
     }
 
-    private static async Task Work(FarmMachine machine, FarmCluster farm, TimeSpan until, TimeSpan pause)
+    private static async Task RunRandomTransactions(
+        FarmMachine machine, FarmCluster farm, TimeSpan until, TimeSpan maxPause)
     {
         while (farm.Run.Now.SinceStart < until)
         {
-            await machine.Sleep(machine.ScriptRandom.Next(TimeSpan.Zero, pause));
-            var (key, other) =
-                (machine.ScriptRandom.Pick(FarmCluster.Keys), machine.ScriptRandom.Pick(FarmCluster.Keys));
-            await (machine.ScriptRandom.Next(4) switch
+            await machine.Sleep(machine.ScriptRandom.Next(TimeSpan.Zero, maxPause));
+            var key = machine.ScriptRandom.Pick(FarmCluster.Keys);
+            var otherKey = machine.ScriptRandom.Pick(FarmCluster.Keys);
+            Func<FarmTransaction, Task> code = machine.ScriptRandom.Next(4) switch
             {
-                0 => machine.Run(transaction => transaction.Read(key)),
-                1 => machine.Run(async transaction => await transaction.Write(key, await transaction.Read(key) + 1)),
-                2 => machine.Run(async transaction => await transaction.Write(key, await transaction.Read(other) + 1)),
-                _ => machine.Run(async transaction =>
-                {
-                    await transaction.Write("x", await transaction.Read("x") + 1);
-                    await transaction.Write("y", await transaction.Read("y") - 1);
-                }),
-            });
+                0 => transaction => transaction.Read(key),
+                1 => transaction => WritePlusOne(transaction, source: key, target: key),
+                2 => transaction => WritePlusOne(transaction, source: otherKey, target: key),
+                _ => MoveOneFromYToX,
+            };
+            await machine.Run(code);
+        }
+
+        static async Task WritePlusOne(FarmTransaction transaction, string source, string target) =>
+            await transaction.Write(target, await transaction.Read(source) + 1);
+
+        static async Task MoveOneFromYToX(FarmTransaction transaction)
+        {
+            await transaction.Write("x", await transaction.Read("x") + 1);
+            await transaction.Write("y", await transaction.Read("y") - 1);
         }
     }
 }

@@ -26,48 +26,55 @@ public static class FarmStories
             _ => null,
         });
 
-        static Func<FarmMachine, Task> SetIfZero(string tested, string set) => client => client.Run(async transaction =>
-        {
-            if (await transaction.Read(tested) == 0) await transaction.Write(set, 1);
-        });
+        static Func<FarmMachine, Task> SetIfZero(string testedKey, string writtenKey) =>
+            client => client.Run(async transaction =>
+            {
+                if (await transaction.Read(testedKey) == 0) await transaction.Write(writtenKey, 1);
+            });
     });
 
     /// <summary>C1 adds 1 to x. C2 reads x before P1's busy CPU has installed the value.</summary>
-    public static ScenarioRun EarlyRead(FarmRules? rules = null) => Locked(rules).Play(farm =>
+    public static ScenarioRun EarlyRead(FarmRules? rules = null) => RunUntilLocked(rules).Play(farm =>
     {
-        farm.DrawFromNow("B1", "C1", "P1", "C2")["P1"].OccupyCpu(30.Microseconds());
+        farm.DrawFromNow("B1", "C1", "P1", "C2");
+        farm["P1"].OccupyCpu(30.Microseconds());
         farm.RunFor(16.Microseconds()).Transact("C2", transaction => transaction.Read("x"));
+
+        var reaction = rules is { RereadLocked: false } ? "ignores the lock" : "reads again";
         farm.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
             (TraceKind.Delivered, "P1", WriteRecord { Record: CommitPrimary }) =>
                 "P1's card stores the commit record and acknowledges it. P1's CPU is busy.",
             (TraceKind.Note, "C1", _) => "C1 reports that x = 1 is committed.",
             (TraceKind.Delivered, "C2", ObjectRead { Object.LockedBy: not null }) =>
-                $"C2 finds the old x, and {(rules is { RereadLocked: false } ? "ignores the lock" : "reads again")}.",
+                $"C2 finds the old x, and {reaction}.",
             _ => null,
         });
     });
 
     /// <summary>C1's commit record never reaches P1. C1 and B1 crash, and C2 reads x.</summary>
-    public static ScenarioRun LostCommit(FarmRules? rules = null) => Locked(rules).Play(farm =>
+    public static ScenarioRun LostCommit(FarmRules? rules = null) => RunUntilLocked(rules).Play(farm =>
     {
         farm.RunFor(4.Microseconds()).CutOneWay("C1", "P1");
         farm.RunFor(10.Microseconds()).Crash("C1").Crash("B1").RunFor(40.Milliseconds());
-        farm.Transact("C2", transaction => transaction.Read("x")).Explain(record => (record.Kind, record.Message) switch
+        farm.Transact("C2", transaction => transaction.Read("x"));
+
+        farm.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, WriteRecord { Record: CommitBackup }) => "P1 has locked x, and B1 gets x = 1.",
             (TraceKind.Dropped, WriteRecord { Record: CommitPrimary }) => "The commit record is lost on its way to P1.",
             _ when record.Event is OutcomeReported("C1.1", IsCommitted: true) => "C1 reports success anyway.",
             (TraceKind.Fault, _) when record.Node == "B1" => "C1 and B1 crash.",
-            (TraceKind.Delivered, Known { Transactions: [_] }) => "Recovery finds only P1's lock, so it aborts C1.1.",
+            (TraceKind.Delivered, Known { Transactions.Count: 1 }) =>
+                "Recovery finds only P1's lock, so it aborts C1.1.",
             _ => null,
         });
     });
 
     /// <summary>Runs C1's increment until P1 has locked x.</summary>
-    private static FarmCluster Locked(FarmRules? rules)
+    private static FarmCluster RunUntilLocked(FarmRules? rules)
     {
-        var farm = new FarmCluster(1, 2, rules: rules).DrawFromNow("B1", "C1", "P1", "cm", "C2");
+        var farm = new FarmCluster(regions: 1, clients: 2, rules: rules).DrawFromNow("B1", "C1", "P1", "cm", "C2");
         farm.Do("C1", client => client.Run(Increment));
         farm.Run.RunUntil(() => farm["P1"].Objects["x"].LockedBy is not null, 1.Seconds());
         return farm;

@@ -53,7 +53,8 @@ public static class SpannerExamples
             .RunUntilLeaders();
         bank.Transact(Set("y", 10), "c2").Do("c1", client => client.Run(Transfer("x", "y", 1)));
         bank.Run.RunUntil(() => bank.Prepared > 0, 1.Seconds());
-        var (coordinator, began) = (bank.Leader("A")!.Value, bank.Run.Now);
+        var coordinator = bank.Leader("A")!.Value;
+        var began = bank.Run.Now;
         bank.Run.Plan([new RestartFault(began.SinceStart + outage, coordinator)]);
         bank.Crash(coordinator).DoAndWait("c2", client => client.Run(reader => reader.Get("y")), outage + 20.Seconds());
         return bank.Run.Now - began;

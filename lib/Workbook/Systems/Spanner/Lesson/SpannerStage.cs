@@ -276,14 +276,16 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
 
     private async Task<string> Read(SpannerClient client, TimeSpan? past)
     {
-        var (done, clock) = (_done, Cluster.Clock(client.Self));
+        var done = _done;
+        var clock = Cluster.Clock(client.Self);
         var at = Without == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
         var read = new StampedOperation(client, Run.Now.SinceStart) { Stamp = past ?? at };
         _picture.Reads.Add(read);
         var values = await client.ReadSnapshot([Key], replica: 2, past);
         read.Ended = Run.Now.SinceStart;
         if (values is not [var number]) return "timed out";
-        (read.Number, read.IsDone) = (number, true);
+        read.Number = number;
+        read.IsDone = true;
         if (past is null && done == _done) _read = number;
         if (past is null && _explanation.Stamps[number] < _explanation.Stamps[done])
         {

@@ -15,18 +15,21 @@ internal static class SpannerOperations
     /// <summary>Further operations, which use any records, in any order.</summary>
     public static IEnumerable<ClientOperation> More(NodeId client, SpannerCluster bank)
     {
-        var (keys, written) = (bank.Keys, 100);
+        var keys = bank.Keys;
+        var written = 100;
         yield return Transact("move any amount", (transaction, dice) =>
             SpannerStories.Transfer(dice.Pick(keys), dice.Pick(keys), dice.Pick([0, 1, 10]))(transaction));
         yield return Transact("swap two records", async (transaction, dice) =>
         {
-            var (first, second) = (dice.Pick(keys), dice.Pick(keys));
+            var first = dice.Pick(keys);
+            var second = dice.Pick(keys);
             transaction.Put(first, await transaction.Get(second));
             transaction.Put(second, await transaction.Get(first));
         });
         yield return Transact("read one record and touch another", async (transaction, dice) =>
         {
-            var (read, touched) = (dice.Pick(keys), dice.Pick(keys));
+            var read = dice.Pick(keys);
+            var touched = dice.Pick(keys);
             await transaction.Get(read);
             transaction.Put(touched, await transaction.Get(touched));
         });

@@ -39,7 +39,8 @@ public static class SqlBank
         {
             using var first = new Session("T1", database, level, history, table);
             using var second = new Session("T2", database, level, history, table);
-            var (x, y) = (first.Read("x"), second.Read("y"));
+            var x = first.Read("x");
+            var y = second.Read("y");
             if (x == 10) first.Write("y", 0);
             if (y == 10) second.Write("x", 0);
             first.Commit();

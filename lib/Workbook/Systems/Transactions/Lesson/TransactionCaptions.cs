@@ -83,7 +83,9 @@ internal sealed class TransactionCaptions(TransactionCluster bank, TransactionRu
 
     private string? Locking(TransactionServer server, Execute execute)
     {
-        var (name, key, holder) = (execute.Transaction, execute.Step.Key, server.Held.FirstOrDefault().Holder);
+        var name = execute.Transaction;
+        var key = execute.Step.Key;
+        var holder = server.Held.FirstOrDefault().Holder;
         if (holder == name && execute.Step.Verb == Verb.Add && IsFirst("", "lock"))
             return $"{server.Self} locks {key} for {Clients[name]}, and changes only a copy for now.";
         if (!server.Waiting.Contains(name) || !IsFirst(name, key)) return null;

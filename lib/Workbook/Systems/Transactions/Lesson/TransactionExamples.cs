@@ -61,7 +61,9 @@ public static class TransactionExamples
     {
         var options = new TransactionOptions { LockTimeout = 1.Hours(), RequestTimeout = 1.Hours() };
         var bank = new TransactionCluster(3, 2, replicas: replicas, options: options);
-        var (hasBegun, hasRead, crash) = (false, false, new TaskCompletionSource());
+        var hasBegun = false;
+        var hasRead = false;
+        var crash = new TaskCompletionSource();
         bank.Transact("first", transaction => transaction.Get("x"));
         bank.Do("c2", client => client.Run("reader", async transaction =>
         {
@@ -83,7 +85,8 @@ public static class TransactionExamples
 
     private static string Audit(ulong seed, TransactionRules? rules)
     {
-        var (bank, found) = (new TransactionCluster(seed: seed, rules: rules).RunFor(10.Milliseconds()), "");
+        var bank = new TransactionCluster(seed: seed, rules: rules).RunFor(10.Milliseconds());
+        var found = "";
         var random = new Rng(seed);
         bank.Do("c1", async client =>
         {

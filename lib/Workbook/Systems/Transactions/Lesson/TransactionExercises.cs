@@ -33,7 +33,8 @@ public static class TransactionExercises
         var first = pairs.ToLookup(pair => pair[0], pair => pair[1]);
         foreach (var start in new[] { "x", "y", "z" })
         {
-            var (at, way) = (start, new List<string> { start });
+            var at = start;
+            var way = new List<string> { start };
             while (first[at].FirstOrDefault() is { } next && way.Count < 4)
             {
                 way.Add(at = next);

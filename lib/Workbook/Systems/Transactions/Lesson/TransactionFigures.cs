@@ -48,7 +48,9 @@ public static class TransactionFigures
     internal static double Rate(double share, bool isSimple) => new ClosedLoop(10, client =>
     {
         var isNeeded = client.Random.Chance(share);
-        var (own, more, commit) = (1.Milliseconds(), isNeeded ? 1.Milliseconds() : TimeSpan.Zero, 2.Milliseconds());
+        var own = 1.Milliseconds();
+        var more = isNeeded ? 1.Milliseconds() : TimeSpan.Zero;
+        var commit = 2.Milliseconds();
         if (isSimple) return new Route("transaction").To("the record", own + more + commit);
         return isNeeded
             ? new Route("transaction").Wait(own).To("the record", more + commit)

@@ -181,7 +181,8 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     private async Task<string> Audit(TransactionClient client)
     {
-        var (x, y) = (0L, 0L);
+        var x = 0L;
+        var y = 0L;
         var outcome = await client.Try("audit", async transaction =>
         {
             _explanation.Audits.Add(transaction.Name);

@@ -121,7 +121,8 @@ internal sealed class TransactionStagePicture(
     /// <summary>A server shows its open change, or else the ghost of a lost one.</summary>
     private PanelView Account(string name, long? audited, bool isHalfLost)
     {
-        var (server, isUp) = (_servers[name], bank.Run[name].IsUp);
+        var server = _servers[name];
+        var isUp = bank.Run[name].IsUp;
         var open = ChangesOf(server).FirstOrDefault(change => isUp || (change.IsPromised && rules.ForcePrepared));
         var shown = open ?? _changes.GetValueOrDefault(name);
         var finality = open is null ? Finality.Lost : Finality.Tentative;

@@ -26,7 +26,8 @@ internal static class BankOperations
         });
         yield return Once("swap two records", async (transaction, dice) =>
         {
-            var (first, second) = (dice.Pick(keys), dice.Pick(keys));
+            var first = dice.Pick(keys);
+            var second = dice.Pick(keys);
             var numbers = (First: await transaction.Get(first), Second: await transaction.Get(second));
             await transaction.Put(first, numbers.Second);
             await transaction.Put(second, numbers.First);
@@ -83,7 +84,8 @@ internal static class BankOperations
 
     private static async Task<string> Read(TransactionClient client)
     {
-        var (x, y) = (0L, 0L);
+        var x = 0L;
+        var y = 0L;
         while (await client.Run("read", ReadBoth) != true)
         {
             // A read changes nothing, so it is always safe to retry.

@@ -61,7 +61,8 @@ public static class TransactionScenarios
     public static ScenarioRun LateOperation(Schedule schedule, TransactionRules? rules = null) =>
         new TransactionCluster(2, 1, schedule, rules).Play(bank =>
         {
-            var (run, first) = (bank.Run, new Execute("T1", 1, new(Verb.Add, "x", 1)));
+            var run = bank.Run;
+            var first = new Execute("T1", 1, new(Verb.Add, "x", 1));
             bank.Crash(TransactionCluster.Coordinator);
             var session = (run.Call("c1", "A", first) as Executed)?.Session;
             var vote = run.Call("c1", "A", new Prepare("T1", new("A", session, 1)));

@@ -47,7 +47,8 @@ public static class TransactionStories
         bank.CutOneWay("tc", "B");
         bank.RunFor(3.Milliseconds()).CutOneWay("B", "tc");
         if (!bank.Run.RunUntil(() => bank.Promises == 0, 50.Milliseconds())) bank.Heal().RunFor(20.Milliseconds());
-        var (x, y) = (bank.Balance("x"), bank.Balance("y"));
+        var x = bank.Balance("x");
+        var y = bank.Balance("y");
         if (x + y != 2 * TransactionCluster.Initially)
             bank.Run.Judge(TransactionProperties.Atomicity, $"x = {x} and y = {y}: the bank has invented a dollar.");
     });
