@@ -1,3 +1,4 @@
+using Workbook.Clusters;
 using Workbook.Sim;
 using Workbook.Spanner;
 
@@ -14,7 +15,7 @@ public sealed class SpannerVerdictTests
 
         bank.Do("c2", client => client.Run(_ => client.Sleep(1.Hours())));
 
-        Assert.Equal(SpannerProperties.Money.Name, bank.Play(_ => bank.Quiesce()).Property);
+        Assert.Equal(BankProperties.Money.Name, bank.Play(_ => bank.Quiesce()).Property);
     }
 
     [Fact]
@@ -39,6 +40,6 @@ public sealed class SpannerVerdictTests
 
         bank.Retried.Add(bank.History.Transactions[^1].Name);
 
-        Assert.Equal(SpannerProperties.AtMostOnce.Name, bank.Play(_ => { }).Property);
+        Assert.Equal(BankProperties.AtMostOnce.Name, bank.Play(_ => { }).Property);
     }
 }

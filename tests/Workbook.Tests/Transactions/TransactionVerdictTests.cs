@@ -1,3 +1,4 @@
+using Workbook.Clusters;
 using Workbook.Sim;
 using Workbook.Transactions;
 
@@ -13,7 +14,7 @@ public sealed class TransactionVerdictTests
 
         bank.Do("c2", client => client.Run("wait", _ => client.Sleep(1.Hours())));
 
-        Assert.Equal(TransactionProperties.Money.Name, bank.Play(_ => bank.Quiesce()).Property);
+        Assert.Equal(BankProperties.Money.Name, bank.Play(_ => bank.Quiesce()).Property);
     }
 
     [Fact]
@@ -23,6 +24,6 @@ public sealed class TransactionVerdictTests
 
         bank.Retried.Add(bank.History.Transactions[^1].Name);
 
-        Assert.Equal(TransactionProperties.AtMostOnce.Name, bank.Play(_ => { }).Property);
+        Assert.Equal(BankProperties.AtMostOnce.Name, bank.Play(_ => { }).Property);
     }
 }

@@ -15,12 +15,6 @@ internal static class SpannerProperties
         "A read as of some time sees every write up to that time.",
         "The past changes after it was read");
 
-    internal static readonly Property Money = new(
-        "Conservation of money", "Transfers never change the total of all accounts.", "The accounts no longer add up");
-
-    internal static readonly Property AtMostOnce = new(
-        "At most once", "A client repeats a transaction only after an abort.", "A transfer may happen twice");
-
     internal static readonly Property Progress = new(
         "Progress",
         "Once the faults are over, every transaction ends and releases its locks.",

@@ -9,12 +9,6 @@ internal static class TransactionProperties
     internal static readonly Property Atomicity = new(
         "Atomicity", "Either all participants commit a transaction, or none does.", "Only half of a transfer happens");
 
-    internal static readonly Property Money = new(
-        "Conservation of money", "Transfers never change the total of all accounts.", "The accounts no longer add up");
-
-    internal static readonly Property AtMostOnce = new(
-        "At most once", "A client repeats a transaction only after an abort.", "A transfer may happen twice");
-
     internal static readonly Property OwnWrites = new(
         "Read your own writes", "A transaction sees the results of its own steps.", "A step has a wrong result");
 

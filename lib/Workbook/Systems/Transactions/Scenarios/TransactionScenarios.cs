@@ -175,6 +175,6 @@ public static class TransactionScenarios
         });
         var total = TransactionCluster.Initially * bank.Accounts.Count;
         if (isDone != true || sum == total) return;
-        bank.WrongAudit = new(TransactionProperties.Money, $"{client.Self} counts {sum} dollars instead of {total}.");
+        bank.WrongAudit = new(BankProperties.Money, $"{client.Self} counts {sum} dollars instead of {total}.");
     }
 }
