@@ -29,7 +29,7 @@ public sealed class SpannerServerTests
     {
         PrepareAndReboot();
 
-        Assert.Equal([("u", Young.Name), ("y", Young.Name)], Server("B1").Held);
+        Assert.Equal([("u", Young.Name), ("y", Young.Name)], Server("B1").HeldLocks);
     }
 
     [Fact]
@@ -40,19 +40,19 @@ public sealed class SpannerServerTests
         Send("B1", new Read(Young, "y"));
         _bank.RunFor(1.Seconds());
 
-        Assert.Contains(("u", Young.Name), Server("B1").Held);
+        Assert.Contains(("u", Young.Name), Server("B1").HeldLocks);
     }
 
     [Fact]
     public void A_participant_stamps_later_writes_above_the_commit_timestamp()
     {
         Send("A1", new Advance(500.Milliseconds()));
-        _bank.Clock("A1").ErrorShare = 200;
+        _bank.ClockOf("A1").ErrorShare = 200;
         _bank.Transact(SpannerStories.Transfer("x", "y", 1)).RunFor(10.Milliseconds());
 
         _bank.Transact(SpannerStories.Transfer("y", "u", 1));
 
-        Assert.Equal([10, 11, 10], Server("B1").Versions("y").OrderBy(version => version.At).Select(at => at.Number));
+        Assert.Equal([10, 11, 10], Server("B1").VersionsOf("y").OrderBy(version => version.At).Select(at => at.Number));
     }
 
     [Fact]

@@ -20,9 +20,9 @@ public sealed class SpannerStoryTests
     [Fact]
     public void The_scripted_scenarios_of_the_table_fail_only_without_their_rules()
     {
-        Assert.Equal("Progress", SpannerStories.Rivals(new() { WoundWait = false }).Property);
-        Assert.Null(SpannerStories.Rivals(null).Violation);
-        Assert.Equal("Progress", SpannerStories.IdleGroup(new() { AdvanceWhenIdle = false }).Property);
-        Assert.Null(SpannerStories.IdleGroup(null).Violation);
+        Assert.Equal("Progress", SpannerStories.PlayLockConflict(new() { WoundWait = false }).Property);
+        Assert.Null(SpannerStories.PlayLockConflict(null).Violation);
+        Assert.Equal("Progress", SpannerStories.PlayIdleGroup(new() { AdvanceWhenIdle = false }).Property);
+        Assert.Null(SpannerStories.PlayIdleGroup(null).Violation);
     }
 }

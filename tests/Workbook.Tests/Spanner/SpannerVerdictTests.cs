@@ -25,9 +25,9 @@ public sealed class SpannerVerdictTests
     [Fact]
     public void A_read_at_a_versions_timestamp_must_return_that_version()
     {
-        var versions = new ServedVersions(new Simulation(seed: 1), initially: 10);
+        var versions = new ServedVersions(new Simulation(seed: 1), initialValue: 10);
 
-        versions.Stored("A1", "x", new(9, 5.Milliseconds(), "T1"));
+        versions.OnStored("A1", "x", new(9, 5.Milliseconds(), "T1"));
 
         Assert.Null(versions.CheckSnapshot(["x"], 4.Milliseconds(), [10]));
         Assert.NotNull(versions.CheckSnapshot(["x"], 5.Milliseconds(), [10]));
@@ -38,7 +38,7 @@ public sealed class SpannerVerdictTests
     {
         var bank = new SpannerCluster(replicas: 1).Ask("c1", "move 1 from x to y").RunFor(1.Seconds());
 
-        bank.Retried.Add(bank.History.Transactions[^1].Name);
+        bank.RetriedTransfers.Add(bank.History.Transactions[^1].Name);
 
         Assert.Equal(BankProperties.AtMostOnce.Name, bank.Play(_ => { }).Property);
     }

@@ -18,7 +18,7 @@ internal sealed record LockAwaited(string Waiter, string? Holder, string Key) : 
 /// <summary>A reader waits until the replica's safe time reaches its timestamp (§4.1.3).</summary>
 internal sealed record SafeTimeAwaited(string Waiter, TimeSpan SafeTime) : Wait(Waiter)
 {
-    public override string Text => $"{Brief}: safe time is {TrueTime.Text(SafeTime)}";
+    public override string Text => $"{Brief}: safe time is {TrueTime.Format(SafeTime)}";
 }
 
 /// <summary>A rule is off: a reader's timestamp ignores the error of its clock.</summary>
@@ -37,8 +37,8 @@ internal sealed record LostLocksAccepted(string Transaction) : TraceEvent
 internal sealed record ServedBeyondLog(SnapshotRead Read, TimeSpan LogEnd) : TraceEvent
 {
     public override string Text =>
-        $"serves {string.Join(", ", Read.Keys)} as of {TrueTime.Text(Read.At)}, "
-        + $"but its log ends at {TrueTime.Text(LogEnd)}";
+        $"serves {string.Join(", ", Read.Keys)} as of {TrueTime.Format(Read.At)}, "
+        + $"but its log ends at {TrueTime.Format(LogEnd)}";
 }
 
 /// <summary>
@@ -48,8 +48,8 @@ internal sealed record ServedBeyondLog(SnapshotRead Read, TimeSpan LogEnd) : Tra
 internal interface IVersionObserver
 {
     /// <summary>A replica has answered a read as of that time with this version.</summary>
-    void Served(string key, TimeSpan at, TimestampedValue value);
+    void OnServed(string key, TimeSpan at, TimestampedValue value);
 
     /// <summary>A replica has stored a new version.</summary>
-    void Stored(NodeId replica, string key, TimestampedValue value);
+    void OnStored(NodeId replica, string key, TimestampedValue value);
 }

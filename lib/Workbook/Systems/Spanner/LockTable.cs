@@ -4,34 +4,34 @@ namespace Workbook.Spanner;
 /// A leader's locks. Wound-wait prevents deadlock (§4.2.1): an older transaction takes a lock away
 /// from a younger one, and a younger one waits.
 /// </summary>
-/// <param name="wound">
+/// <param name="tryWound">
 /// Takes all locks away from a transaction. It returns false if the transaction may keep them for
 /// now.
 /// </param>
-internal sealed class LockTable(Func<Ticket, bool> wound)
+internal sealed class LockTable(Func<Ticket, bool> tryWound)
 {
     private readonly SortedDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
 
-    private sealed record Wish(Ticket Who, bool IsExclusive, TaskCompletionSource<bool> Turn);
+    private sealed record LockRequest(Ticket Ticket, bool IsExclusive, TaskCompletionSource<bool> Grant);
 
     private sealed class Lock
     {
-        public List<Wish> Holders { get; } = [];
+        public List<LockRequest> Holders { get; } = [];
 
-        public List<Wish> Queue { get; } = [];
+        public List<LockRequest> Queue { get; } = [];
     }
 
     /// <summary>The locked records and their holders.</summary>
-    public IEnumerable<(string Key, string Holder)> Held =>
-        _locks.SelectMany(entry => entry.Value.Holders.Select(holder => (entry.Key, holder.Who.Name)));
+    public IEnumerable<(string Key, string Holder)> HeldLocks =>
+        _locks.SelectMany(entry => entry.Value.Holders.Select(holder => (entry.Key, holder.Ticket.Name)));
 
     /// <summary>The records that a transaction has locked.</summary>
-    public IEnumerable<string> Of(string name) =>
-        Held.Where(held => held.Holder == name).Select(held => held.Key).Distinct();
+    public IEnumerable<string> KeysLockedBy(string name) =>
+        HeldLocks.Where(held => held.Holder == name).Select(held => held.Key).Distinct();
 
     /// <summary>Takes a lock, or waits for it.</summary>
     /// <param name="key">The record.</param>
-    /// <param name="who">The transaction.</param>
+    /// <param name="ticket">The transaction.</param>
     /// <param name="isExclusive">
     /// Whether the lock is for writing. Many transactions may share a lock for reading.
     /// </param>
@@ -39,47 +39,56 @@ internal sealed class LockTable(Func<Ticket, bool> wound)
     /// True when the lock is granted, or false if the transaction lost all its locks while it
     /// waited.
     /// </returns>
-    public Task<bool> Take(string key, Ticket who, bool isExclusive)
+    public Task<bool> Acquire(string key, Ticket ticket, bool isExclusive)
     {
-        if (!_locks.TryGetValue(key, out var state)) state = _locks[key] = new Lock();
-        var wish = new Wish(who, isExclusive, new());
-        state.Queue.Add(wish);
-        Grant(state);
-        return wish.Turn.Task;
+        if (!_locks.TryGetValue(key, out var recordLock))
+        {
+            recordLock = new Lock();
+            _locks[key] = recordLock;
+        }
+
+        var request = new LockRequest(ticket, isExclusive, new());
+        recordLock.Queue.Add(request);
+        GrantWaitingRequests(recordLock);
+        return request.Grant.Task;
     }
 
     /// <summary>Releases all locks of a transaction, and cancels its waiting requests.</summary>
-    public void Release(string name)
+    public void ReleaseAll(string name)
     {
-        foreach (var state in _locks.Values.ToList())
+        foreach (var recordLock in _locks.Values.ToList())
         {
-            var ended = state.Queue.FindAll(wish => wish.Who.Name == name);
-            state.Queue.RemoveAll(ended.Contains);
-            var isChanged = state.Holders.RemoveAll(wish => wish.Who.Name == name) + ended.Count > 0;
-            foreach (var wish in ended) wish.Turn.TrySetResult(false);
-            if (isChanged) Grant(state);
+            var canceledRequests = recordLock.Queue.FindAll(request => request.Ticket.Name == name);
+            recordLock.Queue.RemoveAll(canceledRequests.Contains);
+            var releasedCount = recordLock.Holders.RemoveAll(request => request.Ticket.Name == name);
+            foreach (var request in canceledRequests) request.Grant.TrySetResult(false);
+            if (releasedCount + canceledRequests.Count > 0) GrantWaitingRequests(recordLock);
         }
     }
 
-    private void Grant(Lock state)
+    private void GrantWaitingRequests(Lock recordLock)
     {
-        for (var next = 0; next < state.Queue.Count;)
+        var next = 0;
+        while (next < recordLock.Queue.Count)
         {
-            var wish = state.Queue[next];
-            var others = state.Holders.FindAll(
-                holder => holder.Who.Name != wish.Who.Name && (wish.IsExclusive || holder.IsExclusive));
+            var request = recordLock.Queue[next];
+            var conflictingHolders = recordLock.Holders.FindAll(
+                holder => holder.Ticket.Name != request.Ticket.Name && (request.IsExclusive || holder.IsExclusive));
 
-            // Wounding releases the holder's locks, which calls this method again.
-            if (others.Exists(other => wish.Who.IsOlderThan(other.Who) && wound(other.Who))) return;
-            if (others.Count > 0)
+            foreach (var holder in conflictingHolders)
+            {
+                // Wounding releases the holder's locks, which calls this method again.
+                if (request.Ticket.IsOlderThan(holder.Ticket) && tryWound(holder.Ticket)) return;
+            }
+            if (conflictingHolders.Count > 0)
             {
                 next++;
                 continue;
             }
 
-            state.Queue.RemoveAt(next);
-            state.Holders.Add(wish);
-            wish.Turn.TrySetResult(true);
+            recordLock.Queue.RemoveAt(next);
+            recordLock.Holders.Add(request);
+            request.Grant.TrySetResult(true);
 
             // The transaction that has just resumed may have changed the queue.
             next = 0;

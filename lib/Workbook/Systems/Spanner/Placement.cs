@@ -8,12 +8,15 @@ namespace Workbook.Spanner;
 /// for this (§2). Here it never changes, and the records go to the groups round-robin.
 /// </summary>
 internal sealed class Placement(
-    string[] keys, IReadOnlyList<string> groups, IReadOnlyDictionary<string, IReadOnlyList<NodeId>> members)
+    string[] keys, IReadOnlyList<string> groups, IReadOnlyDictionary<string, IReadOnlyList<NodeId>> membersByGroup)
 {
     /// <exception cref="ArgumentException">There is no such record.</exception>
-    public string GroupOf(string key) => Array.IndexOf(keys, key) is >= 0 and var place
-        ? groups[place % groups.Count]
-        : throw new ArgumentException($"There is no record {key}; there are {Words.List(keys)}.");
+    public string GroupOf(string key)
+    {
+        var index = Array.IndexOf(keys, key);
+        if (index < 0) throw new ArgumentException($"There is no record {key}; there are {Words.List(keys)}.");
+        return groups[index % groups.Count];
+    }
 
-    public IReadOnlyList<NodeId> Members(string group) => members[group];
+    public IReadOnlyList<NodeId> MembersOf(string group) => membersByGroup[group];
 }

@@ -11,18 +11,22 @@ namespace Workbook.Spanner;
 public sealed class SpannerTransaction
 {
     private readonly Func<string, string> _groupOf;
-    private readonly Func<SpannerTransaction, string, Task<long>> _read;
+    private readonly Func<SpannerTransaction, string, Task<long>> _readRecord;
 
     internal SpannerTransaction(
-        Ticket ticket, Func<string, string> groupOf, Func<SpannerTransaction, string, Task<long>> read) =>
-        (Ticket, _groupOf, _read) = (ticket, groupOf, read);
+        Ticket ticket, Func<string, string> groupOf, Func<SpannerTransaction, string, Task<long>> read)
+    {
+        Ticket = ticket;
+        _groupOf = groupOf;
+        _readRecord = read;
+    }
 
     internal Ticket Ticket { get; }
 
     internal Dictionary<string, long> Reads { get; } = [];
 
     /// <summary>The session in which each group holds this transaction's locks.</summary>
-    internal Dictionary<string, string> Sessions { get; } = [];
+    internal Dictionary<string, string> SessionsByGroup { get; } = [];
 
     internal SortedDictionary<string, long> Writes { get; } = new(StringComparer.Ordinal);
 
@@ -35,13 +39,17 @@ public sealed class SpannerTransaction
     /// <summary>
     /// Reads a record, and locks it until the end. It does not see what this transaction writes.
     /// </summary>
-    public async Task<long> Get(string key) =>
-        Reads.TryGetValue(key, out var number) ? number : Reads[key] = await _read(this, key);
+    public async Task<long> Get(string key)
+    {
+        if (!Reads.ContainsKey(key)) Reads[key] = await _readRecord(this, key);
+        return Reads[key];
+    }
 
     /// <summary>Buffers a new value for a record.</summary>
     /// <exception cref="ArgumentException">There is no such record.</exception>
     public void Put(string key, long number)
     {
+        // The lookup throws if there is no such record.
         _groupOf(key);
         Writes[key] = number;
     }
@@ -57,8 +65,8 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     private readonly SpannerRules _rules;
     private readonly TrueTime _clock;
     private readonly TransactionRecorder _history;
-    private int _count;
-    private int _underWay;
+    private int _transactionCount;
+    private int _runningCount;
 
     internal SpannerClient(
         Placement placement,
@@ -67,11 +75,17 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         SpannerRules rules,
         TrueTime clock,
         TransactionRecorder history)
-        : base(groups, options.ClientTimeout, options.RetryAfter) =>
-        (_placement, _options, _rules, _clock, _history) = (placement, options, rules, clock, history);
+        : base(groups, options.ClientTimeout, options.RetryAfter)
+    {
+        _placement = placement;
+        _options = options;
+        _rules = rules;
+        _clock = clock;
+        _history = history;
+    }
 
     /// <summary>Whether one of this client's transactions is running.</summary>
-    public bool IsBusy => _underWay > 0;
+    public bool IsBusy => _runningCount > 0;
 
     private sealed class WoundedException : Exception;
 
@@ -82,22 +96,22 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     /// <returns>Whether it committed, or null if the outcome is unknown.</returns>
     public async Task<bool?> Run(Func<SpannerTransaction, Task> code)
     {
-        _underWay++;
+        _runningCount++;
         try
         {
-            var began = _clock.Now().Latest;
-            var outcome = (bool?)false;
+            var firstAttemptAt = _clock.Now().Latest;
+            bool? outcome = false;
             for (var attempt = 0; attempt < MaxAttempts && outcome == false; attempt++)
             {
                 if (attempt > 0) await Sleep(Random.Next(TimeSpan.Zero, 5.Milliseconds()));
-                outcome = await Try(new Ticket(NextName(), began), code);
+                outcome = await RunOnce(new Ticket(TakeNextName(), firstAttemptAt), code);
             }
 
             return outcome;
         }
         finally
         {
-            _underWay--;
+            _runningCount--;
         }
     }
 
@@ -113,65 +127,74 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         IReadOnlyList<string> keys, int? replica = null, TimeSpan? past = null)
     {
         var groups = keys.GroupBy(_placement.GroupOf).ToList();
-        if (replica is { } number && groups.Any(group => number < 1 || number > _placement.Members(group.Key).Count))
+        if (replica is { } number && groups.Any(group => number < 1 || number > _placement.MembersOf(group.Key).Count))
             throw new ArgumentException($"There is no replica {number}; the first one is 1.");
-        _underWay++;
-        var recorded = past is null ? _history.Begin(_history.UnusedClientName(Self.Name), NextName()) : null;
-        var at = past ?? ReadTime();
+
+        _runningCount++;
+        var historyEntry = past is null ? _history.Begin(_history.UnusedClientName(Self.Name), TakeNextName()) : null;
+        var timestamp = past ?? ChooseReadTime();
         var values = new Dictionary<string, TimestampedValue>();
-        if (!_rules.ReadAtLatest && past is null) Note(new OwnClockTrusted(recorded?.Name));
-        if (!_rules.ReadSnapshots) Note($"picks a new timestamp for each read of {recorded?.Name}");
+        if (!_rules.ReadAtLatest && past is null) Note(new OwnClockTrusted(historyEntry?.Name));
+        if (!_rules.ReadSnapshots) Note($"picks a new timestamp for each read of {historyEntry?.Name}");
+
         foreach (var group in groups)
         {
-            foreach (var part in _rules.ReadSnapshots ? [[.. group]] : group.Select(key => new[] { key }))
+            var keysPerRequest = _rules.ReadSnapshots ? group.Count() : 1;
+            foreach (var batch in group.Chunk(keysPerRequest))
             {
-                if (!_rules.ReadSnapshots) at = past ?? ReadTime();
-                if (await AskAny(group.Key, new SnapshotRead(part, at), replica) is not { } reply) break;
-                foreach (var (key, value) in part.Zip(reply.Values)) values[key] = value;
+                if (!_rules.ReadSnapshots) timestamp = past ?? ChooseReadTime();
+                var reply = await AskAnyReplica(group.Key, new SnapshotRead(batch, timestamp), replica);
+                if (reply is null) break;
+                foreach (var (key, value) in batch.Zip(reply.Values)) values[key] = value;
             }
         }
 
         foreach (var (key, value) in values)
-            recorded?.Read(key, Text(value.Number), value.Writer ?? TransactionOperation.Initially);
-        _underWay--;
-        var isWhole = keys.All(values.ContainsKey);
-        if (isWhole) recorded?.Commit();
-        else recorded?.GiveUp();
-        return isWhole ? [.. keys.Select(key => values[key].Number)] : null;
+            historyEntry?.Read(key, FormatNumber(value.Number), value.Writer ?? TransactionOperation.Initially);
+        _runningCount--;
+
+        var hasAllValues = keys.All(values.ContainsKey);
+        if (hasAllValues) historyEntry?.Commit();
+        else historyEntry?.GiveUp();
+        return hasAllValues ? [.. keys.Select(key => values[key].Number)] : null;
     }
 
-    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private string NextName() => $"{UniqueName}.{++_count}";
+    private string TakeNextName()
+    {
+        _transactionCount++;
+        return $"{UniqueName}.{_transactionCount}";
+    }
 
     /// <summary>
     /// A timestamp later than every finished write, even if this client's clock is slow.
     /// </summary>
-    private TimeSpan ReadTime() => _rules.ReadAtLatest ? _clock.Now().Latest : _clock.Reading;
+    private TimeSpan ChooseReadTime() => _rules.ReadAtLatest ? _clock.Now().Latest : _clock.Reading;
 
-    private async Task<SnapshotReply?> AskAny(string group, SnapshotRead read, int? replica)
+    private async Task<SnapshotReply?> AskAnyReplica(string group, SnapshotRead read, int? replica)
     {
-        var members = _placement.Members(group);
-        var until = Now + _options.ClientTimeout;
+        var members = _placement.MembersOf(group);
+        var deadline = Now + _options.ClientTimeout;
         var attempts = new RetriedCall();
-        while (Now < until)
+        while (Now < deadline)
         {
-            var asked = replica is { } number ? members[number - 1] : Random.Pick(members);
-            if (await Call<SnapshotReply>(asked, read, _options.RetryAfter, attempts) is { } reply) return reply;
+            var target = replica is { } number ? members[number - 1] : Random.Pick(members);
+            if (await Call<SnapshotReply>(target, read, _options.RetryAfter, attempts) is { } reply) return reply;
         }
 
         return null;
     }
 
-    private async Task<bool?> Try(Ticket ticket, Func<SpannerTransaction, Task> code)
+    private async Task<bool?> RunOnce(Ticket ticket, Func<SpannerTransaction, Task> code)
     {
-        var recorded = _history.Begin(_history.UnusedClientName(Self.Name), ticket.Name);
-        var transaction = new SpannerTransaction(ticket, _placement.GroupOf, Read);
-        var isWhole = false;
+        var historyEntry = _history.Begin(_history.UnusedClientName(Self.Name), ticket.Name);
+        var transaction = new SpannerTransaction(ticket, _placement.GroupOf, ReadWithLock);
+        var hasCodeFinished = false;
         try
         {
             await code(transaction);
-            isWhole = true;
+            hasCodeFinished = true;
         }
         catch (WoundedException)
         {
@@ -179,33 +202,30 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         }
         finally
         {
-            if (!isWhole)
+            if (!hasCodeFinished)
             {
-                recorded.Abort();
-                var members = transaction.Groups.SelectMany(_placement.Members);
+                historyEntry.Abort();
+                var members = transaction.Groups.SelectMany(_placement.MembersOf);
                 foreach (var member in members) Send(member, new Rollback(ticket.Name));
             }
         }
 
-        foreach (var (key, number) in transaction.Writes) recorded.Write(key, Text(number));
+        foreach (var (key, number) in transaction.Writes) historyEntry.Write(key, FormatNumber(number));
         var outcome = await Commit(transaction);
-        if (outcome is null) recorded.GiveUp();
-        else if (outcome.IsCommitted) recorded.Commit();
-        else recorded.Abort();
+        if (outcome is null) historyEntry.GiveUp();
+        else if (outcome.IsCommitted) historyEntry.Commit();
+        else historyEntry.Abort();
         return outcome?.IsCommitted;
 
-        async Task<long> Read(SpannerTransaction transaction, string key)
+        async Task<long> ReadWithLock(SpannerTransaction transaction, string key)
         {
             var group = _placement.GroupOf(key);
-            if (await Ask<Message>(
-                group, new Read(ticket, key)) is not ReadReply { Value: var value, Session: var session })
-            {
-                throw new WoundedException();
-            }
+            var reply = await Ask<Message>(group, new Read(ticket, key));
+            if (reply is not ReadReply { Value: var value, Session: var session }) throw new WoundedException();
 
-            transaction.Sessions.TryAdd(group, session);
-            if (_rules.RefuseLostLocks && transaction.Sessions[group] != session) throw new WoundedException();
-            recorded.Read(key, Text(value.Number), value.Writer ?? TransactionOperation.Initially);
+            transaction.SessionsByGroup.TryAdd(group, session);
+            if (_rules.RefuseLostLocks && transaction.SessionsByGroup[group] != session) throw new WoundedException();
+            historyEntry.Read(key, FormatNumber(value.Number), value.Writer ?? TransactionOperation.Initially);
             return value.Number;
         }
     }
@@ -216,12 +236,17 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     private async Task<Decided?> Commit(SpannerTransaction transaction)
     {
         var groups = transaction.Groups;
-        if (groups.Count == 0) return new Decided(transaction.Ticket.Name, true, TimeSpan.Zero);
-        foreach (var group in groups.Skip(1)) Spawn(() => Ask<Decided>(group, ShareOf(group)));
-        return await Ask<Decided>(groups[0], ShareOf(groups[0]));
+        if (groups.Count == 0) return new Decided(transaction.Ticket.Name, IsCommitted: true, TimeSpan.Zero);
 
-        CommitRequest ShareOf(string group) =>
-            new(transaction.Ticket, groups[0], groups.Count, transaction.Sessions.GetValueOrDefault(group),
-                transaction.Writes.Where(write => _placement.GroupOf(write.Key) == group).ToDictionary());
+        var coordinator = groups[0];
+        foreach (var group in groups.Skip(1)) Spawn(() => Ask<Decided>(group, CreateRequest(group)));
+        return await Ask<Decided>(coordinator, CreateRequest(coordinator));
+
+        CommitRequest CreateRequest(string group)
+        {
+            var session = transaction.SessionsByGroup.GetValueOrDefault(group);
+            var writes = transaction.Writes.Where(write => _placement.GroupOf(write.Key) == group).ToDictionary();
+            return new(transaction.Ticket, coordinator, groups.Count, session, writes);
+        }
     }
 }

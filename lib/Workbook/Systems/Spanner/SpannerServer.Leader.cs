@@ -3,28 +3,33 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// A leader manages locks, assigns timestamps, and runs two-phase commit (§4.2.1).
+/// A leader manages locks, assigns timestamps, and runs two-phase commit (§4.2.1). The client sends
+/// each group its writes, and each leader locks them. A participant then logs a prepare timestamp,
+/// and sends it to the coordinator as its vote. The coordinator picks a commit timestamp that is no
+/// earlier than any vote, and logs it. It announces the commit once that time has surely passed.
 /// </summary>
 internal sealed partial class SpannerServer
 {
-    private readonly Dictionary<string, Share> _open = [];
+    private readonly Dictionary<string, LockSession> _sessionsByTransaction = [];
 
     // Transactions whose locks cannot be taken away here, each with the coordinator that may still
     // abort it. That is null if none can, or if it was already asked to.
-    private readonly Dictionary<string, string?> _fixed = [];
-    private readonly HashSet<string> _ending = [];
-    private readonly Dictionary<string, List<Sender>> _asking = [];
-    private readonly Dictionary<string, Votes> _votes = [];
+    private readonly Dictionary<string, string?> _unwoundable = [];
+    private readonly HashSet<string> _commitRequested = [];
+    private readonly Dictionary<string, List<Sender>> _decisionWaiters = [];
+    private readonly Dictionary<string, Votes> _votesByTransaction = [];
     private LockTable _locks = new(_ => false);
-    private TimeSpan _last;
-    private int _sessions;
+
+    /// <summary>The latest timestamp that this leader has assigned, promised or seen.</summary>
+    private TimeSpan _lastTimestamp;
+    private int _sessionCount;
 
     /// <summary>A transaction that holds locks here, in memory.</summary>
-    private sealed class Share
+    private sealed class LockSession
     {
-        public required string Session { get; init; }
+        public required string Id { get; init; }
 
-        public bool IsEnding { get; set; }
+        public bool IsCommitting { get; set; }
 
         public Instant LastHeard { get; set; }
     }
@@ -32,15 +37,15 @@ internal sealed partial class SpannerServer
     /// <summary>The yes votes on a transaction, with their prepare timestamps.</summary>
     private sealed class Votes
     {
-        public Dictionary<string, TimeSpan> Yes { get; } = [];
+        public Dictionary<string, TimeSpan> PrepareTimes { get; } = [];
 
-        public int Wanted { get; set; } = int.MaxValue;
+        public int RequiredCount { get; set; } = int.MaxValue;
 
-        public TaskCompletionSource<bool> Over { get; } = new();
+        public TaskCompletionSource<bool> Result { get; } = new();
 
-        public void Look()
+        public void CloseIfComplete()
         {
-            if (Yes.Count >= Wanted) Over.TrySetResult(true);
+            if (PrepareTimes.Count >= RequiredCount) Result.TrySetResult(true);
         }
     }
 
@@ -49,22 +54,23 @@ internal sealed partial class SpannerServer
     /// </summary>
     protected override void BeginLife()
     {
-        _open.Clear();
-        _fixed.Clear();
-        _ending.Clear();
-        _asking.Clear();
-        _votes.Clear();
-        _last = _logged;
-        _locks = new LockTable(Wound);
-        foreach (var prepare in _prepared.Values)
+        _sessionsByTransaction.Clear();
+        _unwoundable.Clear();
+        _commitRequested.Clear();
+        _decisionWaiters.Clear();
+        _votesByTransaction.Clear();
+        _lastTimestamp = _loggedUpTo;
+        _locks = new LockTable(TryWound);
+        foreach (var prepare in _preparesByTransaction.Values)
         {
-            _fixed[prepare.Name] = prepare.Coordinator;
-            _ending.Add(prepare.Name);
+            _unwoundable[prepare.Name] = prepare.Coordinator;
+            _commitRequested.Add(prepare.Name);
 
             // The log lacks the transaction's age, so it counts as the youngest.
             var ticket = new Ticket(prepare.Name, TimeSpan.MaxValue);
-            foreach (var key in prepare.Locks) _locks.Take(key, ticket, prepare.Writes.ContainsKey(key));
-            Spawn(() => Follow(prepare));
+            foreach (var key in prepare.Locks)
+                _locks.Acquire(key, ticket, isExclusive: prepare.Writes.ContainsKey(key));
+            Spawn(() => VoteYesAndAwaitDecision(prepare));
         }
     }
 
@@ -74,84 +80,108 @@ internal sealed partial class SpannerServer
         switch (message)
         {
             // A late read must not open a new session for a transaction that is committing.
-            case Read read when !_ending.Contains(read.Ticket.Name):
+            case Read read when !_commitRequested.Contains(read.Ticket.Name):
                 Spawn(() => LockAndRead(read, from));
                 break;
             case Rollback rollback:
-                if (!_fixed.ContainsKey(rollback.Name)) Forget(rollback.Name);
+                if (!_unwoundable.ContainsKey(rollback.Name)) CloseSession(rollback.Name);
                 break;
             case Advance advance:
                 Spawn(async () =>
                 {
-                    _last = Max(_last, advance.To);
-                    await Force(new Promise(_last), Life);
+                    _lastTimestamp = Max(_lastTimestamp, advance.To);
+                    await Force(new Promise(_lastTimestamp), Life);
                     from.Reply(new Advanced());
                 });
                 break;
-            case CommitRequest request when !IsDecided(request.Ticket.Name, from) && _ending.Add(request.Ticket.Name):
-                Spawn(() => Commit(request));
+            case CommitRequest request:
+                OnCommitRequest(request, from);
                 break;
-            case Prepared prepared when !IsDecided(prepared.Name, from):
-                var votes = VotesOn(prepared.Name);
-                if (prepared.At is { } at) votes.Yes[prepared.Group] = at;
-                else if (votes.Over.TrySetResult(false)) Forget(prepared.Name);
-                votes.Look();
+            case Prepared vote:
+                OnPrepared(vote, from);
                 break;
         }
     }
 
+    private void OnCommitRequest(CommitRequest request, Sender from)
+    {
+        var name = request.Ticket.Name;
+        ReplyWhenDecided(name, from);
+        if (_outcomes.ContainsKey(name)) return;
+
+        var isFirstRequest = _commitRequested.Add(name);
+        if (isFirstRequest) Spawn(() => Commit(request));
+    }
+
+    private void OnPrepared(Prepared vote, Sender from)
+    {
+        ReplyWhenDecided(vote.Name, from);
+        if (_outcomes.ContainsKey(vote.Name)) return;
+
+        var votes = GetOrStartVoting(vote.Name);
+        if (vote.At is { } prepareTime) votes.PrepareTimes[vote.Group] = prepareTime;
+        else if (votes.Result.TrySetResult(false)) CloseSession(vote.Name);
+        votes.CloseIfComplete();
+    }
+
     /// <summary>Sends the decision to the asker, now or as soon as there is one.</summary>
-    private bool IsDecided(string name, Sender from)
+    private void ReplyWhenDecided(string name, Sender from)
     {
         if (!_outcomes.TryGetValue(name, out var outcome))
         {
-            if (!_asking.TryGetValue(name, out var asking)) asking = _asking[name] = [];
-            asking.Add(from);
-            return false;
+            if (!_decisionWaiters.ContainsKey(name)) _decisionWaiters[name] = [];
+            _decisionWaiters[name].Add(from);
+            return;
         }
 
         Spawn(async () =>
         {
-            await Passed(outcome.At);
+            await WaitUntilPast(outcome.At);
             from.Reply(outcome);
         });
-        return true;
     }
 
     private async Task LockAndRead(Read read, Sender from)
     {
         var life = Life;
         var name = read.Ticket.Name;
-        if (!_open.TryGetValue(name, out var work))
+        if (!_sessionsByTransaction.TryGetValue(name, out var session))
         {
-            _open[name] = work = Open();
-            Spawn(() => GiveUpWhenIdle(name, work));
+            session = OpenSession(name);
+            Spawn(() => GiveUpWhenIdle(name, session));
         }
 
-        work.LastHeard = Now;
-        var isMine = await Lock(read.Key, read.Ticket, isExclusive: false);
+        session.LastHeard = Now;
+        var isGranted = await AcquireLock(read.Key, read.Ticket, isExclusive: false);
         if (life != Life) return;
-        from.Reply(isMine ? new ReadReply(Newest(read.Key), work.Session, read) : new Wounded());
+        from.Reply(isGranted ? new ReadReply(NewestVersionOf(read.Key), session.Id, read) : new Wounded());
     }
 
-    private Task<bool> Lock(string key, Ticket ticket, bool isExclusive)
+    private Task<bool> AcquireLock(string key, Ticket ticket, bool isExclusive)
     {
-        var turn = _locks.Take(key, ticket, isExclusive);
-        var holders = Held.Where(held => held.Key == key).Select(held => held.Holder).Except([ticket.Name]);
-        if (!turn.IsCompleted && IsTraced) Note(new LockAwaited(ticket.Name, holders.FirstOrDefault(), key));
-        return turn;
+        var grant = _locks.Acquire(key, ticket, isExclusive);
+        var holders = HeldLocks.Where(held => held.Key == key).Select(held => held.Holder).Except([ticket.Name]);
+        if (!grant.IsCompleted && IsTraced) Note(new LockAwaited(ticket.Name, holders.FirstOrDefault(), key));
+        return grant;
     }
 
-    private Share Open() => new() { Session = $"{Life}/{++_sessions}" };
-
-    private async Task GiveUpWhenIdle(string name, Share work)
+    private LockSession OpenSession(string name)
     {
-        while (_open.GetValueOrDefault(name) == work && !work.IsEnding)
+        _sessionCount++;
+        var session = new LockSession { Id = $"{Life}/{_sessionCount}" };
+        _sessionsByTransaction[name] = session;
+        return session;
+    }
+
+    private async Task GiveUpWhenIdle(string name, LockSession session)
+    {
+        while (IsStillReading())
         {
             await Sleep(options.IdleTimeout);
-            if (_open.GetValueOrDefault(name) == work && !work.IsEnding && Now - work.LastHeard >= options.IdleTimeout)
-                Forget(name);
+            if (IsStillReading() && Now - session.LastHeard >= options.IdleTimeout) CloseSession(name);
         }
+
+        bool IsStillReading() => _sessionsByTransaction.GetValueOrDefault(name) == session && !session.IsCommitting;
     }
 
     /// <summary>
@@ -159,28 +189,29 @@ internal sealed partial class SpannerServer
     /// can abort it, so this group asks it to. Otherwise two transactions could deadlock across two
     /// groups, and neither group would see it.
     /// </summary>
-    private bool Wound(Ticket who)
+    private bool TryWound(Ticket victim)
     {
         if (!rules.WoundWait) return false;
-        if (!_fixed.TryGetValue(who.Name, out var coordinator))
+        if (!_unwoundable.TryGetValue(victim.Name, out var coordinator))
         {
-            Forget(who.Name);
+            CloseSession(victim.Name);
             return true;
         }
 
         if (coordinator is null) return false;
         var life = Life;
-        var refusal = new Prepared(who.Name, group, null);
-        _fixed[who.Name] = null;
-        Spawn(() => Ask<Decided>(
-            coordinator, refusal, options.RetryAfter, () => life == Life && !_outcomes.ContainsKey(who.Name)));
+        var refusal = new Prepared(victim.Name, group, At: null);
+        _unwoundable[victim.Name] = null;
+        Spawn(() => Ask<Decided>(coordinator, refusal, options.RetryAfter, IsUndecided));
         return false;
+
+        bool IsUndecided() => life == Life && !_outcomes.ContainsKey(victim.Name);
     }
 
-    private void Forget(string name)
+    private void CloseSession(string name)
     {
-        _open.Remove(name);
-        _locks.Release(name);
+        _sessionsByTransaction.Remove(name);
+        _locks.ReleaseAll(name);
     }
 
     /// <summary>Takes the write locks, and checks that the read locks are still held.</summary>
@@ -188,114 +219,130 @@ internal sealed partial class SpannerServer
     {
         var name = request.Ticket.Name;
         var life = Life;
-        var arrived = clock.Now().Latest;
-        if (!_open.TryGetValue(name, out var work)) _open[name] = work = Open();
-        work.IsEnding = true;
-        if (_votes.TryGetValue(name, out var votes) && votes.Over.Task.IsCompleted)
+        var arrivalTime = clock.Now().Latest;
+        if (!_sessionsByTransaction.TryGetValue(name, out var session)) session = OpenSession(name);
+        session.IsCommitting = true;
+        if (_votesByTransaction.TryGetValue(name, out var votes) && votes.Result.Task.IsCompleted)
         {
             // Another group has refused already: no need to wait for locks.
-            await Decide(new(name, TimeSpan.Zero, false, request.Writes), life);
+            await LogAndAnnounce(new Decision(name, TimeSpan.Zero, IsCommitted: false, request.Writes), life);
             return;
         }
 
-        var isWhole = request.Session is null || request.Session == work.Session;
-        foreach (var key in request.Writes.Keys) isWhole &= await Lock(key, request.Ticket, isExclusive: true);
+        var hasAllLocks = request.Session is null || request.Session == session.Id;
+        foreach (var key in request.Writes.Keys)
+            hasAllLocks &= await AcquireLock(key, request.Ticket, isExclusive: true);
         if (life != Life) return;
-        isWhole &= _open.GetValueOrDefault(name) == work;
-        if (!isWhole && !rules.RefuseLostLocks) Note(new LostLocksAccepted(name));
-        isWhole |= !rules.RefuseLostLocks;
-        if (request.Coordinator == group) await Coordinate(request, isWhole, arrived);
-        else if (isWhole) await PrepareFor(request);
-        else await Refuse(request);
+
+        // An older transaction may have wounded this one while it waited.
+        hasAllLocks &= _sessionsByTransaction.GetValueOrDefault(name) == session;
+        if (!hasAllLocks && !rules.RefuseLostLocks) Note(new LostLocksAccepted(name));
+
+        var canCommit = hasAllLocks || !rules.RefuseLostLocks;
+        if (request.Coordinator == group) await CoordinateCommit(request, canCommit, arrivalTime);
+        else if (canCommit) await PrepareTransaction(request);
+        else await VoteNo(request);
     }
 
-    private async Task PrepareFor(CommitRequest request)
+    private async Task PrepareTransaction(CommitRequest request)
     {
         var name = request.Ticket.Name;
-        _fixed[name] = request.Coordinator;
-        List<string> locks = [.. _locks.Of(name)];
-        var prepare = new Prepare(name, Assign(name, clock.Now().Latest), request.Coordinator, request.Writes, locks);
+        _unwoundable[name] = request.Coordinator;
+        List<string> locks = [.. _locks.KeysLockedBy(name)];
+        var timestamp = AssignTimestamp(name, clock.Now().Latest);
+        var prepare = new Prepare(name, timestamp, request.Coordinator, request.Writes, locks);
         await Force(prepare, Life);
-        await Follow(prepare);
+        await VoteYesAndAwaitDecision(prepare);
     }
 
-    private async Task Refuse(CommitRequest request)
+    private async Task VoteNo(CommitRequest request)
     {
         var name = request.Ticket.Name;
         var life = Life;
-        Forget(name);
-        var refusal = new Prepared(name, group, null);
+        CloseSession(name);
+        var refusal = new Prepared(name, group, At: null);
         var outcome = await Ask<Decided>(request.Coordinator, refusal, options.RetryAfter, () => life == Life);
-        if (outcome is not null && life == Life) Tell(outcome);
+        if (outcome is not null && life == Life) AnnounceOutcome(outcome);
     }
 
     /// <summary>
     /// A prepared group keeps its locks until it learns the coordinator's decision.
     /// </summary>
-    private async Task Follow(Prepare prepare)
+    private async Task VoteYesAndAwaitDecision(Prepare prepare)
     {
         var life = Life;
-        var prepared = new Prepared(prepare.Name, group, prepare.At);
-        var outcome = await Ask<Decided>(prepare.Coordinator, prepared, options.RetryAfter, IsOpen);
+        var vote = new Prepared(prepare.Name, group, prepare.At);
+        var outcome = await Ask<Decided>(prepare.Coordinator, vote, options.RetryAfter, IsUndecided);
         if (outcome is null || life != Life) return;
-        Assert(_isRuleOff || prepare.Locks.SequenceEqual(_locks.Of(prepare.Name)));
-        _last = Max(_last, outcome.At);
+        Assert(_isRuleOff || prepare.Locks.SequenceEqual(_locks.KeysLockedBy(prepare.Name)));
+        _lastTimestamp = Max(_lastTimestamp, outcome.At);
         await Force(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes), life);
-        Tell(outcome);
+        AnnounceOutcome(outcome);
 
-        bool IsOpen() => life == Life && _prepared.ContainsKey(prepare.Name);
+        bool IsUndecided() => life == Life && _preparesByTransaction.ContainsKey(prepare.Name);
     }
 
-    private async Task Coordinate(CommitRequest request, bool isWhole, TimeSpan arrived)
+    private async Task CoordinateCommit(CommitRequest request, bool canCommit, TimeSpan arrivalTime)
     {
         var name = request.Ticket.Name;
         var life = Life;
-        var votes = VotesOn(name);
-        votes.Wanted = request.Groups - 1;
-        votes.Look();
-        isWhole = isWhole && await votes.Over.Task;
+        var votes = GetOrStartVoting(name);
+        votes.RequiredCount = request.Groups - 1;
+        votes.CloseIfComplete();
+        var haveAllVotedYes = canCommit && await votes.Result.Task;
         if (life != Life) return;
-        isWhole = isWhole && (_open.ContainsKey(name) || !rules.RefuseLostLocks);
-        Assert(_isRuleOff || !isWhole || !request.Writes.Keys.Except(_locks.Of(name)).Any());
-        if (isWhole) _fixed[name] = null;
-        var atLeast = rules.CommitAfterPrepares ? votes.Yes.Values.Append(arrived).Max() : arrived;
-        foreach (var (other, at) in votes.Yes.Where(vote => vote.Value > atLeast))
-            Note($"ignores that {other} prepared {name} only at {Text(at)}");
-        await Decide(new(name, isWhole ? Assign(name, atLeast) : TimeSpan.Zero, isWhole, request.Writes), life);
+
+        var isCommitted = haveAllVotedYes && (_sessionsByTransaction.ContainsKey(name) || !rules.RefuseLostLocks);
+        Assert(_isRuleOff || !isCommitted || request.Writes.Keys.All(_locks.KeysLockedBy(name).Contains));
+        if (isCommitted) _unwoundable[name] = null;
+
+        var lowerBound = rules.CommitAfterPrepares ? votes.PrepareTimes.Values.Append(arrivalTime).Max() : arrivalTime;
+        foreach (var (participant, at) in votes.PrepareTimes.Where(vote => vote.Value > lowerBound))
+            Note($"ignores that {participant} prepared {name} only at {FormatTime(at)}");
+        var timestamp = isCommitted ? AssignTimestamp(name, lowerBound) : TimeSpan.Zero;
+        await LogAndAnnounce(new Decision(name, timestamp, isCommitted, request.Writes), life);
     }
 
     /// <summary>Logs the decision, and announces it only after commit wait.</summary>
-    private async Task Decide(Decision decision, long life)
+    private async Task LogAndAnnounce(Decision decision, long life)
     {
         await Force(decision, life);
         var outcome = _outcomes[decision.Name];
         if (!rules.CommitWait && outcome.IsCommitted) Note($"announces {outcome.Name} at once");
-        await Passed(outcome.At);
-        Tell(outcome);
+        await WaitUntilPast(outcome.At);
+        AnnounceOutcome(outcome);
     }
 
-    private void Tell(Decided outcome)
+    private void AnnounceOutcome(Decided outcome)
     {
-        Forget(outcome.Name);
-        _votes.Remove(outcome.Name);
-        if (!_asking.Remove(outcome.Name, out var asking)) return;
-        foreach (var asker in asking) asker.Reply(outcome);
+        CloseSession(outcome.Name);
+        _votesByTransaction.Remove(outcome.Name);
+        if (!_decisionWaiters.Remove(outcome.Name, out var waiters)) return;
+        foreach (var waiter in waiters) waiter.Reply(outcome);
     }
 
     /// <summary>
     /// Gets a transaction's votes. The coordinator aborts if the votes or the client's request do
     /// not arrive in time.
     /// </summary>
-    private Votes VotesOn(string name)
+    private Votes GetOrStartVoting(string name)
     {
-        if (_votes.TryGetValue(name, out var votes)) return votes;
-        votes = _votes[name] = new Votes();
+        if (_votesByTransaction.TryGetValue(name, out var votes)) return votes;
+
+        votes = new Votes();
+        _votesByTransaction[name] = votes;
         After(options.VoteTimeout, () =>
         {
-            if (_votes.GetValueOrDefault(name) != votes || _fixed.ContainsKey(name)) return;
-            Forget(name);
-            if (!votes.Over.TrySetResult(false) || !_ending.Contains(name))
-                Spawn(() => Decide(new(name, TimeSpan.Zero, false, new Dictionary<string, long>()), Life));
+            if (_votesByTransaction.GetValueOrDefault(name) != votes || _unwoundable.ContainsKey(name)) return;
+            CloseSession(name);
+
+            // A commit that still waits for the votes wakes up now, and logs the abort itself.
+            var wasVoteOpen = votes.Result.TrySetResult(false);
+            if (!wasVoteOpen || !_commitRequested.Contains(name))
+            {
+                var abort = new Decision(name, TimeSpan.Zero, IsCommitted: false, new Dictionary<string, long>());
+                Spawn(() => LogAndAnnounce(abort, Life));
+            }
         });
         return votes;
     }

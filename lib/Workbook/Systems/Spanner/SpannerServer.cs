@@ -48,33 +48,43 @@ internal sealed partial class SpannerServer(
             record => record.Key, record => new List<TimestampedValue> { new(record.Value, TimeSpan.Zero) }),
         StringComparer.Ordinal);
 
-    private readonly SortedDictionary<string, Prepare> _prepared = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, Prepare> _preparesByTransaction = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Decided> _outcomes = [];
-    private readonly HashSet<Caller> _reading = [];
+    private readonly HashSet<Caller> _waitingReaders = [];
     private readonly bool _isRuleOff = rules != SpannerRules.All;
-    private TimeSpan _logged;
+
+    /// <summary>The latest timestamp in the applied log. It never decreases.</summary>
+    private TimeSpan _loggedUpTo;
 
     /// <summary>The locked records and their holders. Only the leader knows them.</summary>
-    public IEnumerable<(string Key, string Holder)> Held => _locks.Held;
+    public IEnumerable<(string Key, string Holder)> HeldLocks => _locks.HeldLocks;
 
     /// <summary>The number of prepared transactions that wait for a decision.</summary>
-    public int Waiting => _prepared.Count;
+    public int PreparedCount => _preparesByTransaction.Count;
 
     /// <summary>
     /// The time up to which this replica has every write (§4.1.3). It is the log's latest
     /// timestamp, or just before the earliest prepared transaction.
     /// </summary>
-    public TimeSpan SafeTime => rules.PreparedHoldsSafeTime && _prepared.Count > 0
-        ? Min(_logged, _prepared.Values.Min(prepare => prepare.At) - Tick) : _logged;
+    public TimeSpan SafeTime
+    {
+        get
+        {
+            if (!rules.PreparedHoldsSafeTime || _preparesByTransaction.Count == 0) return _loggedUpTo;
+
+            var earliestPrepare = _preparesByTransaction.Values.Min(prepare => prepare.At);
+            return Min(_loggedUpTo, earliestPrepare - Tick);
+        }
+    }
 
     /// <inheritdoc/>
     protected override SpannerEntry Beginning { get; } = new LeaderBegins();
 
     /// <summary>The newest version of a record.</summary>
-    public TimestampedValue Newest(string key) => VersionAt(key, TimeSpan.MaxValue);
+    public TimestampedValue NewestVersionOf(string key) => VersionAt(key, TimeSpan.MaxValue);
 
     /// <summary>All versions of a record, in the order of the log.</summary>
-    public IReadOnlyList<TimestampedValue> Versions(string key) => _versions[key];
+    public IReadOnlyList<TimestampedValue> VersionsOf(string key) => _versions[key];
 
     /// <inheritdoc/>
     protected override void Apply(SpannerEntry entry)
@@ -82,15 +92,16 @@ internal sealed partial class SpannerServer(
         switch (entry)
         {
             case Promise promise:
-                _logged = Max(_logged, promise.At);
+                _loggedUpTo = Max(_loggedUpTo, promise.At);
                 break;
             case Prepare prepare:
-                _prepared[prepare.Name] = prepare;
-                _logged = Max(_logged, prepare.At);
+                _preparesByTransaction[prepare.Name] = prepare;
+                _loggedUpTo = Max(_loggedUpTo, prepare.At);
                 break;
-            case Decision end when _outcomes.TryAdd(end.Name, new Decided(end.Name, end.IsCommitted, end.At)):
-                _prepared.Remove(end.Name);
-                if (end.IsCommitted) Write(end);
+            case Decision decision when !_outcomes.ContainsKey(decision.Name):
+                _outcomes[decision.Name] = new Decided(decision.Name, decision.IsCommitted, decision.At);
+                _preparesByTransaction.Remove(decision.Name);
+                if (decision.IsCommitted) StoreVersions(decision);
                 break;
         }
     }
@@ -98,61 +109,64 @@ internal sealed partial class SpannerServer(
     /// <inheritdoc/>
     protected override bool ServeAnywhere(Message message, Sender from)
     {
+        if (message is not SnapshotRead read) return false;
+
         // A client repeats its read while it waits, and one answer serves all its attempts.
-        if (message is SnapshotRead read && _reading.Add(from.Caller))
+        var isFirstAttempt = _waitingReaders.Add(from.Caller);
+        if (isFirstAttempt)
         {
             Spawn(async () =>
             {
-                await Answer(read, from);
-                _reading.Remove(from.Caller);
+                await AnswerRead(read, from);
+                _waitingReaders.Remove(from.Caller);
             });
         }
 
-        return message is SnapshotRead;
+        return true;
     }
 
     /// <summary>
     /// Answers a snapshot read once the safe time has reached it. If the group is idle, the replica
     /// asks its leader to advance the safe time. It gives up when the client has.
     /// </summary>
-    private async Task Answer(SnapshotRead read, Sender from)
+    private async Task AnswerRead(SnapshotRead read, Sender from)
     {
         if (rules.WaitForSafeTime && SafeTime < read.At) Note(new SafeTimeAwaited(from.Node.Name, SafeTime));
-        var until = Now + options.ClientTimeout;
+        var deadline = Now + options.ClientTimeout;
         while (rules.WaitForSafeTime && SafeTime < read.At)
         {
-            if (Now >= until) return;
-            if (rules.AdvanceWhenIdle && _logged < read.At)
+            if (Now >= deadline) return;
+            if (rules.AdvanceWhenIdle && _loggedUpTo < read.At)
                 await Ask<Advanced>(group, new Advance(read.At), options.RetryAfter, IsBehind);
             else
-                await Sleep(_logged < read.At ? options.RetryAfter : options.PollInterval);
+                await Sleep(_loggedUpTo < read.At ? options.RetryAfter : options.PollInterval);
         }
 
-        if (_logged < read.At) Note(new ServedBeyondLog(read, _logged));
-        foreach (var undecided in _prepared.Values.Where(prepare => prepare.At <= read.At))
-            Note($"answers as of {Text(read.At)}, although {undecided.Name} is undecided");
+        if (_loggedUpTo < read.At) Note(new ServedBeyondLog(read, _loggedUpTo));
+        foreach (var undecided in _preparesByTransaction.Values.Where(prepare => prepare.At <= read.At))
+            Note($"answers as of {FormatTime(read.At)}, although {undecided.Name} is undecided");
         var values = read.Keys.Select(key => VersionAt(key, read.At)).ToList();
-        foreach (var (key, value) in read.Keys.Zip(values)) observer.Served(key, read.At, value);
+        foreach (var (key, value) in read.Keys.Zip(values)) observer.OnServed(key, read.At, value);
 
         // A replica may have a commit before its commit wait is over, and must not show it early.
-        await Passed(values.Max(value => value.At));
+        await WaitUntilPast(values.Max(value => value.At));
 
         // The safe time never goes back, so this answer stays true (§4.1.3).
         Assert(_isRuleOff || SafeTime >= read.At);
         from.Reply(new SnapshotReply(values, read));
 
-        bool IsBehind() => _logged < read.At && Now < until;
+        bool IsBehind() => _loggedUpTo < read.At && Now < deadline;
     }
 
-    private void Write(Decision end)
+    private void StoreVersions(Decision decision)
     {
-        _logged = Max(_logged, end.At);
-        foreach (var (key, number) in end.Writes)
+        _loggedUpTo = Max(_loggedUpTo, decision.At);
+        foreach (var (key, number) in decision.Writes)
         {
-            var value = new TimestampedValue(number, end.At, end.Name);
+            var value = new TimestampedValue(number, decision.At, decision.Name);
             Assert(_isRuleOff || value.At > _versions[key][^1].At);
             _versions[key].Add(value);
-            observer.Stored(Self, key, value);
+            observer.OnStored(Self, key, value);
         }
     }
 
@@ -160,7 +174,7 @@ internal sealed partial class SpannerServer(
         _versions[key].Where(version => version.Writer is null || version.At <= time).MaxBy(version => version.At)!;
 
     /// <summary>Commit wait (§4.1.2): waits until that time has certainly passed.</summary>
-    private async Task Passed(TimeSpan time)
+    private async Task WaitUntilPast(TimeSpan time)
     {
         while (rules.CommitWait && !clock.After(time))
             await Sleep(Max(time - clock.Now().Earliest, TimeSpan.Zero) + Tick);
@@ -169,23 +183,32 @@ internal sealed partial class SpannerServer(
     /// <summary>
     /// Assigns a timestamp that is later than all of this group's earlier ones (§4.1.2).
     /// </summary>
-    private TimeSpan Assign(string name, TimeSpan atLeast)
+    private TimeSpan AssignTimestamp(string name, TimeSpan lowerBound)
     {
-        var at = rules.MonotonicTimestamps ? Max(atLeast, _last + Tick) : atLeast;
-        if (at < _last) Note($"stamps {name} with {Text(at)}, although it has reached {Text(_last)}");
-        Assert(_isRuleOff || at > _logged);
-        _last = Max(_last, at);
-        return at;
+        var timestamp = rules.MonotonicTimestamps ? Max(lowerBound, _lastTimestamp + Tick) : lowerBound;
+        if (timestamp < _lastTimestamp)
+            Note($"stamps {name} with {FormatTime(timestamp)}, although it has reached {FormatTime(_lastTimestamp)}");
+        Assert(_isRuleOff || timestamp > _loggedUpTo);
+        _lastTimestamp = Max(_lastTimestamp, timestamp);
+        return timestamp;
     }
 
-    private static string Text(TimeSpan time) => TrueTime.Text(time);
+    private static string FormatTime(TimeSpan time) => TrueTime.Format(time);
 
     private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
 
     private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
 
     /// <summary><c>A2, leads, x = 9 @ 12.5 ms</c></summary>
-    public override string ToString() => $"{Self}{(Life > 0 ? ", leads" : "")}"
-        + string.Concat(_versions.Keys.Select(key => (Key: key, Value: Newest(key))).Select(newest =>
-            $", {newest.Key} = {newest.Value.Number} @ {newest.Value.At.TotalMilliseconds:0.0} ms"));
+    public override string ToString()
+    {
+        var role = Life > 0 ? ", leads" : "";
+        return $"{Self}{role}" + string.Concat(_versions.Keys.Select(DescribeRecord));
+
+        string DescribeRecord(string key)
+        {
+            var newest = NewestVersionOf(key);
+            return $", {key} = {newest.Number} @ {newest.At.TotalMilliseconds:0.0} ms";
+        }
+    }
 }

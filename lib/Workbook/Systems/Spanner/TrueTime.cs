@@ -9,28 +9,28 @@ public readonly record struct TimeInterval(TimeSpan Earliest, TimeSpan Latest);
 /// A clock that reports a bound on its own error (§3). It polls better clocks now and then. In
 /// between it may drift, so its interval grows in a sawtooth.
 /// </summary>
-/// <param name="truth">The true time, which nobody else knows.</param>
+/// <param name="readTrueTime">The true time, which nobody else knows.</param>
 /// <param name="options">The width of the interval.</param>
 /// <param name="errorShare">
 /// The actual error, as a share of the bound. A negative value makes the clock slow. Beyond ±1, the
 /// interval misses the true time.
 /// </param>
-public sealed class TrueTime(Func<Instant> truth, TrueTimeOptions options, double errorShare)
+public sealed class TrueTime(Func<Instant> readTrueTime, TrueTimeOptions options, double errorShare)
 {
     /// <inheritdoc cref="TrueTime" path="/param[@name='errorShare']"/>
     public double ErrorShare { get; set; } = errorShare;
 
     /// <summary>The clock's own reading, in the middle of the interval.</summary>
-    public TimeSpan Reading => truth().SinceStart + (ErrorShare * Error);
+    public TimeSpan Reading => readTrueTime().SinceStart + (ErrorShare * Error);
 
     /// <summary>The current bound on the error: the paper's ε.</summary>
     public TimeSpan Error
     {
         get
         {
-            var sincePoll = (double)Math.Abs(truth().SinceStart.Ticks % options.PollEvery.Ticks)
-                / options.PollEvery.Ticks;
-            return options.AfterPoll + (sincePoll * (options.BeforePoll - options.AfterPoll));
+            var ticksSincePoll = Math.Abs(readTrueTime().SinceStart.Ticks % options.PollEvery.Ticks);
+            var shareOfPeriod = (double)ticksSincePoll / options.PollEvery.Ticks;
+            return options.AfterPoll + (shareOfPeriod * (options.BeforePoll - options.AfterPoll));
         }
     }
 
@@ -41,7 +41,7 @@ public sealed class TrueTime(Func<Instant> truth, TrueTimeOptions options, doubl
     public bool After(TimeSpan time) => Now().Earliest > time;
 
     /// <summary>A timestamp as traces and pictures show it, in milliseconds.</summary>
-    internal static string Text(TimeSpan time) => $"{time.TotalMilliseconds:0.#}";
+    internal static string Format(TimeSpan time) => $"{time.TotalMilliseconds:0.#}";
 }
 
 /// <summary>

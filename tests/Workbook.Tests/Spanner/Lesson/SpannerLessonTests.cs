@@ -15,8 +15,8 @@ public sealed class SpannerLessonTests
     [Fact]
     public void A_transfer_and_a_local_read_have_a_caption_for_each_step()
     {
-        Assert.Equal(4, SpannerExamples.TwoGroups().SpaceTime().Callouts.Count);
-        Assert.Equal(4, SpannerExamples.LocalRead().SpaceTime().Callouts.Count);
+        Assert.Equal(4, SpannerExamples.RunTwoGroupTransfer().SpaceTime().Callouts.Count);
+        Assert.Equal(4, SpannerExamples.RunLocalRead().SpaceTime().Callouts.Count);
     }
 
     /// <summary>
@@ -29,26 +29,27 @@ public sealed class SpannerLessonTests
     [InlineData(100, 0.0)]
     public void A_writer_waits_for_twice_the_error(int error, double ahead) =>
         Assert.InRange(
-            SpannerExamples.Write(error.Milliseconds(), ahead).TotalMilliseconds, 2 * error, (2 * error) + 4);
+            SpannerExamples.MeasureWrite(error.Milliseconds(), ahead).TotalMilliseconds, 2 * error, (2 * error) + 4);
 
     [Fact]
     public void Clocks_may_lie_by_as_much_as_both_sides_allow_for()
     {
         Assert.Equal(
-            [0, 0, 1], new double[] { 6, 10, 14 }.Select(apart => SpannerFigures.IsStale(apart, SpannerRules.All)));
-        Assert.Equal(1, SpannerFigures.IsStale(8, SpannerRules.All with { CommitWait = false }));
+            [0, 0, 1], new double[] { 6, 10, 14 }
+                .Select(apart => SpannerFigures.CountStaleReads(apart, SpannerRules.All)));
+        Assert.Equal(1, SpannerFigures.CountStaleReads(8, SpannerRules.All with { CommitWait = false }));
     }
 
     [Fact]
     public void A_replica_that_was_cut_off_answers_late_and_not_wrongly() =>
-        Assert.Equal(Verdict.Yes, SpannerExamples.LocalRead().History.IsStrictlySerializable().Verdict);
+        Assert.Equal(Verdict.Yes, SpannerExamples.RunLocalRead().History.IsStrictlySerializable().Verdict);
 
     [Fact]
     public void A_dead_coordinator_blocks_only_until_the_next_election()
     {
-        Assert.InRange(SpannerExamples.Blocked(5.Seconds(), 1).TotalSeconds, 5, 5.2);
-        Assert.InRange(SpannerExamples.Blocked(5.Seconds(), 3).TotalSeconds, 0.1, 1);
-        Assert.InRange(SpannerExamples.Blocked(100.Seconds(), 1).TotalSeconds, 100, 100.2);
+        Assert.InRange(SpannerExamples.MeasureBlocking(5.Seconds(), 1).TotalSeconds, 5, 5.2);
+        Assert.InRange(SpannerExamples.MeasureBlocking(5.Seconds(), 3).TotalSeconds, 0.1, 1);
+        Assert.InRange(SpannerExamples.MeasureBlocking(100.Seconds(), 1).TotalSeconds, 100, 100.2);
     }
 
     [Fact]

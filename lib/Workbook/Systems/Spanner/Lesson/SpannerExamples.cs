@@ -8,9 +8,14 @@ namespace Workbook.Spanner;
 public static class SpannerExamples
 {
     /// <summary>c1 moves 1 from x to y, which takes two-phase commit between two groups.</summary>
-    public static SpannerCluster TwoGroups() => new SpannerCluster(network: Even).RunUntilLeaders()
-        .Transact(Transfer("x", "y", 0)).RunFor(20.Milliseconds()).DrawFromNow()
-        .Explain(record => (record.Kind, record.Message) switch
+    public static SpannerCluster RunTwoGroupTransfer()
+    {
+        var bank = new SpannerCluster(network: SteadyNetwork).RunUntilLeaders();
+
+        // The first transaction finds the leaders.
+        bank.Transact(Transfer("x", "y", 0)).RunFor(20.Milliseconds());
+
+        bank.DrawFromNow().Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, Read) => "c1 reads x from A's leader and y from B's. Each leader locks its record.",
             (TraceKind.Sent, CommitRequest) => "c1 sends the new values, and picks group A as the coordinator.",
@@ -18,15 +23,16 @@ public static class SpannerExamples
             (TraceKind.Sent, Decided) =>
                 $"{record.Node} replicates the decision, and announces it. (We explain the pause below.)",
             _ => null,
-        })
-        .Transact(Transfer("x", "y", 1)).RunFor(Moment / 2);
+        });
+        return bank.Transact(Transfer("x", "y", 1)).RunFor(ShortPause / 2);
+    }
 
     /// <summary>c2 reads from a replica that has missed c1's write.</summary>
-    public static SpannerCluster LocalRead(SpannerRules? rules = null)
+    public static SpannerCluster RunLocalRead(SpannerRules? rules = null)
     {
-        var bank = new SpannerCluster(1, rules: rules, network: Even).RunUntilLeaders();
-        var leader = bank.Leader("A")!.Value;
-        var (index, replica) = bank.Members("A").Index().First(member => member.Item != leader);
+        var bank = new SpannerCluster(groups: 1, rules: rules, network: SteadyNetwork).RunUntilLeaders();
+        var leader = bank.LeaderOf("A")!.Value;
+        var (index, replica) = bank.MembersOf("A").Index().First(member => member.Item != leader);
         bank.Transact(Set("x", 0)).RunFor(10.Milliseconds()).DrawFromNow("c1", leader, replica, "c2");
         bank.Explain(record => (record.Kind, record.Message) switch
         {
@@ -38,7 +44,8 @@ public static class SpannerExamples
             _ => null,
         });
         bank.CutOneWay(leader, replica);
-        return bank.Transact(Set("x", 1)).Heal().DoAndWait("c2", client => client.ReadSnapshot(["x"], index + 1));
+        bank.Transact(Set("x", 1)).Heal();
+        return bank.DoAndWait("c2", client => client.ReadSnapshot(["x"], replica: index + 1));
     }
 
     /// <summary>
@@ -47,35 +54,39 @@ public static class SpannerExamples
     /// </summary>
     /// <param name="outage">The time for which the coordinator's machine is down.</param>
     /// <param name="replicas">The number of replicas per group.</param>
-    public static TimeSpan Blocked(TimeSpan outage, int replicas)
+    public static TimeSpan MeasureBlocking(TimeSpan outage, int replicas)
     {
-        var bank = new SpannerCluster(replicas: replicas, options: new SpannerOptions { ClientTimeout = 1.Hours() })
-            .RunUntilLeaders();
-        bank.Transact(Set("y", 10), "c2").Do("c1", client => client.Run(Transfer("x", "y", 1)));
-        bank.Run.RunUntil(() => bank.Prepared > 0, 1.Seconds());
-        var coordinator = bank.Leader("A")!.Value;
-        var began = bank.Run.Now;
-        bank.Run.Plan([new RestartFault(began.SinceStart + outage, coordinator)]);
-        bank.Crash(coordinator).DoAndWait("c2", client => client.Run(reader => reader.Get("y")), outage + 20.Seconds());
-        return bank.Run.Now - began;
+        var options = new SpannerOptions { ClientTimeout = 1.Hours() };
+        var bank = new SpannerCluster(replicas: replicas, options: options).RunUntilLeaders();
+        bank.Transact(Set("y", 10), "c2");
+        bank.Do("c1", client => client.Run(Transfer("x", "y", 1)));
+        bank.Run.RunUntil(() => bank.PreparedGroupCount > 0, 1.Seconds());
+
+        var coordinator = bank.LeaderOf("A")!.Value;
+        var start = bank.Run.Now;
+        bank.Run.Plan([new RestartFault(start.SinceStart + outage, coordinator)]);
+        bank.Crash(coordinator);
+        bank.DoAndWait("c2", client => client.Run(reader => reader.Get("y")), outage + 20.Seconds());
+        return bank.Run.Now - start;
     }
 
     /// <summary>Measures how long a write takes with this much clock uncertainty.</summary>
     /// <param name="error">The bound on the clocks' error, which is the paper's ε.</param>
-    /// <param name="ahead">
+    /// <param name="errorShare">
     /// The leader's actual clock error, as a share of that bound: -1 to 1.
     /// </param>
-    public static TimeSpan Write(TimeSpan error, double ahead = 0)
+    public static TimeSpan MeasureWrite(TimeSpan error, double errorShare = 0)
     {
         // A retry during commit wait would distort the measurement.
         var options =
             new SpannerOptions { Clocks = TrueTimeOptions.Fixed(error), RetryAfter = 40.Milliseconds() + 2 * error };
-        var bank = new SpannerCluster(1, options: options).RunUntilLeaders();
-        bank.Clock(bank.Leader("A")!.Value).ErrorShare = ahead;
+        var bank = new SpannerCluster(groups: 1, options: options).RunUntilLeaders();
+        bank.ClockOf(bank.LeaderOf("A")!.Value).ErrorShare = errorShare;
 
         // The first transaction finds the leader.
         bank.Transact(Set("x", 0)).RunFor(2 * error);
-        var began = bank.Run.Now;
-        return bank.Transact(Set("x", 1)).Run.Now - began;
+        var start = bank.Run.Now;
+        bank.Transact(Set("x", 1));
+        return bank.Run.Now - start;
     }
 }

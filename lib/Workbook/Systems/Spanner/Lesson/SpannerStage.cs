@@ -11,16 +11,16 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     internal const string Key = "x";
 
     /// <summary>About ten times the paper's ε, so that a reader can act within it.</summary>
-    private static readonly TimeSpan Error = 50.Milliseconds();
+    private static readonly TimeSpan ErrorBound = 50.Milliseconds();
 
     /// <summary>An idle event comes this often, so that the clocks move in the picture.</summary>
-    private static readonly TimeSpan Tick = 5.Milliseconds();
+    private static readonly TimeSpan TickInterval = 5.Milliseconds();
 
-    private SpannerCaptions _explanation = null!;
+    private SpannerCaptions _captions = null!;
     private SpannerStagePicture _picture = null!;
-    private long _written = SpannerCluster.InitialValue;
-    private long _done = SpannerCluster.InitialValue;
-    private long? _read;
+    private long _lastWrittenValue = SpannerCluster.InitialValue;
+    private long _finishedValue = SpannerCluster.InitialValue;
+    private long? _lastReadValue;
     private Violation? _staleRead;
     private bool _isStampTooEarly;
     private bool _isDoneWithoutParis;
@@ -96,13 +96,19 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             }),
     ];
 
-    protected internal override Scoreboard Score => Broken is not null && _staleRead is null
-        ? new(Broken.Property.Definition, false)
-        : new(
-            "A read sees every finished write.",
-            _staleRead is null,
-            ($"x={_picture.Clash?.Write.Number ?? _done}", "written"),
-            (_read is null ? "–" : $"x={_read}", "read"));
+    protected internal override Scoreboard Score
+    {
+        get
+        {
+            if (Broken is not null && _staleRead is null) return new(Broken.Property.Definition, false);
+
+            var writtenValue = _picture.Clash?.Write.Number ?? _finishedValue;
+            var readText = _lastReadValue is null ? "–" : $"x={_lastReadValue}";
+            var holds = _staleRead is null;
+            return new(
+                "A read sees every finished write.", holds, ($"x={writtenValue}", "written"), (readText, "read"));
+        }
+    }
 
     protected internal override StageView Picture => _picture.Current;
 
@@ -117,12 +123,12 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        new("c1", "write x", client => Write((SpannerClient)client)),
-        new("c2", "read x", client => Read((SpannerClient)client, past: null)),
-        new("c2", "read the past", client => Read((SpannerClient)client, TimeSpan.Zero)),
+        new("c1", "write x", client => WriteNextValue((SpannerClient)client)),
+        new("c2", "read x", client => ReadAndCheck((SpannerClient)client, past: null)),
+        new("c2", "read the past", client => ReadAndCheck((SpannerClient)client, past: TimeSpan.Zero)),
         new("A1", "break clock", _ =>
         {
-            Cluster.Clock("A1").ErrorShare = 6;
+            Cluster.ClockOf("A1").ErrorShare = 6;
             Run.Fault("A1", new ClockBroken());
             return Task.FromResult("");
         }),
@@ -152,19 +158,12 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 2ms c1 write x — Paris and Dublin are still a majority.
                 112ms c2 read x — The write is done, and A2 has never heard of it.
                 """,
-            Missed = () => DoneAt is { } stamp && Cluster.ServerOn("A2")?.Newest(Key).At >= stamp
-                ? "The write has reached A2, so that copy no longer lags."
-                : null,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: SnapshotRead read }
-                && Cluster.ServerOn(record.Node) is { } copy && copy.SafeTime < read.At
-                && copy.Newest(Key).At < _explanation.Stamps[_done]
-                    ? $"A2 makes c2 wait. It is asked about time {Text(read.At)}, but it is sure to have "
-                        + $"all writes only up to {Text(copy.SafeTime)}, its safe time."
-                    : null,
+            Missed = ExplainEndOfLag,
+            Stopped = ExplainSafeTimeWait,
         },
         new(
             "miss a write although the leader waits",
-            () => _isStampTooEarly && !IsBroken("A1") && Without != nameof(SpannerRules.CommitWait))
+            () => _isStampTooEarly && !IsClockBroken("A1") && Without != nameof(SpannerRules.CommitWait))
         {
             Hint = "Suppose that a reader takes the middle of its band. For how long is that still too early?",
             Lesson = "Commit wait ensures only that the true time has passed the write's timestamp. A slow clock may "
@@ -174,15 +173,12 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 1ms c1 write x — A1 will wait until the timestamp has surely passed.
                 110ms c2 read x — The write is done, but c2's slow clock has not reached its timestamp.
                 """,
-            Missed = () => Passed("c2's clock", Cluster.Clock("c2").Reading),
-            Stopped = record => record is { Kind: TraceKind.Sent, Message: SnapshotRead read }
-                && DoneAt is { } stamp
-                && Cluster.Clock("c2").Reading < stamp && stamp <= read.At
-                    ? $"c2's clock has not reached {Text(stamp)} yet. But c2 asks for the late end of the band, "
-                        + $"{Text(read.At)}, so it will see the write."
-                    : null,
+            Missed = () => ExplainStampHasPassed("c2's clock", Cluster.ClockOf("c2").Reading),
+            Stopped = ExplainReadAtLatest,
         },
-        new("miss a finished write with all rules on", () => _isStampTooEarly && IsBroken("A1") && Without == "")
+        new(
+            "miss a finished write with all rules on",
+            () => _isStampTooEarly && IsClockBroken("A1") && Without == "")
         {
             Hint = "Commit wait trusts that the true time is inside the gold band. Must it be?",
             Lesson = "Commit wait is only as good as the bound on the clocks' error. So Google's time service, "
@@ -193,37 +189,46 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 5ms c1 write x — A1 will wait as long as always, which is now too short.
                 120ms c2 read x — The write is done, but its timestamp is still far in the future.
                 """,
-            Missed = () => Passed("The late end of c2's band", Cluster.Clock("c2").Now().Latest),
+            Missed = () => ExplainStampHasPassed("The late end of c2's band", Cluster.ClockOf("c2").Now().Latest),
         },
     ];
 
     /// <summary>The timestamp of the newest finished write; null before the first.</summary>
-    private TimeSpan? DoneAt => _explanation.Stamps[_done] is { Ticks: > 0 } stamp ? stamp : null;
+    private TimeSpan? FinishedStamp
+    {
+        get
+        {
+            var stamp = TimestampOf(_finishedValue);
+            return stamp > TimeSpan.Zero ? stamp : null;
+        }
+    }
 
     /// <summary>A1 is elected over an instant network, so that timestamps begin near 0.</summary>
     protected override SpannerCluster Boot(Schedule schedule, SpannerRules rules)
     {
         var options = new SpannerOptions
         {
-            Clocks = TrueTimeOptions.Fixed(Error),
+            Clocks = TrueTimeOptions.Fixed(ErrorBound),
             RetryAfter = 120.Milliseconds(),
             VoteTimeout = 300.Milliseconds(),
         };
-        var instant = new NetworkOptions { Delay = Delay.Constant(TimeSpan.Zero) };
-        var world = new SpannerCluster(groups: 1, replicas: 3, clients: 2, schedule, rules, options, instant);
-        world.KeepsMoney = false;
-        world.Invoke<Replica>("A1", replica => ((RaftServer)replica.Raft).StartElection()).RunUntilLeaders();
-        world.Run.Network.Options = new() { Delay = Delay.Constant(5.Milliseconds()) };
-        foreach (var (from, to) in new[] { ("c1", "A1"), ("A1", "c1"), ("c2", "A2"), ("A2", "c2") })
-            world.Run.Network.SetDelay(from, to, Delay.Constant(1.Milliseconds()));
-        foreach (var node in world.Run.Nodes)
-            world.Clock(node.Id).ErrorShare = node.Id.Name switch { "A1" => 0.8, "c2" => -0.8, _ => 0 };
-        _explanation = new(world, rules);
-        _picture = new(world, _explanation, rules);
-        KeepTicking();
-        return world;
+        var instantNetwork = new NetworkOptions { Delay = Delay.Constant(TimeSpan.Zero) };
+        var cluster = new SpannerCluster(groups: 1, replicas: 3, clients: 2, schedule, rules, options, instantNetwork);
+        cluster.KeepsMoney = false;
+        cluster.Invoke<Replica>("A1", replica => ((RaftServer)replica.Raft).StartElection()).RunUntilLeaders();
 
-        void KeepTicking() => world.Run.At(world.Run.Now.SinceStart + Tick, KeepTicking);
+        cluster.Run.Network.Options = new() { Delay = Delay.Constant(5.Milliseconds()) };
+        foreach (var (from, to) in new[] { ("c1", "A1"), ("A1", "c1"), ("c2", "A2"), ("A2", "c2") })
+            cluster.Run.Network.SetDelay(from, to, Delay.Constant(1.Milliseconds()));
+        foreach (var node in cluster.Run.Nodes)
+            cluster.ClockOf(node.Id).ErrorShare = node.Id.Name switch { "A1" => 0.8, "c2" => -0.8, _ => 0 };
+
+        _captions = new(cluster, rules);
+        _picture = new(cluster, _captions, rules);
+        KeepTicking();
+        return cluster;
+
+        void KeepTicking() => cluster.Run.At(cluster.Run.Now.SinceStart + TickInterval, KeepTicking);
     }
 
     protected internal override string NameOfRule(string rule) => rule switch
@@ -238,27 +243,33 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     protected internal override MachineAppearance AppearanceOf(Process process)
     {
         if (Cluster.ServerOn(process.Self) is not { } server) return new(process.Self == "c1" ? "writer" : "reader");
-        var look = server.Life > 0 ? new MachineAppearance("leader", Emphasis.Leader) : new("copy");
-        return _explanation.CommitWaits.TryGetValue(server, out var wait)
-            && _explanation.Left(server, wait.Stamp) is { Ticks: >= 0 } left
-                ? look with { Status = "waits", Countdown = (wait.Since, Run.Now + left - wait.Since) }
-                : look;
+
+        var isLeader = server.Life > 0;
+        var appearance = isLeader ? new MachineAppearance("leader", Emphasis.Leader) : new("copy");
+        if (!_captions.CommitWaits.TryGetValue(server, out var wait)) return appearance;
+
+        var remaining = _captions.GetRemainingWait(server, wait.Stamp);
+        if (remaining < TimeSpan.Zero) return appearance;
+        return appearance with { Status = "waits", Countdown = (wait.Since, Run.Now + remaining - wait.Since) };
     }
 
-    protected internal override string? Label(Message message) => _explanation.Label(message);
+    protected internal override string? Label(Message message) => _captions.LabelOf(message);
 
     protected internal override string? Explain(TraceRecord record)
     {
-        var sentence = _explanation.Explain(record);
-        _picture.Follow(record);
+        var sentence = _captions.Explain(record);
+        _picture.Observe(record);
         return sentence;
     }
 
-    private static string Text(TimeSpan stamp) => SpannerCaptions.Text(stamp);
+    private static string FormatTime(TimeSpan stamp) => SpannerCaptions.FormatTime(stamp);
 
-    private async Task<string> Write(SpannerClient client)
+    private TimeSpan TimestampOf(long value) => _captions.StampsByValue[value];
+
+    private async Task<string> WriteNextValue(SpannerClient client)
     {
-        var number = ++_written;
+        _lastWrittenValue++;
+        var number = _lastWrittenValue;
         var write = new StampedOperation(client, Run.Now.SinceStart) { Number = number };
         _picture.Writes.Add(write);
         var outcome = await client.Run(transaction =>
@@ -266,32 +277,43 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             transaction.Put(Key, number);
             return Task.CompletedTask;
         });
-        (write.Ended, write.IsDone) = (Run.Now.SinceStart, outcome == true);
-        if (outcome != true) return outcome is null ? "outcome unknown" : "aborted";
-        if (_explanation.Stamps[number] > _explanation.Stamps[_done]) (_done, _read) = (number, null);
-        _isDoneWithoutParis |= Cluster.ServerOn("A1") is not { } paris
-            || paris.Newest(Key).At < _explanation.Stamps[number];
+        write.EndedAt = Run.Now.SinceStart;
+        write.IsDone = outcome == true;
+        if (outcome is null) return "outcome unknown";
+        if (outcome == false) return "aborted";
+
+        if (TimestampOf(number) > TimestampOf(_finishedValue))
+        {
+            _finishedValue = number;
+            _lastReadValue = null;
+        }
+
+        var paris = Cluster.ServerOn("A1");
+        _isDoneWithoutParis |= paris is null || paris.NewestVersionOf(Key).At < TimestampOf(number);
         return "done";
     }
 
-    private async Task<string> Read(SpannerClient client, TimeSpan? past)
+    private async Task<string> ReadAndCheck(SpannerClient client, TimeSpan? past)
     {
-        var done = _done;
-        var clock = Cluster.Clock(client.Self);
-        var at = Without == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
-        var read = new StampedOperation(client, Run.Now.SinceStart) { Stamp = past ?? at };
+        var expectedValue = _finishedValue;
+        var clock = Cluster.ClockOf(client.Self);
+        var readStamp = Without == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
+        var read = new StampedOperation(client, Run.Now.SinceStart) { Stamp = past ?? readStamp };
         _picture.Reads.Add(read);
         var values = await client.ReadSnapshot([Key], replica: 2, past);
-        read.Ended = Run.Now.SinceStart;
+        read.EndedAt = Run.Now.SinceStart;
         if (values is not [var number]) return "timed out";
+
         read.Number = number;
         read.IsDone = true;
-        if (past is null && done == _done) _read = number;
-        if (past is null && _explanation.Stamps[number] < _explanation.Stamps[done])
+        if (past is null && expectedValue == _finishedValue) _lastReadValue = number;
+        if (past is null && TimestampOf(number) < TimestampOf(expectedValue))
         {
-            (_read, _picture.Clash) = (number, (_picture.Writes.Find(write => write.Number == done)!, read));
-            _isStampTooEarly = at < _explanation.Stamps[done];
-            var sentence = $"c2 reads the old x = {number}, but x = {done} was done before the read began.";
+            var missedWrite = _picture.Writes.First(write => write.Number == expectedValue);
+            _picture.Clash = (missedWrite, read);
+            _lastReadValue = number;
+            _isStampTooEarly = readStamp < TimestampOf(expectedValue);
+            var sentence = $"c2 reads the old x = {number}, but x = {expectedValue} was done before the read began.";
             _staleRead =
                 new(SpannerProperties.ExternalConsistency, sentence) { Headline = "c2 misses a finished write" };
         }
@@ -300,10 +322,40 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     }
 
     /// <summary>Says that c2's time has passed the last write, unless a read is open.</summary>
-    private string? Passed(string clock, TimeSpan time) =>
-        DoneAt is { } stamp && time >= stamp && _picture.Reads.TrueForAll(read => read.Ended is not null)
-            ? $"{clock} has passed the write's timestamp, {Text(stamp)}. So every new read will see the write."
-            : null;
+    private string? ExplainStampHasPassed(string clock, TimeSpan time)
+    {
+        if (FinishedStamp is not { } stamp || time < stamp) return null;
+        if (_picture.Reads.Exists(read => read.EndedAt is null)) return null;
+        return $"{clock} has passed the write's timestamp, {FormatTime(stamp)}. So every new read will see the write.";
+    }
 
-    private bool IsBroken(NodeId clock) => Cluster.Clock(clock).ErrorShare > 1;
+    private string? ExplainEndOfLag()
+    {
+        var hasArrived = FinishedStamp is { } stamp && Cluster.ServerOn("A2")?.NewestVersionOf(Key).At >= stamp;
+        return hasArrived ? "The write has reached A2, so that copy no longer lags." : null;
+    }
+
+    private string? ExplainSafeTimeWait(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: SnapshotRead read }) return null;
+        if (Cluster.ServerOn(record.Node) is not { } replica) return null;
+
+        var isLagging = replica.SafeTime < read.At && replica.NewestVersionOf(Key).At < TimestampOf(_finishedValue);
+        if (!isLagging) return null;
+        return $"A2 makes c2 wait. It is asked about time {FormatTime(read.At)}, but it is sure to have "
+            + $"all writes only up to {FormatTime(replica.SafeTime)}, its safe time.";
+    }
+
+    private string? ExplainReadAtLatest(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Sent, Message: SnapshotRead read }) return null;
+        if (FinishedStamp is not { } stamp) return null;
+
+        var isSavedByRule = Cluster.ClockOf("c2").Reading < stamp && stamp <= read.At;
+        if (!isSavedByRule) return null;
+        return $"c2's clock has not reached {FormatTime(stamp)} yet. But c2 asks for the late end of the band, "
+            + $"{FormatTime(read.At)}, so it will see the write.";
+    }
+
+    private bool IsClockBroken(NodeId machine) => Cluster.ClockOf(machine).ErrorShare > 1;
 }

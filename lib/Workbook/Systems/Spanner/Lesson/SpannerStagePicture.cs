@@ -6,8 +6,8 @@ namespace Workbook.Spanner;
 
 /// <summary>A write or a read on a <see cref="SpannerStage"/>. Its times are true times.</summary>
 /// <param name="Client">The process that asked. A reboot makes a new one.</param>
-/// <param name="Began">The time at which it asked.</param>
-internal sealed record StampedOperation(Process Client, TimeSpan Began)
+/// <param name="BeganAt">The time at which it asked.</param>
+internal sealed record StampedOperation(Process Client, TimeSpan BeganAt)
 {
     /// <summary>The value that is written, or that was read.</summary>
     public long? Number { get; set; }
@@ -16,10 +16,10 @@ internal sealed record StampedOperation(Process Client, TimeSpan Began)
     public TimeSpan? Stamp { get; set; }
 
     /// <summary>The time at which a majority had stored the write.</summary>
-    public TimeSpan? Stored { get; set; }
+    public TimeSpan? StoredAt { get; set; }
 
     /// <summary>The time at which the client stopped waiting.</summary>
-    public TimeSpan? Ended { get; set; }
+    public TimeSpan? EndedAt { get; set; }
 
     /// <summary>Whether the client got its answer.</summary>
     public bool IsDone { get; set; }
@@ -29,17 +29,22 @@ internal sealed record StampedOperation(Process Client, TimeSpan Began)
 /// The picture of a <see cref="SpannerStage"/>. Operations, the clocks' intervals and the versions
 /// of x share one axis, so that a timestamp can be compared with the true time.
 /// </summary>
-/// <param name="world">The machines.</param>
-/// <param name="history">Knows the timestamp of each value.</param>
-internal sealed class SpannerStagePicture(SpannerCluster world, SpannerCaptions history, SpannerRules rules)
+/// <param name="cluster">The machines.</param>
+/// <param name="captions">Knows the timestamp of each value.</param>
+internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaptions captions, SpannerRules rules)
 {
-    private const string Writer = "writes", Reader = "reads", Versions = "x";
+    private const string WriteLaneName = "writes";
+    private const string ReadLaneName = "reads";
+    private const string VersionLaneName = "x";
 
     // In milliseconds. The axis moves in strides, and a broken clock needs more room.
-    private const double Stride = 50, Past = 210, Width = 350, BrokenAhead = 300;
+    private const double AxisStride = 50;
+    private const double VisiblePast = 210;
+    private const double AxisWidth = 350;
+    private const double BrokenClockMargin = 300;
 
     private static readonly StackView Cities = StackView.Row(
-        City("Paris", "c1", "A1"), City("Dublin", "A3"), City("London", "A2", "c2"));
+        DrawCity("Paris", "c1", "A1"), DrawCity("Dublin", "A3"), DrawCity("London", "A2", "c2"));
 
     private NodeId _leader = "A1";
 
@@ -52,125 +57,136 @@ internal sealed class SpannerStagePicture(SpannerCluster world, SpannerCaptions 
     /// <summary>A finished write, and the later read that has missed it.</summary>
     public (StampedOperation Write, StampedOperation Read)? Clash { get; set; }
 
-    public StageView Current => StackView.Column(Cities with { Weight = 0 }, Timeline());
+    public StageView Current => StackView.Column(Cities with { Weight = 0 }, DrawTimeline());
 
-    private TimeSpan Now => world.Run.Now.SinceStart;
+    private TimeSpan Now => cluster.Run.Now.SinceStart;
 
-    private double Start => Math.Max(0, Math.Floor((Now.TotalMilliseconds - Past) / Stride) * Stride);
+    private double AxisStart =>
+        Math.Max(0, Math.Floor((Now.TotalMilliseconds - VisiblePast) / AxisStride) * AxisStride);
 
     /// <summary>Notes who leads, which writes are stored, and which clients have crashed.</summary>
-    public void Follow(TraceRecord record)
+    public void Observe(TraceRecord record)
     {
         if (record is { Kind: TraceKind.Sent, Message: AppendEntries }) _leader = record.Node;
         foreach (var write in Writes.Where(write => write.Stamp is null))
         {
-            if (history.Stamps.TryGetValue(write.Number!.Value, out var stamp))
-                (write.Stamp, write.Stored) = (stamp, Now);
+            if (!captions.StampsByValue.TryGetValue(write.Number!.Value, out var stamp)) continue;
+            write.Stamp = stamp;
+            write.StoredAt = Now;
         }
 
         if (record.Kind != TraceKind.Fault) return;
         foreach (var operation in Writes.Concat(Reads))
         {
-            if (world.Run[operation.Client.Self].Process != operation.Client) operation.Ended ??= Now;
+            var hasClientCrashed = cluster.Run[operation.Client.Self].Process != operation.Client;
+            if (hasClientCrashed) operation.EndedAt ??= Now;
         }
     }
 
-    private static PanelView City(string name, params string[] machines) =>
-        new(name, StackView.Row(machines.Select(machine => new MachineView(machine) { Size = 42, IsQuiet = true })))
-        {
-            IsZone = true,
-            Weight = machines.Length,
-        };
+    private static PanelView DrawCity(string name, params string[] machines)
+    {
+        var views = machines.Select(machine => new MachineView(machine) { Size = 42, IsQuiet = true });
+        return new(name, StackView.Row(views)) { IsZone = true, Weight = machines.Length };
+    }
 
-    private static double At(TimeSpan time) => Math.Round(time.TotalMilliseconds, 1);
+    private static double ToMs(TimeSpan time) => Math.Round(time.TotalMilliseconds, 1);
 
     private static Hue HueOf(long? number) =>
         number is { } value ? (int)(value - SpannerCluster.InitialValue) : Hue.Gray;
 
-    private TimelineView Timeline()
+    private TimelineView DrawTimeline()
     {
-        var end = Start + Width + (world.Clock("A1").ErrorShare > 1 ? BrokenAhead : 0);
-        var step = end - Start > Width ? 2 * Stride : Stride;
-        var ticks = Enumerable.Range(0, (int)Math.Ceiling((end - Start) / step)).Select(place => Start + place * step);
-        return new(
-            end,
-            new TimeLane(Writer, "clock") { Bands = [.. Shown(Writes).SelectMany(WriteBands), ClockBand(_leader)] },
-            new TimeLane(Reader, "clock") { Bands = [.. Shown(Reads).Select(ReadBand), ClockBand("c2")] },
-            new TimeLane(Versions, "disk") { Bands = [.. VersionBands(end), .. Lag()] })
+        var isClockBroken = cluster.ClockOf("A1").ErrorShare > 1;
+        var end = AxisStart + AxisWidth + (isClockBroken ? BrokenClockMargin : 0);
+        var tickSpacing = isClockBroken ? 2 * AxisStride : AxisStride;
+        var tickCount = (int)Math.Ceiling((end - AxisStart) / tickSpacing);
+        var ticks = Enumerable.Range(0, tickCount).Select(index => AxisStart + index * tickSpacing);
+
+        var writeBands = SelectVisible(Writes).SelectMany(DrawWrite);
+        var readBands = SelectVisible(Reads).Select(DrawRead);
+        var writeLane = new TimeLane(WriteLaneName, "clock") { Bands = [.. writeBands, DrawClock(_leader)] };
+        var readLane = new TimeLane(ReadLaneName, "clock") { Bands = [.. readBands, DrawClock("c2")] };
+        var versionLane = new TimeLane(VersionLaneName, "disk") { Bands = [.. DrawVersions(end), .. DrawLag()] };
+        return new(end, writeLane, readLane, versionLane)
         {
-            Start = Start,
-            Marks = [new TimeCursor(At(Now), "true time"), .. Stamps()],
-            Ticks = [.. ticks.Select(at => (at, at == Start ? $"{at} ms" : $"{at}"))],
+            Start = AxisStart,
+            Marks = [new TimeCursor(ToMs(Now), "true time"), .. DrawTimestamps()],
+            Ticks = [.. ticks.Select(tick => (tick, tick == AxisStart ? $"{tick} ms" : $"{tick}"))],
         };
     }
 
-    private IEnumerable<StampedOperation> Shown(List<StampedOperation> operations) =>
-        operations.Where(operation => At(operation.Ended ?? Now) >= Start);
+    private IEnumerable<StampedOperation> SelectVisible(List<StampedOperation> operations) =>
+        operations.Where(operation => ToMs(operation.EndedAt ?? Now) >= AxisStart);
 
-    private TimeBand ClockBand(NodeId machine)
+    private TimeBand DrawClock(NodeId machine)
     {
-        var (earliest, latest) = world.Clock(machine).Now();
-        var band = new TimeBand(At(earliest), At(latest), "now is in here", "now?") { Row = 1, Hue = Hue.Gold };
+        var (earliest, latest) = cluster.ClockOf(machine).Now();
+        var band = new TimeBand(ToMs(earliest), ToMs(latest), "now is in here", "now?") { Row = 1, Hue = Hue.Gold };
         return earliest > Now ? band with { Text = "a broken clock", ShortText = "broken", Hue = Hue.Bad } : band;
     }
 
-    private IEnumerable<TimeBand> WriteBands(StampedOperation write)
+    private IEnumerable<TimeBand> DrawWrite(StampedOperation write)
     {
-        var end = write.Ended ?? Now;
-        var waitsSince = rules.CommitWait && write.Stored < end ? write.Stored.Value : end;
-        var band = new TimeBand(At(write.Began), At(waitsSince), $"write {write.Number}", $"{write.Number}")
+        var end = write.EndedAt ?? Now;
+        var waitsSince = rules.CommitWait && write.StoredAt < end ? write.StoredAt.Value : end;
+        var band = new TimeBand(ToMs(write.BeganAt), ToMs(waitsSince), $"write {write.Number}", $"{write.Number}")
         {
             Hue = HueOf(write.Number),
-            Finality = write is { Ended: not null, Stamp: null } ? Finality.Lost : Finality.Final,
+            Finality = write is { EndedAt: not null, Stamp: null } ? Finality.Lost : Finality.Final,
             IsRinged = Clash?.Write == write && !IsStampTooEarly(),
         };
-        if (band.End >= Start) yield return band;
+        if (band.End >= AxisStart) yield return band;
         if (waitsSince < end)
         {
-            var wait = new TimeBand(band.End, At(end), "commit wait", "wait");
+            var wait = new TimeBand(band.End, ToMs(end), "commit wait", "wait");
             yield return wait with { Hue = band.Hue, Finality = Finality.Tentative };
         }
 
-        if (write.IsDone) yield return new(At(end), At(end) + 1, "done", "done") { Hue = Hue.Good };
+        if (write.IsDone) yield return new(ToMs(end), ToMs(end) + 1, "done", "done") { Hue = Hue.Good };
     }
 
-    private TimeBand ReadBand(StampedOperation read) =>
-        new(At(read.Began), At(read.Ended ?? Now), $"read {read.Number}".Trim(), $"{read.Number}")
+    private TimeBand DrawRead(StampedOperation read) =>
+        new(ToMs(read.BeganAt), ToMs(read.EndedAt ?? Now), $"read {read.Number}".Trim(), $"{read.Number}")
         {
             Hue = HueOf(read.Number),
-            Finality = read.IsDone ? Finality.Final : read.Ended is null ? Finality.Tentative : Finality.Lost,
+            Finality = read switch
+            {
+                { IsDone: true } => Finality.Final,
+                { EndedAt: null } => Finality.Tentative,
+                _ => Finality.Lost,
+            },
             IsRinged = Clash?.Read == read && !IsStampTooEarly(),
         };
 
-    private bool IsStampTooEarly() => Clash is var (write, read) && read.Stamp < write.Stamp;
+    private bool IsStampTooEarly() => Clash is { } clash && clash.Read.Stamp < clash.Write.Stamp;
 
     /// <summary>Each version holds from its timestamp until the next one's.</summary>
-    private IEnumerable<TimeBand> VersionBands(double end)
+    private IEnumerable<TimeBand> DrawVersions(double end)
     {
-        var versions = history.Stamps.OrderBy(version => version.Value).ToList();
-        return from place in Enumerable.Range(0, versions.Count)
-               let number = versions[place].Key
-               let until = place + 1 < versions.Count ? At(versions[place + 1].Value) : end
-               where until > Start
-               select new TimeBand(At(versions[place].Value), until, $"x = {number}", $"{number}")
-               {
-                   Hue = HueOf(number),
-               };
+        var versions = captions.StampsByValue.OrderBy(version => version.Value).ToList();
+        for (var index = 0; index < versions.Count; index++)
+        {
+            var (number, stamp) = versions[index];
+            var isNewest = index == versions.Count - 1;
+            var until = isNewest ? end : ToMs(versions[index + 1].Value);
+            if (until > AxisStart)
+                yield return new(ToMs(stamp), until, $"x = {number}", $"{number}") { Hue = HueOf(number) };
+        }
     }
 
     /// <summary>The timestamps of the latest write and read, or of the two that clash.</summary>
-    private IEnumerable<TimeMark> Stamps()
+    private IEnumerable<TimeMark> DrawTimestamps()
     {
         var write = Clash?.Write ?? Writes.FindLast(write => write.Stamp is not null);
         var read = Clash?.Read ?? Reads.LastOrDefault();
-        foreach (var (lane, operation) in new[] { (Writer, write), (Reader, read) })
+        foreach (var (lane, operation) in new[] { (WriteLaneName, write), (ReadLaneName, read) })
         {
-            if (operation?.Stamp is not { } stamp || At(stamp) < Start) continue;
-            yield return new TimePoint(lane, At(stamp))
+            if (operation?.Stamp is not { } stamp || ToMs(stamp) < AxisStart) continue;
+            yield return new TimePoint(lane, ToMs(stamp))
             {
-                Text = SpannerCaptions.Text(stamp),
-                Target = Versions,
-                IsChange = lane == Writer,
+                Text = SpannerCaptions.FormatTime(stamp),
+                Target = VersionLaneName,
+                IsChange = lane == WriteLaneName,
                 Hue = HueOf(operation.Number),
                 IsRinged = IsStampTooEarly(),
             };
@@ -178,11 +194,14 @@ internal sealed class SpannerStagePicture(SpannerCluster world, SpannerCaptions 
     }
 
     /// <summary>Shows London's safe time, while it lacks a version that a read needs.</summary>
-    private IEnumerable<TimeBand> Lag()
+    private IEnumerable<TimeBand> DrawLag()
     {
-        if (Reads is not [.., { Stamp: { } stamp }] || world.ServerOn("A2") is not { } copy) yield break;
-        var newest = copy.Newest(SpannerStage.Key).At;
-        if (history.Stamps.Values.Any(version => newest < version && version <= stamp))
-            yield return new(Start, At(copy.SafeTime), "A2 knows only this far", "A2") { Row = 1, Hue = Hue.Gray };
+        if (Reads.LastOrDefault()?.Stamp is not { } readStamp) yield break;
+        if (cluster.ServerOn("A2") is not { } replica) yield break;
+
+        var newestStamp = replica.NewestVersionOf(SpannerStage.Key).At;
+        var lacksVersion = captions.StampsByValue.Values.Any(stamp => newestStamp < stamp && stamp <= readStamp);
+        if (!lacksVersion) yield break;
+        yield return new(AxisStart, ToMs(replica.SafeTime), "A2 knows only this far", "A2") { Row = 1, Hue = Hue.Gray };
     }
 }

@@ -2,61 +2,69 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
+/// <summary>A read of a record as of some time has missed the write of this transaction.</summary>
+internal sealed record MissedWrite(string Key, TimeSpan ReadAt, string? Writer);
+
 /// <summary>
 /// Checks from outside that the past does not change. Once a record was read as of some time, no
 /// write to it may get a timestamp up to that time.
 /// </summary>
-internal sealed class ServedVersions(Simulation run, long initially) : IVersionObserver
+internal sealed class ServedVersions(Simulation run, long initialValue) : IVersionObserver
 {
-    private readonly Dictionary<string, List<(TimeSpan At, TimeSpan Version)>> _served = [];
-    private readonly HashSet<(string Key, TimestampedValue Value)> _stored = [];
+    private readonly Dictionary<string, List<(TimeSpan At, TimeSpan Version)>> _readsByKey = [];
+    private readonly HashSet<(string Key, TimestampedValue Value)> _storedVersions = [];
 
-    public IEnumerable<TimeSpan> Timestamps => _stored.Select(version => version.Value.At);
+    public IEnumerable<TimeSpan> Timestamps => _storedVersions.Select(version => version.Value.At);
 
     /// <summary>The first violation, or null.</summary>
-    public Violation? Wrong { get; private set; }
+    public Violation? FirstViolation { get; private set; }
 
     /// <summary>The read that went wrong, and the transaction that it missed.</summary>
-    public (string Key, TimeSpan At, string? Writer)? Missed { get; private set; }
+    public MissedWrite? MissedWrite { get; private set; }
 
-    public void Served(string key, TimeSpan at, TimestampedValue value)
+    public void OnServed(string key, TimeSpan at, TimestampedValue value)
     {
-        if (!_served.TryGetValue(key, out var served)) served = _served[key] = [];
-        served.Add((at, value.At));
+        if (!_readsByKey.ContainsKey(key)) _readsByKey[key] = [];
+        _readsByKey[key].Add((at, value.At));
     }
 
     /// <summary>A write to the record whose past has changed goes into the trace.</summary>
-    public void Stored(NodeId replica, string key, TimestampedValue value)
+    public void OnStored(NodeId replica, string key, TimestampedValue value)
     {
-        _stored.Add((key, value));
-        Check(key, value);
-        if (Missed?.Key != key) return;
+        _storedVersions.Add((key, value));
+        CheckEarlierReads(key, value);
+        if (MissedWrite?.Key != key) return;
         run.Record(TraceKind.Note, replica, FormattableString.Invariant(
-            $"stores {value.Writer}'s {key} = {value.Number} at {Text(value.At)}"));
+            $"stores {value.Writer}'s {key} = {value.Number} at {FormatTime(value.At)}"));
     }
 
     /// <summary>Compares a client's result with the versions that any replica has stored.</summary>
     public Violation? CheckSnapshot(IReadOnlyList<string> keys, TimeSpan at, IReadOnlyList<long> numbers)
     {
-        var right = keys.Select(FindNumber).ToList();
-        if (numbers.SequenceEqual(right)) return null;
-        var sentence = $"As of {Text(at)}, a client reads {string.Join(", ", keys)} = {string.Join(", ", numbers)} "
-            + $"instead of {string.Join(", ", right)}.";
+        var expectedNumbers = keys.Select(FindNumber).ToList();
+        if (numbers.SequenceEqual(expectedNumbers)) return null;
+        var sentence = $"As of {FormatTime(at)}, a client reads {string.Join(", ", keys)} = "
+            + $"{string.Join(", ", numbers)} instead of {string.Join(", ", expectedNumbers)}.";
         return new(SpannerProperties.StableSnapshots, sentence) { Headline = "A read of the past is wrong" };
 
-        long FindNumber(string key) => _stored.Where(version => version.Key == key && version.Value.At <= at)
-            .Select(version => version.Value).MaxBy(value => value.At)?.Number ?? initially;
+        long FindNumber(string key)
+        {
+            var versions = _storedVersions.Where(version => version.Key == key).Select(version => version.Value);
+            var newest = versions.Where(version => version.At <= at).MaxBy(version => version.At);
+            return newest?.Number ?? initialValue;
+        }
     }
 
-    private static string Text(TimeSpan time) => TrueTime.Text(time);
+    private static string FormatTime(TimeSpan time) => TrueTime.Format(time);
 
-    private void Check(string key, TimestampedValue value)
+    private void CheckEarlierReads(string key, TimestampedValue value)
     {
-        if (Wrong is not null || !_served.TryGetValue(key, out var served)) return;
-        var missed = served.Find(read => read.Version < value.At && value.At <= read.At);
-        if (missed == default) return;
-        Missed = (key, missed.At, value.Writer);
-        Wrong = new(SpannerProperties.StableSnapshots, $"A client has already read {key} as of {Text(missed.At)}, "
-            + $"and did not get this version from {Text(value.At)}.");
+        if (FirstViolation is not null || !_readsByKey.TryGetValue(key, out var reads)) return;
+        var staleRead = reads.Find(read => read.Version < value.At && value.At <= read.At);
+        if (staleRead == default) return;
+        MissedWrite = new MissedWrite(key, staleRead.At, value.Writer);
+        var sentence = $"A client has already read {key} as of {FormatTime(staleRead.At)}, "
+            + $"and did not get this version from {FormatTime(value.At)}.";
+        FirstViolation = new(SpannerProperties.StableSnapshots, sentence);
     }
 }

@@ -30,12 +30,13 @@ internal static class SpannerDiagrams
         ReadReply reply => $"{reply.Request.Ticket.Name} reads {LabelOf(reply)} at {from}",
         Wounded => $"{from} tells {to} to start over",
         CommitRequest request => $"{from} asks {to} to commit {request.Ticket.Name} ({LabelOf(request)})",
-        Prepared { At: { } at } vote => $"{from} tells {to} that it has prepared {vote.Name} at {Text(at)}",
+        Prepared { At: { } at } vote => $"{from} tells {to} that it has prepared {vote.Name} at {FormatTime(at)}",
         Prepared vote => $"{from} votes against {vote.Name}",
-        Decided { IsCommitted: true } end => $"{from} tells {to} that {end.Name} has committed at {Text(end.At)}",
-        Decided end => $"{from} tells {to} that {end.Name} has aborted",
-        SnapshotRead read => $"{from} asks {to} for {string.Join(" and ", read.Keys)} as of {Text(read.At)}",
-        SnapshotReply reply => $"{to} reads {LabelOf(reply)} as of {Text(reply.Request.At)} from {from}",
+        Decided { IsCommitted: true } decision =>
+            $"{from} tells {to} that {decision.Name} has committed at {FormatTime(decision.At)}",
+        Decided decision => $"{from} tells {to} that {decision.Name} has aborted",
+        SnapshotRead read => $"{from} asks {to} for {string.Join(" and ", read.Keys)} as of {FormatTime(read.At)}",
+        SnapshotReply reply => $"{to} reads {LabelOf(reply)} as of {FormatTime(reply.Request.At)} from {from}",
         _ => null,
     };
 
@@ -44,17 +45,16 @@ internal static class SpannerDiagrams
         Read read => $"read {read.Key}",
         ReadReply reply => $"{reply.Request.Key} = {reply.Value.Number}",
         Wounded => "start over",
-        CommitRequest request => request.Writes.Count == 0
-            ? "no writes"
-            : string.Join(", ", request.Writes.Select(write => $"{write.Key} = {write.Value}")),
-        Prepared prepared => prepared.At is null ? "no" : $"prepared @ {Text(prepared.At.Value)}",
-        Decided outcome => outcome.IsCommitted ? $"done @ {Text(outcome.At)}" : "aborted",
-        SnapshotRead read => $"{string.Join(", ", read.Keys)} @ {Text(read.At)}?",
+        CommitRequest { Writes.Count: 0 } => "no writes",
+        CommitRequest request => string.Join(", ", request.Writes.Select(write => $"{write.Key} = {write.Value}")),
+        Prepared prepared => prepared.At is null ? "no" : $"prepared @ {FormatTime(prepared.At.Value)}",
+        Decided outcome => outcome.IsCommitted ? $"done @ {FormatTime(outcome.At)}" : "aborted",
+        SnapshotRead read => $"{string.Join(", ", read.Keys)} @ {FormatTime(read.At)}?",
         SnapshotReply reply =>
             string.Join(", ", reply.Request.Keys.Zip(reply.Values, (key, value) => $"{key} = {value.Number}")),
         AppendEntries => "log entries",
         _ => message.GetType().Name,
     };
 
-    private static string Text(TimeSpan time) => TrueTime.Text(time);
+    private static string FormatTime(TimeSpan time) => TrueTime.Format(time);
 }

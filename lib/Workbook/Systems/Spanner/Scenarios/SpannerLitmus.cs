@@ -12,7 +12,7 @@ namespace Workbook.Spanner;
 internal sealed class SpannerLitmus : TransactionSystem
 {
     /// <summary>A wrong clock is off by up to this many times the error that it admits.</summary>
-    private const int Wrongness = 8;
+    private const int WrongClockFactor = 8;
 
     public override string Name => "Spanner";
 
@@ -51,18 +51,18 @@ internal sealed class SpannerLitmus : TransactionSystem
     {
         var test = question.Test;
         var spanner = new SpannerCluster(
-            [.. test.Keys], 0, Math.Min(2, test.Keys.Count), 3, test.Programs.Count, schedule,
-            question.Rules<SpannerRules>());
+            [.. test.Keys], initialValue: 0, groups: Math.Min(2, test.Keys.Count), replicas: 3,
+            clients: test.Programs.Count, schedule, question.Rules<SpannerRules>());
         if (question.WrongClocks)
         {
-            foreach (var node in spanner.Run.Nodes) spanner.Clock(node.Id).ErrorShare *= Wrongness;
+            foreach (var node in spanner.Run.Nodes) spanner.ClockOf(node.Id).ErrorShare *= WrongClockFactor;
         }
 
         spanner.RunUntilLeaders().RunFor(Spread);
-        NodeId[] servers = [.. spanner.Groups.SelectMany(spanner.Members)];
+        NodeId[] servers = [.. spanner.Groups.SelectMany(spanner.MembersOf)];
         return new(spanner.Run, spanner.Clients, servers, new TransactionSteps(this, test).Do)
         {
-            Note = () => question.WrongClocks ? Clocks(spanner) : null,
+            Note = () => question.WrongClocks ? DescribeClocks(spanner) : null,
         };
     }
 
@@ -70,38 +70,55 @@ internal sealed class SpannerLitmus : TransactionSystem
         Process client, LitmusTransaction transaction, Func<Records, Task> code)
     {
         var spanner = (SpannerClient)client;
-        if (transaction.Steps.Any(step => step.IsWrite)) return await spanner.Run(open => code(Locked(open)));
+        if (transaction.Steps.Any(step => step.IsWrite))
+            return await spanner.Run(attempt => code(ToRecords(attempt)));
+
         string[] keys = [.. transaction.Accesses.Select(get => get.Key).Distinct()];
         if (await spanner.ReadSnapshot(keys) is not { } snapshot) return false;
-        await code(new(
+        await code(new Records(
             key => Task.FromResult(snapshot[Array.IndexOf(keys, key)]),
             (_, _) => throw new InvalidOperationException("A read-only transaction has no put.")));
         return true;
     }
 
-    private static bool ReadsOwnPut(LitmusTransaction transaction) => transaction.Accesses.GroupBy(step => step.Key)
-        .Any(steps => steps.SkipWhile(step => !step.IsWrite).Any(step => step.HasResult));
+    private static bool ReadsOwnPut(LitmusTransaction transaction)
+    {
+        foreach (var stepsOnKey in transaction.Accesses.GroupBy(step => step.Key))
+        {
+            var stepsFromFirstPut = stepsOnKey.SkipWhile(step => !step.IsWrite);
+            if (stepsFromFirstPut.Any(step => step.HasResult)) return true;
+        }
+
+        return false;
+    }
 
     /// <summary>
     /// Spanner's reads miss the buffered writes (§4.2.1), so the client looks there first.
     /// </summary>
-    private static Records Locked(SpannerTransaction open) => new(
-        key => open.Writes.TryGetValue(key, out var own) ? Task.FromResult(own) : open.Get(key),
+    private static Records ToRecords(SpannerTransaction attempt) => new(
+        key => attempt.Writes.TryGetValue(key, out var bufferedValue)
+            ? Task.FromResult(bufferedValue)
+            : attempt.Get(key),
         (key, number) =>
         {
-            open.Put(key, number);
+            attempt.Put(key, number);
             return Task.CompletedTask;
         });
 
     /// <summary>The clocks that pick timestamps, and how wrong they are.</summary>
-    private static string Clocks(SpannerCluster spanner)
+    private static string DescribeClocks(SpannerCluster spanner)
     {
-        var errors =
-            from node in spanner.Clients.Concat(spanner.Groups.Select(spanner.Leader).OfType<NodeId>())
-            let clock = spanner.Clock(node)
-            let error = Math.Round(clock.ErrorShare * clock.Error.TotalMilliseconds)
-            select $"{node} is {Words.Number(Math.Abs(error))} ms {(error < 0 ? "behind" : "ahead")}";
-        var claimed = Words.Time(spanner.Clock(spanner.Clients[0]).Error);
-        return $"Each clock claims to be right within {claimed}, but {Words.List(errors)}.";
+        var leaders = spanner.Groups.Select(spanner.LeaderOf).OfType<NodeId>();
+        var errors = spanner.Clients.Concat(leaders).Select(DescribeError);
+        var claimedBound = Words.Time(spanner.ClockOf(spanner.Clients[0]).Error);
+        return $"Each clock claims to be right within {claimedBound}, but {Words.List(errors)}.";
+
+        string DescribeError(NodeId node)
+        {
+            var clock = spanner.ClockOf(node);
+            var error = Math.Round(clock.ErrorShare * clock.Error.TotalMilliseconds);
+            var direction = error < 0 ? "behind" : "ahead";
+            return $"{node} is {Words.Number(Math.Abs(error))} ms {direction}";
+        }
     }
 }

@@ -5,85 +5,110 @@ namespace Workbook.Spanner;
 /// <summary>The operations that Spanner's clients can be asked for.</summary>
 internal static class SpannerOperations
 {
-    public static IEnumerable<ClientOperation> Of(NodeId client, ISet<string> retried) =>
+    public static IEnumerable<ClientOperation> Of(NodeId client, ISet<string> retriedTransfers) =>
     [
-        new(client, "move 1 from x to y", process => Move((SpannerClient)process, "x", "y", retried)),
-        new(client, "move 1 from y to x", process => Move((SpannerClient)process, "y", "x", retried)),
-        new(client, "read x and y", process => Read((SpannerClient)process)) { IsRead = true },
+        new(client, "move 1 from x to y", process => MoveOne((SpannerClient)process, "x", "y", retriedTransfers)),
+        new(client, "move 1 from y to x", process => MoveOne((SpannerClient)process, "y", "x", retriedTransfers)),
+        new(client, "read x and y", process => ReadXAndY((SpannerClient)process)) { IsRead = true },
     ];
 
     /// <summary>Further operations, which use any records, in any order.</summary>
-    public static IEnumerable<ClientOperation> More(NodeId client, SpannerCluster bank)
+    public static IEnumerable<ClientOperation> ForHardScenario(NodeId client, SpannerCluster bank)
     {
         var keys = bank.Keys;
-        var written = 100;
-        yield return Transact("move any amount", (transaction, dice) =>
-            SpannerStories.Transfer(dice.Pick(keys), dice.Pick(keys), dice.Pick([0, 1, 10]))(transaction));
-        yield return Transact("swap two records", async (transaction, dice) =>
+        var lastValue = 100;
+        yield return CreateTransaction("move any amount", (transaction, random) =>
         {
-            var first = dice.Pick(keys);
-            var second = dice.Pick(keys);
+            var transfer = SpannerStories.Transfer(random.Pick(keys), random.Pick(keys), random.Pick([0, 1, 10]));
+            return transfer(transaction);
+        });
+        yield return CreateTransaction("swap two records", async (transaction, random) =>
+        {
+            var first = random.Pick(keys);
+            var second = random.Pick(keys);
             transaction.Put(first, await transaction.Get(second));
             transaction.Put(second, await transaction.Get(first));
         });
-        yield return Transact("read one record and touch another", async (transaction, dice) =>
+        yield return CreateTransaction("read one record and touch another", async (transaction, random) =>
         {
-            var read = dice.Pick(keys);
-            var touched = dice.Pick(keys);
-            await transaction.Get(read);
-            transaction.Put(touched, await transaction.Get(touched));
+            var readKey = random.Pick(keys);
+            var touchedKey = random.Pick(keys);
+            await transaction.Get(readKey);
+            transaction.Put(touchedKey, await transaction.Get(touchedKey));
         });
-        yield return Transact("read with locks", async (transaction, dice) =>
+        yield return CreateTransaction("read with locks", async (transaction, random) =>
         {
-            for (var left = dice.Next(3); left > 0; left--) await transaction.Get(dice.Pick(keys));
+            for (var remaining = random.Next(3); remaining > 0; remaining--) await transaction.Get(random.Pick(keys));
         });
-        yield return Look("read some records", _ => null);
-        yield return Look("read the past", dice => dice.Chance(0.5)
-            ? dice.Next(TimeSpan.Zero, bank.Run.Now.SinceStart)
-            : dice.Pick([TimeSpan.Zero, .. bank.Timestamps]) + TimeSpan.FromTicks(dice.Pick([-1, 0])));
+        yield return CreateRead("read some records", _ => null);
+        yield return CreateRead("read the past", PickPastTime);
         if (bank.KeepsMoney) yield break;
-        yield return Transact("overwrite two records", (transaction, dice) =>
+        yield return CreateTransaction("overwrite two records", (transaction, random) =>
         {
-            transaction.Put(dice.Pick(keys), ++written);
-            var key = dice.Pick(keys);
-            var number = dice.Pick([0, -1, ++written]);
+            transaction.Put(random.Pick(keys), TakeUnusedValue());
+            var key = random.Pick(keys);
+            var number = random.Pick([0, -1, TakeUnusedValue()]);
             transaction.Put(key, number);
             if (!transaction.Writes.Contains(new(key, number)))
                 bank.WrongAnswer ??= new(SpannerProperties.ExternalConsistency, $"{client} drops its put of {key}.");
             return Task.CompletedTask;
         });
 
-        ClientOperation Transact(string name, Func<SpannerTransaction, Rng, Task> code) => Operation(
-            name, async asked => $"committed: {await asked.Run(transaction => code(transaction, asked.ScriptRandom))}");
+        int TakeUnusedValue() => ++lastValue;
 
-        ClientOperation Look(string name, Func<Rng, TimeSpan?> past) => Operation(name, async asked =>
+        TimeSpan? PickPastTime(Rng random)
         {
-            var dice = asked.ScriptRandom;
-            var some = dice.Chance(0.5) ? keys : [.. Enumerable.Range(0, dice.Next(4)).Select(_ => dice.Pick(keys))];
-            int? replica = dice.Chance(0.2) ? 1 + dice.Next(bank.Members("A").Count) : null;
-            return string.Join(' ', await bank.ReadAndCheck(asked, some, replica, past(dice)) ?? []);
+            if (random.Chance(0.5)) return random.Next(TimeSpan.Zero, bank.Run.Now.SinceStart);
+
+            // Mistakes show at a version's timestamp, or just before it.
+            var timestamp = random.Pick([TimeSpan.Zero, .. bank.Timestamps]);
+            return timestamp + TimeSpan.FromTicks(random.Pick([-1, 0]));
+        }
+
+        IReadOnlyList<string> PickKeys(Rng random)
+        {
+            if (random.Chance(0.5)) return keys;
+            return [.. Enumerable.Range(0, random.Next(4)).Select(_ => random.Pick(keys))];
+        }
+
+        ClientOperation CreateTransaction(string name, Func<SpannerTransaction, Rng, Task> code) =>
+            CreateOperation(name, async spanner =>
+            {
+                var outcome = await spanner.Run(transaction => code(transaction, spanner.ScriptRandom));
+                return $"committed: {outcome}";
+            });
+
+        ClientOperation CreateRead(string name, Func<Rng, TimeSpan?> pickTime) => CreateOperation(name, async spanner =>
+        {
+            var random = spanner.ScriptRandom;
+            var readKeys = PickKeys(random);
+            int? replica = random.Chance(0.2) ? 1 + random.Next(bank.MembersOf("A").Count) : null;
+            var values = await bank.ReadAndCheck(spanner, readKeys, replica, pickTime(random));
+            return string.Join(' ', values ?? []);
         });
 
-        ClientOperation Operation(string name, Func<SpannerClient, Task<string>> run) =>
+        ClientOperation CreateOperation(string name, Func<SpannerClient, Task<string>> run) =>
             new(client, name, process => run((SpannerClient)process));
     }
 
-    private static async Task<string> Move(SpannerClient client, string from, string to, ISet<string> retried)
+    private static async Task<string> MoveOne(
+        SpannerClient client, string from, string to, ISet<string> retriedTransfers)
     {
         var isEmpty = false;
-        string? attempt = null;
+        string? previousAttempt = null;
         var outcome = await client.Run(async transaction =>
         {
-            if (attempt is not null && !isEmpty) retried.Add(attempt);
-            attempt = transaction.Ticket.Name;
+            if (previousAttempt is not null && !isEmpty) retriedTransfers.Add(previousAttempt);
+            previousAttempt = transaction.Ticket.Name;
             isEmpty = await transaction.Get(from) < 1;
             if (!isEmpty) await SpannerStories.Transfer(from, to, 1)(transaction);
         });
         if (outcome is null) return "nobody can say whether it was done";
-        return !outcome.Value ? "aborted" : isEmpty ? $"refused: {from} is empty" : "done";
+        if (outcome == false) return "aborted";
+        return isEmpty ? $"refused: {from} is empty" : "done";
     }
 
-    private static async Task<string> Read(SpannerClient client)
+    private static async Task<string> ReadXAndY(SpannerClient client)
     {
         while (true)
         {

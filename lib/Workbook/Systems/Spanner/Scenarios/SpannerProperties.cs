@@ -27,29 +27,36 @@ internal static class SpannerProperties
         "The oldest transaction is aborted",
         PropertyKind.Cost);
 
-    private static readonly TransactionExplanation Explanation = new(Returns, IsWait);
+    private static readonly TransactionExplanation Explanation = new(IsReplyForKey, IsWait);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
-    public static ScenarioRun Judge(ScenarioRun played, TransactionHistory history, ServedVersions served) =>
-        Explanation.Judge(played, history, ExternalConsistency)
-        ?? played.ShownBy(trace => served.Missed is var (key, at, writer)
-            ? ChangedPast(trace, key, at, writer)
-            : trace.Where(IsWait).DistinctBy(remark => remark.Text).TakeLast(4));
+    public static ScenarioRun Judge(ScenarioRun result, TransactionHistory history, ServedVersions servedVersions) =>
+        Explanation.Judge(result, history, ExternalConsistency)
+        ?? result.ShownBy(trace => SelectEvidence(trace, servedVersions.MissedWrite));
 
-    private static IEnumerable<TraceRecord> ChangedPast(
-        List<TraceRecord> trace, string key, TimeSpan at, string? writer) =>
-    [
-        .. trace.Remarks().Where(remark => !IsWait(remark)).RemarksOn([writer, TrueTime.Text(at)], key).Take(2),
-        .. trace.Remarks().TakeLast(1),
-        .. trace.Arrivals(message => message is SnapshotRead read && read.At == at && read.Keys.Contains(key)),
-        .. trace.Arrivals(message => message is CommitRequest request
-            && request.Ticket.Name == writer
-            && request.Writes.ContainsKey(key)).TakeLast(1),
-    ];
+    private static IEnumerable<TraceRecord> SelectEvidence(List<TraceRecord> trace, MissedWrite? missedWrite)
+    {
+        if (missedWrite is null) return trace.Where(IsWait).DistinctBy(remark => remark.Text).TakeLast(4);
+
+        var (key, readAt, writer) = missedWrite;
+        var unusualRemarks = trace.Remarks().Where(remark => !IsWait(remark));
+        return
+        [
+            .. unusualRemarks.RemarksOn([writer, TrueTime.Format(readAt)], key).Take(2),
+            .. trace.Remarks().TakeLast(1),
+            .. trace.Arrivals(IsTheRead),
+            .. trace.Arrivals(IsTheWrite).TakeLast(1),
+        ];
+
+        bool IsTheRead(Message message) => message is SnapshotRead read && read.At == readAt && read.Keys.Contains(key);
+
+        bool IsTheWrite(Message message) =>
+            message is CommitRequest request && request.Ticket.Name == writer && request.Writes.ContainsKey(key);
+    }
 
     private static bool IsWait(TraceRecord record) => record.Event is Wait;
 
-    private static bool Returns(Message message, string key) => message switch
+    private static bool IsReplyForKey(Message message, string key) => message switch
     {
         ReadReply reply => reply.Request.Key == key,
         SnapshotReply reply => reply.Request.Keys.Contains(key),

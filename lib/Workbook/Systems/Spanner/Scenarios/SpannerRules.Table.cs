@@ -6,7 +6,7 @@ namespace Workbook.Spanner;
 public sealed partial record SpannerRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<SpannerRules> Table { get; } = new("Spanner", scripted: Scripted)
+    public static RuleTable<SpannerRules> Table { get; } = new("Spanner", scripted: FindScriptedStory)
     {
         { nameof(CommitWait), "§4.1.2",
             "a read misses a write that finished before the read began",
@@ -51,12 +51,12 @@ public sealed partial record SpannerRules
         new RuleExplanation(nameof(WoundWait), "the older transaction aborts the younger one, and takes its lock"),
     };
 
-    private static Story? Scripted(string rule) => rule switch
+    private static Story? FindScriptedStory(string rule) => rule switch
     {
         nameof(CommitWait) => Table.Tell(rule, SpannerStories.Late),
         nameof(ReadSnapshots) => Table.Tell(rule, SpannerStories.SlowAudit),
-        nameof(WoundWait) => Table.Tell(rule, SpannerStories.Rivals),
-        nameof(AdvanceWhenIdle) => Table.Tell(rule, SpannerStories.IdleGroup),
+        nameof(WoundWait) => Table.Tell(rule, SpannerStories.PlayLockConflict),
+        nameof(AdvanceWhenIdle) => Table.Tell(rule, SpannerStories.PlayIdleGroup),
         _ => null,
     };
 }

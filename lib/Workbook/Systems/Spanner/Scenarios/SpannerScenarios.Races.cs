@@ -14,11 +14,13 @@ public static partial class SpannerScenarios
     public static ScenarioRun SlowSuccessor(Schedule schedule, SpannerRules? rules = null)
     {
         var options = new SpannerOptions { Clocks = TrueTimeOptions.Fixed(50.Milliseconds()) };
-        return new SpannerCluster(1, 1, 2, schedule, rules, options).Play(bank =>
+        return new SpannerCluster(groups: 1, replicas: 1, clients: 2, schedule, rules, options).Play(bank =>
         {
-            bank.RunUntilLeaders().Clock("A1").ErrorShare = 0.9;
-            bank.Do("c1", Transfer).RunFor(15.Milliseconds()).Crash("A1").Clock("A1").ErrorShare = -0.9;
-            bank.Restart("A1").DoAndWait("c2", Transfer).Quiesce();
+            bank.RunUntilLeaders();
+            bank.ClockOf("A1").ErrorShare = 0.9;
+            bank.Do("c1", MoveOne).RunFor(15.Milliseconds()).Crash("A1");
+            bank.ClockOf("A1").ErrorShare = -0.9;
+            bank.Restart("A1").DoAndWait("c2", MoveOne).Quiesce();
         });
     }
 
@@ -27,19 +29,23 @@ public static partial class SpannerScenarios
     /// keep the locks for which another transfer waits.
     /// </summary>
     /// <inheritdoc cref="Bank"/>
-    public static ScenarioRun SlowLog(Schedule schedule, SpannerRules? rules = null) =>
-        new SpannerCluster(1, 3, 2, schedule, rules, new SpannerOptions { VoteTimeout = 20.Milliseconds() })
-            .Play(bank =>
+    public static ScenarioRun SlowLog(Schedule schedule, SpannerRules? rules = null)
+    {
+        var options = new SpannerOptions { VoteTimeout = 20.Milliseconds() };
+        return new SpannerCluster(groups: 1, replicas: 3, clients: 2, schedule, rules, options).Play(bank =>
         {
             // After a first transfer, both clients know the leader.
-            var leader = bank.RunUntilLeaders().DoAndWait("c1", Transfer).DoAndWait("c2", Transfer).Leader("A");
+            bank.RunUntilLeaders().DoAndWait("c1", MoveOne).DoAndWait("c2", MoveOne);
+
+            var leader = bank.LeaderOf("A");
             var network = bank.Run.Network;
-            network.Hold(held => held.To == leader && bank.Members("A").Contains(held.From));
-            bank.Do("c1", Transfer).RunFor(15.Milliseconds()).Do("c2", Transfer).RunFor(40.Milliseconds());
+            network.Hold(message => message.To == leader && bank.MembersOf("A").Contains(message.From));
+            bank.Do("c1", MoveOne).RunFor(15.Milliseconds()).Do("c2", MoveOne).RunFor(40.Milliseconds());
             network.Hold(null);
             network.ReleaseAll();
             bank.Quiesce();
         });
+    }
 
     /// <summary>
     /// An older transaction needs a lock that a younger one holds (§4.2.1). The older one has the
@@ -47,12 +53,13 @@ public static partial class SpannerScenarios
     /// </summary>
     /// <inheritdoc cref="Bank"/>
     public static ScenarioRun OldAndYoung(Schedule schedule, SpannerRules? rules = null) =>
-        new SpannerCluster(1, 1, 2, schedule, rules).Play(bank =>
+        new SpannerCluster(groups: 1, replicas: 1, clients: 2, schedule, rules).Play(bank =>
         {
             var attempts = 0;
             bank.RunUntilLeaders().Do("c2", client => client.Run(async transaction =>
             {
-                if (++attempts == 1) await client.Sleep(40.Milliseconds());
+                attempts++;
+                if (attempts == 1) await client.Sleep(40.Milliseconds());
                 await SpannerStories.Transfer("x", "y", 1)(transaction);
             }));
             bank.RunFor(30.Milliseconds()).Do("c1", client => client.Run(async transaction =>
@@ -60,8 +67,8 @@ public static partial class SpannerScenarios
                 await SpannerStories.Transfer("x", "y", 1)(transaction);
                 await client.Sleep(50.Milliseconds());
             }));
-            bank.Quiesce()
-                .Run.Judge(SpannerProperties.OldestWins, attempts == 1 ? null : $"c2 needs {attempts} attempts.");
+            bank.Quiesce();
+            bank.Run.Judge(SpannerProperties.OldestWins, attempts == 1 ? null : $"c2 needs {attempts} attempts.");
         });
 
     /// <summary>
@@ -69,7 +76,7 @@ public static partial class SpannerScenarios
     /// </summary>
     /// <inheritdoc cref="Bank"/>
     public static ScenarioRun DeadAndSlow(Schedule schedule, SpannerRules? rules = null) =>
-        new SpannerCluster(1, 1, 2, schedule, rules).Play(bank =>
+        new SpannerCluster(groups: 1, replicas: 1, clients: 2, schedule, rules).Play(bank =>
         {
             bank.RunUntilLeaders().Do("c1", client => client.Run(transaction => ReadSlowly(client, transaction)));
             bank.RunFor(10.Milliseconds()).Crash("c1");
@@ -95,15 +102,20 @@ public static partial class SpannerScenarios
     /// </summary>
     /// <inheritdoc cref="Bank"/>
     public static ScenarioRun LostRefusal(Schedule schedule, SpannerRules? rules = null) =>
-        new SpannerCluster(2, 1, 1, schedule, rules).Play(bank =>
+        new SpannerCluster(groups: 2, replicas: 1, clients: 1, schedule, rules).Play(bank =>
         {
             var run = bank.RunUntilLeaders().Run;
-            var request = new CommitRequest(new("T1", TimeSpan.Zero), "A", 2, "lost", new Dictionary<string, long>());
+            var request = new CommitRequest(
+                new Ticket("T1", TimeSpan.Zero),
+                Coordinator: "A",
+                Groups: 2,
+                Session: "lost",
+                Writes: new Dictionary<string, long>());
             run.CutOneWay("B1", "A1");
             run.At(run.Now.SinceStart + 10.Milliseconds(), () => bank.Heal());
             var answer = run.Call("c1", "B1", request, run.Deadline(1.Seconds()));
             run.Judge(Property.Answered, answer is Decided { IsCommitted: false } ? null : "B reports no abort.");
         });
 
-    private static Task Transfer(SpannerClient client) => client.Run(SpannerStories.Transfer("x", "y", 1));
+    private static Task MoveOne(SpannerClient client) => client.Run(SpannerStories.Transfer("x", "y", 1));
 }
