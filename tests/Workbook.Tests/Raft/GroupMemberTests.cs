@@ -14,12 +14,12 @@ public sealed class GroupMemberTests
         bank.Transact("first", TransactionStories.Transfer).Transact("z", t => t.Add("z", 1), "c2")
             .RunFor(100.Milliseconds());
         Links(true, "tc1", "B1", "B2", "B3");
-        bank.Do("c2", c => c.Run("z", t => t.Add("z", 1))).Do("c1", c => c.Run("second", TransactionStories.Transfer))
+        bank.Do("c2", c => c.Run(t => t.Add("z", 1))).Do("c1", c => c.Run(TransactionStories.Transfer))
             .RunFor(1.Seconds());
         Links(false, "tc1");
         bank.RunFor(1.Seconds()).Heal().RunFor(1.Seconds());
 
-        Assert.Equal((11, 9), (bank.Balance("x"), bank.Balance("y")));
+        Assert.Equal((11, 9), (bank.BalanceOf("x"), bank.BalanceOf("y")));
 
         void Links(bool isCut, params NodeId[] ends)
         {
@@ -37,22 +37,22 @@ public sealed class GroupMemberTests
         var patient = new TransactionOptions().ScaledBy(20) with { Raft = new() };
         var bank = new TransactionCluster(replicas: 3, options: patient);
         bank.RunFor(1.Seconds()).Transact("find the leaders", TransactionStories.Transfer).RunFor(1.Seconds());
-        NodeId[] group = [.. new NodeId[] { "tc1", "tc2", "tc3" }.OrderBy(member => !bank.Serves(member, "tc"))];
+        NodeId[] group = [.. new NodeId[] { "tc1", "tc2", "tc3" }.OrderBy(member => !bank.IsLeaderOf(member, "tc"))];
         bank.Run.Network.Hold(held => held.Message is Vote);
-        bank.Do("c1", client => client.Try("transfer", TransactionStories.Transfer));
-        bank.Run.RunUntil(() => bank.Promises == 2, 1.Seconds());
+        bank.Do("c1", client => client.RunOnce(TransactionStories.Transfer));
+        bank.Run.RunUntil(() => bank.PromiseCount == 2, 1.Seconds());
 
         foreach (var (leader, next) in new[] { (group[0], group[1]), (group[1], group[0]) })
         {
             bank.Invoke<Replica>(leader, replica => ((RaftServer)replica.Raft).TransferLeadership(next));
-            Assert.True(bank.RunFor(20.Milliseconds()).Serves(next, "tc"));
+            Assert.True(bank.RunFor(20.Milliseconds()).IsLeaderOf(next, "tc"));
         }
 
         bank.Run.Network.ReleaseAll();
         bank.RunFor(1.Seconds());
 
         // The leader in between would have answered “abort” to any server that asked.
-        Assert.Equal((11, 9), (bank.Balance("x"), bank.Balance("y")));
+        Assert.Equal((11, 9), (bank.BalanceOf("x"), bank.BalanceOf("y")));
     }
 
     [Fact]

@@ -45,8 +45,8 @@ public sealed class LateMessageTests
             bank.Run.Call("c1", leader, message, 5.Milliseconds());
         bank.Run.Network.ReleaseAll();
 
-        Assert.Equal(0, bank.RunFor(200.Milliseconds()).Promises);
-        Assert.Empty(bank.Held);
+        Assert.Equal(0, bank.RunFor(200.Milliseconds()).PromiseCount);
+        Assert.Empty(bank.HeldLocks);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class LateMessageTests
     {
         var bank = new TransactionCluster(servers: 1);
         bank.Run.Network.Hold(held => held.Message is TryToCommit);
-        bank.Do("c1", client => client.Try("slow", async transaction =>
+        bank.Do("c1", client => client.RunOnce(async transaction =>
         {
             await transaction.Add("x", 1);
             await client.Sleep(300.Milliseconds());
@@ -88,13 +88,13 @@ public sealed class LateMessageTests
 
         bank.Transact("t", TransactionStories.Transfer).RunFor(20 * delay.Milliseconds());
 
-        Assert.Equal((11, 9), (bank.Balance("x"), bank.Balance("y")));
+        Assert.Equal((11, 9), (bank.BalanceOf("x"), bank.BalanceOf("y")));
     });
 
     private static (TransactionCluster Bank, NodeId Leader) OnRaft()
     {
         var options = new TransactionOptions { Raft = new() { Rules = RaftRules.Paper } };
         var bank = new TransactionCluster(replicas: 3, options: options).RunFor(1.Seconds());
-        return (bank, GroupA.Single(member => bank.Serves(member, "A")));
+        return (bank, GroupA.Single(member => bank.IsLeaderOf(member, "A")));
     }
 }

@@ -11,9 +11,9 @@ public sealed class TransactionClientTests
     [Fact]
     public void A_client_that_crashed_in_a_transaction_begins_another_one()
     {
-        var bank = new TransactionCluster().Do("c1", client => client.Run("a", t => t.Add("y", 1)));
+        var bank = new TransactionCluster().Do("c1", client => client.Run(t => t.Add("y", 1)));
         bank.RunFor(6.Milliseconds()).Crash("c1").Restart("c1").Transact("b", t => t.Add("x", 1));
-        Assert.Equal(11, bank.RunFor(5.Milliseconds()).Balance("x"));
+        Assert.Equal(11, bank.RunFor(5.Milliseconds()).BalanceOf("x"));
     }
 
     [Theory]
@@ -24,7 +24,7 @@ public sealed class TransactionClientTests
     {
         var bank = new TransactionCluster(network: new() { Delay = Delay.Constant(delay.Milliseconds()) });
         bank.RunFor(100.Milliseconds()).Transact("t", TransactionStories.Transfer).RunFor(1.Seconds());
-        Assert.Equal((11, 9), (bank.Balance("x"), bank.Balance("y")));
+        Assert.Equal((11, 9), (bank.BalanceOf("x"), bank.BalanceOf("y")));
     }
 
     [Fact]
@@ -43,10 +43,10 @@ public sealed class TransactionClientTests
             foreach (var to in group.Except([from])) bank.SlowOneWay(from, to, 30.Milliseconds());
         }
 
-        bank.Do("c1", client => client.Run("add", transaction => transaction.Add("x", 1)));
-        bank.Run.RunUntil(() => bank.Promises > 0, 1.Seconds());
+        bank.Do("c1", client => client.Run(transaction => transaction.Add("x", 1)));
+        bank.Run.RunUntil(() => bank.PromiseCount > 0, 1.Seconds());
 
-        Assert.Equal((1, "x"), (bank.Promises, Assert.Single(bank.Held).Key));
+        Assert.Equal((1, "x"), (bank.PromiseCount, Assert.Single(bank.HeldLocks).Key));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class TransactionClientTests
         var bank = new TransactionCluster().Crash("B");
         var refused = Assert.Throws<TimeoutException>(() => bank.Transact("t", TransactionStories.Transfer));
         Assert.Contains("aborted", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(10, bank.Balance("x"));
+        Assert.Equal(10, bank.BalanceOf("x"));
     }
 
     [Fact]
@@ -67,15 +67,15 @@ public sealed class TransactionClientTests
             await t.Add("x", 1);
             await t.Add("q", 1);
         })).Message, StringComparison.Ordinal);
-        Assert.Equal(10, bank.Transact("next", t => t.Get("x")).Balance("x"));
+        Assert.Equal(10, bank.Transact("next", t => t.Get("x")).BalanceOf("x"));
     }
 
     [Fact]
     public void Two_programs_on_one_machine_move_money_at_once()
     {
-        var bank = new TransactionCluster().Do("c1", client => client.Run("a", TransactionStories.Transfer));
-        bank.Do("c1", client => client.Run("b", TransactionStories.Transfer)).RunFor(1.Seconds());
-        Assert.Equal((12, 8), (bank.Balance("x"), bank.Balance("y")));
+        var bank = new TransactionCluster().Do("c1", client => client.Run(TransactionStories.Transfer));
+        bank.Do("c1", client => client.Run(TransactionStories.Transfer)).RunFor(1.Seconds());
+        Assert.Equal((12, 8), (bank.BalanceOf("x"), bank.BalanceOf("y")));
     }
 
     [Fact]

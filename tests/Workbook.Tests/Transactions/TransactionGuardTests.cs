@@ -16,7 +16,7 @@ public sealed class TransactionGuardTests
 
         _bank.Crash("A").Restart("A").RunFor(10.Milliseconds());
 
-        Assert.Contains(("x", "T1"), _bank.Held);
+        Assert.Contains(("x", "T1"), _bank.HeldLocks);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class TransactionGuardTests
         _bank.Run.Call("tc", "A", new Decide("T3", false));
         _bank.Run.Call("tc", "A", new Decide("T1", false));
 
-        Assert.Equal(("x", "T4"), Assert.Single(_bank.Held));
+        Assert.Equal(("x", "T4"), Assert.Single(_bank.HeldLocks));
 
         Message? Get(string name, int milliseconds = 5) =>
             _bank.Run.Call("c1", "A", new Execute(name, 1, new(Verb.Get, "x")), milliseconds.Milliseconds());

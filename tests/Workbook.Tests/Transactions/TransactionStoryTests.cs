@@ -21,9 +21,9 @@ public sealed class TransactionStoryTests
     public void The_scripted_scenarios_of_the_table_fail_only_without_their_rules()
     {
         Assert.Equal(
-            "Conservation of money", TransactionStories.Duplicate(new() { FilterDuplicates = false }).Property);
-        Assert.Null(TransactionStories.Duplicate(null).Violation);
-        Assert.Equal("Progress", TransactionStories.Deadlock(new() { BreakDeadlocks = false }).Property);
-        Assert.Null(TransactionStories.Deadlock(null).Violation);
+            "Conservation of money", TransactionStories.PlayDuplicate(new() { FilterDuplicates = false }).Property);
+        Assert.Null(TransactionStories.PlayDuplicate(null).Violation);
+        Assert.Equal("Progress", TransactionStories.PlayDeadlock(new() { BreakDeadlocks = false }).Property);
+        Assert.Null(TransactionStories.PlayDeadlock(null).Violation);
     }
 }

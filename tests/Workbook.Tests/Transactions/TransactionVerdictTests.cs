@@ -12,7 +12,7 @@ public sealed class TransactionVerdictTests
     {
         var bank = new TransactionCluster().Transact("take", transaction => transaction.Add("x", -1));
 
-        bank.Do("c2", client => client.Run("wait", _ => client.Sleep(1.Hours())));
+        bank.Do("c2", client => client.Run(_ => client.Sleep(1.Hours())));
 
         Assert.Equal(BankProperties.Money.Name, bank.Play(_ => bank.Quiesce()).Property);
     }
@@ -22,7 +22,7 @@ public sealed class TransactionVerdictTests
     {
         var bank = new TransactionCluster(replicas: 1).Ask("c1", "move 1 from x to y").RunFor(1.Seconds());
 
-        bank.Retried.Add(bank.History.Transactions[^1].Name);
+        bank.RetriedTransfers.Add(bank.History.Transactions[^1].Name);
 
         Assert.Equal(BankProperties.AtMostOnce.Name, bank.Play(_ => { }).Property);
     }

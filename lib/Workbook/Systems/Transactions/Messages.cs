@@ -29,8 +29,11 @@ public sealed record Step(Verb Verb, string Key, long Number = 0)
     };
 
     /// <summary><c>add x 1</c></summary>
-    public override string ToString() =>
-        $"{Verb.ToString().ToLowerInvariant()} {Key}{(Verb == Verb.Get ? "" : $" {Number}")}";
+    public override string ToString()
+    {
+        var verb = Verb.ToString().ToLowerInvariant();
+        return Verb == Verb.Get ? $"{verb} {Key}" : $"{verb} {Key} {Number}";
+    }
 }
 
 /// <summary>

@@ -21,6 +21,9 @@ internal sealed record Finished(string Transaction) : CoordinatorEntry;
 
 /// <summary>
 /// The coordinator makes all servers commit a transaction, or none (two-phase commit, §9.6.3).
+/// First it asks each server to prepare. If all vote yes, it logs the commit, and repeats it until
+/// every server has acknowledged it. Otherwise it aborts, and logs nothing. A <em>life</em> is the
+/// time from one boot or election to the next.
 /// </summary>
 /// <param name="groups">The machines of each server.</param>
 /// <param name="options">The timeouts.</param>
@@ -32,13 +35,13 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
 
     private const int MaxAttempts = 4;
 
-    private readonly SortedDictionary<string, Committed> _committed = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Task<bool>> _deciding = [];
+    private readonly SortedDictionary<string, Committed> _commitsByTransaction = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Task<bool>> _decisionsByTransaction = [];
     private readonly bool _isRuleOff = rules != TransactionRules.All;
-    private int _count;
+    private int _transactionCount;
 
     /// <summary>The committed transactions that some server has not acknowledged yet.</summary>
-    public IEnumerable<string> Unfinished => _committed.Keys;
+    public IEnumerable<string> UnacknowledgedCommits => _commitsByTransaction.Keys;
 
     /// <inheritdoc/>
     protected override CoordinatorEntry Beginning { get; } = new CoordinatorBegins();
@@ -46,16 +49,16 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     /// <summary>Resends the logged commits, because some servers may have missed them.</summary>
     protected override void BeginLife()
     {
-        _deciding.Clear();
-        _count = 0;
-        foreach (var committed in _committed.Values) Spawn(() => Tell(committed));
+        _decisionsByTransaction.Clear();
+        _transactionCount = 0;
+        foreach (var committed in _commitsByTransaction.Values) Spawn(() => AnnounceCommit(committed));
     }
 
     /// <inheritdoc/>
     protected override void Apply(CoordinatorEntry entry)
     {
-        if (entry is Committed committed) _committed[committed.Transaction] = committed;
-        if (entry is Finished finished) _committed.Remove(finished.Transaction);
+        if (entry is Committed committed) _commitsByTransaction[committed.Transaction] = committed;
+        if (entry is Finished finished) _commitsByTransaction.Remove(finished.Transaction);
     }
 
     /// <inheritdoc/>
@@ -64,25 +67,27 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         switch (message)
         {
             case Begin:
-                from.Reply(new Begun(Life == 1 ? $"T{++_count}" : $"T{++_count}.{Life}"));
+                _transactionCount++;
+                from.Reply(new Begun(Life == 1 ? $"T{_transactionCount}" : $"T{_transactionCount}.{Life}"));
                 break;
-            case TryToCommit request when Decide(request) is { } deciding:
-                Spawn(async () => from.Reply(new Ended(await deciding, request.Transaction)));
+            case TryToCommit request:
+                var outcome = DecideOnce(request);
+                if (outcome is not null) Spawn(async () => from.Reply(new Ended(await outcome, request.Transaction)));
                 break;
             case Inquire inquire:
                 // While votes still come in there is no answer yet.
-                if (_committed.ContainsKey(inquire.Transaction))
+                if (_commitsByTransaction.ContainsKey(inquire.Transaction))
                 {
-                    from.Reply(new Decide(inquire.Transaction, true));
+                    from.Reply(new Decide(inquire.Transaction, IsCommitted: true));
                 }
-                else if (_deciding.TryGetValue(inquire.Transaction, out var deciding))
+                else if (_decisionsByTransaction.TryGetValue(inquire.Transaction, out var decision))
                 {
-                    if (deciding.IsCompleted) from.Reply(new Decide(inquire.Transaction, deciding.Result));
+                    if (decision.IsCompleted) from.Reply(new Decide(inquire.Transaction, decision.Result));
                 }
                 else if (LifeOf(inquire.Transaction) <= Life)
                 {
                     Note($"has no record of {inquire.Transaction}, so {from.Node} must abort");
-                    from.Reply(new Decide(inquire.Transaction, false));
+                    from.Reply(new Decide(inquire.Transaction, IsCommitted: false));
                 }
 
                 break;
@@ -93,11 +98,15 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     /// Decides a transaction once, however often the client asks. Returns null for a transaction
     /// from another life, whose outcome may be forgotten.
     /// </summary>
-    private Task<bool>? Decide(TryToCommit request)
+    private Task<bool>? DecideOnce(TryToCommit request)
     {
-        if (_deciding.TryGetValue(request.Transaction, out var known)) return known;
-        if (_committed.ContainsKey(request.Transaction)) return Task.FromResult(true);
-        return LifeOf(request.Transaction) == Life ? _deciding[request.Transaction] = Collect(request) : null;
+        if (_decisionsByTransaction.TryGetValue(request.Transaction, out var earlierDecision)) return earlierDecision;
+        if (_commitsByTransaction.ContainsKey(request.Transaction)) return Task.FromResult(true);
+        if (LifeOf(request.Transaction) != Life) return null;
+
+        var decision = RunTwoPhaseCommit(request);
+        _decisionsByTransaction[request.Transaction] = decision;
+        return decision;
     }
 
     /// <summary>
@@ -107,7 +116,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     private static long LifeOf(string transaction) =>
         transaction.Split('.') is [_, var life] ? long.Parse(life, CultureInfo.InvariantCulture) : 1;
 
-    private async Task<bool> Collect(TryToCommit request)
+    private async Task<bool> RunTwoPhaseCommit(TryToCommit request)
     {
         var name = request.Transaction;
         var life = Life;
@@ -115,9 +124,9 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         IReadOnlyList<string> servers = [.. request.Shares.Select(share => share.Server)];
         if (!votes.All(isYes => isYes))
         {
-            Assert(_isRuleOff || !_committed.ContainsKey(name));
+            Assert(_isRuleOff || !_commitsByTransaction.ContainsKey(name));
             foreach (var server in servers)
-                Spawn(() => Ask<Acknowledged>(server, new Decide(name, false), options.RetryAfter));
+                Spawn(() => Ask<Acknowledged>(server, new Decide(name, IsCommitted: false), options.RetryAfter));
             return false;
         }
 
@@ -125,36 +134,43 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         if (rules.ForceDecision) await Force(committed, life);
         else Apply(committed);
         if (!rules.ForceDecision) Note(new DecisionKeptInMemory(name));
-        Spawn(() => Tell(committed));
+        Spawn(() => AnnounceCommit(committed));
         return true;
     }
 
     private async Task<bool> AskForVote(string name, Share share)
     {
-        var attempts = 1;
-        var prepare = new Prepare(name, share);
-        var vote = await Ask<Vote>(share.Server, prepare, options.RetryAfter, () => attempts++ < MaxAttempts);
+        var attempts = 0;
+        var vote = await Ask<Vote>(share.Server, new Prepare(name, share), options.RetryAfter, ShouldRetry);
         return vote is { IsYes: true };
+
+        bool ShouldRetry()
+        {
+            attempts++;
+            return attempts < MaxAttempts;
+        }
     }
 
     /// <summary>
     /// Sends the commit to all servers until each has acknowledged it. Only then may the
     /// coordinator forget it.
     /// </summary>
-    private async Task Tell(Committed committed)
+    private async Task AnnounceCommit(Committed committed)
     {
         var life = Life;
-        var commit = new Decide(committed.Transaction, true);
+        var commit = new Decide(committed.Transaction, IsCommitted: true);
         var acks = await Task.WhenAll(committed.Servers.Select(server =>
-            Ask<Acknowledged>(server, commit, options.RetryAfter, () => life == Life && rules.ForgetAfterAllAcks)));
+            Ask<Acknowledged>(server, commit, options.RetryAfter, ShouldRetry)));
         if (life != Life) return;
         if (acks.Contains(null)) Note($"forgets {committed.Transaction} before all have acknowledged");
 
         // A server that asks after this is told to abort, so none may still need to ask.
         Assert(_isRuleOff || !acks.Contains(null));
         await Force(new Finished(committed.Transaction), life);
+
+        bool ShouldRetry() => life == Life && rules.ForgetAfterAllAcks;
     }
 
     /// <summary><c>tc, 1 decision not yet known to all</c></summary>
-    public override string ToString() => $"{Self}, {_committed.Count} decisions not yet known to all";
+    public override string ToString() => $"{Self}, {_commitsByTransaction.Count} decisions not yet known to all";
 }

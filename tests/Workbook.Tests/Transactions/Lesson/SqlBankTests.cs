@@ -16,20 +16,21 @@ public sealed class SqlBankTests
         Assert.SkipWhen(Address is null, "WORKBOOK_POSTGRES names no database.");
         Assert.Equal(
             "G2-item write skew",
-            SqlBank.Skew(Address, NpgsqlDataSource.Create, IsolationLevel.RepeatableRead).Anomaly);
+            SqlBank.RunWriteSkew(Address, NpgsqlDataSource.Create, IsolationLevel.RepeatableRead).Anomaly);
     }
 
     [Fact, Slow]
     public void Serializable_refuses_write_skew()
     {
         Assert.SkipWhen(Address is null, "WORKBOOK_POSTGRES names no database.");
-        Assert.Equal(Verdict.Yes, SqlBank.Skew(Address, NpgsqlDataSource.Create, IsolationLevel.Serializable).Verdict);
+        Assert.Equal(
+            Verdict.Yes, SqlBank.RunWriteSkew(Address, NpgsqlDataSource.Create, IsolationLevel.Serializable).Verdict);
     }
 
     [Fact]
     public void Without_a_database_it_says_how_to_get_one()
     {
-        var none = SqlBank.Skew(null, NpgsqlDataSource.Create, IsolationLevel.Serializable);
+        var none = SqlBank.RunWriteSkew(null, NpgsqlDataSource.Create, IsolationLevel.Serializable);
         Assert.Equal(Verdict.Unknown, none.Verdict);
         Assert.Contains("WORKBOOK_POSTGRES", none.ToMimeBundle().ToString(), StringComparison.Ordinal);
     }

@@ -8,7 +8,8 @@ public sealed class TransactionLessonTests
     [Fact]
     public void A_crash_at_any_moment_leaves_all_or_nothing()
     {
-        var lines = TransactionExamples.EveryCrash().ToText().Split('\n', StringSplitOptions.RemoveEmptyEntries)[3..];
+        var lines = TransactionExamples.TryEveryCrash().ToText()
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries)[3..];
         Assert.Equal(3, lines.Length);
         Assert.All(lines, line => Assert.EndsWith(" 0", line.TrimEnd()));
     }
@@ -16,13 +17,13 @@ public sealed class TransactionLessonTests
     [Fact]
     public void A_lock_keeps_a_reader_waiting_for_the_machine_or_for_an_election()
     {
-        Assert.InRange(TransactionExamples.Blocked(5.Seconds()).TotalSeconds, 5, 5.1);
-        Assert.InRange(TransactionExamples.Blocked(5.Seconds(), replicas: 3).TotalSeconds, 0.1, 1);
+        Assert.InRange(TransactionExamples.MeasureBlocking(5.Seconds()).TotalSeconds, 5, 5.1);
+        Assert.InRange(TransactionExamples.MeasureBlocking(5.Seconds(), replicas: 3).TotalSeconds, 0.1, 1);
     }
 
     [Fact]
     public void A_record_that_is_not_locked_can_be_read_while_the_coordinator_is_away() =>
-        Assert.InRange(TransactionExamples.Blocked(5.Seconds(), record: "u").TotalMilliseconds, 1, 4);
+        Assert.InRange(TransactionExamples.MeasureBlocking(5.Seconds(), record: "u").TotalMilliseconds, 1, 4);
 
     [Theory]
     [InlineData(0.05, 328, 3219)]
@@ -30,8 +31,8 @@ public sealed class TransactionLessonTests
     [InlineData(1.0, 250, 333)]
     public void Locking_at_first_use_pays_when_few_need_the_record(double share, double simple, double atFirstUse)
     {
-        Assert.Equal(simple, TransactionFigures.Rate(share, isSimple: true), simple * 0.1);
-        Assert.Equal(atFirstUse, TransactionFigures.Rate(share, isSimple: false), atFirstUse * 0.1);
+        Assert.Equal(simple, TransactionFigures.MeasureThroughput(share, isSimple: true), simple * 0.1);
+        Assert.Equal(atFirstUse, TransactionFigures.MeasureThroughput(share, isSimple: false), atFirstUse * 0.1);
     }
 
     [Fact]

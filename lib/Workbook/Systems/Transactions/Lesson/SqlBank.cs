@@ -15,10 +15,11 @@ public static class SqlBank
     /// <param name="address">
     /// The provider's connection string. If it is null, the result says how to start a database.
     /// </param>
-    /// <param name="open">The provider: <c>NpgsqlDataSource.Create</c>.</param>
+    /// <param name="openDatabase">The provider: <c>NpgsqlDataSource.Create</c>.</param>
     /// <param name="level">The isolation level.</param>
     /// <returns>The verdict on whether the two transactions are serializable.</returns>
-    public static Serializability Skew(string? address, Func<string, DbDataSource> open, IsolationLevel level)
+    public static Serializability RunWriteSkew(
+        string? address, Func<string, DbDataSource> openDatabase, IsolationLevel level)
     {
         var history = new TransactionRecorder();
         foreach (var key in (ReadOnlySpan<string>)["x", "y"]) history.Initially(key, "10");
@@ -31,9 +32,9 @@ public static class SqlBank
             };
         }
 
-        using var database = open(address);
+        using var database = openDatabase(address);
         var table = $"workbook_{Environment.ProcessId}";
-        Do(database.CreateCommand(
+        ExecuteCommand(database.CreateCommand(
             $"create table {table} (name text primary key, number int); insert into {table} values ('x', 10), ('y', 10)"));
         try
         {
@@ -48,13 +49,13 @@ public static class SqlBank
         }
         finally
         {
-            Do(database.CreateCommand($"drop table {table}"));
+            ExecuteCommand(database.CreateCommand($"drop table {table}"));
         }
 
         return history.ToHistory().IsSerializable();
     }
 
-    private static void Do(DbCommand command)
+    private static void ExecuteCommand(DbCommand command)
     {
         using (command) command.ExecuteNonQuery();
     }
@@ -65,27 +66,29 @@ public static class SqlBank
         private readonly string _table;
         private readonly DbConnection _connection;
         private readonly DbTransaction _transaction;
-        private readonly TransactionRecorder.Open _recorded;
+        private readonly TransactionRecorder.Open _historyEntry;
 
         public Session(
             string name, DbDataSource database, IsolationLevel level, TransactionRecorder history, string table)
         {
-            (_table, _connection, _recorded) = (table, database.OpenConnection(), history.Begin(name, name));
+            _table = table;
+            _connection = database.OpenConnection();
+            _historyEntry = history.Begin(name, name);
             _transaction = _connection.BeginTransaction(level);
         }
 
         public int Read(string key)
         {
-            using var command = Command($"select number from {_table} where name = '{key}'");
+            using var command = CreateCommand($"select number from {_table} where name = '{key}'");
             var number = (int)command.ExecuteScalar()!;
-            _recorded.Read(key, $"{number}");
+            _historyEntry.Read(key, $"{number}");
             return number;
         }
 
         public void Write(string key, int number)
         {
-            _recorded.Write(key, $"{number}");
-            Do(Command($"update {_table} set number = {number} where name = '{key}'"));
+            _historyEntry.Write(key, $"{number}");
+            ExecuteCommand(CreateCommand($"update {_table} set number = {number} where name = '{key}'"));
         }
 
         /// <summary>
@@ -96,11 +99,11 @@ public static class SqlBank
             try
             {
                 _transaction.Commit();
-                _recorded.Commit();
+                _historyEntry.Commit();
             }
             catch (DbException refusal) when (refusal.IsTransient)
             {
-                _recorded.Abort();
+                _historyEntry.Abort();
             }
         }
 
@@ -110,10 +113,11 @@ public static class SqlBank
             _connection.Dispose();
         }
 
-        private DbCommand Command(string text)
+        private DbCommand CreateCommand(string text)
         {
             var command = _connection.CreateCommand();
-            (command.CommandText, command.Transaction) = (text, _transaction);
+            command.CommandText = text;
+            command.Transaction = _transaction;
             return command;
         }
     }

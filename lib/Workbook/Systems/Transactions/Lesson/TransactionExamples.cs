@@ -7,45 +7,53 @@ namespace Workbook.Transactions;
 /// <summary>The notebook's example runs, which go the same way every time.</summary>
 public static class TransactionExamples
 {
-    private const string Moved = "11 and 9", Before = "10 and 10";
+    private const string NewBalances = "11 and 9";
+    private const string OldBalances = "10 and 10";
 
     /// <summary>Counts the pairs of balances that an audit reads during a transfer.</summary>
     /// <param name="runs">
     /// The number of runs. In each, the audit begins at a different moment.
     /// </param>
-    public static Figure Audits(int runs, TransactionRules? rules = null)
+    public static Figure PlotAudits(int runs, TransactionRules? rules = null)
     {
-        var found = new SortedDictionary<string, int>(StringComparer.Ordinal) { [Moved] = 0, [Before] = 0 };
+        var countsByLabel = new SortedDictionary<string, int>(StringComparer.Ordinal)
+        {
+            [NewBalances] = 0,
+            [OldBalances] = 0,
+        };
         for (var seed = 1UL; seed <= (ulong)runs; seed++)
         {
-            var pair = Audit(seed, rules);
-            var bar = pair is Moved or Before ? pair : $"{pair}: wrong total";
-            found[bar] = found.GetValueOrDefault(bar) + 1;
+            var balances = RunAudit(seed, rules);
+            var label = balances is NewBalances or OldBalances ? balances : $"{balances}: wrong total";
+            countsByLabel[label] = countsByLabel.GetValueOrDefault(label) + 1;
         }
 
-        var wrong = runs - found[Moved] - found[Before];
-        return new Figure($"{wrong} of {runs} audits see a wrong total").XAxis("x and y").YAxis("runs").Bars(found);
+        var wrongCount = runs - countsByLabel[NewBalances] - countsByLabel[OldBalances];
+        return new Figure($"{wrongCount} of {runs} audits see a wrong total")
+            .XAxis("x and y")
+            .YAxis("runs")
+            .Bars(countsByLabel);
     }
 
     /// <summary>
     /// Crashes each machine at 40 moments of a transfer, restarts it 20 ms later, and counts the
     /// outcomes.
     /// </summary>
-    public static Table EveryCrash(TransactionRules? rules = null)
+    public static Table TryEveryCrash(TransactionRules? rules = null)
     {
         string[] machines = [TransactionCluster.Coordinator, "A", "B"];
+        TimeSpan[] crashTimes = [.. Enumerable.Range(0, 40).Select(step => (step * 0.5).Milliseconds())];
         return Table.Of(
             "A crash at any moment",
             machines,
             ("machine", machine => machine),
-            ("crashes", _ => Moments().Count()),
-            ("both commit", machine => Ends(machine).Count(end => end == Moved)),
-            ("both abort", machine => Ends(machine).Count(end => end == Before)),
-            ("half done", machine => Ends(machine).Count(end => end is not (Moved or Before))));
+            ("crashes", _ => crashTimes.Length),
+            ("both commit", machine => CountRuns(machine, balances => balances == NewBalances)),
+            ("both abort", machine => CountRuns(machine, balances => balances == OldBalances)),
+            ("half done", machine => CountRuns(machine, balances => balances is not (NewBalances or OldBalances))));
 
-        IEnumerable<string> Ends(string machine) => Moments().Select(at => AfterCrash(machine, at, rules));
-
-        static IEnumerable<TimeSpan> Moments() => Enumerable.Range(0, 40).Select(half => (half * 0.5).Milliseconds());
+        int CountRuns(string machine, Func<string, bool> isMatch) =>
+            crashTimes.Select(time => RunWithCrash(machine, time, rules)).Count(isMatch);
     }
 
     /// <summary>
@@ -57,15 +65,15 @@ public static class TransactionExamples
     /// <param name="record">
     /// The record that the reader wants. x is locked, and u, on the same server, is not.
     /// </param>
-    public static TimeSpan Blocked(TimeSpan outage, int replicas = 1, string record = "x")
+    public static TimeSpan MeasureBlocking(TimeSpan outage, int replicas = 1, string record = "x")
     {
         var options = new TransactionOptions { LockTimeout = 1.Hours(), RequestTimeout = 1.Hours() };
-        var bank = new TransactionCluster(3, 2, replicas: replicas, options: options);
+        var bank = new TransactionCluster(servers: 3, clients: 2, replicas: replicas, options: options);
         var hasBegun = false;
         var hasRead = false;
         var crash = new TaskCompletionSource();
         bank.Transact("first", transaction => transaction.Get("x"));
-        bank.Do("c2", client => client.Run("reader", async transaction =>
+        bank.Do("c2", client => client.Run(async transaction =>
         {
             hasBegun = true;
             await crash.Task;
@@ -73,40 +81,48 @@ public static class TransactionExamples
             hasRead = true;
         }));
         bank.Run.RunUntil(() => hasBegun, 1.Seconds());
-        bank.Do("c1", client => client.Run("transfer", Transfer)).Run.RunUntil(() => bank.Promises == 2, 1.Seconds());
-        var coordinator = bank.Machines.First(machine => bank.Serves(machine, TransactionCluster.Coordinator));
-        var began = bank.Run.Now;
-        bank.Run.Plan([new RestartFault(began.SinceStart + outage, coordinator)]);
+        bank.Do("c1", client => client.Run(Transfer));
+        bank.Run.RunUntil(() => bank.PromiseCount == 2, 1.Seconds());
+
+        var coordinator = bank.Machines.First(machine => bank.IsLeaderOf(machine, TransactionCluster.Coordinator));
+        var start = bank.Run.Now;
+        bank.Run.Plan([new RestartFault(start.SinceStart + outage, coordinator)]);
         bank.Crash(coordinator);
         crash.SetResult();
         bank.Run.RunUntil(() => hasRead, outage + 20.Seconds());
-        return bank.Run.Now - began;
+        return bank.Run.Now - start;
     }
 
-    private static string Audit(ulong seed, TransactionRules? rules)
+    private static string RunAudit(ulong seed, TransactionRules? rules)
     {
         var bank = new TransactionCluster(seed: seed, rules: rules).RunFor(10.Milliseconds());
-        var found = "";
         var random = new Rng(seed);
         bank.Do("c1", async client =>
         {
             await client.Sleep(random.Next(TimeSpan.Zero, 4.Milliseconds()));
-            await client.Run("transfer", Transfer);
-        })
-            .RunFor(random.Next(TimeSpan.Zero, 10.Milliseconds()))
-            .Transact(
-                "audit",
-                async transaction => found = $"{await transaction.Get("x")} and {await transaction.Get("y")}",
-                "c2");
-        return found;
+            await client.Run(Transfer);
+        });
+        bank.RunFor(random.Next(TimeSpan.Zero, 10.Milliseconds()));
+
+        var balances = "";
+        bank.Transact("audit", ReadBalances, "c2");
+        return balances;
+
+        async Task ReadBalances(Transaction transaction)
+        {
+            var x = await transaction.Get("x");
+            var y = await transaction.Get("y");
+            balances = $"{x} and {y}";
+        }
     }
 
-    private static string AfterCrash(string machine, TimeSpan at, TransactionRules? rules)
+    private static string RunWithCrash(string machine, TimeSpan delay, TransactionRules? rules)
     {
         var bank = new TransactionCluster(rules: rules).RunFor(10.Milliseconds());
-        var now = bank.Run.Now.SinceStart;
-        bank.Run.Plan([new CrashFault(now + at, machine), new RestartFault(now + at + 20.Milliseconds(), machine)]);
-        bank.Do("c1", async client => await client.Try("transfer", Transfer)).RunFor(500.Milliseconds());
-        return $"{bank.Balance("x")} and {bank.Balance("y")}";
+        var crashTime = bank.Run.Now.SinceStart + delay;
+        var restartTime = crashTime + 20.Milliseconds();
+        bank.Run.Plan([new CrashFault(crashTime, machine), new RestartFault(restartTime, machine)]);
+        bank.Do("c1", async client => await client.RunOnce(Transfer)).RunFor(500.Milliseconds());
+        return $"{bank.BalanceOf("x")} and {bank.BalanceOf("y")}";
     }
 }

@@ -8,7 +8,7 @@ namespace Workbook.Transactions;
 /// </summary>
 public static class TransactionExercises
 {
-    private static readonly string[] Moments =
+    private static readonly string[] CrashMoments =
     [
         "before it has asked anybody",
         "when A has said yes",
@@ -24,23 +24,26 @@ public static class TransactionExercises
     /// <param name="orders">One text per transfer. <c>"x y"</c> locks x first.</param>
     public static ExerciseResult CheckOrders(params IReadOnlyList<string> orders)
     {
-        string[] wanted = ["x y", "y z", "x z"];
+        string[] expectedPairs = ["x y", "y z", "x z"];
         var pairs = orders.Select(order => order.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToList();
-        var given = pairs.Select(pair => string.Join(' ', pair.Order(StringComparer.Ordinal))).ToHashSet();
-        if (pairs.Count != wanted.Length || !given.SetEquals(wanted))
+        var givenPairs = pairs.Select(pair => string.Join(' ', pair.Order(StringComparer.Ordinal))).ToHashSet();
+        if (pairs.Count != expectedPairs.Length || !givenPairs.SetEquals(expectedPairs))
             return ExerciseResult.NotYet(
                 "Give three orders, for x and y, for y and z, and for z and x: \"x y\", \"y z\", \"z x\".");
-        var first = pairs.ToLookup(pair => pair[0], pair => pair[1]);
+
+        // A deadlock is a cycle, in which the holder of each record waits for the next record.
+        var secondKeysByFirst = pairs.ToLookup(pair => pair[0], pair => pair[1]);
         foreach (var start in new[] { "x", "y", "z" })
         {
-            var at = start;
-            var way = new List<string> { start };
-            while (first[at].FirstOrDefault() is { } next && way.Count < 4)
+            var current = start;
+            var path = new List<string> { start };
+            while (secondKeysByFirst[current].FirstOrDefault() is { } next && path.Count <= pairs.Count)
             {
-                way.Add(at = next);
-                if (at == start)
+                current = next;
+                path.Add(current);
+                if (current == start)
                     return ExerciseResult.NotYet(
-                        $"{string.Join(", then ", way)}: each holds one record and waits forever for the next.");
+                        $"{string.Join(", then ", path)}: each holds one record and waits forever for the next.");
             }
         }
 
@@ -57,16 +60,23 @@ public static class TransactionExercises
     /// <param name="cases">The numbers of the cases in which it commits.</param>
     public static ExerciseResult CheckDone(params IReadOnlyList<int> cases)
     {
-        if (cases.FirstOrDefault(number => number is < 1 or > 5) is not 0 and var unknown)
-            return ExerciseResult.NotYet($"There is no case {unknown}, only 1 to 5.");
-        if (cases.Where(number => number < 4).Order().ToList() is [var early, ..])
+        var unknownCase = cases.FirstOrDefault(number => number is < 1 or > 5);
+        if (unknownCase != 0) return ExerciseResult.NotYet($"There is no case {unknownCase}, only 1 to 5.");
+
+        if (cases.Any(number => number < 4))
+        {
+            var earliestCase = cases.Min();
             return ExerciseResult.NotYet(
-                $"In case {early} the coordinator crashes {Moments[early - 1]}. "
+                $"In case {earliestCase} the coordinator crashes {CrashMoments[earliestCase - 1]}. "
                 + "No decision is on its disk yet, so it will answer “abort”.");
-        return cases.Contains(4) && cases.Contains(5)
-            ? ExerciseResult.Right("The transaction commits once the decision is on disk.")
-            : ExerciseResult.NotYet(
-                $"What if the coordinator crashes {Moments[cases.Contains(4) ? 4 : 3]}? It then reads its disk.");
+        }
+
+        if (cases.Contains(4) && cases.Contains(5))
+            return ExerciseResult.Right("The transaction commits once the decision is on disk.");
+
+        var missingCase = cases.Contains(4) ? 5 : 4;
+        return ExerciseResult.NotYet(
+            $"What if the coordinator crashes {CrashMoments[missingCase - 1]}? It then reads its disk.");
     }
 
     /// <summary>
@@ -86,10 +96,10 @@ public static class TransactionExercises
             return ExerciseResult.NotYet(problem.Message);
         }
 
-        if (parsed.IsSerializable() is { Verdict: Verdict.No } never)
-            return ExerciseResult.NotYet($"It has no serial order at all: {never.Reason}");
-        return parsed.IsStrictlySerializable() is { Verdict: Verdict.No } late
-            ? ExerciseResult.Right(late.Reason)
+        if (parsed.IsSerializable() is { Verdict: Verdict.No } plainResult)
+            return ExerciseResult.NotYet($"It has no serial order at all: {plainResult.Reason}");
+        return parsed.IsStrictlySerializable() is { Verdict: Verdict.No } strictResult
+            ? ExerciseResult.Right(strictResult.Reason)
             : ExerciseResult.NotYet(
                 "This history is strictly serializable. Transactions that overlap may count in either order.");
     }

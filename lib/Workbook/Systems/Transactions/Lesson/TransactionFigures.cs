@@ -12,51 +12,61 @@ public static class TransactionFigures
     /// their own record, and some then need a popular one. An operation takes 1 ms, and a commit 2
     /// ms.
     /// </summary>
-    public static Figure SimpleAgainstTwoPhase()
+    public static Figure PlotSimpleAgainstTwoPhase()
     {
-        double[] shares = [5, 10, 20, 50, 100];
-        double[] late = [.. shares.Select(share => Rate(share / 100, isSimple: false))];
+        double[] percentages = [5, 10, 20, 50, 100];
+        double[] twoPhaseRates = [.. percentages.Select(percent => MeasureThroughput(percent / 100, isSimple: false))];
+        double[] simpleRates = [.. percentages.Select(percent => MeasureThroughput(percent / 100, isSimple: true))];
         return new Figure("Late locking pays if few need the record")
             .XAxis("transactions that need the record", "%")
             .YAxis("transactions per second")
             .Layout("yaxis.rangemode", "tozero")
-            .Line(shares, shares.Select(share => Rate(share / 100, isSimple: true)), "all locks first")
-            .Line(shares, late, "at first use")
-            .Note(shares[0], late[0], "few need it: the largest gain");
+            .Line(percentages, simpleRates, "all locks first")
+            .Line(percentages, twoPhaseRates, "at first use")
+            .Note(percentages[0], twoPhaseRates[0], "few need it: the largest gain");
     }
 
     /// <summary>
     /// Measures how long a crashed coordinator keeps a record locked, for one machine and for a
     /// Raft group.
     /// </summary>
-    public static Figure Blocked()
+    public static Figure PlotBlocking()
     {
         double[] outages = [0.5, 1, 2, 4];
-        double[] replicated = [.. Waits(3, "x")];
+        double[] replicatedWaits = [.. MeasureWaits(replicas: 3, "x")];
         return new Figure("A replicated coordinator ends the wait early")
             .XAxis("the machine is down for", "s")
             .YAxis("a reader waits", "s")
-            .Line(outages, Waits(1, "x"), "one machine")
-            .Line(outages, replicated, "a Raft group of three")
-            .Line(outages, Waits(1, "u"), "one machine, a record that is not locked")
-            .Note(outages[^2], replicated[^2], "the wait ends after one election");
+            .Line(outages, MeasureWaits(replicas: 1, "x"), "one machine")
+            .Line(outages, replicatedWaits, "a Raft group of three")
+            .Line(outages, MeasureWaits(replicas: 1, "u"), "one machine, a record that is not locked")
+            .Note(outages[^2], replicatedWaits[^2], "the wait ends after one election");
 
-        IEnumerable<double> Waits(int replicas, string record) =>
-            outages.Select(outage => TransactionExamples.Blocked(outage.Seconds(), replicas, record).TotalSeconds);
+        IEnumerable<double> MeasureWaits(int replicas, string record) =>
+            outages.Select(outage =>
+                TransactionExamples.MeasureBlocking(outage.Seconds(), replicas, record).TotalSeconds);
     }
 
-    internal static double Rate(double share, bool isSimple) => new ClosedLoop(10, client =>
+    internal static double MeasureThroughput(double share, bool isSimple)
     {
-        var isNeeded = client.Random.Chance(share);
-        var own = 1.Milliseconds();
-        var more = isNeeded ? 1.Milliseconds() : TimeSpan.Zero;
-        var commit = 2.Milliseconds();
-        if (isSimple) return new Route("transaction").To("the record", own + more + commit);
-        return isNeeded
-            ? new Route("transaction").Wait(own).To("the record", more + commit)
-            : new Route("transaction").Wait(own + commit);
-    })
+        const int ClientCount = 10;
+        var load = new ClosedLoop(ClientCount, client => CreateRoute(client.Random.Chance(share), isSimple))
+        {
+            Latency = Delay.Constant(TimeSpan.Zero),
+        };
+        return load.Run(20.Seconds()).Rate;
+    }
+
+    /// <summary>The popular record acts as a server that is busy while it is locked.</summary>
+    private static Route CreateRoute(bool needsPopularRecord, bool isSimple)
     {
-        Latency = Delay.Constant(TimeSpan.Zero),
-    }.Run(20.Seconds()).Rate;
+        var ownRecordTime = 1.Milliseconds();
+        var popularRecordTime = needsPopularRecord ? 1.Milliseconds() : TimeSpan.Zero;
+        var commitTime = 2.Milliseconds();
+
+        var route = new Route("transaction");
+        if (isSimple) return route.To("the record", ownRecordTime + popularRecordTime + commitTime);
+        if (needsPopularRecord) return route.Wait(ownRecordTime).To("the record", popularRecordTime + commitTime);
+        return route.Wait(ownRecordTime + commitTime);
+    }
 }

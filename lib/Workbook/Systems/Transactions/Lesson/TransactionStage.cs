@@ -11,11 +11,11 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 {
     private const string Coordinator = TransactionCluster.Coordinator;
 
-    private static readonly Property Atomic = TransactionProperties.Atomicity;
-    private static readonly Property Isolated =
+    private static readonly Property Atomicity = TransactionProperties.Atomicity;
+    private static readonly Property Isolation =
         Property.StrictSerializability with { Headline = "The audit sees half a transfer" };
 
-    private TransactionCaptions _explanation = null!;
+    private TransactionCaptions _captions = null!;
     private TransactionStagePicture _picture = null!;
 
     protected internal override string Title => "Both accounts, or neither?";
@@ -30,9 +30,9 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override IEnumerable<StageScenario> Scenarios => [TransactionStageScenarios.ForgottenPromise];
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.CreateScoreboard(Broken);
 
-    protected internal override StageView Picture => _picture.Draw(isHalfLost: Broken?.Property == Atomic);
+    protected internal override StageView Picture => _picture.Draw(isHalfLost: Broken?.Property == Atomicity);
 
     protected internal override string VisibleMachines => "c1 tc c2 A B";
 
@@ -49,14 +49,14 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        new("c1", "transfer", client => Transfer((TransactionClient)client, "y", "x")),
-        new("c2", "audit", client => Audit((TransactionClient)client)),
-        new("c2", "transfer back", client => Transfer((TransactionClient)client, "x", "y")),
+        new("c1", "transfer", client => RunTransfer((TransactionClient)client, "y", "x")),
+        new("c2", "audit", client => RunAudit((TransactionClient)client)),
+        new("c2", "transfer back", client => RunTransfer((TransactionClient)client, "x", "y")),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make two transactions wait for each other", () => _explanation.HasDeadlocked)
+        new("make two transactions wait for each other", () => _captions.HasDeadlocked)
         {
             Hint = "A transaction locks its accounts one after the other. Do all of them begin with the same account?",
             Lesson = "Locks can deadlock. Here a transaction that has waited too long is aborted. "
@@ -66,8 +66,8 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 1ms c1 transfer — c1 will lock x, and then y.
                 1.2ms c2 transfer back — c2 will lock y, and then x.
                 """,
-            Missed = () => HolderOn("A") is { } holder && holder == HolderOn("B")
-                ? $"{_explanation.Clients[holder]} has both locks, so it will not wait for anybody."
+            Missed = () => LockHolderOn("A") is { } holder && holder == LockHolderOn("B")
+                ? $"{_captions.ClientsByTransaction[holder]} has both locks, so it will not wait for anybody."
                 : null,
         },
         new("block both servers", () => IsBlocked("A") && IsBlocked("B"))
@@ -80,11 +80,11 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 1ms c1 transfer — Start a transfer, and watch for the votes.
                 9.5ms crash tc — Both servers have promised to obey tc.
                 """,
-            Missed = () => _explanation.Informed is [var first, ..]
+            Missed = () => _captions.InformedServers is [var first, ..]
                 ? $"{first} has heard the decision, so it no longer needs tc."
                 : null,
         },
-        new("make an audit see half a transfer", () => Broken?.Property == Isolated)
+        new("make an audit see half a transfer", () => Broken?.Property == Isolation)
         {
             Hint = "The two servers need not hear “commit” at the same time.",
             Lesson = "The audit read one account after the transfer, and the other before it. With two-phase locking, "
@@ -95,19 +95,14 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 10.5ms hold message 2 from tc to B — Let A commit, but keep B waiting.
                 13ms c2 audit — x has changed, and y has not. Count the money now.
                 """,
-            Missed = () => _explanation.Informed.Count > 1 && !Run.Requests.Any(request => request.IsOpen)
+            Missed = () => _captions.InformedServers.Count > 1 && !Run.Requests.Any(request => request.IsOpen)
                 ? "Both accounts have changed, so an audit will now see the whole transfer."
                 : null,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: Execute read }
-                && _explanation.Audits.Contains(read.Transaction)
-                && Cluster.ServerOn(record.Node) is { } server && server.Copies.Any()
-                && server.Waiting.Contains(read.Transaction)
-                    ? $"The audit must wait: the transfer keeps {read.Step.Key} locked until it has ended there."
-                    : null,
+            Stopped = ExplainWaitingAudit,
         },
         new(
             "make an impatient server break its promise",
-            () => Broken?.Property == Atomic && Without == nameof(TransactionRules.BlockAfterYes))
+            () => Broken?.Property == Atomicity && Without == nameof(TransactionRules.BlockAfterYes))
         {
             Hint = "Without the rule, a server that has voted yes waits only for a while. What must it not hear?",
             Lesson = "A server that has voted yes must keep its promise, because the other server may have committed "
@@ -117,11 +112,8 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 1ms c1 transfer — Start a transfer.
                 9.5ms isolate B — tc will get both votes. Make sure that only A hears the decision.
                 """,
-            Missed = () => _explanation.Informed.Count > 1 ? "Both servers have heard the decision in time." : null,
-            Stopped = record => record is { Kind: TraceKind.Sent, Message: Inquire inquire }
-                && _explanation.Inquiries[(record.Node, inquire.Transaction)] > 1
-                    ? $"{record.Node} hears nothing, but it has voted yes. So it never gives up: it keeps asking."
-                    : null,
+            Missed = () => _captions.InformedServers.Count > 1 ? "Both servers have heard the decision in time." : null,
+            Stopped = ExplainRepeatedInquiry,
         },
     ];
 
@@ -144,16 +136,16 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             IdleTimeout = 10 * Pace,
             RequestTimeout = 25 * Pace,
         };
-        var bank = new TransactionCluster(
-            seed: schedule, rules: rules, options: options, network: new() { Delay = Delay.Constant(Pace / 10) });
-        bank.Run.Always(HalfTransfer);
-        _explanation = new(bank, rules);
-        _picture = new(bank, rules, _explanation);
+        var network = new NetworkOptions { Delay = Delay.Constant(Pace / 10) };
+        var bank = new TransactionCluster(seed: schedule, rules: rules, options: options, network: network);
+        bank.Run.Always(FindHalfTransfer);
+        _captions = new(bank, rules);
+        _picture = new(bank, rules, _captions);
         return bank;
     }
 
-    protected internal override Violation? Judge() => _picture.WrongAudit is var (x, y)
-        ? new(Isolated, $"The audit counts {x + y} dollars, but the bank has {Total}.")
+    protected internal override Violation? Judge() => _picture.WrongAudit is { } audit
+        ? new(Isolation, $"The audit counts {audit.X + audit.Y} dollars, but the bank has {TotalDollars}.")
         : base.Judge();
 
     protected internal override MachineAppearance AppearanceOf(Process process) => (process as Replica)?.Service switch
@@ -164,46 +156,80 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         _ => new(""),
     };
 
-    protected internal override string? Label(Message message) => TransactionCaptions.Label(message);
+    protected internal override string? Label(Message message) => TransactionCaptions.LabelOf(message);
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
-        return _explanation.Explain(record);
+        _picture.Observe(record);
+        return _captions.Explain(record);
     }
 
-    private static async Task<string> Transfer(TransactionClient client, string from, string to) =>
-        TransactionCaptions.Outcome(await client.Try("transfer", async transaction =>
+    private static async Task<string> RunTransfer(TransactionClient client, string from, string to)
+    {
+        var outcome = await client.RunOnce(async transaction =>
         {
             await transaction.Add(to, 1);
             await transaction.Add(from, -1);
-        }));
+        });
+        return TransactionCaptions.DescribeOutcome(outcome);
+    }
 
-    private async Task<string> Audit(TransactionClient client)
+    private async Task<string> RunAudit(TransactionClient client)
     {
         var x = 0L;
         var y = 0L;
-        var outcome = await client.Try("audit", async transaction =>
+        var outcome = await client.RunOnce(async transaction =>
         {
-            _explanation.Audits.Add(transaction.Name);
-            (x, y) = (await transaction.Get("x"), await transaction.Get("y"));
+            _captions.Audits.Add(transaction.Name);
+            x = await transaction.Get("x");
+            y = await transaction.Get("y");
         });
-        if (outcome != true) return TransactionCaptions.Outcome(outcome);
-        if (x + y != Total) _picture.WrongAudit = (x, y);
+        if (outcome != true) return TransactionCaptions.DescribeOutcome(outcome);
+        if (x + y != TotalDollars) _picture.WrongAudit = (x, y);
         return $"{x} + {y} = {x + y}";
     }
 
-    private Violation? HalfTransfer() =>
-        (Cluster.ServerOn("A"), Cluster.ServerOn("B")) is ({ } a, { } b)
-        && !a.Promises.Any() && !b.Promises.Any() && Balance(a) + Balance(b) != Total
-            ? new(Atomic, $"One server has dropped its half of a transfer: x = {Balance(a)} and y = {Balance(b)} "
-                + $"no longer add up to {Total}.")
-            : null;
+    private Violation? FindHalfTransfer()
+    {
+        if (Cluster.ServerOn("A") is not { } serverA || Cluster.ServerOn("B") is not { } serverB) return null;
+        if (serverA.Promises.Any() || serverB.Promises.Any()) return null;
 
-    private string? HolderOn(NodeId server) => Cluster.ServerOn(server)?.Held.FirstOrDefault().Holder;
+        var x = BalanceOf(serverA);
+        var y = BalanceOf(serverB);
+        if (x + y == TotalDollars) return null;
+        return new(Atomicity, $"One server has dropped its half of a transfer: x = {x} and y = {y} "
+            + $"no longer add up to {TotalDollars}.");
+    }
 
-    private bool IsBlocked(NodeId server) => _explanation.Inquiries.Count > 0
-        && Without != nameof(TransactionRules.BlockAfterYes)
-        && !(Run[Coordinator].IsUp && Run.Network.Connects(server, Coordinator))
-        && Cluster.ServerOn(server)?.Promises.Any(name => _explanation.Inquiries.ContainsKey((server, name))) == true;
+    private string? ExplainWaitingAudit(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: Execute read }) return null;
+        if (!_captions.Audits.Contains(read.Transaction)) return null;
+        if (Cluster.ServerOn(record.Node) is not { } server) return null;
+
+        var waitsForTransfer = server.UncommittedWrites.Any() && server.LockWaiters.Contains(read.Transaction);
+        if (!waitsForTransfer) return null;
+        return $"The audit must wait: the transfer keeps {read.Step.Key} locked until it has ended there.";
+    }
+
+    private string? ExplainRepeatedInquiry(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Sent, Message: Inquire inquire }) return null;
+        if (_captions.InquiryCounts[(record.Node, inquire.Transaction)] <= 1) return null;
+        return $"{record.Node} hears nothing, but it has voted yes. So it never gives up: it keeps asking.";
+    }
+
+    private string? LockHolderOn(NodeId server) => Cluster.ServerOn(server)?.Held.FirstOrDefault().Holder;
+
+    /// <summary>Whether a server has asked for a decision that it cannot get.</summary>
+    private bool IsBlocked(NodeId server)
+    {
+        if (_captions.InquiryCounts.Count == 0 || Without == nameof(TransactionRules.BlockAfterYes)) return false;
+
+        var canReachCoordinator = Run[Coordinator].IsUp && Run.Network.Connects(server, Coordinator);
+        if (canReachCoordinator) return false;
+
+        var preparedTransactions = Cluster.ServerOn(server)?.Promises ?? [];
+        return preparedTransactions.Any(name => _captions.InquiryCounts.ContainsKey((server, name)));
+    }
 }

@@ -6,7 +6,7 @@ namespace Workbook.Transactions;
 /// <summary>The opening of a <see cref="TransactionStage"/>. A message takes 1 ms.</summary>
 internal static class TransactionStageScenarios
 {
-    private const string Attack = "9.5ms crash B; 14ms restart B";
+    private const string CrashScript = "9.5ms crash B; 14ms restart B";
 
     public static StageScenario ForgottenPromise { get; } = new("A forgotten promise",
     [
@@ -32,7 +32,7 @@ internal static class TransactionStageScenarios
         {
             Button = "Crash and restart B",
             Move = "crash B",
-            Script = Attack,
+            Script = CrashScript,
             Guess = new(
                 "Both votes are on their way to tc. Now B crashes and restarts. What will x and y add up to?",
                 ["19", "20", "21"],
@@ -44,7 +44,7 @@ internal static class TransactionStageScenarios
             + "again. Nobody can read y while the transfer is half done.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; 1ms c1 transfer; {Attack}",
+            Script = $"seed 1; 1ms c1 transfer; {CrashScript}",
             Since = 8.Milliseconds(),
             Until = 20.Milliseconds(),
         },

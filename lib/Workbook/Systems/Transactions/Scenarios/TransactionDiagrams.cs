@@ -26,10 +26,10 @@ internal static class TransactionDiagrams
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         Execute execute => $"{from} sends “{execute.Step}” to {to} for {execute.Transaction}",
-        Executed { Request.Step.Verb: Verb.Get } done =>
-            $"{to}'s {done.Request.Transaction} reads {LabelOf(done)} at {from}",
-        Executed done => $"{to}'s {done.Request.Transaction} changes {done.Request.Step.Key} "
-            + $"from {done.Before.Number} to {done.Result.Number} at {from}",
+        Executed { Request.Step.Verb: Verb.Get } reply =>
+            $"{to}'s {reply.Request.Transaction} reads {LabelOf(reply)} at {from}",
+        Executed reply => $"{to}'s {reply.Request.Transaction} changes {reply.Request.Step.Key} "
+            + $"from {reply.Before.Number} to {reply.Result.Number} at {from}",
         Refused refused => $"{from} turns {to} down, because {refused.Why}",
         TryToCommit request => $"{from} asks {to} to commit {request.Transaction}",
         Prepare prepare => $"{from} asks {to} to prepare {prepare.Transaction}",
@@ -43,13 +43,13 @@ internal static class TransactionDiagrams
     private static string LabelOf(Message message) => message switch
     {
         Execute execute => $"{execute.Transaction}: {execute.Step}",
-        Executed done => $"{done.Request.Step.Key} = {done.Result.Number}",
+        Executed reply => $"{reply.Request.Step.Key} = {reply.Result.Number}",
         Refused => "refused",
         TryToCommit request => $"end {request.Transaction}",
-        Ended ended => $"{ended.Transaction} {(ended.IsCommitted ? "committed" : "aborted")}",
+        Ended ended => ended.IsCommitted ? $"{ended.Transaction} committed" : $"{ended.Transaction} aborted",
         Prepare prepare => $"prepare {prepare.Transaction}",
         Vote vote => vote.IsYes ? "yes" : "no",
-        Decide decide => $"{(decide.IsCommitted ? "commit" : "abort")} {decide.Transaction}",
+        Decide decide => decide.IsCommitted ? $"commit {decide.Transaction}" : $"abort {decide.Transaction}",
         Inquire inquire => $"outcome of {inquire.Transaction}?",
         _ => message.GetType().Name,
     };

@@ -30,11 +30,12 @@ internal sealed class TransactionLitmus : TransactionSystem
     {
         var test = question.Test;
         var bank = new TransactionCluster(
-            [.. test.Keys], 0, 2, test.Programs.Count, schedule, question.Rules<TransactionRules>());
-        return new(
-            bank.RunFor(10.Milliseconds()).Run, bank.Clients, bank.Machines, new TransactionSteps(this, test).Do);
+            [.. test.Keys], initialValue: 0, servers: 2, clients: test.Programs.Count, schedule,
+            question.Rules<TransactionRules>());
+        bank.RunFor(10.Milliseconds());
+        return new(bank.Run, bank.Clients, bank.Machines, new TransactionSteps(this, test).Do);
     }
 
     internal override Task<bool?> Transact(Process client, LitmusTransaction transaction, Func<Records, Task> code) =>
-        ((TransactionClient)client).Try(transaction.Name, open => code(new(open.Get, open.Put)));
+        ((TransactionClient)client).RunOnce(attempt => code(new Records(attempt.Get, attempt.Put)));
 }

@@ -19,21 +19,27 @@ internal static class TransactionProperties
         PropertyKind.Liveness);
 
     private static readonly TransactionExplanation Explanation =
-        new((message, key) => message is Executed done && done.Request.Step.Key == key, IsWait);
+        new(returnsKey: IsReplyForKey, isRoutine: IsWait);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
-    public static ScenarioRun Judge(ScenarioRun played, TransactionHistory history, TransactionCluster bank) =>
-        Explanation.Judge(played, history, Property.StrictSerializability)
-        ?? played.ShownBy(trace => played.Property == Progress.Name ? Deadlock(trace, bank) : Mistakes(trace));
+    public static ScenarioRun Judge(ScenarioRun result, TransactionHistory history, TransactionCluster bank) =>
+        Explanation.Judge(result, history, Property.StrictSerializability)
+        ?? result.ShownBy(trace =>
+            result.Property == Progress.Name ? SelectDeadlockWaits(trace, bank) : SelectLastMistakes(trace));
 
     /// <summary>The last wait of each transaction that still holds a lock.</summary>
-    private static IEnumerable<TraceRecord> Deadlock(List<TraceRecord> trace, TransactionCluster bank) =>
-        bank.Held.SelectMany(held =>
-            trace.Where(record => record.Event is LockAwaited wait && wait.Transaction == held.Holder).TakeLast(1));
+    private static IEnumerable<TraceRecord> SelectDeadlockWaits(List<TraceRecord> trace, TransactionCluster bank) =>
+        bank.HeldLocks.SelectMany(held => trace.Where(record => IsWaitOf(held.Holder, record)).TakeLast(1));
+
+    private static bool IsWaitOf(string transaction, TraceRecord record) =>
+        record.Event is LockAwaited wait && wait.Transaction == transaction;
+
+    private static bool IsReplyForKey(Message message, string key) =>
+        message is Executed reply && reply.Request.Step.Key == key;
 
     private static bool IsWait(TraceRecord record) => record.Event is LockAwaited;
 
-    private static IEnumerable<TraceRecord> Mistakes(List<TraceRecord> trace) =>
+    private static IEnumerable<TraceRecord> SelectLastMistakes(List<TraceRecord> trace) =>
     [
         .. trace.Remarks().Where(remark => !IsWait(remark)).TakeLast(2),
         .. trace.Crashes().TakeLast(1),

@@ -6,7 +6,7 @@ namespace Workbook.Transactions;
 public sealed partial record TransactionRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<TransactionRules> Table { get; } = new("Transactions", scripted: Scripted)
+    public static RuleTable<TransactionRules> Table { get; } = new("Transactions", scripted: FindScriptedStory)
     {
         { nameof(HoldLocksToEnd), "L11, §9.5.3",
             "an audit sees half a transfer, or an update is lost",
@@ -48,12 +48,12 @@ public sealed partial record TransactionRules
         },
     };
 
-    private static Story? Scripted(string rule) => rule switch
+    private static Story? FindScriptedStory(string rule) => rule switch
     {
         nameof(LockReads) => Table.Tell(rule, TransactionStories.Skew),
-        nameof(BreakDeadlocks) => Table.Tell(rule, TransactionStories.Deadlock),
+        nameof(BreakDeadlocks) => Table.Tell(rule, TransactionStories.PlayDeadlock),
         nameof(BlockAfterYes) => Table.Tell(rule, TransactionStories.LostDecision),
-        nameof(FilterDuplicates) => Table.Tell(rule, TransactionStories.Duplicate),
+        nameof(FilterDuplicates) => Table.Tell(rule, TransactionStories.PlayDuplicate),
         _ => null,
     };
 }

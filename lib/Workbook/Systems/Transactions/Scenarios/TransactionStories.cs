@@ -6,7 +6,7 @@ namespace Workbook.Transactions;
 /// <summary>Short scripted runs, which show what goes wrong without a rule.</summary>
 public static class TransactionStories
 {
-    internal static readonly NetworkOptions Even = new() { Delay = Delay.Constant(1.Milliseconds()) };
+    internal static readonly NetworkOptions SteadyNetwork = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
     /// <summary>T1: moves 1 from y to x.</summary>
     public static Func<Transaction, Task> Transfer { get; } = async transaction =>
@@ -16,24 +16,25 @@ public static class TransactionStories
     };
 
     /// <summary>If x has money, c1 empties y. If y has money, c2 empties x.</summary>
-    public static ScenarioRun Skew(TransactionRules? rules = null) => Bank(rules).Play(bank => bank
-        .DrawFromNow("c1", "A", "tc", "B", "c2")
-        .Explain(record => (record.Kind, record.Message) switch
+    public static ScenarioRun Skew(TransactionRules? rules = null) => BootBank(rules).Play(bank =>
+    {
+        bank.DrawFromNow("c1", "A", "tc", "B", "c2").Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Note, _) => $"{record.Node} {record.Text}.",
             (TraceKind.Sent, Execute { Step: { Verb: Verb.Put } step }) =>
                 $"{record.Node} has seen 10 dollars in the other account, so it empties {step.Key}.",
             _ => null,
-        })
-        .Do("c1", client => client.Run("T1", transaction => TransactionScenarios.Clear(transaction, "x", "y")))
-        .RunFor(0.5.Milliseconds())
-        .Do("c2", client => client.Run("T2", transaction => TransactionScenarios.Clear(transaction, "y", "x")))
-        .RunFor(400.Milliseconds()));
+        });
+        bank.Do("c1", client => client.Run(transaction => TransactionScenarios.ClearIfPositive(transaction, "x", "y")));
+        bank.RunFor(0.5.Milliseconds());
+        bank.Do("c2", client => client.Run(transaction => TransactionScenarios.ClearIfPositive(transaction, "y", "x")));
+        bank.RunFor(400.Milliseconds());
+    });
 
     /// <summary>Both participants vote yes, but B never hears the decision.</summary>
-    public static ScenarioRun LostDecision(TransactionRules? rules = null) => Bank(rules).Play(bank =>
+    public static ScenarioRun LostDecision(TransactionRules? rules = null) => BootBank(rules).Play(bank =>
     {
-        bank.Do("c1", client => client.Try("transfer", Transfer)).RunFor(6.5.Milliseconds());
+        bank.Do("c1", client => client.RunOnce(Transfer)).RunFor(6.5.Milliseconds());
         bank.DrawFromNow("A", "tc", "B").Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
             (TraceKind.Sent, "B", Vote) => "B votes yes, and so does A.",
@@ -43,30 +44,39 @@ public static class TransactionStories
             _ => null,
         });
         bank.Run.View = bank.Run.View with { IsFatal = record => record.Kind == TraceKind.Note };
-        bank.Run.RunUntil(() => bank.Promises == 2, 1.Seconds());
+
+        bank.Run.RunUntil(() => bank.PromiseCount == 2, 1.Seconds());
         bank.CutOneWay("tc", "B");
         bank.RunFor(3.Milliseconds()).CutOneWay("B", "tc");
-        if (!bank.Run.RunUntil(() => bank.Promises == 0, 50.Milliseconds())) bank.Heal().RunFor(20.Milliseconds());
-        var x = bank.Balance("x");
-        var y = bank.Balance("y");
-        if (x + y != 2 * TransactionCluster.Initially)
+        var hasBGivenUp = bank.Run.RunUntil(() => bank.PromiseCount == 0, 50.Milliseconds());
+        if (!hasBGivenUp) bank.Heal().RunFor(20.Milliseconds());
+
+        var x = bank.BalanceOf("x");
+        var y = bank.BalanceOf("y");
+        if (x + y != 2 * TransactionCluster.InitialValue)
             bank.Run.Judge(TransactionProperties.Atomicity, $"x = {x} and y = {y}: the bank has invented a dollar.");
     });
 
     /// <summary>A transfer locks x first, and an audit locks y first.</summary>
-    internal static ScenarioRun Deadlock(TransactionRules? rules) => Bank(rules, servers: 1).Play(bank => bank
-        .Explain(record => (record.Kind, record.Message) switch
+    internal static ScenarioRun PlayDeadlock(TransactionRules? rules) => BootBank(rules, servers: 1).Play(bank =>
+    {
+        bank.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Sent, Executed { Request: var request }) => $"{request.Transaction} locks {request.Step.Key}.",
             (TraceKind.Note, _) => $"{record.Node} {record.Text}.",
             _ => null,
-        })
-        .Do("c1", client => client.Run("transfer", Transfer))
-        .Do("c2", client => client.Run("audit", async audit => _ = await audit.Get("y") + await audit.Get("x")))
-        .Quiesce());
+        });
+        bank.Do("c1", client => client.Run(Transfer));
+        bank.Do("c2", client => client.Run(async audit =>
+        {
+            await audit.Get("y");
+            await audit.Get("x");
+        }));
+        bank.Quiesce();
+    });
 
     /// <summary>The network delivers the first step of a transfer twice.</summary>
-    internal static ScenarioRun Duplicate(TransactionRules? rules) => Bank(rules).Play(bank =>
+    internal static ScenarioRun PlayDuplicate(TransactionRules? rules) => BootBank(rules).Play(bank =>
     {
         bank.Explain(record => (record.Kind, record.Message) switch
         {
@@ -75,12 +85,13 @@ public static class TransactionStories
             (TraceKind.Delivered, Ended) => "The transfer commits.",
             _ => null,
         });
-        bank.Do("c1", client => client.Try("transfer", Transfer)).RunFor(1.5.Milliseconds());
-        bank.Run.Network.Options = Even with { Duplication = 1 };
-        bank.RunFor(1.Milliseconds()).Run.Network.Options = Even;
+        bank.Do("c1", client => client.RunOnce(Transfer)).RunFor(1.5.Milliseconds());
+        bank.Run.Network.Options = SteadyNetwork with { Duplication = 1 };
+        bank.RunFor(1.Milliseconds());
+        bank.Run.Network.Options = SteadyNetwork;
         bank.RunFor(10.Milliseconds()).Quiesce();
     });
 
-    internal static TransactionCluster Bank(TransactionRules? rules = null, int servers = 2) =>
-        new TransactionCluster(servers, rules: rules, network: Even).RunFor(10.Milliseconds()).DrawFromNow();
+    internal static TransactionCluster BootBank(TransactionRules? rules = null, int servers = 2) =>
+        new TransactionCluster(servers, rules: rules, network: SteadyNetwork).RunFor(10.Milliseconds()).DrawFromNow();
 }
