@@ -7,6 +7,7 @@ namespace Workbook.Spanner;
 /// each group its writes, and each leader locks them. A participant then logs a prepare timestamp,
 /// and sends it to the coordinator as its vote. The coordinator picks a commit timestamp that is no
 /// earlier than any vote, and logs it. It announces the commit once that time has surely passed.
+/// <c>Life</c> changes with every boot or election, so a step that has waited checks it again.
 /// </summary>
 internal sealed partial class SpannerServer
 {
@@ -14,8 +15,8 @@ internal sealed partial class SpannerServer
 
     // Transactions whose locks cannot be taken away here, each with the coordinator that may still
     // abort it. That is null if none can, or if it was already asked to.
-    private readonly Dictionary<string, string?> _unwoundable = [];
-    private readonly HashSet<string> _commitRequested = [];
+    private readonly Dictionary<string, string?> _protectedTransactions = [];
+    private readonly HashSet<string> _committingTransactions = [];
     private readonly Dictionary<string, List<Sender>> _decisionWaiters = [];
     private readonly Dictionary<string, Votes> _votesByTransaction = [];
     private LockTable _locks = new(_ => false);
@@ -55,16 +56,16 @@ internal sealed partial class SpannerServer
     protected override void BeginLife()
     {
         _sessionsByTransaction.Clear();
-        _unwoundable.Clear();
-        _commitRequested.Clear();
+        _protectedTransactions.Clear();
+        _committingTransactions.Clear();
         _decisionWaiters.Clear();
         _votesByTransaction.Clear();
         _lastTimestamp = _loggedUpTo;
         _locks = new LockTable(TryWound);
         foreach (var prepare in _preparesByTransaction.Values)
         {
-            _unwoundable[prepare.Name] = prepare.Coordinator;
-            _commitRequested.Add(prepare.Name);
+            _protectedTransactions[prepare.Name] = prepare.Coordinator;
+            _committingTransactions.Add(prepare.Name);
 
             // The log lacks the transaction's age, so it counts as the youngest.
             var ticket = new Ticket(prepare.Name, TimeSpan.MaxValue);
@@ -80,11 +81,11 @@ internal sealed partial class SpannerServer
         switch (message)
         {
             // A late read must not open a new session for a transaction that is committing.
-            case Read read when !_commitRequested.Contains(read.Ticket.Name):
+            case Read read when !_committingTransactions.Contains(read.Ticket.Name):
                 Spawn(() => LockAndRead(read, from));
                 break;
             case Rollback rollback:
-                if (!_unwoundable.ContainsKey(rollback.Name)) CloseSession(rollback.Name);
+                if (!_protectedTransactions.ContainsKey(rollback.Name)) CloseSession(rollback.Name);
                 break;
             case Advance advance:
                 Spawn(async () =>
@@ -109,7 +110,7 @@ internal sealed partial class SpannerServer
         ReplyWhenDecided(name, from);
         if (_outcomes.ContainsKey(name)) return;
 
-        var isFirstRequest = _commitRequested.Add(name);
+        var isFirstRequest = _committingTransactions.Add(name);
         if (isFirstRequest) Spawn(() => Commit(request));
     }
 
@@ -119,8 +120,16 @@ internal sealed partial class SpannerServer
         if (_outcomes.ContainsKey(vote.Name)) return;
 
         var votes = GetOrStartVoting(vote.Name);
-        if (vote.At is { } prepareTime) votes.PrepareTimes[vote.Group] = prepareTime;
-        else if (votes.Result.TrySetResult(false)) CloseSession(vote.Name);
+        if (vote.At is { } prepareTime)
+        {
+            votes.PrepareTimes[vote.Group] = prepareTime;
+        }
+        else
+        {
+            var wasVoteOpen = votes.Result.TrySetResult(false);
+            if (wasVoteOpen) CloseSession(vote.Name);
+        }
+
         votes.CloseIfComplete();
     }
 
@@ -192,7 +201,7 @@ internal sealed partial class SpannerServer
     private bool TryWound(Ticket victim)
     {
         if (!rules.WoundWait) return false;
-        if (!_unwoundable.TryGetValue(victim.Name, out var coordinator))
+        if (!_protectedTransactions.TryGetValue(victim.Name, out var coordinator))
         {
             CloseSession(victim.Name);
             return true;
@@ -201,7 +210,7 @@ internal sealed partial class SpannerServer
         if (coordinator is null) return false;
         var life = Life;
         var refusal = new Prepared(victim.Name, group, At: null);
-        _unwoundable[victim.Name] = null;
+        _protectedTransactions[victim.Name] = null;
         Spawn(() => Ask<Decided>(coordinator, refusal, options.RetryAfter, IsUndecided));
         return false;
 
@@ -235,7 +244,8 @@ internal sealed partial class SpannerServer
         if (life != Life) return;
 
         // An older transaction may have wounded this one while it waited.
-        hasAllLocks &= _sessionsByTransaction.GetValueOrDefault(name) == session;
+        var isSessionOpen = _sessionsByTransaction.GetValueOrDefault(name) == session;
+        hasAllLocks &= isSessionOpen;
         if (!hasAllLocks && !rules.RefuseLostLocks) Note(new LostLocksAccepted(name));
 
         var canCommit = hasAllLocks || !rules.RefuseLostLocks;
@@ -247,7 +257,7 @@ internal sealed partial class SpannerServer
     private async Task PrepareTransaction(CommitRequest request)
     {
         var name = request.Ticket.Name;
-        _unwoundable[name] = request.Coordinator;
+        _protectedTransactions[name] = request.Coordinator;
         List<string> locks = [.. _locks.KeysLockedBy(name)];
         var timestamp = AssignTimestamp(name, clock.Now().Latest);
         var prepare = new Prepare(name, timestamp, request.Coordinator, request.Writes, locks);
@@ -294,7 +304,7 @@ internal sealed partial class SpannerServer
 
         var isCommitted = haveAllVotedYes && (_sessionsByTransaction.ContainsKey(name) || !rules.RefuseLostLocks);
         Assert(_isRuleOff || !isCommitted || request.Writes.Keys.All(_locks.KeysLockedBy(name).Contains));
-        if (isCommitted) _unwoundable[name] = null;
+        if (isCommitted) _protectedTransactions[name] = null;
 
         var lowerBound = rules.CommitAfterPrepares ? votes.PrepareTimes.Values.Append(arrivalTime).Max() : arrivalTime;
         foreach (var (participant, at) in votes.PrepareTimes.Where(vote => vote.Value > lowerBound))
@@ -333,12 +343,13 @@ internal sealed partial class SpannerServer
         _votesByTransaction[name] = votes;
         After(options.VoteTimeout, () =>
         {
-            if (_votesByTransaction.GetValueOrDefault(name) != votes || _unwoundable.ContainsKey(name)) return;
+            if (_votesByTransaction.GetValueOrDefault(name) != votes || _protectedTransactions.ContainsKey(name))
+                return;
             CloseSession(name);
 
             // A commit that still waits for the votes wakes up now, and logs the abort itself.
             var wasVoteOpen = votes.Result.TrySetResult(false);
-            if (!wasVoteOpen || !_commitRequested.Contains(name))
+            if (!wasVoteOpen || !_committingTransactions.Contains(name))
             {
                 var abort = new Decision(name, TimeSpan.Zero, IsCommitted: false, new Dictionary<string, long>());
                 Spawn(() => LogAndAnnounce(abort, Life));

@@ -120,7 +120,7 @@ internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
         var writtenAddress = addresses[0];
         await Sleep(RoundTrip / 2);
         await UseProcessor(RequestTime);
-        var isLocked = IsAsRead(0);
+        var isLocked = IsUnchanged(0);
         if (isLocked) _locks[writtenAddress] = [];
         await Sleep(RoundTrip / 2);
 
@@ -129,7 +129,7 @@ internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
             // Validate the others. A commit then takes one round trip to the backup, and one to
             // the primary.
             await Sleep(RoundTrip);
-            var isValid = Enumerable.Range(1, addresses.Length - 1).All(IsAsRead);
+            var isValid = Enumerable.Range(1, addresses.Length - 1).All(IsUnchanged);
             if (isValid) await Sleep(2 * RoundTrip);
             await UseProcessor(RequestTime);
             _locks[writtenAddress] = null;
@@ -143,7 +143,7 @@ internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
 
         await Sleep(Random.Next(TimeSpan.Zero, 2 * RoundTrip));
 
-        bool IsAsRead(int index) =>
+        bool IsUnchanged(int index) =>
             _locks[addresses[index]] is null && _versions[addresses[index]] == readVersions[index];
     }
 

@@ -64,7 +64,7 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
     /// <summary>Notices a client's next step, a restarted server, and installed writes.</summary>
     public void Observe(TraceRecord record)
     {
-        var isRoutine = record.Event is null && record.Message is null or RenewLease or Lease;
+        var isRoutine = record.Event is null && record.Message is (null or RenewLease or Lease);
         if (!isRoutine) _cache = null;
 
         if (record.Node.Name is not { } name) return;
@@ -77,11 +77,11 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
 
     public Scoreboard CreateScoreboard(Violation? violation)
     {
-        var holds = violation is null;
+        var isCorrect = violation is null;
         var commits = ($"{_commitCount}", "done");
-        var hasOtherAnomaly = !holds && !HasLostUpdate;
-        if (UsesY || hasOtherAnomaly) return new("Transactions act as if they took turns.", holds, commits);
-        return new("Every addition counts.", holds, commits, ($"{NewestValueOf("x")}", "in x"));
+        var hasOtherAnomaly = !isCorrect && !HasLostUpdate;
+        if (UsesY || hasOtherAnomaly) return new("Transactions act as if they took turns.", isCorrect, commits);
+        return new("Every addition counts.", isCorrect, commits, ($"{NewestValueOf("x")}", "in x"));
     }
 
     /// <summary>Most events are heartbeats, after which the last picture is still right.</summary>

@@ -26,7 +26,8 @@ public static class SpannerFigures
     {
         var now = Instant.Start;
         var clock = new TrueTime(() => now, TrueTimeOptions.Paper, errorShare: 0.4);
-        double[] times = [.. Enumerable.Range(0, 400).Select(step => length.TotalSeconds * step / 399)];
+        const int LastStep = 399;
+        double[] times = [.. Enumerable.Range(0, LastStep + 1).Select(step => length.TotalSeconds * step / LastStep)];
         var samples = new List<(double Earliest, double Latest)>();
         foreach (var time in times)
         {

@@ -104,9 +104,9 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
 
             var writtenValue = _picture.Clash?.Write.Number ?? _finishedValue;
             var readText = _lastReadValue is null ? "–" : $"x={_lastReadValue}";
-            var holds = _staleRead is null;
+            var isCorrect = _staleRead is null;
             return new(
-                "A read sees every finished write.", holds, ($"x={writtenValue}", "written"), (readText, "read"));
+                "A read sees every finished write.", isCorrect, ($"x={writtenValue}", "written"), (readText, "read"));
         }
     }
 

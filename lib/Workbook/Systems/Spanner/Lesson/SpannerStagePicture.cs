@@ -61,8 +61,14 @@ internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaption
 
     private TimeSpan Now => cluster.Run.Now.SinceStart;
 
-    private double AxisStart =>
-        Math.Max(0, Math.Floor((Now.TotalMilliseconds - VisiblePast) / AxisStride) * AxisStride);
+    private double AxisStart
+    {
+        get
+        {
+            var wholeStrides = Math.Floor((Now.TotalMilliseconds - VisiblePast) / AxisStride);
+            return Math.Max(0, wholeStrides * AxisStride);
+        }
+    }
 
     /// <summary>Notes who leads, which writes are stored, and which clients have crashed.</summary>
     public void Observe(TraceRecord record)

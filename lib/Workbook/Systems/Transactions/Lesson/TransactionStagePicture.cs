@@ -47,15 +47,15 @@ internal sealed class TransactionStagePicture(
     public Scoreboard CreateScoreboard(Violation? violation)
     {
         var sum = _servers.Values.Sum(BalanceOf);
-        var holds = violation is null;
+        var isCorrect = violation is null;
         var isMoneyRight = WrongAudit is null && sum == TotalDollars;
-        if (!holds && isMoneyRight) return new("Transactions act as if they took turns.", holds);
-        return new($"x and y add up to {TotalDollars}.", holds, ($"{TotalDollars}", "at first"), DescribeSum());
+        if (!isCorrect && isMoneyRight) return new("Transactions act as if they took turns.", isCorrect);
+        return new($"x and y add up to {TotalDollars}.", isCorrect, ($"{TotalDollars}", "at first"), DescribeSum());
 
         (string Value, string Label) DescribeSum()
         {
             if (WrongAudit is { } audit) return ($"{audit.X + audit.Y}", "in the audit");
-            if (sum != TotalDollars && holds) return ("?", "half done");
+            if (sum != TotalDollars && isCorrect) return ("?", "half done");
             return ($"{sum}", "now");
         }
     }
