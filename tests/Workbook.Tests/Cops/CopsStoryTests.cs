@@ -26,14 +26,15 @@ public sealed class CopsStoryTests
     [Fact]
     public void The_scripted_scenarios_of_the_table_fail_only_without_their_rules()
     {
-        Assert.Equal("Causal+ consistency", CopsRaces.StandIn(new() { CheckExactVersion = false }).Property);
-        Assert.Null(CopsRaces.StandIn(null).Violation);
-        Assert.Equal("Causal+ consistency", CopsRaces.Crossed(new() { ClockFromDependencies = false }).Property);
-        Assert.Null(CopsRaces.Crossed(null).Violation);
+        Assert.Equal(
+            "Causal+ consistency", CopsRaces.UnrelatedLaterVersion(new() { CheckExactVersion = false }).Property);
+        Assert.Null(CopsRaces.UnrelatedLaterVersion(null).Violation);
+        Assert.Equal("Causal+ consistency", CopsRaces.CrossedWrites(new() { ClockFromDependencies = false }).Property);
+        Assert.Null(CopsRaces.CrossedWrites(null).Violation);
         Assert.Equal("Causal+ consistency", CopsRaces.FastClock(new() { LamportTime = false }).Property);
         Assert.Null(CopsRaces.FastClock(null).Violation);
-        Assert.Equal("Convergence", CopsRaces.Tie(new() { BreakTies = false }).Property);
-        Assert.Null(CopsRaces.Tie(null).Violation);
+        Assert.Equal("Convergence", CopsRaces.TiedVersions(new() { BreakTies = false }).Property);
+        Assert.Null(CopsRaces.TiedVersions(null).Violation);
         Assert.Equal("Convergence", CopsRaces.LostPhoto(new() { RepeatWrites = false }).Property);
         Assert.Null(CopsRaces.LostPhoto(null).Violation);
     }

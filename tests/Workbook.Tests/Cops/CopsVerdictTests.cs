@@ -8,7 +8,7 @@ public sealed class CopsVerdictTests
 {
     [Fact]
     public void Two_winners_are_unsafe() =>
-        Assert.Equal(PropertyKind.Safety, CopsRaces.Tie(new() { BreakTies = false }).Broken?.Kind);
+        Assert.Equal(PropertyKind.Safety, CopsRaces.TiedVersions(new() { BreakTies = false }).Broken?.Kind);
 
     [Fact]
     public void A_value_may_be_put_twice() =>

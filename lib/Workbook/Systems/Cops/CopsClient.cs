@@ -10,30 +10,40 @@ namespace Workbook.Cops;
 /// </summary>
 public sealed class CopsClient : ScriptedProcess<CopsClient>
 {
-    private readonly CopsPlacement _places;
+    private readonly CopsPlacement _placement;
     private readonly CopsRules _rules;
     private readonly CopsOptions _options;
     private readonly List<CausalOperation> _history;
-    private readonly Dictionary<string, Stamp> _acknowledged;
-    private readonly SortedDictionary<string, Stamp> _all = new(StringComparer.Ordinal);
+
+    /// <summary>Each key's highest version that any client has put, for the final checks.</summary>
+    private readonly Dictionary<string, Stamp> _acknowledgedByKey;
+
+    /// <summary>Each key's highest version that this client depends on, even indirectly.</summary>
+    private readonly SortedDictionary<string, Stamp> _dependenciesByKey = new(StringComparer.Ordinal);
+
+    /// <summary>The nearest dependencies: the last put, and the versions read since.</summary>
     private readonly List<Dependency> _nearest = [];
-    private Task _last = Task.CompletedTask;
-    private int _count;
-    private int _values;
+    private Task _lastOperation = Task.CompletedTask;
+    private int _putCount;
+    private int _valueCount;
 
     internal CopsClient(
-        string datacenter, CopsPlacement places, CopsRules rules, CopsOptions options,
+        string datacenter, CopsPlacement placement, CopsRules rules, CopsOptions options,
         List<CausalOperation> history, Dictionary<string, Stamp> acknowledged)
     {
-        (Datacenter, _places, _rules, _options) = (datacenter, places, rules, options);
-        (_history, _acknowledged) = (history, acknowledged);
+        Datacenter = datacenter;
+        _placement = placement;
+        _rules = rules;
+        _options = options;
+        _history = history;
+        _acknowledgedByKey = acknowledged;
     }
 
     /// <summary>The datacenter that this client uses.</summary>
     public string Datacenter { get; private set; }
 
     /// <summary>Whether one of its operations is still running.</summary>
-    public bool IsBusy => !_last.IsCompleted;
+    public bool IsBusy => !_lastOperation.IsCompleted;
 
     /// <summary>
     /// The nearest dependencies of the client's next put. Versions that these already depend on are
@@ -48,47 +58,59 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     internal int Restarts { get; private set; }
 
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
-    public string NewValue() => $"{UniqueName}.{++_values}";
+    public string NewValue()
+    {
+        _valueCount++;
+        return $"{UniqueName}.{_valueCount}";
+    }
 
     /// <summary>
     /// Writes a value. The put depends on everything before it, so it becomes the only nearest
     /// dependency.
     /// </summary>
-    public Task Put(string key, string value) => InTurn(async () =>
+    public Task Put(string key, string value) => RunInTurn(async () =>
     {
-        _history.Add(new(UniqueName, true, [(key, value)]));
-        var needs = _all.Select(seen => new Dependency(seen.Key, seen.Value)).ToList();
-        var written = await Ask<Written>(key, new PutAfter(key, value, [.. _nearest], needs, UniqueName, ++_count));
-        var before = _acknowledged.GetValueOrDefault(key, Stamp.None);
-        if (before.CompareTo(written.Version) < 0) _acknowledged[key] = written.Version;
+        _history.Add(new(UniqueName, IsPut: true, [(key, value)]));
+        _putCount++;
+        var dependencies = _dependenciesByKey.Select(seen => new Dependency(seen.Key, seen.Value)).ToList();
+        var request = new PutAfter(key, value, [.. _nearest], dependencies, UniqueName, _putCount);
+        var written = await CallServer<Written>(key, request);
+
+        var highestVersion = _acknowledgedByKey.GetValueOrDefault(key, Stamp.None);
+        if (highestVersion.CompareTo(written.Version) < 0) _acknowledgedByKey[key] = written.Version;
         _nearest.Clear();
-        See(key, written.Version);
+        AddToContext(key, written.Version);
         return written;
     });
 
     /// <summary>Reads a key.</summary>
     /// <returns>The value, or null if the key has none yet.</returns>
-    public async Task<string?> Get(string key) => (await InTurn(() => Read([key], false)))[0];
+    public async Task<string?> Get(string key)
+    {
+        var values = await RunInTurn(() => ReadKeys([key], isTransaction: false));
+        return values[0];
+    }
 
     /// <summary>Reads several keys as they were at one moment (<c>get_trans</c>, §4.6).</summary>
     public Task<IReadOnlyList<string?>> GetTransaction(params IReadOnlyList<string> keys) =>
-        InTurn(() => Read(keys, true));
+        RunInTurn(() => ReadKeys(keys, isTransaction: true));
 
     /// <summary>
     /// Moves to another datacenter, and waits until that has every version that this client has
     /// seen.
     /// </summary>
     /// <exception cref="ArgumentException">There is no such datacenter.</exception>
-    public Task MoveTo(string datacenter) => InTurn(async () =>
+    public Task MoveTo(string datacenter) => RunInTurn(async () =>
     {
-        Datacenter = _places.Known(datacenter);
+        Datacenter = _placement.CheckDatacenter(datacenter);
         if (!_rules.CheckContextAfterMove)
         {
             Note($"moves to {datacenter} without waiting for its context");
             return true;
         }
 
-        foreach (var needed in _nearest.ToList()) await Ask<Visible>(needed.Key, new DepCheck(needed));
+        foreach (var dependency in _nearest.ToList())
+            await CallServer<Visible>(dependency.Key, new DepCheck(dependency));
         return true;
     });
 
@@ -96,89 +118,114 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// Runs one operation at a time, because a put depends on all earlier operations of its
     /// session.
     /// </summary>
-    private async Task<T> InTurn<T>(Func<Task<T>> next)
+    private async Task<T> RunInTurn<T>(Func<Task<T>> operation)
     {
-        var (before, isOver) = (_last, new TaskCompletionSource());
-        _last = isOver.Task;
-        await before;
+        var previousOperation = _lastOperation;
+        var completion = new TaskCompletionSource();
+        _lastOperation = completion.Task;
+        await previousOperation;
         try
         {
-            return await next();
+            return await operation();
         }
         finally
         {
-            isOver.SetResult();
+            completion.SetResult();
         }
     }
 
-    private async Task<IReadOnlyList<string?>> Read(IReadOnlyList<string> keys, bool isTogether)
+    private async Task<IReadOnlyList<string?>> ReadKeys(IReadOnlyList<string> keys, bool isTransaction)
     {
-        Stored[]? found;
-        while ((found = await Find(keys, isTogether)) is null) Restarts++;
-        _history.Add(new(UniqueName, false, [.. keys.Zip(found, (key, stored) => (key, stored.Value))]));
-        foreach (var (key, stored) in keys.Zip(found)
-            .Where(read => read.Second.Value is not null && _rules.DependOnGets))
+        var results = await TryFetchVersions(keys, isTransaction);
+        while (results is null)
         {
-            foreach (var needed in stored.Dependencies) Remember(needed);
-            See(key, stored.Version);
+            Restarts++;
+            results = await TryFetchVersions(keys, isTransaction);
         }
 
-        return [.. found.Select(stored => stored.Value)];
+        var reads = keys.Zip(results, (key, stored) => (key, stored.Value));
+        _history.Add(new(UniqueName, IsPut: false, [.. reads]));
+        foreach (var (key, stored) in keys.Zip(results))
+        {
+            if (stored.Value is null || !_rules.DependOnGets) continue;
+            foreach (var dependency in stored.Dependencies) AddDependency(dependency);
+            AddToContext(key, stored.Version);
+        }
+
+        return [.. results.Select(stored => stored.Value)];
     }
 
     /// <summary>
-    /// Reads the keys. Returns null if the second round takes so long that the version it needs may
-    /// be gone. The caller then starts again (§5.1).
+    /// Reads the keys in up to two rounds (§4.6). The first round gets each key's newest version.
+    /// One of these may depend on a later version of another key than the first round found. A
+    /// transaction then reads exactly that version in a second round.
     /// </summary>
-    private async Task<Stored[]?> Find(IReadOnlyList<string> keys, bool isTogether)
+    /// <returns>
+    /// Null if the second round takes so long that the version it needs may be gone. The caller
+    /// then starts again (§5.1).
+    /// </returns>
+    private async Task<Stored[]?> TryFetchVersions(IReadOnlyList<string> keys, bool isTransaction)
     {
-        var until = Now + _options.KeepOldFor;
-        var newest = await Task.WhenAll(keys.Select(key => Ask<Found>(key, new GetByVersion(key, null))));
-        var found = newest.Select(reply => reply.Stored).ToArray();
-        for (var at = 0; isTogether && at < keys.Count; at++)
-        {
-            // The other results may depend on a newer version of this key. That version is already
-            // in this datacenter, or else they would not be visible.
-            var versions = found.SelectMany(stored => stored.Dependencies).Where(needed => needed.Key == keys[at]);
+        var deadline = Now + _options.KeepOldFor;
+        var firstRound = keys.Select(key => CallServer<Found>(key, new GetByVersion(key, Version: null)));
+        var replies = await Task.WhenAll(firstRound);
+        var results = replies.Select(reply => reply.Stored).ToArray();
 
-            // A key that is named twice must get the same version both times.
-            var read = found.Where((_, place) => keys[place] == keys[at]).Select(stored => stored.Version);
-            var latest = versions.Select(needed => needed.Version).Concat(read).Max()!;
-            if (latest == found[at].Version) continue;
+        for (var index = 0; isTransaction && index < keys.Count; index++)
+        {
+            var key = keys[index];
+            var neededVersion = FindNeededVersion(key, keys, results);
+            if (neededVersion == results[index].Version) continue;
             if (!_rules.SecondRound)
             {
-                Note($"does not read {keys[at]} again, although another result needs a newer one");
+                Note($"does not read {key} again, although another result needs a newer one");
                 continue;
             }
 
-            if (!_rules.ExactVersion) Note($"asks for the newest {keys[at]} instead of version {latest.Time}");
-            var server = _places.ServerOf(keys[at], Datacenter);
-            var request = new GetByVersion(keys[at], _rules.ExactVersion ? latest : null);
-            var (attempts, reply) = (new RetriedCall(), (Found?)null);
-            while (reply is null && Now < until)
+            if (!_rules.ExactVersion) Note($"asks for the newest {key} instead of version {neededVersion.Time}");
+            var server = _placement.ServerOf(key, Datacenter);
+            var request = new GetByVersion(key, _rules.ExactVersion ? neededVersion : null);
+            var attempts = new RetriedCall();
+            Found? reply = null;
+            while (reply is null && Now < deadline)
                 reply = await Call<Found>(server, request, _options.RetryAfter, attempts);
             if (reply is null) return null;
-            found[at] = reply.Stored;
+
+            results[index] = reply.Stored;
             SecondRounds++;
         }
 
-        return found;
+        return results;
     }
 
-    private void See(string key, Stamp version)
+    /// <summary>The version of a key that is consistent with all results so far.</summary>
+    private static Stamp FindNeededVersion(string key, IReadOnlyList<string> keys, Stored[] results)
+    {
+        // The other results may depend on a newer version of this key. That version is already in
+        // this datacenter, or else they would not be visible.
+        var dependencyVersions = results.SelectMany(stored => stored.Dependencies)
+            .Where(dependency => dependency.Key == key)
+            .Select(dependency => dependency.Version);
+
+        // A key that is named twice must get the same version both times.
+        var readVersions = results.Where((_, index) => keys[index] == key).Select(stored => stored.Version);
+        return dependencyVersions.Concat(readVersions).Max()!;
+    }
+
+    private void AddToContext(string key, Stamp version)
     {
         var seen = new Dependency(key, version);
         if (!_nearest.Contains(seen)) _nearest.Add(seen);
-        Remember(seen);
+        AddDependency(seen);
     }
 
-    private void Remember(Dependency needed)
+    private void AddDependency(Dependency dependency)
     {
-        if (_all.GetValueOrDefault(needed.Key, Stamp.None).CompareTo(needed.Version) < 0)
-            _all[needed.Key] = needed.Version;
+        if (_dependenciesByKey.GetValueOrDefault(dependency.Key, Stamp.None).CompareTo(dependency.Version) < 0)
+            _dependenciesByKey[dependency.Key] = dependency.Version;
     }
 
     /// <summary>Asks the key's server in this datacenter, and retries until it answers.</summary>
-    private Task<TReply> Ask<TReply>(string key, Message request) where TReply : Message =>
-        CallWithRetry<TReply>(_places.ServerOf(key, Datacenter), request, _options.RetryAfter);
+    private Task<TReply> CallServer<TReply>(string key, Message request) where TReply : Message =>
+        CallWithRetry<TReply>(_placement.ServerOf(key, Datacenter), request, _options.RetryAfter);
 }

@@ -15,18 +15,27 @@ public sealed record CopsPlacement(IReadOnlyList<string> Datacenters, int Server
         Datacenters.SelectMany(name => Enumerable.Range(1, Servers).Select(number => (NodeId)$"{name}{number}"));
 
     /// <summary>The server that has a key in a datacenter.</summary>
-    public NodeId ServerOf(string key, string datacenter) => $"{datacenter}{1 + (key.Sum(letter => letter) % Servers)}";
+    public NodeId ServerOf(string key, string datacenter)
+    {
+        var hash = key.Sum(letter => letter);
+        var serverNumber = 1 + (hash % Servers);
+        return $"{datacenter}{serverNumber}";
+    }
 
-    /// <summary>The datacenter of that name.</summary>
+    /// <summary>Returns the name, if a datacenter has it.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
-    internal string Known(string datacenter) => Datacenters.Contains(datacenter)
+    internal string CheckDatacenter(string datacenter) => Datacenters.Contains(datacenter)
         ? datacenter
         : throw new ArgumentException($"There is no datacenter {datacenter}; there are {Words.List(Datacenters)}.");
 
-    /// <summary>The datacenter of a server.</summary>
+    /// <summary>The datacenter of a server: the letter with which its name begins.</summary>
     public string DatacenterOf(NodeId server) => server.Name[..1];
 
     /// <summary>The servers that have the same keys elsewhere.</summary>
-    public IEnumerable<NodeId> RemoteReplicas(NodeId server) =>
-        Datacenters.Where(name => name != DatacenterOf(server)).Select(name => (NodeId)$"{name}{server.Name[1..]}");
+    public IEnumerable<NodeId> RemoteReplicas(NodeId server)
+    {
+        var serverNumber = server.Name[1..];
+        var otherDatacenters = Datacenters.Where(name => name != DatacenterOf(server));
+        return otherDatacenters.Select(name => (NodeId)$"{name}{serverNumber}");
+    }
 }

@@ -27,7 +27,10 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         NodeId contact, IReadOnlyList<NodeId> servers, DynamoRules rules, DynamoOptions options,
         Action<ClientEvent> report)
     {
-        (Contact, _servers, _rules, _report) = (contact, servers, rules, report);
+        Contact = contact;
+        _servers = servers;
+        _rules = rules;
+        _report = report;
 
         // A node may wait for each replica in turn, and then for fallback nodes.
         _timeout = options.Timeout * (options.N + 2);
@@ -129,7 +132,8 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         var attempts = new RetriedCall(reply => reply is not Unavailable);
         for (var place = _servers.TakeWhile(server => server != Contact).Count(); ; place++)
         {
-            var (server, retry) = (_servers[place % _servers.Count], Now + _timeout);
+            var server = _servers[place % _servers.Count];
+            var retry = Now + _timeout;
             var reply = await Call<Message>(server, request, _timeout, attempts);
             if (isOnce) return reply;
             if (reply is not (null or Unavailable))

@@ -29,7 +29,8 @@ public sealed partial class DynamoServer
     /// </summary>
     private async Task CoordinatePut(ClientPut put, Caller client)
     {
-        var (key, replicas) = (put.Key, ReplicasOf(put.Key));
+        var key = put.Key;
+        var replicas = ReplicasOf(put.Key);
         if (replicas.Count == 0 || !(replicas.Contains(Self) || rules.SloppyQuorum))
         {
             Reply(client, new Unavailable());

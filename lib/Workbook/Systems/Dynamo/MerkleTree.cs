@@ -42,7 +42,8 @@ internal sealed class MerkleTree
             return _keys.Contains(place) ? HashTree.Leaf(Encoding.UTF8.GetBytes(string.Join('\n', versions))) : default;
         }
 
-        var (left, right) = (this[2 * place], this[2 * place + 1]);
+        var left = this[2 * place];
+        var right = this[2 * place + 1];
         return left == default && right == default ? default : HashTree.Node(left, right);
     }
 }

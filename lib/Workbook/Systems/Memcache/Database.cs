@@ -128,7 +128,8 @@ public sealed class Database(
         while (true)
         {
             Assert(_told <= _log.Count);
-            var (from, changes) = (_told, _log[_told..]);
+            var from = _told;
+            var changes = _log[_told..];
             var replicate = new Replicate(from, changes);
             if (changes.Count > 0) await CallWithRetry<Done>(other, replicate, options.RepeatAfter + (2 * options.Lag));
             else await Sleep(options.LogReadAfter);

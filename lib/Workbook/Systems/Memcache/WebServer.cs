@@ -107,7 +107,10 @@ public sealed class WebServer : ScriptedProcess<WebServer>
 
     private async Task<Row> Find(string key)
     {
-        var (cache, attempts, silent, until) = (_place.Cache, new RetriedCall(), 0, Now + _options.WaitAtMost);
+        var cache = _place.Cache;
+        var attempts = new RetriedCall();
+        var silent = 0;
+        var until = Now + _options.WaitAtMost;
         while (Now < until && silent < MaxSilence)
         {
             switch (await Call<Message>(cache, new LeaseGet(key), _options.GetTimeout, attempts))

@@ -5,14 +5,14 @@ namespace Workbook.Cops;
 
 /// <summary>Follows the writes on the stage across the ocean, and says what happens.</summary>
 /// <param name="cops">The stage's cluster.</param>
-/// <param name="without">The rule that is off; empty when all are on.</param>
-internal sealed class CopsCaptions(CopsCluster cops, string without)
+/// <param name="disabledRule">The rule that is off; empty when all are on.</param>
+internal sealed class CopsCaptions(CopsCluster cops, string disabledRule)
 {
-    private readonly List<(CopsServer Server, Replicate Put)> _waiting = [];
-    private readonly HashSet<Stamp> _delayed = [];
-    private readonly Dictionary<NodeId, Stamp> _shown = [];
-    private readonly Dictionary<Stamp, string[]> _albums = [];
-    private readonly HashSet<Stamp> _arrived = [];
+    private readonly List<(CopsServer Server, Replicate Put)> _pendingWrites = [];
+    private readonly HashSet<Stamp> _delayedVersions = [];
+    private readonly Dictionary<NodeId, Stamp> _albumVersionByServer = [];
+    private readonly Dictionary<Stamp, string[]> _photosByAlbumVersion = [];
+    private readonly HashSet<Stamp> _storedVersions = [];
 
     /// <summary>Whether a server has replaced its album by one with the same number.</summary>
     public bool HasBrokenTie { get; private set; }
@@ -21,71 +21,106 @@ internal sealed class CopsCaptions(CopsCluster cops, string without)
     public bool HasDelayedPhoto { get; private set; }
 
     /// <summary>The writes that have reached a server, but wait for their dependencies.</summary>
-    public IEnumerable<Replicate> HiddenAt(CopsServer? server) =>
-        _waiting.Where(waiting => waiting.Server == server).Select(waiting => waiting.Put);
+    public IEnumerable<Replicate> HiddenWritesAt(CopsServer? server) =>
+        _pendingWrites.Where(waiting => waiting.Server == server).Select(waiting => waiting.Put);
 
     /// <summary>Follows one event, and returns its sentence, if it has one.</summary>
     public string? Explain(TraceRecord record)
     {
-        if (record.Node.Name is null || Server(record.Node) is not { } server) return null;
-        if (record is { Kind: TraceKind.Delivered, Message: Replicate put } && !_waiting.Contains((server, put)))
+        if (record.Node.Name is null || FindServer(record.Node) is not { } server) return null;
+        if (record is { Kind: TraceKind.Delivered, Message: Replicate put } && !_pendingWrites.Contains((server, put)))
         {
-            var isNew = !HasStored(server, put) || _arrived.Add(put.Stored.Version);
-            if (isNew) _waiting.Add((server, put));
-            if (!HasStored(server, put) && Missing(server, put) is { } needed && _delayed.Add(put.Stored.Version))
-            {
-                HasDelayedPhoto |= put.Key != Album && needed.Key == Album;
-                return $"{server.Self} hides {Name(put.Key)}: it depends on {Name(needed.Key)}, which is missing.";
-            }
+            var hidingSentence = RecordArrival(server, put);
+            if (hidingSentence is not null) return hidingSentence;
         }
 
-        var sentence = record is { Kind: TraceKind.Sent, Message: Replicate sent } ? Sending(server, sent) : null;
-        foreach (var stored in _waiting.FindAll(waiting => HasStored(waiting.Server, waiting.Put)))
+        string? sentence = null;
+        if (record is { Kind: TraceKind.Sent, Message: Replicate sentPut })
+            sentence = ExplainSentAlbum(server, sentPut);
+        foreach (var write in _pendingWrites.FindAll(waiting => HasStored(waiting.Server, waiting.Put)))
         {
-            _waiting.Remove(stored);
-            _arrived.Add(stored.Put.Stored.Version);
-            if (stored.Put.Key == Album) sentence = Showing(server, stored.Put);
+            _pendingWrites.Remove(write);
+            _storedVersions.Add(write.Put.Stored.Version);
+            if (write.Put.Key == Album) sentence = ExplainStoredAlbum(server, write.Put);
         }
 
-        _shown[server.Self] = server.VersionOf(Album);
+        _albumVersionByServer[server.Self] = server.VersionOf(Album);
         return sentence;
     }
 
-    private static string Name(string key) => key == Album ? "a new album" : $"the {key} photo";
+    /// <summary>Records a remote write. Returns a sentence when a server first hides it.</summary>
+    private string? RecordArrival(CopsServer server, Replicate put)
+    {
+        if (HasStored(server, put))
+        {
+            var isFirstArrival = _storedVersions.Add(put.Stored.Version);
+            if (isFirstArrival) _pendingWrites.Add((server, put));
+            return null;
+        }
+
+        _pendingWrites.Add((server, put));
+        if (FindMissingDependency(server, put) is not { } dependency) return null;
+        var isFirstDelay = _delayedVersions.Add(put.Stored.Version);
+        if (!isFirstDelay) return null;
+
+        if (put.Key != Album && dependency.Key == Album) HasDelayedPhoto = true;
+        return $"{server.Self} hides {DescribeKey(put.Key)}: "
+            + $"it depends on {DescribeKey(dependency.Key)}, which is missing.";
+    }
+
+    private static string DescribeKey(string key) => key == Album ? "a new album" : $"the {key} photo";
 
     private static bool HasStored(CopsServer server, Replicate put) =>
         server.HasStored(new(put.Key, put.Stored.Version));
 
-    private string? Sending(CopsServer server, Replicate put) =>
-        put.Key == Album && _albums.TryAdd(put.Stored.Version, Names(put.Stored.Value))
-            ? $"{server.Self} answers at once, and sends the album overseas in the background, with a note: "
-                + $"it depends on the {Names(put.Stored.Value)[^1]} photo."
-            : null;
-
-    private string Showing(CopsServer server, Replicate put)
+    private string? ExplainSentAlbum(CopsServer server, Replicate put)
     {
-        var (name, version) = (server.Self, put.Stored.Version);
-        var before = _shown.GetValueOrDefault(name, Stamp.None);
+        if (put.Key != Album || _photosByAlbumVersion.ContainsKey(put.Stored.Version)) return null;
+
+        var photos = PhotosIn(put.Stored.Value);
+        _photosByAlbumVersion[put.Stored.Version] = photos;
+        return $"{server.Self} answers at once, and sends the album overseas in the background, with a note: "
+            + $"it depends on the {photos[^1]} photo.";
+    }
+
+    private string ExplainStoredAlbum(CopsServer server, Replicate put)
+    {
+        var name = server.Self;
+        var version = put.Stored.Version;
+        var previousVersion = _albumVersionByServer.GetValueOrDefault(name, Stamp.None);
         var winner = server.VersionOf(Album);
-        if (before.Server == name.Name && _albums.GetValueOrDefault(before, []).Except(_albums[version]).Any())
+        var hadOwnAlbum = previousVersion.Server == name.Name;
+        var previousPhotos = _photosByAlbumVersion.GetValueOrDefault(previousVersion, []);
+        var isConflict = hadOwnAlbum && previousPhotos.Except(_photosByAlbumVersion[version]).Any();
+        if (isConflict)
         {
-            HasBrokenTie |= before.Time == version.Time && winner == version;
-            var reason = before.Time != version.Time ? "has the higher version"
-                : without == nameof(CopsRules.BreakTies) ? "was here first"
-                : "wins the tie by its server's name";
+            var isTie = previousVersion.Time == version.Time;
+            if (isTie && winner == version) HasBrokenTie = true;
+            var reason = isTie ? DescribeTieBreak() : "has the higher version";
             var origin = winner.Server == "A2" ? "America" : "Europe";
             return $"{name} has two albums that conflict. It keeps the one from {origin}, which {reason}.";
         }
 
         if (winner != version) return $"{name} already has a later album, and keeps it.";
-        return without == nameof(CopsRules.CheckDependencies)
+        return disabledRule == nameof(CopsRules.CheckDependencies)
             ? $"{name} shows the new album at once, without asking whether the photo has arrived."
             : $"The photo is here, so {name} shows the new album. Causes appear before effects: causal consistency.";
     }
 
-    private Dependency? Missing(CopsServer server, Replicate put) => put.Nearest.FirstOrDefault(needed =>
-        Server(cops.Placement.ServerOf(needed.Key, cops.Placement.DatacenterOf(server.Self)))
-            ?.HasStored(needed) != true);
+    private string DescribeTieBreak() =>
+        disabledRule == nameof(CopsRules.BreakTies) ? "was here first" : "wins the tie by its server's name";
 
-    private CopsServer? Server(NodeId name) => cops.Run[name].Process as CopsServer;
+    private Dependency? FindMissingDependency(CopsServer server, Replicate put)
+    {
+        var datacenter = cops.Placement.DatacenterOf(server.Self);
+        foreach (var dependency in put.Nearest)
+        {
+            var owner = FindServer(cops.Placement.ServerOf(dependency.Key, datacenter));
+            if (owner is null || !owner.HasStored(dependency)) return dependency;
+        }
+
+        return null;
+    }
+
+    private CopsServer? FindServer(NodeId name) => cops.Run[name].Process as CopsServer;
 }

@@ -14,15 +14,16 @@ public static class CopsExercises
     /// </summary>
     public static ExerciseResult CheckNearest(params IReadOnlyList<string> keys)
     {
-        if (keys.Except(["x", "y", "z", "u"]).FirstOrDefault() is { } other)
-            return ExerciseResult.NotYet($"There is no {other}: name some of x, y, z and u.");
-        if (keys.FirstOrDefault(key => key is "x" or "y") is { } implied)
+        if (keys.Except(["x", "y", "z", "u"]).FirstOrDefault() is { } unknownKey)
+            return ExerciseResult.NotYet($"There is no {unknownKey}: name some of x, y, z and u.");
+        if (keys.FirstOrDefault(key => key is "x" or "y") is { } impliedKey)
             return ExerciseResult.NotYet(
-                $"z was put after {implied} was read. Wherever z can be seen, {implied} is there already.");
-        return keys.Contains("z") && keys.Contains("u")
-            ? ExerciseResult.Right("z implies everything before it, and c1 has read u since.")
-            : ExerciseResult.NotYet(
-                $"Without {(keys.Contains("z") ? "u" : "z")} something may be missing that c1 had seen.");
+                $"z was put after {impliedKey} was read. Wherever z can be seen, {impliedKey} is there already.");
+        if (keys.Contains("z") && keys.Contains("u"))
+            return ExerciseResult.Right("z implies everything before it, and c1 has read u since.");
+
+        var missingKey = keys.Contains("z") ? "u" : "z";
+        return ExerciseResult.NotYet($"Without {missingKey} something may be missing that c1 had seen.");
     }
 
     /// <summary>
@@ -33,11 +34,11 @@ public static class CopsExercises
     {
         try
         {
-            var seen = CausalHistory.Parse(history).IsCausal();
-            if (seen.Anomaly == "divergent order") return ExerciseResult.Right(seen.Reason);
-            return ExerciseResult.NotYet(seen.Verdict == Verdict.Yes
+            var causality = CausalHistory.Parse(history).IsCausal();
+            if (causality.Anomaly == "divergent order") return ExerciseResult.Right(causality.Reason);
+            return ExerciseResult.NotYet(causality.Verdict == Verdict.Yes
                 ? "Nobody disagrees here."
-                : $"It is not even causal. {seen.Reason}");
+                : $"It is not even causal. {causality.Reason}");
         }
         catch (Exception problem) when (problem is FormatException or ArgumentException)
         {

@@ -15,19 +15,32 @@ public static class CopsFigures
     /// <param name="keys">The number of keys.</param>
     public static PaperFigure Figure9(int keys = 512)
     {
+        const int DependencyLifetimeSeconds = 6;
         double[] rates = [1, 10, 50, 100];
-        return new PaperFigure(Paper, "Figure 9b", "dependencies per write")
+        var withTransactions = rates.Select(rate => EstimateDistinctKeys(rate * DependencyLifetimeSeconds, keys));
+        var withoutTransactions = rates.Select(_ => 1.0);
+
+        // We have the paper's numbers only for the highest rate.
+        double?[] paperWithTransactions = [null, null, null, 600];
+        double?[] paperWithoutTransactions = [null, null, null, 1];
+
+        var figure = new PaperFigure(Paper, "Figure 9b", "dependencies per write")
         {
             Axis = "writes per second and client",
             Quantity = "dependencies",
             Decimals = 0,
-            Reason =
-                "The paper multiplies the rate by the 6 s. But of each key only the latest version counts, and some keys come twice.",
-        }
-        .Curve("with get transactions", rates, rates.Select(rate => Distinct(rate * 6, keys)), [null, null, null, 600])
-        .Curve("without", rates, rates.Select(_ => 1.0), [null, null, null, 1]);
+            Reason = "The paper multiplies the rate by the 6 s. But of each key only the latest version counts, "
+                + "and some keys come twice.",
+        };
+        return figure
+            .Curve("with get transactions", rates, withTransactions, paperWithTransactions)
+            .Curve("without", rates, withoutTransactions, paperWithoutTransactions);
     }
 
     /// <summary>The expected number of distinct keys among so many writes to random keys.</summary>
-    internal static double Distinct(double writes, int keys) => keys * (1 - Math.Pow(1 - (1.0 / keys), writes));
+    internal static double EstimateDistinctKeys(double writes, int keys)
+    {
+        var chanceOfNoWrite = Math.Pow(1 - (1.0 / keys), writes);
+        return keys * (1 - chanceOfNoWrite);
+    }
 }

@@ -8,15 +8,16 @@ namespace Workbook.Cops;
 public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.Table)
 {
     internal const string Album = "album";
+    private const int MaxPhotosInLabel = 3;
 
     /// <summary>The photos' keys. They all belong to server 1, and the album to server 2.</summary>
     internal static readonly string[] Photos = ["owl", "cat", "dog", "bee", "pig", "elk", "ram", "eel"];
 
-    private readonly List<string> _added = [];
-    private CopsCaptions _explanation = null!;
+    private readonly List<string> _addedPhotos = [];
+    private CopsCaptions _captions = null!;
     private CopsStagePicture _picture = null!;
     private Violation? _missingPhoto;
-    private int _taken;
+    private int _usedPhotoCount;
 
     protected internal override string Title => "Can an effect come before its cause?";
 
@@ -28,7 +29,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected internal override IEnumerable<StageScenario> Scenarios => CopsStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
 
     protected internal override StageView Picture => _picture.Draw(Broken);
 
@@ -58,12 +59,9 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 2ms c2 add photo — The new album still can.
                 80ms c1 view album — It has arrived in America.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: GetByVersion { Key: Album } }
-                && _explanation.HiddenAt(Server(record.Node)).Any()
-                    ? $"{record.Node} hides the new album until its photo is here, and answers with the old one."
-                    : null,
+            Stopped = ExplainHiddenAlbum,
         },
-        new("make a photo wait for an album", () => _explanation.HasDelayedPhoto)
+        new("make a photo wait for an album", () => _captions.HasDelayedPhoto)
         {
             Hint = "A write depends on everything that its user did before. What came before a second photo?",
             Lesson = "The dog does not need the old album, but COPS can't know that. It only sees that c1 wrote one "
@@ -85,7 +83,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 1ms c1 add photo — c1 adds a cat to the album.
                 2ms c2 add photo — c2 adds a dog to the same old album.
                 """,
-            Missed = AlbumHasCrossed,
+            Missed = ExplainMissedConflict,
         },
         new("make the two albums disagree for good", () => Broken?.Property == CopsProperties.SameWinner)
         {
@@ -97,8 +95,8 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 1ms c1 add photo — America's album will get the next version.
                 2ms c2 add photo — So will Europe's.
                 """,
-            Missed = AlbumHasCrossed,
-            Stopped = _ => _explanation.HasBrokenTie
+            Missed = ExplainMissedConflict,
+            Stopped = _ => _captions.HasBrokenTie
                 ? "The version numbers are equal, so the servers' names decide. B2's album wins on both sides."
                 : null,
         },
@@ -112,103 +110,152 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected override CopsCluster Boot(Schedule schedule, CopsRules rules)
     {
-        var (near, far) = (Delay.Constant(2.Milliseconds()), Delay.Constant(50.Milliseconds()));
-        var options = new CopsOptions { RetryAfter = 5 * Pace, RepeatAfter = 10 * Pace, WideAreaDelay = far };
-        var cops = new CopsCluster(2, 2, 2, schedule, rules, options, new() { Delay = near });
-        _explanation = new(cops, Without);
-        _picture = new(cops, _explanation);
+        var localDelay = Delay.Constant(2.Milliseconds());
+        var oceanDelay = Delay.Constant(50.Milliseconds());
+        var options = new CopsOptions { RetryAfter = 5 * Pace, RepeatAfter = 10 * Pace, WideAreaDelay = oceanDelay };
+        var network = new NetworkOptions { Delay = localDelay };
+        var cops = new CopsCluster(datacenters: 2, servers: 2, clients: 2, schedule, rules, options, network);
+        _captions = new(cops, Without);
+        _picture = new(cops, _captions);
 
         // Both users have already seen a first photo.
         cops.Run.Operations = [.. ButtonsOf(cops)];
         cops.Ask("c1", "add photo").RunFor(5 * Pace);
         cops.Ask("c1", "view album").Ask("c2", "view album").RunFor(Pace);
-        cops.Run.Always(() => Settled() is var (a, b) && a != b
-            ? new(CopsProperties.SameWinner,
-                $"All writes have arrived, yet the album is “{a}” in America and “{b}” in Europe.")
-            : null);
+        cops.Run.Always(FindAlbumDisagreement);
         return cops;
     }
 
     /// <summary>The stage reports two winners in its own words, once all writes arrive.</summary>
-    protected internal override Violation? Judge() =>
-        _missingPhoto ?? (base.Judge() is { } found && found.Property != CopsProperties.SameWinner ? found : null);
+    protected internal override Violation? Judge()
+    {
+        if (_missingPhoto is not null) return _missingPhoto;
 
-    protected internal override MachineAppearance AppearanceOf(Process process) => process is CopsServer server
-        ? new(server.VersionOf(Album).Time is > 0 and var version ? $"v{version}" : "",
-            _explanation.HiddenAt(server).Any() ? Emphasis.Active : Emphasis.None)
-        : new("");
+        var violation = base.Judge();
+        return violation?.Property == CopsProperties.SameWinner ? null : violation;
+    }
+
+    protected internal override MachineAppearance AppearanceOf(Process process)
+    {
+        if (process is not CopsServer server) return new("");
+
+        var albumVersion = server.VersionOf(Album).Time;
+        var label = albumVersion > 0 ? $"v{albumVersion}" : "";
+        var isHidingWrite = _captions.HiddenWritesAt(server).Any();
+        return new(label, isHidingWrite ? Emphasis.Active : Emphasis.None);
+    }
 
     protected internal override string? Label(Message message) => message switch
     {
-        PutAfter put => Text(put.Key, put.Value),
-        Replicate put => Text(put.Key, put.Stored.Value),
+        PutAfter put => LabelWrite(put.Key, put.Value),
+        Replicate put => LabelWrite(put.Key, put.Stored.Value),
         GetByVersion get => $"{get.Key}?",
-        Found found => Short(found.Stored.Value),
-        DepCheck ask => $"is {ask.Dependency.Key} here?",
+        Found found => AbbreviateAlbum(found.Stored.Value),
+        DepCheck check => $"is {check.Dependency.Key} here?",
         Visible => "it is here",
         _ => "",
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
-        return _explanation.Explain(record);
+        _picture.Update(record);
+        return _captions.Explain(record);
     }
 
-    internal static string[] Names(string? album) => album?.Split(", ") ?? [];
+    internal static string[] PhotosIn(string? album) => album?.Split(", ") ?? [];
 
-    private static string Short(string? album) =>
-        Names(album) is [_, _, _, .., var last] ? $"…, {last}" : album ?? "nothing";
+    private static string AbbreviateAlbum(string? album)
+    {
+        if (album is null) return "nothing";
 
-    private static string Text(string key, string? value) => key == Album ? $"album: {Short(value)}" : $"photo: {key}";
+        var photos = PhotosIn(album);
+        return photos.Length > MaxPhotosInLabel ? $"…, {photos[^1]}" : album;
+    }
+
+    private static string LabelWrite(string key, string? value) =>
+        key == Album ? $"album: {AbbreviateAlbum(value)}" : $"photo: {key}";
 
     private IEnumerable<ClientOperation> ButtonsOf(CopsCluster cops) =>
         cops.Clients.SelectMany(client => new ClientOperation[]
         {
             new(client, "add photo", process => AddPhoto((CopsClient)process)),
-            new(client, "view album", process => View((CopsClient)process)) { IsRead = true },
+            new(client, "view album", process => ViewAlbum((CopsClient)process)) { IsRead = true },
         });
 
     private async Task<string> AddPhoto(CopsClient client)
     {
         if (client.IsBusy) return "still busy";
-        if (_taken == Photos.Length) return "no photos left";
-        var photo = Photos[_taken++];
+        if (_usedPhotoCount == Photos.Length) return "no photos left";
+
+        var photo = Photos[_usedPhotoCount];
+        _usedPhotoCount++;
         await client.Put(photo, photo);
-        await client.Put(Album, string.Join(", ", Names(await client.Get(Album)).Append(photo)));
-        _added.Add(photo);
+
+        var oldAlbum = await client.Get(Album);
+        var newAlbum = string.Join(", ", PhotosIn(oldAlbum).Append(photo));
+        await client.Put(Album, newAlbum);
+        _addedPhotos.Add(photo);
         return "done";
     }
 
-    private async Task<string> View(CopsClient client)
+    private async Task<string> ViewAlbum(CopsClient client)
     {
         if (client.IsBusy) return "still busy";
         var album = await client.Get(Album);
-        foreach (var photo in Names(album))
+        foreach (var photo in PhotosIn(album))
         {
-            if (await client.Get(photo) is not null) continue;
+            var storedPhoto = await client.Get(photo);
+            if (storedPhoto is not null) continue;
+
             _missingPhoto = new(CopsProperties.Causal, $"The album lists “{photo}”, but that photo is missing.");
-            _picture.Viewed(client.Self, Names(album), photo);
+            _picture.RecordView(client.Self, PhotosIn(album), photo);
             return $"{photo} is missing";
         }
 
-        _picture.Viewed(client.Self, Names(album));
+        _picture.RecordView(client.Self, PhotosIn(album));
         return album ?? "empty";
     }
 
     /// <summary>A conflict needs a second write before the first has crossed the ocean.</summary>
-    private string? AlbumHasCrossed() => _added.Count > 1 && _added.Count == _taken && !HasLostPhoto()
-        && Settled() is var (a, b) && a == b
-            ? "The new album has crossed the ocean, so the next writer will see it."
-            : null;
+    private string? ExplainMissedConflict()
+    {
+        var isAddingPhoto = _addedPhotos.Count != _usedPhotoCount;
+        if (_addedPhotos.Count <= 1 || isAddingPhoto || HasLostPhoto()) return null;
+        if (GetSettledAlbums() is not { } albums || albums.America != albums.Europe) return null;
+        return "The new album has crossed the ocean, so the next writer will see it.";
+    }
 
-    private bool HasLostPhoto() => Settled() is var (a, b) && a == b && _added.Except(Names(a)).Any();
+    private string? ExplainHiddenAlbum(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: GetByVersion { Key: Album } }) return null;
+        if (!_captions.HiddenWritesAt(FindServer(record.Node)).Any()) return null;
+        return $"{record.Node} hides the new album until its photo is here, and answers with the old one.";
+    }
+
+    private Violation? FindAlbumDisagreement()
+    {
+        if (GetSettledAlbums() is not { } albums || albums.America == albums.Europe) return null;
+        return new(
+            CopsProperties.SameWinner,
+            $"All writes have arrived, yet the album is “{albums.America}” in America "
+                + $"and “{albums.Europe}” in Europe.");
+    }
+
+    private bool HasLostPhoto()
+    {
+        if (GetSettledAlbums() is not { } albums || albums.America != albums.Europe) return false;
+        return _addedPhotos.Except(PhotosIn(albums.America)).Any();
+    }
 
     /// <summary>The two albums, once each side has acknowledged all of the other's.</summary>
-    private (string? America, string? Europe)? Settled() =>
-        (Server("A2"), Server("B2")) is ({ Unsent: 0 } a, { Unsent: 0 } b)
-            ? (a.Values.FirstOrDefault().Value, b.Values.FirstOrDefault().Value)
-            : null;
+    private (string? America, string? Europe)? GetSettledAlbums()
+    {
+        if (FindServer("A2") is not { UnacknowledgedWrites: 0 } america) return null;
+        if (FindServer("B2") is not { UnacknowledgedWrites: 0 } europe) return null;
 
-    private CopsServer? Server(NodeId name) => Run[name].Process as CopsServer;
+        // The album is the only key of these servers.
+        return (america.Values.FirstOrDefault().Value, europe.Values.FirstOrDefault().Value);
+    }
+
+    private CopsServer? FindServer(NodeId name) => Run[name].Process as CopsServer;
 }

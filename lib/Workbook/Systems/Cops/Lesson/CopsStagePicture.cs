@@ -9,8 +9,8 @@ namespace Workbook.Cops;
 /// an album that points to them, and a user with the result of their latest view.
 /// </summary>
 /// <param name="cops">The stage's cluster, while all its servers are up.</param>
-/// <param name="explanation">Knows the writes that a server hides.</param>
-internal sealed class CopsStagePicture(CopsCluster cops, CopsCaptions explanation)
+/// <param name="captions">Knows the writes that a server hides.</param>
+internal sealed class CopsStagePicture(CopsCluster cops, CopsCaptions captions)
 {
     private const int MaxPhotos = 3;
 
@@ -18,144 +18,176 @@ internal sealed class CopsStagePicture(CopsCluster cops, CopsCaptions explanatio
     private readonly Dictionary<NodeId, CopsServer> _servers =
         cops.Run.Nodes.Select(node => node.Process).OfType<CopsServer>().ToDictionary(server => server.Self);
 
-    /// <summary>The photos that a server has ever shown. A dropped one leaves a ghost.</summary>
-    private readonly HashSet<(NodeId Server, string Photo)> _shown = [];
-    private readonly Dictionary<NodeId, string[]> _seen = [];
+    /// <summary>The photos that a server has ever shown. A dropped one is drawn as lost.</summary>
+    private readonly HashSet<(NodeId Server, string Photo)> _photosEverShown = [];
+    private readonly Dictionary<NodeId, string[]> _viewedPhotosByUser = [];
     private string[] _latestView = [];
-    private (NodeId User, string Photo)? _missing;
+    private (NodeId User, string Photo)? _missingPhoto;
 
     /// <summary>Notes a server's new process, and the photos that it shows.</summary>
-    public void Follow(TraceRecord record)
+    public void Update(TraceRecord record)
     {
         if (record.Node.Name is null || cops.Run[record.Node].Process is not CopsServer server) return;
         _servers[record.Node] = server;
-        _shown.UnionWith(Visible(server).Select(photo => (record.Node, photo)));
+        _photosEverShown.UnionWith(VisiblePhotosAt(server).Select(photo => (record.Node, photo)));
     }
 
     /// <summary>Notes the result of a view.</summary>
     /// <param name="user">The viewer.</param>
-    /// <param name="listed">The photos that the album has listed.</param>
-    /// <param name="missing">One of them that was not there, if any.</param>
-    public void Viewed(NodeId user, string[] listed, string? missing = null)
+    /// <param name="listedPhotos">The photos that the album has listed.</param>
+    /// <param name="missingPhoto">One of them that was not there, if any.</param>
+    public void RecordView(NodeId user, string[] listedPhotos, string? missingPhoto = null)
     {
-        _latestView = _seen[user] = listed;
-        if (missing is not null) _missing = (user, missing);
+        _viewedPhotosByUser[user] = listedPhotos;
+        _latestView = listedPhotos;
+        if (missingPhoto is not null) _missingPhoto = (user, missingPhoto);
     }
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public Scoreboard Score(Violation? broken) => broken is null || _missing is not null
-        ? new("A viewer finds every photo in the album.", broken is null,
-            ($"{_latestView.Length}", "listed"), (broken is null ? "0" : "1", "missing"))
-        : new(broken.Property.Definition, false);
-
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public StageView Draw(Violation? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public Scoreboard DrawScoreboard(Violation? violation)
     {
-        var disagrees = broken?.Property == CopsProperties.SameWinner;
-        return new StraitView(
-            Datacenter("America", "A1", "A2", "c1", disagrees), Datacenter("Europe", "B1", "B2", "c2", disagrees));
+        var isIntact = violation is null;
+        if (violation is not null && _missingPhoto is null) return new(violation.Property.Definition, isIntact);
+
+        var listedCount = ($"{_latestView.Length}", "listed");
+        var missingCount = (isIntact ? "0" : "1", "missing");
+        return new("A viewer finds every photo in the album.", isIntact, listedCount, missingCount);
     }
 
-    private static IEnumerable<string> Visible(CopsServer server) =>
-        server.Values.SelectMany(stored => Names(stored.Value));
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public StageView Draw(Violation? violation)
+    {
+        var albumsDiffer = violation?.Property == CopsProperties.SameWinner;
+        var america = DrawDatacenter("America", photoServer: "A1", albumServer: "A2", user: "c1", albumsDiffer);
+        var europe = DrawDatacenter("Europe", photoServer: "B1", albumServer: "B2", user: "c2", albumsDiffer);
+        return new StraitView(america, europe);
+    }
 
-    private static TileView Tile(string photo, Finality finality, string? note = null) =>
+    private static IEnumerable<string> VisiblePhotosAt(CopsServer server) =>
+        server.Values.SelectMany(stored => PhotosIn(stored.Value));
+
+    private static TileView DrawTile(string photo, Finality finality, string? note = null) =>
         new(photo, finality) { Hue = Array.IndexOf(Photos, photo), Note = note };
 
-    private static TileView WithPicture(TileView tile) => tile with { Icon = tile.Text };
+    private static TileView WithIcon(TileView tile) => tile with { Icon = tile.Text };
 
     /// <summary>The newest tiles. A ringed one stays in sight, however old it is.</summary>
-    private static IEnumerable<TileView> Newest(IEnumerable<TileView> tiles) =>
-        tiles.OrderBy(tile => (tile.IsRinged, Array.IndexOf(Photos, tile.Text))).TakeLast(MaxPhotos);
+    private static IEnumerable<TileView> TakeNewest(IEnumerable<TileView> tiles) =>
+        tiles.OrderBy(tile => tile.IsRinged).ThenBy(tile => Array.IndexOf(Photos, tile.Text)).TakeLast(MaxPhotos);
 
-    private static StackView Shelf(IEnumerable<TileView> tiles) => StackView.Row(Newest(tiles)) with { Wraps = true };
+    private static StackView DrawShelf(IEnumerable<TileView> tiles) =>
+        StackView.Row(TakeNewest(tiles)) with { Wraps = true };
 
     /// <summary>The number of tiles that a shelf leaves out, if any: <c>+2</c>.</summary>
-    private static string? More(int tiles) => tiles > MaxPhotos ? $"+{tiles - MaxPhotos}" : null;
+    private static string? LabelOverflow(int tiles) => tiles > MaxPhotos ? $"+{tiles - MaxPhotos}" : null;
 
-    /// <summary>A machine stands at the coast, and its data inland.</summary>
-    private static StackView Beside(NodeId machine, PanelView data, bool isWest)
+    /// <summary>Draws a machine next to the ocean, and its data on the outer side.</summary>
+    private static StackView DrawMachineWithData(NodeId machine, PanelView data, bool isWest)
     {
         StageView[] members = [data, new MachineView(machine.Name) { Size = 50, IsQuiet = true }];
         return StackView.Row(isWest ? members : Enumerable.Reverse(members));
     }
 
-    private StackView Datacenter(string name, NodeId photoServer, NodeId albumServer, NodeId user, bool disagrees)
+    private StackView DrawDatacenter(
+        string name, NodeId photoServer, NodeId albumServer, NodeId user, bool albumsDiffer)
     {
-        var missing = _missing is var (viewer, photo) && viewer == user ? photo : null;
-        List<TileView> entries = [.. Holdings(albumServer, missing)], photos = [.. Holdings(photoServer, missing)];
-        List<string> absent = [.. entries.Where(entry => entry.Finality != Finality.Lost).Select(entry => entry.Text)
-            .Except(photos.Select(stored => stored.Text))];
-        photos.AddRange(absent.Select(needed => Tile(needed, Finality.Tentative, "not here") with
-        {
-            Key = $"{needed} on {photoServer}",
-            Hue = Hue.Gray,
-            IsRinged = needed == missing,
-        }));
+        var missingPhoto = _missingPhoto?.User == user ? _missingPhoto?.Photo : null;
+        var entries = DrawServerPhotos(albumServer, missingPhoto).ToList();
+        var photos = DrawServerPhotos(photoServer, missingPhoto).ToList();
 
-        // Only arrows that run straight up are drawn, and the one that matters.
-        var above = Newest(photos).Select(stored => stored.Text).ToList();
-        var arrows = Newest(entries)
-            .Where((entry, place) => entry.IsRinged || above.IndexOf(entry.Text) == place)
-            .Where(entry => entry.Finality != Finality.Lost)
-            .Select(entry =>
-                new LinkView($"{entry.Text} on {albumServer}", $"{entry.Text} on {photoServer}", LinkStyle.Arrow)
-                {
-                    Hue = entry.IsRinged ? Hue.Bad : entry.Hue,
-                    Width = 2.5,
-                });
-        var shelf = new PanelView("Photos", Shelf(photos.Select(WithPicture)))
+        var listedNames = entries.Where(entry => entry.Finality != Finality.Lost).Select(entry => entry.Text);
+        var absentNames = listedNames.Except(photos.Select(tile => tile.Text)).ToList();
+        foreach (var photo in absentNames)
         {
-            Note = More(photos.Count),
+            var placeholder = DrawTile(photo, Finality.Tentative, "not here") with
+            {
+                Key = $"{photo} on {photoServer}",
+                Hue = Hue.Gray,
+                IsRinged = photo == missingPhoto,
+            };
+            photos.Add(placeholder);
+        }
+
+        var shelf = new PanelView("Photos", DrawShelf(photos.Select(WithIcon)))
+        {
+            Note = LabelOverflow(photos.Count),
             Weight = 3,
         };
-        var title = new TextView($"Album {More(entries.Count)}".TrimEnd(), TextStyle.Heading);
-        var album = new PanelView("", StackView.Column(Shelf(entries), title))
+        var title = new TextView($"Album {LabelOverflow(entries.Count)}".TrimEnd(), TextStyle.Heading);
+        var album = new PanelView("", StackView.Column(DrawShelf(entries), title))
         {
             Weight = 3,
-            IsRinged = disagrees,
+            IsRinged = albumsDiffer,
         };
-        var screen = new PanelView($"{user} saw", Seen(user, missing))
+        var screen = new PanelView($"{user} saw", DrawViewedPhotos(user, missingPhoto))
         {
-            Note = More(_seen.GetValueOrDefault(user, []).Length),
+            Note = LabelOverflow(_viewedPhotosByUser.GetValueOrDefault(user, []).Length),
             Finality = Finality.Final,
             Hue = Hue.Gray,
             Weight = 0.85,
         };
+
         var isWest = user == "c1";
         return StackView.Column(
         [
             new TextView(name, TextStyle.Heading),
-            Beside(photoServer, shelf, isWest),
-            Beside(albumServer, album, isWest),
-            Beside(user, screen, isWest),
-            .. arrows,
+            DrawMachineWithData(photoServer, shelf, isWest),
+            DrawMachineWithData(albumServer, album, isWest),
+            DrawMachineWithData(user, screen, isWest),
+            .. DrawArrows(entries, albumServer, photos, photoServer),
         ]);
     }
 
-    /// <summary>The photos that a server has dropped, shows, or hides.</summary>
-    private IEnumerable<TileView> Holdings(NodeId name, string? missing)
+    /// <summary>Links an album entry to its photo, if that is straight above or missing.</summary>
+    private static IEnumerable<LinkView> DrawArrows(
+        List<TileView> entries, NodeId albumServer, List<TileView> photos, NodeId photoServer)
     {
-        List<string> visible = [.. Visible(_servers[name])];
-        List<string> hidden = [.. explanation.HiddenAt(cops.Run[name].Process as CopsServer)
-            .SelectMany(put => Names(put.Stored.Value))];
-        foreach (var photo in Photos)
+        var namesAbove = TakeNewest(photos).Select(tile => tile.Text).ToList();
+        foreach (var (column, entry) in TakeNewest(entries).Index())
         {
-            var tile = visible.Contains(photo) ? Tile(photo, Finality.Final)
-                : hidden.Contains(photo) ? Tile(photo, Finality.Tentative, "hidden")
-                : _shown.Contains((name, photo)) ? Tile(photo, Finality.Lost)
-                : null;
-            if (tile is not null) yield return tile with { Key = $"{photo} on {name}", IsRinged = photo == missing };
+            if (entry.Finality == Finality.Lost) continue;
+            var isStraightUp = namesAbove.IndexOf(entry.Text) == column;
+            if (!isStraightUp && !entry.IsRinged) continue;
+
+            yield return new($"{entry.Text} on {albumServer}", $"{entry.Text} on {photoServer}", LinkStyle.Arrow)
+            {
+                Hue = entry.IsRinged ? Hue.Bad : entry.Hue,
+                Width = 2.5,
+            };
         }
     }
 
-    private StackView Seen(NodeId user, string? missing)
+    /// <summary>The photos that a server has dropped, shows, or hides.</summary>
+    private IEnumerable<TileView> DrawServerPhotos(NodeId server, string? missingPhoto)
     {
-        var listed = _seen.GetValueOrDefault(user, []);
-        return Shelf(listed.Select(photo => Tile(photo, photo == missing ? Finality.Lost : Finality.Plain) with
+        var visiblePhotos = VisiblePhotosAt(_servers[server]).ToList();
+        var hiddenWrites = captions.HiddenWritesAt(cops.Run[server].Process as CopsServer);
+        var hiddenPhotos = hiddenWrites.SelectMany(put => PhotosIn(put.Stored.Value)).ToList();
+        foreach (var photo in Photos)
         {
-            IsRinged = photo == missing,
-            IsSmall = listed.Length > 2,
-        }));
+            if (DrawPhoto(photo) is { } tile)
+                yield return tile with { Key = $"{photo} on {server}", IsRinged = photo == missingPhoto };
+        }
+
+        TileView? DrawPhoto(string photo)
+        {
+            if (visiblePhotos.Contains(photo)) return DrawTile(photo, Finality.Final);
+            if (hiddenPhotos.Contains(photo)) return DrawTile(photo, Finality.Tentative, "hidden");
+            if (_photosEverShown.Contains((server, photo))) return DrawTile(photo, Finality.Lost);
+            return null;
+        }
+    }
+
+    private StackView DrawViewedPhotos(NodeId user, string? missingPhoto)
+    {
+        var listedPhotos = _viewedPhotosByUser.GetValueOrDefault(user, []);
+        return DrawShelf(listedPhotos.Select(DrawPhoto));
+
+        TileView DrawPhoto(string photo)
+        {
+            var isMissing = photo == missingPhoto;
+            var tile = DrawTile(photo, isMissing ? Finality.Lost : Finality.Plain);
+            return tile with { IsRinged = isMissing, IsSmall = listedPhotos.Length > 2 };
+        }
     }
 }

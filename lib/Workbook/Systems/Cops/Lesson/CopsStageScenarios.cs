@@ -6,7 +6,8 @@ namespace Workbook.Cops;
 /// <summary>The scenarios of a <see cref="CopsStage"/>. Crossing the ocean takes 50 ms.</summary>
 internal static class CopsStageScenarios
 {
-    private const string Add = "1ms c1 add photo", Attack = "31ms hold message 2 from A1 to B1; 80ms c2 view album";
+    private const string AddPhoto = "1ms c1 add photo";
+    private const string DelayPhotoAndView = "31ms hold message 2 from A1 to B1; 80ms c2 view album";
 
     public static IReadOnlyList<StageScenario> All { get; } = [AlbumArrivesFirst];
 
@@ -24,7 +25,7 @@ internal static class CopsStageScenarios
         {
             Button = "Add a photo",
             Move = "c1 add photo",
-            Script = Add,
+            Script = AddPhoto,
             Until = 30.Milliseconds(),
         },
         new("The album points to nothing.",
@@ -33,7 +34,7 @@ internal static class CopsStageScenarios
         {
             Button = "Delay the photo",
             Move = "hold message 2 from A1 to B1",
-            Script = Attack,
+            Script = DelayPhotoAndView,
             Guess = new(
                 "The photo is stuck on its way, but the new album is not. Bob opens the album. What does he find?",
                 ["The old album", "A missing photo", "The cat"], "A missing photo"),
@@ -44,7 +45,7 @@ internal static class CopsStageScenarios
             + "photo, so B2 hides it. Bob sees the old album, which is out of date but not broken.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {Add}; {Attack}",
+            Script = $"seed 1; {AddPhoto}; {DelayPhotoAndView}",
             Until = 95.Milliseconds(),
             Seconds = 7,
         },

@@ -29,20 +29,21 @@ internal static class CopsDiagrams
         PutAfter => $"{from} puts {LabelOf(message)} at {to}",
         Written => $"{from} acknowledges {to}'s write",
         Replicate => $"{from} replicates {LabelOf(message)} to {to}",
-        DepCheck ask =>
-            $"{from} asks {to} whether version {ask.Dependency.Version.Time} of {ask.Dependency.Key} has arrived",
+        DepCheck check =>
+            $"{from} asks {to} whether version {check.Dependency.Version.Time} of {check.Dependency.Key} has arrived",
         Visible => $"{from} tells {to} that the dependency has arrived",
         _ => null,
     };
 
     private static string LabelOf(Message message) => message switch
     {
-        GetByVersion get => $"{get.Key}{(get.Version is null ? "" : $", version {get.Version.Time}")}?",
+        GetByVersion { Version: { } version } get => $"{get.Key}, version {version.Time}?",
+        GetByVersion get => $"{get.Key}?",
         Found found => found.Stored.Value is { } value ? $"{found.Key} = {value}" : $"no {found.Key}",
         PutAfter put => $"{put.Key} = {put.Value}",
         Written => "ok",
         Replicate put => $"{put.Key} = {put.Stored.Value}",
-        DepCheck ask => $"{ask.Dependency.Key} there?",
+        DepCheck check => $"{check.Dependency.Key} there?",
         Visible => "yes",
         _ => message.GetType().Name,
     };

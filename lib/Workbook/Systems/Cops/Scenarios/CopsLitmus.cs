@@ -34,11 +34,12 @@ internal sealed class CopsLitmus : LitmusSystem
 
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
-        var cops = new CopsCluster(question.Test.Programs.Count, 2, seed: schedule, rules: question.Rules<CopsRules>());
-        return new(cops.Run, cops.Clients, [.. cops.Placement.All], Do);
+        var cops = new CopsCluster(
+            datacenters: question.Test.Programs.Count, servers: 2, seed: schedule, rules: question.Rules<CopsRules>());
+        return new(cops.Run, cops.Clients, [.. cops.Placement.All], RunStep);
     }
 
-    private static async Task<string?> Do(Process process, LitmusStep step)
+    private static async Task<string?> RunStep(Process process, LitmusStep step)
     {
         var client = (CopsClient)process;
         if (step.Verb == LitmusVerb.Get) return await client.Get(step.Key) ?? "";

@@ -30,41 +30,59 @@ internal static class CopsProperties
         PropertyKind.Cost);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
-    public static ScenarioRun Judge(ScenarioRun played, Causality seen) => seen.Verdict == Verdict.No
-        ? played.WithViolation(new(Causal, seen.Reason) { Headline = seen.Headline })
-            .ShownBy(trace => Chain(trace, seen))
-        : played.ShownBy(trace => trace.Remarks().DistinctBy(remark => remark.Text).TakeLast(3));
-
-    private static IEnumerable<TraceRecord> Chain(List<TraceRecord> trace, Causality seen)
+    public static ScenarioRun Judge(ScenarioRun run, Causality causality)
     {
-        var steps = seen.Evidence;
-        var last = steps.TakeLast(1).SelectMany(Events).TakeLast(1).ToList();
-        var links = steps.SkipLast(1).SelectMany(step => Events(step).Take(1)).ToList();
-        var values = steps.Select(step => step.Values[0].Value).ToList();
-        List<string> place = [.. last.Concat(links.TakeLast(1)).Select(read => read.Peer.Name)];
-        var end = last.Concat(links).Select(record => record.Index).DefaultIfEmpty().Max();
-        var before = trace.FindAll(record => record.Index <= end + 1);
-        place.AddRange(steps.Select(step => step.Session));
-        var causes =
-            from remark in before.Remarks().Reverse()
-            let isAboutChain = remark.Event is WriteEvent write && values.Contains(write.Value)
-            let nearness = Machines(remark).Intersect(place).Count()
-            where isAboutChain || nearness > 0
-            orderby isAboutChain descending, nearness descending
-            select remark;
-        var disagreement = steps is [.., { IsPut: true }]
-            ? trace.Arrivals(message => message is Found found && values.Contains(found.Stored.Value)).TakeLast(1)
-            : [];
-        return [.. last, .. disagreement, .. causes.Take(1), .. links.Take(2), .. links.TakeLast(1)];
+        if (causality.Verdict != Verdict.No)
+            return run.ShownBy(trace => trace.Remarks().DistinctBy(remark => remark.Text).TakeLast(3));
 
-        IEnumerable<TraceRecord> Events(CausalOperation step) => trace.Arrivals(message => message switch
-        {
-            PutAfter put => step.IsPut && step.Values.Contains((put.Key, put.Value)),
-            Found found => !step.IsPut && step.Values.Contains((found.Key, found.Stored.Value)),
-            _ => false,
-        }).Where(record => step.IsPut || record.Node == step.Session);
+        var violation = new Violation(Causal, causality.Reason) { Headline = causality.Headline };
+        return run.WithViolation(violation).ShownBy(trace => ExplainAnomaly(trace, causality));
     }
 
-    private static string[] Machines(TraceRecord remark) =>
+    /// <summary>
+    /// Picks the records that show an anomaly. The checker's evidence is a causal chain of
+    /// operations. We show its last step, its likeliest cause, and a few earlier steps.
+    /// </summary>
+    private static IEnumerable<TraceRecord> ExplainAnomaly(List<TraceRecord> trace, Causality causality)
+    {
+        var chain = causality.Evidence;
+        var lastStep = chain.TakeLast(1).SelectMany(step => FindArrivals(trace, step)).TakeLast(1).ToList();
+        var earlierSteps = chain.SkipLast(1).SelectMany(step => FindArrivals(trace, step).Take(1)).ToList();
+        var values = chain.Select(step => step.Values[0].Value).ToList();
+
+        var lastTwoSenders = lastStep.Concat(earlierSteps.TakeLast(1)).Select(arrival => arrival.Peer.Name);
+        List<string> machines = [.. lastTwoSenders, .. chain.Select(step => step.Session)];
+        var endIndex = lastStep.Concat(earlierSteps).Select(record => record.Index).DefaultIfEmpty().Max();
+        var traceUntilEnd = trace.FindAll(record => record.Index <= endIndex + 1);
+        var cause = RankCauses(traceUntilEnd, values, machines).Take(1);
+
+        // A chain that ends with a put needs a read to show that the clients disagree.
+        var reads = trace.Arrivals(message => message is Found found && values.Contains(found.Stored.Value));
+        var disagreement = chain is [.., { IsPut: true }] ? reads.TakeLast(1) : [];
+        return [.. lastStep, .. disagreement, .. cause, .. earlierSteps.Take(2), .. earlierSteps.TakeLast(1)];
+    }
+
+    /// <summary>The remarks about these values or machines, the most relevant first.</summary>
+    private static IEnumerable<TraceRecord> RankCauses(
+        List<TraceRecord> trace, List<string?> values, List<string> machines) =>
+        from remark in trace.Remarks().Reverse()
+        let isAboutValues = remark.Event is WriteEvent write && values.Contains(write.Value)
+        let sharedMachines = MachinesOf(remark).Intersect(machines).Count()
+        where isAboutValues || sharedMachines > 0
+        orderby isAboutValues descending, sharedMachines descending
+        select remark;
+
+    /// <summary>The arrivals of a put at its server, or of a get's result at its client.</summary>
+    private static IEnumerable<TraceRecord> FindArrivals(List<TraceRecord> trace, CausalOperation step)
+    {
+        if (step.IsPut)
+            return trace.Arrivals(message => message is PutAfter put && step.Values.Contains((put.Key, put.Value)));
+
+        return trace
+            .Arrivals(message => message is Found found && step.Values.Contains((found.Key, found.Stored.Value)))
+            .Where(record => record.Node == step.Session);
+    }
+
+    private static string[] MachinesOf(TraceRecord remark) =>
         remark.Event is ReplicationAbandoned { To: var to } ? [remark.Node.Name, to.Name] : [remark.Node.Name];
 }

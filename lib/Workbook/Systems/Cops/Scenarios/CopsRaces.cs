@@ -8,7 +8,7 @@ namespace Workbook.Cops;
 internal static class CopsRaces
 {
     /// <summary>The album needs y, and y needs the photo. B has a later y of its own.</summary>
-    public static ScenarioRun StandIn(CopsRules? rules) => TwoSites(rules).Play(cops =>
+    public static ScenarioRun UnrelatedLaterVersion(CopsRules? rules) => BootTwoDatacenters(rules).Play(cops =>
     {
         cops.Explain(record => (record.Kind, record.Message) switch
         {
@@ -21,59 +21,70 @@ internal static class CopsRaces
         });
         cops.Run.Network.SetDelay("A1", "B1", Delay.Constant(100.Milliseconds()));
         cops.Put("photo", "cat", "c1").Put("y", "tag", "c1").Put("album", "cat", "c1");
-        cops.Put("u", "1", "c2").Put("y", "other", "c2").RunFor(60.Milliseconds()).Get("album", "c2");
+        cops.Put("u", "1", "c2").Put("y", "other", "c2").RunFor(60.Milliseconds());
+        cops.Get("album", "c2");
         cops.Get("photo", "c2");
     });
 
     /// <summary>Each client writes to a busy server first, and then to an idle one.</summary>
-    public static ScenarioRun Crossed(CopsRules? rules) => TwoSites(rules).Play(cops =>
+    public static ScenarioRun CrossedWrites(CopsRules? rules) => BootTwoDatacenters(rules).Play(cops =>
     {
-        cops.Put("z", "1", "c1").Put("u", "1", "c2").DrawFromNow()
-            .Explain(record => (record.Kind, record.Message) switch
+        cops.Put("z", "1", "c1").Put("u", "1", "c2").DrawFromNow();
+        cops.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Sent, Replicate put) =>
                 $"{record.Node} gives version {put.Stored.Version.Time} to its client's {put.Stored.Value} write, "
                     + $"which changes {put.Key}.",
             _ => null,
         });
-        cops.Put("x", "first", "c1").Put("y", "second", "c1").Put("y", "first", "c2").Put("x", "second", "c2");
+        cops.Put("x", "first", "c1").Put("y", "second", "c1");
+        cops.Put("y", "first", "c2").Put("x", "second", "c2");
         cops.RunFor(100.Milliseconds()).Get("y", "c1");
         cops.Get("x", "c2");
     });
 
     /// <summary>Two writes to one key get the same version number.</summary>
-    public static ScenarioRun Tie(CopsRules? rules) => TwoSites(rules).Play(cops => cops
-        .Explain(record => (record.Kind, record.Message) switch
+    public static ScenarioRun TiedVersions(CopsRules? rules) => BootTwoDatacenters(rules).Play(cops =>
+    {
+        cops.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Sent, Replicate { Stored: var cart }) =>
                 $"{record.Node} stores cart = {cart.Value} as version {cart.Version.Time}.",
             (TraceKind.Delivered, Replicate { Stored: var cart }) =>
                 $"{record.Node} gets “{cart.Value}”. Its version is no higher, so {record.Node} keeps its own value.",
             _ => null,
-        })
-        .Put("cart", "milk", "c1").Put("cart", "eggs", "c2").Quiesce());
+        });
+        cops.Put("cart", "milk", "c1").Put("cart", "eggs", "c2").Quiesce();
+    });
 
     /// <summary>The network loses the photo, and delivers the album.</summary>
-    public static ScenarioRun LostPhoto(CopsRules? rules) => TwoSites(rules).Play(cops => cops
-        .Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+    public static ScenarioRun LostPhoto(CopsRules? rules) => BootTwoDatacenters(rules).Play(cops =>
+    {
+        cops.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
             (TraceKind.Dropped, _, Replicate) => "c1's photo is lost on its way to B.",
             (TraceKind.Delivered, "B2", Replicate) => "The album arrives, and depends on the photo.",
             (TraceKind.Sent, _, DepCheck) => "B2 hides the album until B1 has the photo.",
             (TraceKind.Note, "A1", _) => "A1 gets no acknowledgment, but does not send the photo again.",
             _ => null,
-        })
-        .IsolateDatacenter("B").Put("photo", "cat", "c1").Heal().Put("album", "cat", "c1").Quiesce());
+        });
+        cops.IsolateDatacenter("B").Put("photo", "cat", "c1");
+        cops.Heal().Put("album", "cat", "c1").Quiesce();
+    });
 
     /// <summary>The clocks in A are an hour fast.</summary>
-    public static ScenarioRun FastClock(CopsRules? rules) => ((ICluster)CopsStories.FastClock(rules)
-        .Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+    public static ScenarioRun FastClock(CopsRules? rules)
+    {
+        var cops = CopsStories.FastClock(rules);
+        cops.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
             (TraceKind.Delivered, "A1", PutAfter) => "x = 1 gets its version from A1's clock, which is an hour fast.",
             (TraceKind.Delivered, "B1", Replicate) => "That write reaches B, where c2 reads it.",
             (TraceKind.Delivered, "B1", PutAfter) => "c2 writes x = 2. B1's clock gives it a lower version.",
             _ => null,
-        })).Verdict();
+        });
+        return ((ICluster)cops).Verdict();
+    }
 
-    private static CopsCluster TwoSites(CopsRules? rules) => new(2, rules: rules);
+    private static CopsCluster BootTwoDatacenters(CopsRules? rules) => new(datacenters: 2, rules: rules);
 }

@@ -7,7 +7,7 @@ namespace Workbook.Cops;
 public sealed partial record CopsRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<CopsRules> Table { get; } = new("COPS", scripted: Scripted)
+    public static RuleTable<CopsRules> Table { get; } = new("COPS", scripted: FindScriptedStory)
     {
         { nameof(CheckDependencies), "§4.4",
             "a write is visible before its cause, like an album without its photo",
@@ -56,13 +56,13 @@ public sealed partial record CopsRules
 
     private static bool IsWriteOfC2(TraceRecord record) => record.Message is PutAfter { Client: "c2" };
 
-    private static Story? Scripted(string rule) => rule switch
+    private static Story? FindScriptedStory(string rule) => rule switch
     {
         nameof(CheckDependencies) => Table.Tell(rule, CopsStories.PhotoAndAlbum),
         nameof(DependOnGets) => Table.Tell(rule, CopsStories.ThirdPerson),
-        nameof(CheckExactVersion) => Table.Tell(rule, CopsRaces.StandIn),
-        nameof(ClockFromDependencies) => Table.Tell(rule, CopsRaces.Crossed),
-        nameof(BreakTies) => Table.Tell(rule, CopsRaces.Tie),
+        nameof(CheckExactVersion) => Table.Tell(rule, CopsRaces.UnrelatedLaterVersion),
+        nameof(ClockFromDependencies) => Table.Tell(rule, CopsRaces.CrossedWrites),
+        nameof(BreakTies) => Table.Tell(rule, CopsRaces.TiedVersions),
         nameof(RepeatWrites) => Table.Tell(rule, CopsRaces.LostPhoto),
         nameof(LamportTime) => Table.Tell(rule, CopsRaces.FastClock),
         _ => null,

@@ -7,7 +7,7 @@ namespace Workbook.Cops;
 /// <summary>Runs that show what each rule is for.</summary>
 public static class CopsScenarios
 {
-    private static readonly TimeSpan Length = 400.Milliseconds();
+    private static readonly TimeSpan Duration = 400.Milliseconds();
     private static readonly string[] Keys = ["x", "y", "z", "u"];
 
     /// <summary>
@@ -18,14 +18,15 @@ public static class CopsScenarios
     public static ScenarioRun Users(Schedule schedule, CopsRules? rules = null)
     {
         var options = new CopsOptions { WideAreaDelay = Delay.Uniform(5.Milliseconds(), 150.Milliseconds()) };
-        var cops = new CopsCluster(3, 2, 6, schedule, rules, options, new NetworkOptions { Loss = 0.01 });
+        var network = new NetworkOptions { Loss = 0.01 };
+        var cops = new CopsCluster(datacenters: 3, servers: 2, clients: 6, schedule, rules, options, network);
         var random = new Rng(schedule.Seed).Fork("clocks");
         foreach (var server in cops.Placement.All)
             cops.Run[server].Clock.SetOffset(random.Next(TimeSpan.Zero, 200.Milliseconds()));
         return cops.Play(_ =>
         {
-            foreach (var client in cops.Clients) cops.Do(client, user => Work(user, cops));
-            cops.RunFor(Length).Quiesce();
+            foreach (var client in cops.Clients) cops.Do(client, user => RunRandomOperations(user, cops));
+            cops.RunFor(Duration).Quiesce();
         });
     }
 
@@ -36,13 +37,14 @@ public static class CopsScenarios
     /// <inheritdoc cref="Users"/>
     public static ScenarioRun Albums(Schedule schedule, CopsRules? rules = null)
     {
-        var cops = new CopsCluster(
-            1, 4, 6, schedule, rules, network: new NetworkOptions { Delay = Delay.LongTail(0.2.Milliseconds(), 1) });
+        const int WriterCount = 3;
+        var network = new NetworkOptions { Delay = Delay.LongTail(0.2.Milliseconds(), 1) };
+        var cops = new CopsCluster(datacenters: 1, servers: 4, clients: 6, schedule, rules, network: network);
         return cops.Play(_ =>
         {
-            foreach (var (client, number) in cops.Clients.Select((client, number) => (client, number)))
-                cops.Do(client, user => number < 3 ? Change(user, cops) : LookAtAll(user, cops));
-            cops.RunFor(Length / 2).Quiesce();
+            foreach (var writer in cops.Clients.Take(WriterCount)) cops.Do(writer, user => ChangeKeys(user, cops));
+            foreach (var reader in cops.Clients.Skip(WriterCount)) cops.Do(reader, user => ReadSnapshots(user, cops));
+            cops.RunFor(Duration / 2).Quiesce();
             foreach (var client in cops.Clients.Where(client => cops.Client(client).Restarts > 0))
                 cops.Run.Judge(CopsProperties.TwoRounds, $"{client} needs more than two rounds.");
         });
@@ -56,7 +58,7 @@ public static class CopsScenarios
     public static ScenarioRun OwnKeys(Schedule schedule, CopsRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("links");
-        var cops = new CopsCluster(2, 5, 4, schedule, rules);
+        var cops = new CopsCluster(datacenters: 2, servers: 5, clients: 4, schedule, rules);
         foreach (var server in cops.Placement.All)
         {
             var delay = Delay.Uniform(1.Milliseconds(), random.Pick([2, 2, 100]).Milliseconds());
@@ -66,21 +68,23 @@ public static class CopsScenarios
 
         return cops.Play(_ =>
         {
-            foreach (var (client, own) in cops.Clients.Zip(Keys)) cops.Do(client, user => Compete(user, own));
-            cops.RunFor(Length / 4).Quiesce();
+            foreach (var (client, ownKey) in cops.Clients.Zip(Keys))
+                cops.Do(client, user => CompeteForSharedKey(user, ownKey));
+            cops.RunFor(Duration / 4).Quiesce();
         });
 
-        async Task Compete(CopsClient user, string own)
+        async Task CompeteForSharedKey(CopsClient user, string ownKey)
         {
-            while (cops.Run.Now.SinceStart < Length / 4)
+            while (cops.Run.Now.SinceStart < Duration / 4)
             {
-                await (user.ScriptRandom.Next(8) switch
+                var operation = user.ScriptRandom.Next(8) switch
                 {
-                    0 => user.Put(own, user.NewValue()),
+                    0 => user.Put(ownKey, user.NewValue()),
                     1 => Task.WhenAll(Keys.Select(user.Get)),
                     < 5 => user.Put("shared", user.NewValue()),
                     _ => user.Get("shared"),
-                });
+                };
+                await operation;
             }
         }
     }
@@ -100,9 +104,12 @@ public static class CopsScenarios
             KeepOldFor = random.Pick([5, 50, 5000]).Milliseconds(),
         };
         var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), 1) };
-        var cops = new CopsCluster(
-            random.Next(1, 4), random.Next(1, 4), random.Next(2, 6), schedule, rules, options, network);
-        cops.Run.Operations = [.. cops.Clients.SelectMany(client => HardOperations(client, cops.Placement))];
+        var datacenters = random.Next(1, 4);
+        var servers = random.Next(1, 4);
+        var clients = random.Next(2, 6);
+        var cops = new CopsCluster(datacenters, servers, clients, schedule, rules, options, network);
+
+        cops.Run.Operations = [.. cops.Clients.SelectMany(client => ListOperations(client, cops.Placement))];
         cops.Run.SometimesInTheEnd("a get transaction needs its second round", () => cops.Clients.Any(
             name => cops.Run[name].Process is CopsClient { SecondRounds: > 0 }));
         return HardScenario.Play(cops, new Swarm(Request: 2.Milliseconds(), Timeout: 100.Milliseconds())
@@ -111,57 +118,74 @@ public static class CopsScenarios
         });
     }
 
-    private static IEnumerable<ClientOperation> HardOperations(NodeId name, CopsPlacement places)
+    private static IEnumerable<ClientOperation> ListOperations(NodeId name, CopsPlacement placement)
     {
         return
         [
-            Operation("put a key", 1, Put),
-            Operation("put three keys", 3, Put),
-            Operation(
-                "get and put", 1, client => Task.WhenAll(client.Get(client.ScriptRandom.Pick(Keys)), Put(client))),
-            Operation("get each key", 1, client => Task.WhenAll(Keys.Select(client.Get))) with { IsRead = true },
-            Operation("get together", 3, client => client.GetTransaction(DrawKeys(client))) with { IsRead = true },
-            Operation("move", 1, client => client.MoveTo(client.ScriptRandom.Pick(places.Datacenters))),
+            MakeOperation("put a key", PutRandomKey),
+            MakeOperation("put three keys", PutRandomKey, repeats: 3),
+            MakeOperation("get and put", client => Task.WhenAll(GetRandomKey(client), PutRandomKey(client))),
+            MakeOperation("get each key", client => Task.WhenAll(Keys.Select(client.Get))) with { IsRead = true },
+            MakeOperation("get together", GetRandomKeysTogether, repeats: 3) with { IsRead = true },
+            MakeOperation("move", client => client.MoveTo(client.ScriptRandom.Pick(placement.Datacenters))),
         ];
 
-        static Task Put(CopsClient client) => client.Put(client.ScriptRandom.Pick(Keys), client.NewValue());
+        static Task PutRandomKey(CopsClient client) => client.Put(client.ScriptRandom.Pick(Keys), client.NewValue());
 
-        static string[] DrawKeys(CopsClient client) => client.ScriptRandom.Chance(0.5)
-            ? Keys
-            : [.. Enumerable.Range(0, client.ScriptRandom.Next(1, 5)).Select(_ => client.ScriptRandom.Pick(Keys))];
+        static Task GetRandomKey(CopsClient client) => client.Get(client.ScriptRandom.Pick(Keys));
 
-        ClientOperation Operation(string text, int times, Func<CopsClient, Task> step) => new(name, text, async user =>
+        static Task GetRandomKeysTogether(CopsClient client)
         {
-            for (var time = 0; time < times; time++) await step((CopsClient)user);
-            return "done";
-        });
+            var random = client.ScriptRandom;
+            if (random.Chance(0.5)) return client.GetTransaction(Keys);
+
+            var keyCount = random.Next(1, 5);
+            var keys = Enumerable.Range(0, keyCount).Select(_ => random.Pick(Keys)).ToArray();
+            return client.GetTransaction(keys);
+        }
+
+        ClientOperation MakeOperation(string text, Func<CopsClient, Task> step, int repeats = 1) =>
+            new(name, text, async user =>
+            {
+                for (var round = 0; round < repeats; round++) await step((CopsClient)user);
+                return "done";
+            });
     }
 
-    private static async Task Change(CopsClient client, CopsCluster cops)
+    /// <summary>A unique value: c3's seventh put writes <c>307</c>.</summary>
+    private static string MakeValue(CopsClient client, int putNumber) => $"{client.Self.Name[1..]}{putNumber:00}";
+
+    private static async Task ChangeKeys(CopsClient client, CopsCluster cops)
     {
-        for (var count = 1; cops.Run.Now.SinceStart < Length / 2; count++)
+        for (var putNumber = 1; cops.Run.Now.SinceStart < Duration / 2; putNumber++)
         {
             await client.Get(client.ScriptRandom.Pick(Keys));
-            await client.Put(client.ScriptRandom.Pick(Keys), $"{client.Self.Name[1..]}{count:00}");
+            await client.Put(client.ScriptRandom.Pick(Keys), MakeValue(client, putNumber));
         }
     }
 
-    private static async Task LookAtAll(CopsClient client, CopsCluster cops)
+    private static async Task ReadSnapshots(CopsClient client, CopsCluster cops)
     {
-        while (cops.Run.Now.SinceStart < Length / 2) await client.GetTransaction(Keys[client.ScriptRandom.Next(2)..]);
+        while (cops.Run.Now.SinceStart < Duration / 2)
+        {
+            var firstIndex = client.ScriptRandom.Next(2);
+            await client.GetTransaction(Keys[firstIndex..]);
+        }
     }
 
-    private static async Task Work(CopsClient client, CopsCluster cops)
+    private static async Task RunRandomOperations(CopsClient client, CopsCluster cops)
     {
-        var (dice, count) = (client.ScriptRandom, 0);
-        while (cops.Run.Now.SinceStart < Length)
+        var random = client.ScriptRandom;
+        var putNumber = 0;
+        while (cops.Run.Now.SinceStart < Duration)
         {
-            await client.Sleep(dice.Next(TimeSpan.Zero, 15.Milliseconds()));
-            var key = dice.Pick(Keys);
-            switch (dice.Next(10))
+            await client.Sleep(random.Next(TimeSpan.Zero, 15.Milliseconds()));
+            var key = random.Pick(Keys);
+            switch (random.Next(10))
             {
                 case < 4:
-                    await client.Put(key, $"{client.Self.Name[1..]}{++count:00}");
+                    putNumber++;
+                    await client.Put(key, MakeValue(client, putNumber));
                     break;
                 case < 7:
                     await client.Get(key);
@@ -170,7 +194,7 @@ public static class CopsScenarios
                     await client.GetTransaction([.. Keys.Where(other => other != key)]);
                     break;
                 default:
-                    if (dice.Chance(0.3)) await client.MoveTo(dice.Pick(cops.Placement.Datacenters));
+                    if (random.Chance(0.3)) await client.MoveTo(random.Pick(cops.Placement.Datacenters));
                     break;
             }
         }

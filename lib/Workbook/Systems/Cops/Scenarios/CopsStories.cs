@@ -6,14 +6,14 @@ namespace Workbook.Cops;
 /// <summary>Short scripted runs, which show what goes wrong without a rule.</summary>
 internal static class CopsStories
 {
-    private static readonly NetworkOptions Near = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
+    private static readonly NetworkOptions FastNetwork = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
     /// <summary>
     /// c1 stores a photo and adds it to an album. The album reaches data center B first, where c2
     /// reads it.
     /// </summary>
     public static ScenarioRun PhotoAndAlbum(CopsRules? rules = null) =>
-        new CopsCluster(2, rules: rules, network: Near).Play(cops =>
+        new CopsCluster(datacenters: 2, rules: rules, network: FastNetwork).Play(cops =>
         {
             cops.DrawFromNow("A1", "A2", "B1", "B2", "c2").Explain(record => (record.Kind, record.Message) switch
             {
@@ -21,7 +21,8 @@ internal static class CopsStories
                 (TraceKind.Delivered, Replicate { Key: "album" }) => "The album overtakes the photo.",
                 (TraceKind.Sent, DepCheck) => "B2 hides the album, and asks B1 about the photo.",
                 (TraceKind.Delivered, Visible) => "The photo has arrived, so B2 shows the album.",
-                (TraceKind.Delivered, Found { Key: "album", Stored.Value: { } }) => "c2 sees the cat in the album.",
+                (TraceKind.Delivered, Found { Key: "album", Stored.Value: not null }) =>
+                    "c2 sees the cat in the album.",
                 (TraceKind.Delivered, Found found) => $"c2 finds no {found.Key}.",
                 _ => null,
             });
@@ -36,16 +37,17 @@ internal static class CopsStories
     /// does, and c3 reads both there.
     /// </summary>
     public static ScenarioRun ThirdPerson(CopsRules? rules = null) =>
-        new CopsCluster(3, 1, rules: rules, network: Near).Play(cops =>
+        new CopsCluster(datacenters: 3, servers: 1, rules: rules, network: FastNetwork).Play(cops =>
         {
             cops.DrawFromNow("A1", "B1", "c2", "C1", "c3").Explain(record => (record.Node.Name, record.Message) switch
             {
                 ("A1", Replicate { Key: "x" }) when record.Peer == "C1" =>
                     "A1 forwards the question x, but it travels slowly to the server C1.",
                 ("c2", Found) => "c2 reads the question in B.",
-                ("B1", PutAfter put) =>
-                    $"c2 writes the answer y, {(put.Nearest.Count > 0 ? "with" : "without")} a dependency on x.",
-                ("c3", Found found) => $"c3 {(found.Stored.Value is null ? "does not see" : "sees")} {found.Key}.",
+                ("B1", PutAfter { Nearest.Count: > 0 }) => "c2 writes the answer y, with a dependency on x.",
+                ("B1", PutAfter) => "c2 writes the answer y, without a dependency on x.",
+                ("c3", Found { Stored.Value: null } found) => $"c3 does not see {found.Key}.",
+                ("c3", Found found) => $"c3 sees {found.Key}.",
                 _ => null,
             });
             cops.Run.Network.SetDelay("A1", "C1", Delay.Constant(150.Milliseconds()));
@@ -61,10 +63,12 @@ internal static class CopsStories
     /// </summary>
     public static CopsCluster FastClock(CopsRules? rules = null)
     {
-        var cops = new CopsCluster(2, rules: rules, network: Near);
+        var cops = new CopsCluster(datacenters: 2, rules: rules, network: FastNetwork);
         foreach (var server in cops.Placement.All.Where(server => cops.Placement.DatacenterOf(server) == "A"))
             cops.Run[server].Clock.SetOffset(1.Hours());
-        return cops.Put("x", "1", client: "c1").RunFor(100.Milliseconds()).DoAndWait("c2", async client =>
+
+        cops.Put("x", "1", client: "c1").RunFor(100.Milliseconds());
+        return cops.DoAndWait("c2", async client =>
         {
             await client.Get("x");
             await client.Put("x", "2");

@@ -30,7 +30,8 @@ internal sealed class DynamoCaptions(DynamoCluster dynamo, DynamoRules rules)
             };
         }
 
-        var (before, now) = (_before.GetValueOrDefault(node, Siblings.None), server[CartKey]);
+        var before = _before.GetValueOrDefault(node, Siblings.None);
+        var now = server[CartKey];
         _before[node] = now;
         MaxSiblings = Math.Max(MaxSiblings, now.Versions.Count);
         return now.Versions.Except(before.Versions).FirstOrDefault() is { } version

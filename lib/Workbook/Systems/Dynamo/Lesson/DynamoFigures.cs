@@ -92,7 +92,9 @@ public static class DynamoFigures
         var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), 1.5) };
         var untraced = Schedule.FromSeed(1) with { Trace = TraceLimit.Off };
         var dynamo = new DynamoCluster(Math.Max(1, quorum.N), 2, untraced, null, options, network);
-        var (puts, gets, stale) = (TimeSpan.Zero, TimeSpan.Zero, 0);
+        var puts = TimeSpan.Zero;
+        var gets = TimeSpan.Zero;
+        var stale = 0;
         for (var round = 1; round <= Rounds; round++)
         {
             var start = dynamo.Run.Now;

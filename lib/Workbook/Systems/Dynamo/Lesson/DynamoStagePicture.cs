@@ -27,7 +27,8 @@ internal sealed class DynamoStagePicture(DynamoCluster dynamo)
     {
         KeyCopy?[] copies = [.. dynamo.Servers.Select(node => dynamo.CopyAt(node, CartKey))];
         if (copies.SequenceEqual(_copies)) return;
-        (_copies, _drawn) = (copies, null);
+        _copies = copies;
+        _drawn = null;
         foreach (var (node, version) in dynamo.Servers.SelectMany(VersionsAt, (node, version) => (node, version)))
         {
             _held.Add((node, version));
@@ -50,7 +51,9 @@ internal sealed class DynamoStagePicture(DynamoCluster dynamo)
     public StageView Draw(bool isSplit, Violation? broken)
     {
         if (_drawn is var (wasSplit, wasBroken, view) && (wasSplit, wasBroken) == (isSplit, broken)) return view;
-        var (tokens, key, lost) = (dynamo.Ring.Tokens, HashRing.PositionOf(CartKey), Lost(broken));
+        var tokens = dynamo.Ring.Tokens;
+        var key = HashRing.PositionOf(CartKey);
+        var lost = Lost(broken);
         var hasWrongCart = broken?.Property == DynamoProperties.Cart;
         view = new RingView
         {
@@ -94,7 +97,8 @@ internal sealed class DynamoStagePicture(DynamoCluster dynamo)
     private StackView Cards(NodeId node, List<DataVersion> lost, bool hasWrongCart)
     {
         var hints = dynamo.CopyAt(node, CartKey)?.Hints ?? [];
-        var (versions, hint) = (VersionsAt(node), hints.Count == 0 ? "" : $" for {string.Join(" ", hints)}");
+        var versions = VersionsAt(node);
+        var hint = hints.Count == 0 ? "" : $" for {string.Join(" ", hints)}";
         var finality = Replicas.Contains(node) ? Finality.Final : hints.Count > 0 ? Finality.Tentative : Finality.Plain;
         StageView?[] cards =
         [

@@ -191,7 +191,8 @@ public sealed class RingToy : Toy
     /// <summary>A node's share of the keys, and the button that adds or removes it.</summary>
     private StackView NodeRow(char letter)
     {
-        var (node, isIn) = ((NodeId)$"{letter}", _nodes.Contains(letter));
+        var node = (NodeId)$"{letter}";
+        var isIn = _nodes.Contains(letter);
         return StackView.Row(
             isIn ? Tile(node) with { Note = Percent(_shares[node]) }
                 : new TileView(node.Name, Finality.Tentative) { Hue = Hue.Gray, Note = "out" },

@@ -99,7 +99,8 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     /// <exception cref="TimeoutException">It had not ended after 10 s of virtual time.</exception>
     private T Await<T>(NodeId? by, NodeId? via, Func<DynamoClient, Task<T>> script)
     {
-        var (client, result) = (by ?? Clients[0], default(T));
+        var client = by ?? Clients[0];
+        var result = default(T);
         if (!Clients.Contains(client))
             throw new ArgumentException($"There is no client {client}: name one of {Listed(Clients)}.");
         if (!Run[client].IsUp) throw new ArgumentException($"{client} is down: restart it, or name another client.");

@@ -44,7 +44,9 @@ internal sealed class DynamoLitmus : LitmusSystem
         var options = new DynamoOptions { Timeout = 3 * Slowest + Request };
         var dynamo =
             new DynamoCluster(5, question.Test.Programs.Count, schedule, question.Rules<DynamoRules>(), options);
-        var (run, random, isLate) = (dynamo.Run, new Rng(schedule.Seed).Fork("late copies"), false);
+        var run = dynamo.Run;
+        var random = new Rng(schedule.Seed).Fork("late copies");
+        var isLate = false;
 
         // A slow link delays gets as much as puts. A get that overtakes a put needs a late copy.
         var share = random.Pick([0, 0.5, 1]);

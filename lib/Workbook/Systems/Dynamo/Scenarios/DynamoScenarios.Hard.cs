@@ -54,7 +54,9 @@ public static partial class DynamoScenarios
         new(taker, $"add or remove {guest}", _ =>
         {
             var positions = dynamo.Ring.Nodes.Contains(guest) ? [] : dynamo.RandomPositions(guest);
-            var (run, change, isTaken) = (dynamo.Run, dynamo.Record(guest, positions), false);
+            var run = dynamo.Run;
+            var change = dynamo.Record(guest, positions);
+            var isTaken = false;
             run.At(run.Now.SinceStart, Order);
             return Task.FromResult("done");
 

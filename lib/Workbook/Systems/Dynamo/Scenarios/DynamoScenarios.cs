@@ -98,7 +98,8 @@ public static partial class DynamoScenarios
             var byToken = new HashRing(dynamo.Ring.Tokens, DynamoRules.All with { DistinctNodes = false });
             var key = Keys(10_000).FirstOrDefault(key => byToken.ReplicasOf(key, 3).Distinct().Count() == 1, "x");
             var replicas = dynamo.ReplicasOf(key);
-            var (owner, names) = (replicas[0], Words.List(replicas.Select(replica => replica.Name)));
+            var owner = replicas[0];
+            var names = Words.List(replicas.Select(replica => replica.Name));
             dynamo.Show(key, $"{owner} has the three tokens that follow {key}. The key's replicas are {names}.");
             dynamo.Put(key, "1").RunFor(10.Milliseconds()).Show(key, $"c1 puts {key} = 1, and is told “done”.");
             var disk = dynamo.Crash(owner).Show(key, $"{owner} crashes, because its disk has died.").Run[owner].Disk;

@@ -97,7 +97,8 @@ internal sealed class PutLedger
 
     private (BigInteger Past, BigInteger Canceled) History(IEnumerable<DataVersion> versions)
     {
-        var (past, canceled) = (BigInteger.Zero, BigInteger.Zero);
+        var past = BigInteger.Zero;
+        var canceled = BigInteger.Zero;
 
         // A put that was sent by hand has no entry.
         foreach (var entry in versions.Select(version => _named.GetValueOrDefault(version.Put)).OfType<Entry>())

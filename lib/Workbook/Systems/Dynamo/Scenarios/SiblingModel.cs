@@ -55,7 +55,8 @@ internal sealed class SiblingModel : ConsistencyModel
         facts.AddRange(test.Steps.Select(step => new Fact(Start(step), End(step), "")));
         foreach (var get in execution.Gets)
         {
-            var (seen, returns) = (execution.SeenBy(get), execution.Returns(get));
+            var seen = execution.SeenBy(get);
+            var returns = execution.Returns(get);
             facts.AddRange(seen.Select(put =>
                 new Fact(Start(put), End(get), $"{returns}, so {put.Named} begins before that get ends.")));
             if (!_quorumsOverlap) continue;
@@ -85,7 +86,8 @@ internal sealed class SiblingModel : ConsistencyModel
         // A put replaces what its client has last read, and perhaps that client's puts since then.
         HashSet<LitmusStep> Ancestors(LitmusStep[] puts)
         {
-            var (found, open) = (new HashSet<LitmusStep>(), new Stack<LitmusStep>(puts));
+            var found = new HashSet<LitmusStep>();
+            var open = new Stack<LitmusStep>(puts);
             while (open.TryPop(out var put))
             {
                 var own = Earlier(put).Reverse().TakeWhile(step => step.IsWrite);
@@ -102,7 +104,8 @@ internal sealed class SiblingModel : ConsistencyModel
 
     private static List<Fact>? ShortestCycle(List<Fact> facts, Fact first)
     {
-        var (paths, reached) = (new Queue<List<Fact>>([[first]]), new HashSet<int> { first.Later });
+        var paths = new Queue<List<Fact>>([[first]]);
+        var reached = new HashSet<int> { first.Later };
         while (paths.TryDequeue(out var path))
         {
             if (path[^1].Later == first.Earlier) return path;

@@ -29,7 +29,8 @@ internal sealed class MemcacheCaptions(MemcacheCluster site, Func<int> writes, b
     public string? Explain(TraceRecord record)
     {
         if (record.Kind != TraceKind.Sent) return null;
-        var (from, to) = (record.Node, record.Peer);
+        var from = record.Node;
+        var to = record.Peer;
         if (record.Message is Committed committed) _versions[committed.Row.Value] = committed.Row.Version;
         if (record.Message is Delete delete && from == MemcacheCluster.West)
         {

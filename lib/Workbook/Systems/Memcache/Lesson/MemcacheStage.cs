@@ -273,7 +273,8 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
 
     private async Task<string> ReadKey(Process server)
     {
-        var (done, hopeful) = (_doneVersion, Stale is null ? 0 : 1);
+        var done = _doneVersion;
+        var hopeful = Stale is null ? 0 : 1;
         _hopefulReads += hopeful;
         var value = await ((WebServer)server).Read("k");
         _hopefulReads -= hopeful;

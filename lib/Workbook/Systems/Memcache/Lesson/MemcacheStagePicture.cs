@@ -63,7 +63,8 @@ internal sealed class MemcacheStagePicture(MemcacheCluster site, bool showsLease
     /// <summary>Adds what a record has changed.</summary>
     public void Follow(TraceRecord record)
     {
-        var (node, peer) = (record.Node, record.Peer);
+        var node = record.Node;
+        var peer = record.Peer;
         switch (record.Kind, record.Message)
         {
             case (TraceKind.Sent, Miss miss) when showsLeases:

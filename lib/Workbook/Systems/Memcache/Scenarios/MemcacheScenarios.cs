@@ -122,13 +122,16 @@ public static class MemcacheScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var options = Short with { LeaseFor = random.Pick([10, 100, 10_000]).Milliseconds(), HoldOff = 1.Hours() };
-        var (east, isCold, hasGutter) = (random.Chance(0.5), random.Chance(0.4), random.Chance(0.25));
+        var east = random.Chance(0.5);
+        var isCold = random.Chance(0.4);
+        var hasGutter = random.Chance(0.25);
         var site = new MemcacheCluster(random.Next(1, 3), east, isCold, hasGutter, true, schedule, rules, options);
         site.Run.Operations = [.. site.WebServers.SelectMany(HardOperations)];
         if (east)
         {
             // A marker is lost with its cache, and the delete for another write may remove it (§5).
-            var (cache, inEast) = (site.Run["Z"].Process, site.WebServers.Skip(2 * site.WebServers.Count / 3).ToList());
+            var cache = site.Run["Z"].Process;
+            var inEast = site.WebServers.Skip(2 * site.WebServers.Count / 3).ToList();
             site.MayMiss = read =>
                 inEast.Contains(read.Holder) && (read.Key[0] == 'k' || site.Run["Z"].Process != cache);
         }
