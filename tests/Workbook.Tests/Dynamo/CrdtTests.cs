@@ -49,7 +49,7 @@ public sealed class CrdtTests
         bank.RunFor(1.Seconds()).Partition("A", "B", "c1");
 
         Assert.Equal([0, 0], bank.Clients.Select(client => bank.AddToCounter("x", -1, client)).ToList());
-        Assert.Equal(-1, bank.Heal().Settle().AddToCounter("x"));
+        Assert.Equal(-1, bank.Heal().AwaitConvergence().AddToCounter("x"));
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class CrdtTests
         dynamo.AddToCounter("x", 1);
         dynamo.Heal().Partition("A", "B").AddToCounter("x", 1, via: "C");
 
-        Assert.Equal(2, dynamo.Heal().Settle().AddToCounter("x", client: "c2"));
+        Assert.Equal(2, dynamo.Heal().AwaitConvergence().AddToCounter("x", client: "c2"));
     }
 
     private static void AssertLaws<T>(T empty, Func<T, T, T> merge, Func<T, NodeId, Rng, T> change)

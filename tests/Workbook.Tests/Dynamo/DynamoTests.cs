@@ -69,13 +69,13 @@ public sealed class DynamoTests
 
         Assert.False(dynamo.TryPut("x", "1"));
         Assert.Null(dynamo.TryGet("x"));
-        Assert.Equal(["1"], dynamo.Heal().Settle().Get("x", "c2").Values);
+        Assert.Equal(["1"], dynamo.Heal().AwaitConvergence().Get("x", "c2").Values);
     }
 
     [Fact]
     public void A_fallback_node_deletes_a_delivered_copy_unless_it_has_coordinated_the_key()
     {
-        var dynamo = new DynamoCluster().Partition("D", "E", "c1").Put("x", "1", via: "D").Heal().Settle();
+        var dynamo = new DynamoCluster().Partition("D", "E", "c1").Put("x", "1", via: "D").Heal().AwaitConvergence();
 
         Assert.Equal(["A", "B", "C", "D"], dynamo.Servers.Where(node => dynamo.CopyAt(node, "x") is not null));
     }
@@ -104,7 +104,7 @@ public sealed class DynamoTests
         var keys = Enumerable.Range(1, 20).Select(number => $"k{number}").ToList();
         foreach (var key in keys) dynamo.Put(key, "1");
 
-        dynamo.Join("E").Join("F").Leave("B").Leave("C").Settle();
+        dynamo.Join("E").Join("F").Leave("B").Leave("C").AwaitConvergence();
 
         Assert.All(
             keys, key => Assert.All(dynamo.ReplicasOf(key), replica => Assert.NotNull(dynamo.CopyAt(replica, key))));
@@ -116,7 +116,8 @@ public sealed class DynamoTests
     {
         var dynamo = new DynamoCluster(2, options: new() { N = 1, R = 1, W = 1 }).Put("x", "1");
         var owner = dynamo.ReplicasOf("x")[0];
-        new Journal<RingChange>(dynamo.Crash(owner).Run[owner].Disk, "ring").Append([dynamo.Record(owner, [])]);
+        new Journal<RingChange>(dynamo.Crash(owner).Run[owner].Disk, "ring")
+            .Append([dynamo.RecordRingChange(owner, [])]);
 
         dynamo.Restart(owner).RunFor(5.Seconds());
 
@@ -173,7 +174,7 @@ public sealed class DynamoTests
             () => _ = new HashRing([new Token(double.NaN, "A")]),
             () => new DynamoCluster().Ring.PreferenceList(1.5),
             () => new DynamoCluster().Ring.ReplicasOf("x", 0),
-            () => new DynamoCluster().Ring.Shares(-1),
+            () => new DynamoCluster().Ring.ComputeShares(-1),
         ];
 
         Assert.All(orders, order => Assert.Throws<ArgumentException>(order));

@@ -12,17 +12,23 @@ namespace Workbook.Dynamo;
 /// </summary>
 public sealed class ObservedRemoveSet
 {
-    private static readonly ImmutableSortedSet<string> Nothing =
+    private static readonly ImmutableSortedSet<string> NoEntries =
         ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     /// <summary>Each entry is an item with its tag: <c>milk@c1/1</c>.</summary>
-    private readonly ImmutableSortedSet<string> _added, _removed;
+    private readonly ImmutableSortedSet<string> _added;
 
-    private ObservedRemoveSet(ImmutableSortedSet<string> added, ImmutableSortedSet<string> removed) =>
-        (_added, _removed) = (added, removed);
+    /// <summary>The entries that a remove has marked.</summary>
+    private readonly ImmutableSortedSet<string> _removed;
+
+    private ObservedRemoveSet(ImmutableSortedSet<string> added, ImmutableSortedSet<string> removed)
+    {
+        _added = added;
+        _removed = removed;
+    }
 
     /// <summary>The set without items.</summary>
-    public static ObservedRemoveSet Empty { get; } = new(Nothing, Nothing);
+    public static ObservedRemoveSet Empty { get; } = new(NoEntries, NoEntries);
 
     /// <summary>The items that have a tag which no remove has marked, sorted.</summary>
     public IReadOnlyList<string> Items => [.. _added.Except(_removed).Select(ItemOf).Distinct()];
@@ -37,17 +43,22 @@ public sealed class ObservedRemoveSet
         var entries = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (!entries.All(entry => entry.Contains('@')))
             throw new FormatException($"“{text}” is no cart: change a cart only by adding and removing items.");
-        return new(
-            Nothing.Union(entries.Select(entry => entry.TrimStart('-'))),
-            Nothing.Union(entries.Where(entry => entry[0] == '-').Select(entry => entry[1..])));
+
+        var added = entries.Select(entry => entry.TrimStart('-'));
+        var removed = entries.Where(entry => entry[0] == '-').Select(entry => entry[1..]);
+        return new(NoEntries.Union(added), NoEntries.Union(removed));
     }
 
     /// <summary>Adds an item, under a tag that no other add has.</summary>
     /// <exception cref="ArgumentException">The item or the tag is not one word.</exception>
-    public ObservedRemoveSet Add(string item, string tag) =>
-        item is [not '-', ..] && !$"{item}{tag}".Any(letter => letter is ' ' or '@')
-            ? new(_added.Add($"{item}@{tag}"), _removed)
-            : throw new ArgumentException($"Name the item and its tag in one word each, such as milk, not “{item}”.");
+    public ObservedRemoveSet Add(string item, string tag)
+    {
+        var hasSeparator = $"{item}{tag}".Any(letter => letter is ' ' or '@');
+        if (string.IsNullOrEmpty(item) || item.StartsWith('-') || hasSeparator)
+            throw new ArgumentException($"Name the item and its tag in one word each, such as milk, not “{item}”.");
+
+        return new(_added.Add($"{item}@{tag}"), _removed);
+    }
 
     /// <summary>Marks all tags of the item that this replica has seen.</summary>
     public ObservedRemoveSet Remove(string item) => new(_added, _removed.Union(EntriesOf(item)));
@@ -76,6 +87,9 @@ public sealed class ObservedRemoveSet
 /// <param name="Down">The sum of each writer's decrements.</param>
 public sealed record PnCounter(VectorClock Up, VectorClock Down)
 {
+    /// <summary>The limit leaves room for the sum of many writers' totals.</summary>
+    private const long MaxTotal = 1_000_000_000_000_000;
+
     /// <summary>The counter that nobody has changed.</summary>
     public static PnCounter Zero { get; } = new(VectorClock.Empty, VectorClock.Empty);
 
@@ -91,8 +105,8 @@ public sealed record PnCounter(VectorClock Up, VectorClock Down)
     /// <summary>Adds any amount. A writer must start from its own last result.</summary>
     /// <exception cref="ArgumentException">The writer's total would pass 10¹⁵.</exception>
     public PnCounter Add(NodeId writer, long amount) => amount >= 0
-        ? this with { Up = Raised(Up, writer, amount) }
-        : this with { Down = Raised(Down, writer, -(Int128)amount) };
+        ? this with { Up = IncreaseTotal(Up, writer, amount) }
+        : this with { Down = IncreaseTotal(Down, writer, -(Int128)amount) };
 
     /// <summary>Takes the maximum of each total.</summary>
     public PnCounter Merge(PnCounter other) => new(Up.Merge(other.Up), Down.Merge(other.Down));
@@ -100,9 +114,8 @@ public sealed record PnCounter(VectorClock Up, VectorClock Down)
     /// <summary><c>[c1:5] - [c2:1]</c></summary>
     public override string ToString() => $"{Up} - {Down}";
 
-    /// <summary>The limit leaves room for the sum of many writers' totals.</summary>
-    private static VectorClock Raised(VectorClock totals, NodeId writer, Int128 amount) =>
-        totals[writer] + amount <= 1_000_000_000_000_000
+    private static VectorClock IncreaseTotal(VectorClock totals, NodeId writer, Int128 amount) =>
+        totals[writer] + amount <= MaxTotal
             ? totals.With(writer, totals[writer] + (long)amount)
             : throw new ArgumentException("A writer can count only to 10¹⁵ in each direction: give a smaller amount.");
 }

@@ -18,10 +18,10 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     private readonly TimeSpan _timeout;
 
     /// <summary>The versions that this client's next put of each key will replace.</summary>
-    private readonly Dictionary<string, Siblings> _seen = [];
-    private readonly Dictionary<string, PnCounter> _counters = [];
-    private int _puts;
-    private int _values;
+    private readonly Dictionary<string, Siblings> _seenByKey = [];
+    private readonly Dictionary<string, PnCounter> _countersByKey = [];
+    private int _putCount;
+    private int _valueCount;
 
     internal DynamoClient(
         NodeId contact, IReadOnlyList<NodeId> servers, DynamoRules rules, DynamoOptions options,
@@ -40,23 +40,28 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     public NodeId Contact { get; set; }
 
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
-    public string NewValue() => $"{UniqueName}.{++_values}";
+    public string NewValue()
+    {
+        _valueCount++;
+        return $"{UniqueName}.{_valueCount}";
+    }
 
     /// <summary>Reads a key. It asks one node after another, until one succeeds.</summary>
-    public async Task<Siblings> Get(string key) => (await Read(key, isOnce: false))!;
+    public async Task<Siblings> Get(string key) => (await ReadKey(key, isSingleTry: false))!;
 
     /// <summary>
     /// Writes a value, which replaces the versions that this client has last read or written. It
     /// asks one node after another, until one succeeds. If the client's last put met a version that
     /// it had not read, that put stays as a sibling until the client has read the key again.
     /// </summary>
-    public Task Put(string key, string value) => Write(key, value, Seen(key), NewName());
+    public Task Put(string key, string value) => WriteKey(key, value, SeenVersionsOf(key), NextPutName());
 
     /// <summary>Asks only its contact, once. Returns null if that fails.</summary>
-    public Task<Siblings?> TryGet(string key) => Read(key, isOnce: true);
+    public Task<Siblings?> TryGet(string key) => ReadKey(key, isSingleTry: true);
 
     /// <summary>Asks only its contact, once. A put that fails may still take effect.</summary>
-    public Task<bool> TryPut(string key, string value) => Write(key, value, Seen(key), NewName(), isOnce: true);
+    public Task<bool> TryPut(string key, string value) =>
+        WriteKey(key, value, SeenVersionsOf(key), NextPutName(), isSingleTry: true);
 
     /// <summary>Reads the cart, and returns its items.</summary>
     public async Task<IReadOnlyList<string>> ViewCart() => (await ReadCart()).Cart.Items;
@@ -65,16 +70,17 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     public async Task AddToCart(string item)
     {
         var (cart, seen) = await ReadCart();
-        var name = NewName();
-        await Write(CartKey, $"{cart.Add(item, tag: name)}", seen, name, new CartChange(item, IsAdd: true));
+        var putName = NextPutName();
+        var newCart = cart.Add(item, tag: putName);
+        await WriteKey(CartKey, $"{newCart}", seen, putName, new CartChange(item, IsAdd: true));
     }
 
     /// <summary>Reads the cart, removes an item, and writes it back.</summary>
     public async Task RemoveFromCart(string item)
     {
         var (cart, seen) = await ReadCart();
-        var smaller = _rules.ObservedRemove ? cart.Remove(item) : cart.Forget(item);
-        await Write(CartKey, $"{smaller}", seen, NewName(), new CartChange(item, IsAdd: false));
+        var newCart = _rules.ObservedRemove ? cart.Remove(item) : cart.Forget(item);
+        await WriteKey(CartKey, $"{newCart}", seen, NextPutName(), new CartChange(item, IsAdd: false));
     }
 
     /// <summary>
@@ -85,18 +91,21 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         var seen = await Get(key);
 
         // A get may miss this client's own last put, so the client remembers its totals.
-        var known = _counters.GetValueOrDefault(key, PnCounter.Zero);
-        var merged = seen.Values.Select(PnCounter.Parse).Aggregate(known, (all, sibling) => all.Merge(sibling));
-        var counter = _counters[key] = merged.Add(UniqueName, amount);
+        var ownCounter = _countersByKey.GetValueOrDefault(key, PnCounter.Zero);
+        var merged = seen.Values.Select(PnCounter.Parse)
+            .Aggregate(ownCounter, (all, sibling) => all.Merge(sibling));
+        var counter = merged.Add(UniqueName, amount);
+        _countersByKey[key] = counter;
+
         var added = new AmountAdded(UniqueName, key, seen, amount, counter);
         _report(added);
-        if (amount != 0) await Write(key, $"{counter}", seen, NewName());
+        if (amount != 0) await WriteKey(key, $"{counter}", seen, NextPutName());
         _report(new AmountConfirmed(added));
         return counter.Value;
     }
 
     /// <summary>The versions that this client has last read or written.</summary>
-    internal Siblings Seen(string key) => _seen.GetValueOrDefault(key, Siblings.None);
+    internal Siblings SeenVersionsOf(string key) => _seenByKey.GetValueOrDefault(key, Siblings.None);
 
     private async Task<(ObservedRemoveSet Cart, Siblings Seen)> ReadCart()
     {
@@ -107,44 +116,54 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         return (cart, seen);
     }
 
-    private async Task<Siblings?> Read(string key, bool isOnce)
+    private async Task<Siblings?> ReadKey(string key, bool isSingleTry)
     {
-        if (await Ask(new ClientGet(key), isOnce) is not Versions found) return null;
+        var reply = await SendRequest(new ClientGet(key), isSingleTry);
+        if (reply is not Versions found) return null;
+
         _report(new KeyRead(Self, key, found.Siblings));
-        return _seen[key] = found.Siblings;
+        _seenByKey[key] = found.Siblings;
+        return found.Siblings;
     }
 
-    private async Task<bool> Write(
-        string key, string value, Siblings seen, string name, CartChange? change = null, bool isOnce = false)
+    private async Task<bool> WriteKey(
+        string key, string value, Siblings seen, string putName, CartChange? change = null, bool isSingleTry = false)
     {
-        var put = new ClientPut(key, value, seen.Context, name);
+        var put = new ClientPut(key, value, seen.Context, putName);
         _report(new PutBegun(Self, put, seen, change));
-        if (await Ask(put, isOnce) is not Written { Version: var version }) return false;
+        var reply = await SendRequest(put, isSingleTry);
+        if (reply is not Written { Version: var version }) return false;
         _report(new PutAcknowledged(put));
 
         // A clock with a gap would also cover versions that this client has never seen.
-        if (!version.HasGap) _seen[key] = new Siblings([version]);
+        if (!version.HasGap) _seenByKey[key] = new Siblings([version]);
         return true;
     }
 
-    private async Task<Message?> Ask(Message request, bool isOnce)
+    /// <summary>Asks the nodes in turn, beginning with the contact, until one succeeds.</summary>
+    private async Task<Message?> SendRequest(Message request, bool isSingleTry)
     {
         var attempts = new RetriedCall(reply => reply is not Unavailable);
-        for (var place = _servers.TakeWhile(server => server != Contact).Count(); ; place++)
+        var contactIndex = _servers.TakeWhile(server => server != Contact).Count();
+        for (var index = contactIndex; ; index++)
         {
-            var server = _servers[place % _servers.Count];
-            var retry = Now + _timeout;
+            var server = _servers[index % _servers.Count];
+            var retryAt = Now + _timeout;
             var reply = await Call<Message>(server, request, _timeout, attempts);
-            if (isOnce) return reply;
+            if (isSingleTry) return reply;
             if (reply is not (null or Unavailable))
             {
                 Contact = server;
                 return reply;
             }
 
-            if (retry > Now) await Sleep(retry - Now);
+            if (retryAt > Now) await Sleep(retryAt - Now);
         }
     }
 
-    private string NewName() => $"{UniqueName}/{++_puts}";
+    private string NextPutName()
+    {
+        _putCount++;
+        return $"{UniqueName}/{_putCount}";
+    }
 }

@@ -41,11 +41,13 @@ public sealed record DynamoOptions
     public TimeSpan GossipEvery { get; init; } = 1.Seconds();
 
     /// <summary>Says why these options make no sense on so many nodes; null if they do.</summary>
-    internal string? Mistake(int nodes) =>
-        N < 1 ? "Every key needs a replica: give an N of at least 1."
-        : N > nodes ? $"N = {N} copies need as many nodes: keep N between 1 and {nodes}."
-        : R < 1 || R > N ? $"A get can't wait for R = {R} of N = {N} copies: keep R between 1 and N."
-        : W < 1 || W > N ? $"A put can't wait for W = {W} of N = {N} copies: keep W between 1 and N."
-        : Tokens is < 1 or > 1024 ? "Give each node 1 to 1,024 tokens."
-        : null;
+    internal string? FindMistake(int nodes)
+    {
+        if (N < 1) return "Every key needs a replica: give an N of at least 1.";
+        if (N > nodes) return $"N = {N} copies need as many nodes: keep N between 1 and {nodes}.";
+        if (R < 1 || R > N) return $"A get can't wait for R = {R} of N = {N} copies: keep R between 1 and N.";
+        if (W < 1 || W > N) return $"A put can't wait for W = {W} of N = {N} copies: keep W between 1 and N.";
+        if (Tokens is < 1 or > 1024) return "Give each node 1 to 1,024 tokens.";
+        return null;
+    }
 }

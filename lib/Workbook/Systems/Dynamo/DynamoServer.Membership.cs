@@ -18,51 +18,64 @@ public sealed partial class DynamoServer
     public HashRing Ring { get; private set; } = new([]);
 
     /// <summary>The number of changes that this node has heard of.</summary>
-    internal int ChangesKnown => _history.Count;
+    internal int KnownChangeCount => _history.Count;
 
     private Journal<RingChange> RingFile => new(Disk, "ring");
 
     /// <summary>Takes an administrator's order. Gossip then spreads it.</summary>
-    internal void Order(RingChange change) => Learn([change]);
+    internal void AcceptRingChange(RingChange change) => MergeHistory([change]);
 
     private void LoadRing()
     {
-        Apply(founders.Concat(RingFile.Read()));
-        if (_history.Count == founders.Count) return;
+        ApplyChanges(initialRing.Concat(RingFile.Read()));
+        if (_history.Count == initialRing.Count) return;
 
         // A crash may have come after a change was logged, but before the hints followed it.
-        var doubtful = Copies.Where(copy => copy.Hints.Count > 0 || !ReplicasOf(copy.Key).Contains(Self));
-        foreach (var copy in doubtful.ToList()) Keep(new Store(copy.Key, Siblings.None));
+        var handoffCopies = Copies.Where(copy => copy.Hints.Count > 0 || !ReplicasOf(copy.Key).Contains(Self));
+        foreach (var copy in handoffCopies.ToList()) RefreshHints(copy.Key);
     }
 
-    private void Apply(IEnumerable<RingChange> changes)
+    /// <summary>Stores no new version, so that only the key's hints are computed again.</summary>
+    private void RefreshHints(string key) => StoreVersions(new Store(key, Siblings.None));
+
+    private void ApplyChanges(IEnumerable<RingChange> changes)
     {
         foreach (var change in changes) _history[change.Number] = change;
-        var latest = _history.Values.GroupBy(change => change.Node).Select(ofNode => ofNode.Last());
-        Ring = new(from change in latest from place in change.Positions select new Token(place, change.Node), rules);
+
+        var latestChanges = _history.Values.GroupBy(change => change.Node).Select(group => group.Last());
+        var tokens =
+            from change in latestChanges
+            from position in change.Positions
+            select new Token(position, change.Node);
+        Ring = new(tokens, rules);
     }
 
     private async Task GossipWithRandomPeer()
     {
-        List<NodeId> peers = [.. Ring.Nodes.Union(rules.Seeds ? [seed] : []).Where(node => node != Self)];
+        NodeId[] seeds = rules.Seeds ? [seed] : [];
+        var peers = Ring.Nodes.Union(seeds).Where(node => node != Self).ToList();
         if (peers.Count == 0) return;
-        if (await Ask<GossipReply>(Random.Pick(peers), new Gossip([.. _history.Values])) is { } reply)
-            Learn(reply.History);
+
+        var peer = Random.Pick(peers);
+        var reply = await Ask<GossipReply>(peer, new Gossip([.. _history.Values]));
+        if (reply is not null) MergeHistory(reply.History);
     }
 
     /// <summary>Merges a history of changes into this node's own, and returns the result.</summary>
-    private GossipReply Learn(IReadOnlyList<RingChange> history)
+    private GossipReply MergeHistory(IReadOnlyList<RingChange> history)
     {
-        if (history.Where(change => !_history.ContainsKey(change.Number)).ToList() is [_, ..] news)
+        var newChanges = history.Where(change => !_history.ContainsKey(change.Number)).ToList();
+        if (newChanges.Count > 0)
         {
-            var before = Ring;
-            RingFile.Append(news);
-            Apply(news);
+            var oldRing = Ring;
+            RingFile.Append(newChanges);
+            ApplyChanges(newChanges);
             Note($"learns that the ring is {string.Join(" ", Ring.Nodes)}");
 
             // A former replica gets hints for the new replicas, so handoff moves its keys (§4.9).
-            var moved = _copies.Keys.Where(key => !before.ReplicasOf(key, options.N).SequenceEqual(ReplicasOf(key)));
-            foreach (var key in moved.ToList()) Keep(new Store(key, Siblings.None));
+            var movedKeys = _copies.Keys
+                .Where(key => !oldRing.ReplicasOf(key, options.N).SequenceEqual(ReplicasOf(key)));
+            foreach (var key in movedKeys.ToList()) RefreshHints(key);
         }
 
         return new GossipReply([.. _history.Values]);

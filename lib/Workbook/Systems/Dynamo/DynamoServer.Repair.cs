@@ -7,10 +7,14 @@ public sealed partial class DynamoServer
 {
     private const int MerkleLeaves = 16;
 
-    private int _comparisons;
+    private int _comparisonCount;
 
     /// <summary>Hinted handoff (§4.6): offers each hinted copy to its replicas.</summary>
-    private Task HandOff() => Task.WhenAll(Copies.Where(copy => copy.Hints.Count > 0).ToList().Select(HandOff));
+    private Task HandOff()
+    {
+        var hintedCopies = Copies.Where(copy => copy.Hints.Count > 0).ToList();
+        return Task.WhenAll(hintedCopies.Select(HandOff));
+    }
 
     private async Task HandOff(KeyCopy copy)
     {
@@ -18,13 +22,14 @@ public sealed partial class DynamoServer
         var replies = await Task.WhenAll(copy.Hints.Select(replica => Ask<StoreReply>(replica, store)));
 
         // If anything has arrived for this key meanwhile, the next round sends it again.
-        if (!ReferenceEquals(_copies[copy.Key], copy) || replies.All(reply => reply is null)) return;
-        List<NodeId> waiting = [.. copy.Hints.Where((_, place) => replies[place] is null)];
+        var hasChanged = !ReferenceEquals(_copies[copy.Key], copy);
+        if (hasChanged || replies.All(reply => reply is null)) return;
+        List<NodeId> remainingHints = [.. copy.Hints.Where((_, index) => replies[index] is null)];
 
         // A node keeps a key that it has coordinated, or it could use the same dot twice.
         var hasCoordinated = copy.Siblings.Context[Self] > 0;
-        if (waiting.Count > 0 || hasCoordinated) Save(copy with { Hints = waiting });
-        else Delete(copy.Key);
+        if (remainingHints.Count > 0 || hasCoordinated) SaveCopy(copy with { Hints = remainingHints });
+        else DeleteCopy(copy.Key);
     }
 
     /// <summary>
@@ -33,40 +38,44 @@ public sealed partial class DynamoServer
     /// </summary>
     private async Task CompareWithNextPeer()
     {
-        List<NodeId> peers = [.. Ring.Nodes.Where(node => node != Self && SharedWith(node).Any())];
+        List<NodeId> peers = [.. Ring.Nodes.Where(node => node != Self && KeysSharedWith(node).Any())];
         if (peers.Count == 0) return;
-        var peer = peers[_comparisons++ % peers.Count];
-        var tree = TreeFor(peer);
+        var peer = peers[_comparisonCount % peers.Count];
+        _comparisonCount++;
+
+        var tree = BuildTreeFor(peer);
         IReadOnlyList<int> places = [MerkleTree.Root];
         while (true)
         {
             var hashes = new CompareHashes(places, [.. places.Select(place => tree[place])]);
-            if (await Ask<CompareHashesReply>(peer, hashes) is not { Places: [_, ..] differing }) return;
-            places = differing;
+            var reply = await Ask<CompareHashesReply>(peer, hashes);
+            if (reply is null || reply.Places.Count == 0) return;
+
+            places = reply.Places;
             if (tree.IsLeaf(places[0])) break;
-            places = [.. places.SelectMany(MerkleTree.Children)];
+            places = [.. places.SelectMany(MerkleTree.ChildrenOf)];
         }
 
-        var theirs = await Ask<ExchangeReply>(peer, new Exchange(places, tree.KeysAt(places)));
-        foreach (var store in theirs?.Keys ?? []) Keep(store);
+        var exchangeReply = await Ask<ExchangeReply>(peer, new Exchange(places, tree.KeysAt(places)));
+        foreach (var store in exchangeReply?.Keys ?? []) StoreVersions(store);
     }
 
-    private CompareHashesReply Compare(CompareHashes theirs, NodeId peer)
+    private CompareHashesReply OnCompareHashes(CompareHashes request, NodeId peer)
     {
-        var tree = TreeFor(peer);
-        return new([.. theirs.Places.Where((place, index) => tree[place] != theirs.Hashes[index])]);
+        var tree = BuildTreeFor(peer);
+        return new([.. request.Places.Where((place, index) => tree[place] != request.Hashes[index])]);
     }
 
-    private ExchangeReply Swap(Exchange exchange, NodeId peer)
+    private ExchangeReply OnExchange(Exchange exchange, NodeId peer)
     {
-        foreach (var store in exchange.Keys) Keep(store);
-        return new(TreeFor(peer).KeysAt(exchange.Leaves));
+        foreach (var store in exchange.Keys) StoreVersions(store);
+        return new(BuildTreeFor(peer).KeysAt(exchange.Leaves));
     }
 
-    private MerkleTree TreeFor(NodeId peer) => new(MerkleLeaves, SharedWith(peer));
+    private MerkleTree BuildTreeFor(NodeId peer) => new(MerkleLeaves, KeysSharedWith(peer));
 
     /// <summary>This node's keys of which both it and the peer are replicas.</summary>
-    private IEnumerable<Store> SharedWith(NodeId peer) =>
+    private IEnumerable<Store> KeysSharedWith(NodeId peer) =>
         from copy in Copies
         let replicas = ReplicasOf(copy.Key)
         where replicas.Contains(Self) && replicas.Contains(peer)

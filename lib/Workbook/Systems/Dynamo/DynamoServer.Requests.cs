@@ -9,14 +9,16 @@ public sealed partial class DynamoServer
     /// Passes a put on to the first replica that answers. Clocks stay short if only replicas
     /// coordinate.
     /// </summary>
-    private async Task Route(ClientPut put, Caller client)
+    private async Task RoutePut(ClientPut put, Caller client)
     {
         var replicas = ReplicasOf(put.Key);
         if (!replicas.Contains(Self))
         {
-            foreach (var replica in replicas.Where(replica => !rules.SloppyQuorum || !_suspects.Contains(replica)))
+            var candidates = replicas.Where(replica => !rules.SloppyQuorum || !_suspects.Contains(replica));
+            foreach (var replica in candidates)
             {
-                if (await Ask<ForwardReply>(replica, new Forward(put, client)) is not null) return;
+                var reply = await Ask<ForwardReply>(replica, new Forward(put, client));
+                if (reply is not null) return;
             }
         }
 
@@ -30,25 +32,26 @@ public sealed partial class DynamoServer
     private async Task CoordinatePut(ClientPut put, Caller client)
     {
         var key = put.Key;
-        var replicas = ReplicasOf(put.Key);
-        if (replicas.Count == 0 || !(replicas.Contains(Self) || rules.SloppyQuorum))
+        var replicas = ReplicasOf(key);
+        var canCoordinate = replicas.Contains(Self) || rules.SloppyQuorum;
+        if (replicas.Count == 0 || !canCoordinate)
         {
             Reply(client, new Unavailable());
             return;
         }
 
         // A client that tries again needs no second version.
-        var version = this[key].Versions.FirstOrDefault(known => known.Put == put.Name) ?? NewVersion(put);
-        Keep(new Store(key, new Siblings([version]), replicas[0]));
+        var version = this[key].Versions.FirstOrDefault(known => known.Put == put.Name) ?? CreateVersion(put);
+        StoreVersions(new Store(key, new Siblings([version]), Hint: replicas[0]));
 
         var siblings = this[key];
         await AskQuorum<StoreReply>(
             replicas, FallbacksOf(key).Prepend(Self), options.W, client,
-            request: hint => new Store(key, siblings, hint),
-            answer: _ => new Written(version));
+            makeRequest: hint => new Store(key, siblings, hint),
+            makeAnswer: _ => new Written(version));
     }
 
-    private DataVersion NewVersion(ClientPut put)
+    private DataVersion CreateVersion(ClientPut put)
     {
         var counter = Math.Max(put.Context[Self], this[put.Key].Context[Self]) + 1;
         return new DataVersion(put.Value, put.Context, new Dot(Self, counter), put.Name, Now.SinceStart);
@@ -60,12 +63,12 @@ public sealed partial class DynamoServer
         var replicas = ReplicasOf(key);
         var replies = await AskQuorum<FetchReply>(
             replicas, FallbacksOf(key), options.R, client,
-            request: _ => new Fetch(key),
-            answer: first => new Versions(key, Merged(first)));
+            makeRequest: _ => new Fetch(key),
+            makeAnswer: firstReplies => new Versions(key, MergeReplies(firstReplies)));
         if (!rules.ReadRepair) return;
 
         // Read repair: the client has its answer, and the slower replies are in, too.
-        var merged = Merged(replies.Select(reply => reply.Reply));
+        var merged = MergeReplies(replies.Select(reply => reply.Reply));
         foreach (var (node, reply) in replies)
         {
             if (replicas.Contains(node) && reply.Siblings != merged)
@@ -73,7 +76,7 @@ public sealed partial class DynamoServer
         }
     }
 
-    private Siblings Merged(IEnumerable<FetchReply> replies) =>
+    private Siblings MergeReplies(IEnumerable<FetchReply> replies) =>
         replies.Aggregate(Siblings.None, (all, reply) => all.Merge(reply.Siblings, rules));
 
     private IEnumerable<NodeId> FallbacksOf(string key) =>
@@ -85,42 +88,45 @@ public sealed partial class DynamoServer
     /// </summary>
     /// <param name="replicas">The key's replicas.</param>
     /// <param name="fallbacks">The nodes that may replace them, best first.</param>
-    /// <param name="needed">R or W.</param>
+    /// <param name="quorumSize">R or W.</param>
     /// <param name="client">The client that waits.</param>
-    /// <param name="request">
+    /// <param name="makeRequest">
     /// Makes the request, given the replica that a fallback node replaces.
     /// </param>
-    /// <param name="answer">Makes the client's answer from the first replies.</param>
+    /// <param name="makeAnswer">Makes the client's answer from the first replies.</param>
     /// <returns>All replies, once every node has answered or timed out.</returns>
     private async Task<List<(NodeId Node, TReply Reply)>> AskQuorum<TReply>(
-        IReadOnlyList<NodeId> replicas, IEnumerable<NodeId> fallbacks, int needed, Caller client,
-        Func<NodeId?, Message> request, Func<IEnumerable<TReply>, Message> answer) where TReply : Message
+        IReadOnlyList<NodeId> replicas, IEnumerable<NodeId> fallbacks, int quorumSize, Caller client,
+        Func<NodeId?, Message> makeRequest, Func<IEnumerable<TReply>, Message> makeAnswer) where TReply : Message
     {
-        var spares = new Queue<NodeId>(rules.SloppyQuorum ? fallbacks.Except(replicas) : []);
+        var unusedFallbacks = new Queue<NodeId>(rules.SloppyQuorum ? fallbacks.Except(replicas) : []);
         var replies = new List<(NodeId Node, TReply Reply)>();
-        await Task.WhenAll(replicas.Select(replica => Reach(replica, replica)));
-        if (replies.Count < needed) Reply(client, new Unavailable());
+        await Task.WhenAll(replicas.Select(replica => CollectReply(node: replica, replica)));
+        if (replies.Count < quorumSize) Reply(client, new Unavailable());
         return replies;
 
-        async Task Reach(NodeId node, NodeId replica)
+        // Asks a node on behalf of a replica: the replica itself, or a fallback node.
+        async Task CollectReply(NodeId node, NodeId replica)
         {
             // A suspect is still asked, because it may be back. But nobody waits for its timeout.
-            var replacement = _suspects.Contains(node) ? Replace(replica) : null;
-            if (await Ask<TReply>(node, request(node == replica ? default(NodeId?) : replica)) is { } reply)
+            var fallbackCall = _suspects.Contains(node) ? AskNextFallback(replica) : null;
+            var hint = node == replica ? default(NodeId?) : replica;
+            var reply = await Ask<TReply>(node, makeRequest(hint));
+            if (reply is not null)
             {
                 Assert(!rules.DistinctNodes || replies.TrueForAll(earlier => earlier.Node != node));
                 replies.Add((node, reply));
-                if (replies.Count == needed) Reply(client, answer(replies.Select(each => each.Reply)));
+                if (replies.Count == quorumSize) Reply(client, makeAnswer(replies.Select(entry => entry.Reply)));
             }
             else
             {
-                replacement ??= Replace(replica);
+                fallbackCall ??= AskNextFallback(replica);
             }
 
-            await (replacement ?? Task.CompletedTask);
+            await (fallbackCall ?? Task.CompletedTask);
         }
 
-        Task Replace(NodeId replica) =>
-            spares.TryDequeue(out var fallback) ? Reach(fallback, replica) : Task.CompletedTask;
+        Task AskNextFallback(NodeId replica) =>
+            unusedFallbacks.TryDequeue(out var fallback) ? CollectReply(fallback, replica) : Task.CompletedTask;
     }
 }

@@ -13,13 +13,13 @@ public sealed record KeyCopy(string Key, Siblings Siblings, IReadOnlyList<NodeId
 /// A Dynamo node. All nodes are alike, and none leads. Each stores the keys of its part of the
 /// ring, stands in for nodes that don't answer, and coordinates any request that reaches it.
 /// </summary>
-/// <param name="founders">The ring that this node is configured with; empty for a new node.</param>
+/// <param name="initialRing">The ring in its configuration; empty for a new node.</param>
 /// <param name="seed">The node that all nodes know (§4.8.2).</param>
 /// <param name="options">The quorums and timeouts.</param>
 public sealed partial class DynamoServer(
-    IReadOnlyList<RingChange> founders, NodeId seed, DynamoRules rules, DynamoOptions options) : Process
+    IReadOnlyList<RingChange> initialRing, NodeId seed, DynamoRules rules, DynamoOptions options) : Process
 {
-    private const string KeyFile = "key ";
+    private const string KeyFilePrefix = "key ";
 
     private readonly SortedDictionary<string, KeyCopy> _copies = new(StringComparer.Ordinal);
 
@@ -35,12 +35,17 @@ public sealed partial class DynamoServer(
     /// <inheritdoc/>
     protected override void Start()
     {
-        foreach (var file in Disk.Files().Where(file => file.StartsWith(KeyFile, StringComparison.Ordinal)))
-            _copies[file[KeyFile.Length..]] = RecordText.Parse<KeyCopy>(Encoding.UTF8.GetString(Disk.Read(file)!));
+        foreach (var file in Disk.Files().Where(file => file.StartsWith(KeyFilePrefix, StringComparison.Ordinal)))
+        {
+            var key = file[KeyFilePrefix.Length..];
+            var text = Encoding.UTF8.GetString(Disk.Read(file)!);
+            _copies[key] = RecordText.Parse<KeyCopy>(text);
+        }
+
         LoadRing();
-        if (rules.HandOffHints) Every(options.HandOffEvery, HandOff);
-        if (rules.AntiEntropy) Every(options.CompareEvery, CompareWithNextPeer);
-        Every(options.GossipEvery, GossipWithRandomPeer);
+        if (rules.HandOffHints) RunPeriodically(options.HandOffEvery, HandOff);
+        if (rules.AntiEntropy) RunPeriodically(options.CompareEvery, CompareWithNextPeer);
+        RunPeriodically(options.GossipEvery, GossipWithRandomPeer);
     }
 
     /// <inheritdoc/>
@@ -53,33 +58,34 @@ public sealed partial class DynamoServer(
                 Spawn(() => CoordinateGet(get.Key, from.Caller));
                 break;
             case ClientPut put:
-                Spawn(() => Route(put, from.Caller));
+                Spawn(() => RoutePut(put, from.Caller));
                 break;
             case Forward forward:
                 from.Reply(new ForwardReply());
                 Spawn(() => CoordinatePut(forward.Put, forward.Client));
                 break;
             default:
-                if (Answer(message, from) is { } reply && from.ExpectsReply) from.Reply(reply);
+                var reply = HandleLocally(message, from);
+                if (reply is not null && from.ExpectsReply) from.Reply(reply);
                 break;
         }
     }
 
     /// <summary>Handles a request that needs no other node.</summary>
-    private Message? Answer(Message request, NodeId from) => request switch
+    private Message? HandleLocally(Message request, NodeId from) => request switch
     {
-        Store store => Keep(store),
+        Store store => StoreVersions(store),
         Fetch fetch => new FetchReply(this[fetch.Key]),
-        CompareHashes theirs => Compare(theirs, from),
-        Exchange exchange => Swap(exchange, from),
-        Gossip gossip => Learn(gossip.History),
+        CompareHashes hashes => OnCompareHashes(hashes, from),
+        Exchange exchange => OnExchange(exchange, from),
+        Gossip gossip => MergeHistory(gossip.History),
         _ => null,
     };
 
     /// <summary>Asks a node, which may be this one. Returns null after a timeout.</summary>
     private async Task<TReply?> Ask<TReply>(NodeId node, Message request) where TReply : Message
     {
-        if (node == Self) return (TReply?)Answer(request, Self);
+        if (node == Self) return (TReply?)HandleLocally(request, Self);
         var reply = await Call<TReply>(node, request, options.Timeout);
         if (reply is null) _suspects.Add(node);
         else _suspects.Remove(node);
@@ -87,42 +93,50 @@ public sealed partial class DynamoServer(
     }
 
     /// <summary>Merges versions into this node's copy, and writes it to disk.</summary>
-    private StoreReply Keep(Store store)
+    private StoreReply StoreVersions(Store store)
     {
-        var replicas = ReplicasOf(store.Key);
-        var hints = _copies.GetValueOrDefault(store.Key)?.Hints ?? [];
-
-        // A sender with another view of the ring may mistake this node for a replica, or give a
-        // wrong hint. All replicas then get the copy.
-        hints = replicas.Contains(Self) ? []
-            : store.Hint is { } replica && replicas.Contains(replica) ? [.. hints.Union([replica])]
-            : replicas;
-        Save(new KeyCopy(store.Key, this[store.Key].Merge(store.Siblings, rules), hints));
+        var hints = ComputeHints(store);
+        var siblings = this[store.Key].Merge(store.Siblings, rules);
+        SaveCopy(new KeyCopy(store.Key, siblings, hints));
         return new StoreReply();
     }
 
-    private void Save(KeyCopy copy)
+    /// <summary>The replicas to which this node must pass a key on, after storing it.</summary>
+    private IReadOnlyList<NodeId> ComputeHints(Store store)
+    {
+        var replicas = ReplicasOf(store.Key);
+        if (replicas.Contains(Self)) return [];
+
+        // A sender with another view of the ring may mistake this node for a replica, or give a
+        // wrong hint. All replicas then get the copy.
+        if (store.Hint is not { } hint || !replicas.Contains(hint)) return replicas;
+
+        var oldHints = _copies.GetValueOrDefault(store.Key)?.Hints ?? [];
+        return [.. oldHints.Union([hint])];
+    }
+
+    private void SaveCopy(KeyCopy copy)
     {
         // A node never forgets a write that it has heard of, unless a later one replaces it.
         Assert(!rules.KeepSiblings
             || copy.Siblings.Context.Compare(this[copy.Key].Context) is CausalOrder.Equal or CausalOrder.After);
         _copies[copy.Key] = copy;
-        Disk.WriteAtomically(KeyFile + copy.Key, Encoding.UTF8.GetBytes(RecordText.Of(copy)));
+        Disk.WriteAtomically(KeyFilePrefix + copy.Key, Encoding.UTF8.GetBytes(RecordText.Of(copy)));
         Disk.Flush();
     }
 
-    private void Delete(string key)
+    private void DeleteCopy(string key)
     {
         Assert(!ReplicasOf(key).Contains(Self));
         _copies.Remove(key);
-        Disk.Delete(KeyFile + key);
+        Disk.Delete(KeyFilePrefix + key);
         Disk.Flush();
     }
 
     private IReadOnlyList<NodeId> ReplicasOf(string key) => Ring.ReplicasOf(key, options.N);
 
     /// <summary>Repeats a background task. Each node has its own rhythm.</summary>
-    private void Every(TimeSpan pause, Func<Task> task) => Spawn(async () =>
+    private void RunPeriodically(TimeSpan pause, Func<Task> task) => Spawn(async () =>
     {
         while (true)
         {

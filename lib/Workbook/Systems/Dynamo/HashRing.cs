@@ -18,6 +18,7 @@ public sealed class HashRing
     /// </summary>
     private const ulong HashSeed = 7665;
 
+    /// <summary>The tokens, sorted by position. <see cref="_positions"/> has that order.</summary>
     private readonly Token[] _tokens;
     private readonly double[] _positions;
     private readonly DynamoRules _rules;
@@ -26,7 +27,7 @@ public sealed class HashRing
     public HashRing(IEnumerable<Token> tokens, DynamoRules? rules = null)
     {
         _tokens = [.. tokens.OrderBy(token => token.Position).ThenBy(token => token.Node.Name, StringComparer.Ordinal)];
-        _positions = [.. _tokens.Select(token => OnRing(token.Position))];
+        _positions = [.. _tokens.Select(token => CheckPosition(token.Position))];
         _rules = rules ?? DynamoRules.All;
         Nodes = [.. _tokens.Select(token => token.Node).Distinct().OrderBy(node => node.Name, StringComparer.Ordinal)];
     }
@@ -38,7 +39,13 @@ public sealed class HashRing
     public IReadOnlyList<NodeId> Nodes { get; }
 
     /// <summary>A key's position. Every machine computes the same one.</summary>
-    public static double PositionOf(string key) => (StableHash.Of(key, HashSeed) >> 11) / (double)(1UL << 53);
+    public static double PositionOf(string key)
+    {
+        // A double has 53 bits of precision, so the hash's top 53 bits become the fraction.
+        const int FractionBits = 53;
+        var topBits = StableHash.Of(key, HashSeed) >> (64 - FractionBits);
+        return topBits / (double)(1UL << FractionBits);
+    }
 
     /// <summary>
     /// Random tokens for a node. Each is a <em>virtual node</em>, and many of them even out the
@@ -57,43 +64,46 @@ public sealed class HashRing
     /// </summary>
     public IEnumerable<NodeId> PreferenceList(double position)
     {
-        OnRing(position);
+        CheckPosition(position);
         if (!_rules.ConsistentHashing)
         {
             var hash = (long)(position * uint.MaxValue);
             return Nodes.Select((_, step) => Nodes[(int)((hash + step) % Nodes.Count)]);
         }
 
-        var found = Array.BinarySearch(_positions, position);
-        var first = found < 0 ? ~found : found;
-        var owners = _tokens.Select((_, step) => _tokens[(first + step) % _tokens.Length].Node);
+        // Without an exact match, the search returns the complement of the next token's index.
+        var searchResult = Array.BinarySearch(_positions, position);
+        var firstIndex = searchResult < 0 ? ~searchResult : searchResult;
+        var owners = _tokens.Select((_, step) => _tokens[(firstIndex + step) % _tokens.Length].Node);
         return _rules.DistinctNodes ? owners.Distinct() : owners;
     }
 
     /// <summary>The N nodes that should store a key.</summary>
     public IReadOnlyList<NodeId> ReplicasOf(string key, int n) =>
-        [.. PreferenceList(PositionOf(key)).Take(Replicas(n))];
+        [.. PreferenceList(PositionOf(key)).Take(CheckReplicaCount(n))];
 
     /// <summary>The share of all keys that each node stores, if every key has N replicas.</summary>
-    public IReadOnlyDictionary<NodeId, double> Shares(int n)
+    public IReadOnlyDictionary<NodeId, double> ComputeShares(int n)
     {
-        var replicas = Replicas(n);
+        var replicaCount = CheckReplicaCount(n);
         if (!_rules.ConsistentHashing)
-            return Nodes.ToDictionary(node => node, _ => Math.Min(1, (double)replicas / Nodes.Count));
+            return Nodes.ToDictionary(node => node, _ => Math.Min(1, (double)replicaCount / Nodes.Count));
+
         var shares = Nodes.ToDictionary(node => node, _ => 0.0);
-        foreach (var (place, position) in _positions.Index())
+        foreach (var (index, position) in _positions.Index())
         {
             // All keys between a token and the one before it have the same replicas.
-            var arc = position - (place == 0 ? _positions[^1] - 1 : _positions[place - 1]);
-            foreach (var replica in PreferenceList(position).Take(replicas)) shares[replica] += arc;
+            var previousPosition = index == 0 ? _positions[^1] - 1 : _positions[index - 1];
+            var arc = position - previousPosition;
+            foreach (var replica in PreferenceList(position).Take(replicaCount)) shares[replica] += arc;
         }
 
         return shares;
     }
 
-    private static double OnRing(double position) =>
+    private static double CheckPosition(double position) =>
         position is >= 0 and < 1 ? position : throw new ArgumentException("Give a position from 0 to just below 1.");
 
-    private static int Replicas(int n) =>
+    private static int CheckReplicaCount(int n) =>
         n >= 1 ? n : throw new ArgumentException("Every key needs a replica: give an N of at least 1.");
 }

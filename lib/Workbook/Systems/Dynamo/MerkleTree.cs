@@ -12,34 +12,46 @@ internal sealed class MerkleTree
 {
     public const int Root = 1;
 
-    private readonly int _leaves;
-    private readonly ILookup<int, Store> _keys;
-    private readonly Dictionary<int, TreeHash> _hashes = [];
+    private readonly int _leafCount;
+    private readonly ILookup<int, Store> _keysByLeaf;
+    private readonly Dictionary<int, TreeHash> _hashesByPlace = [];
 
     /// <param name="leaves">The number of leaves: a power of 2.</param>
     /// <param name="keys">The keys with their versions, sorted.</param>
     public MerkleTree(int leaves, IEnumerable<Store> keys)
     {
-        _leaves = leaves;
-        _keys = keys.ToLookup(stored => leaves + (int)(HashRing.PositionOf(stored.Key) * leaves));
+        _leafCount = leaves;
+
+        // The first leaf's place equals the number of leaves.
+        _keysByLeaf = keys.ToLookup(stored => leaves + (int)(HashRing.PositionOf(stored.Key) * leaves));
     }
 
     /// <summary>The hash at a place. It is zero if no key lies below.</summary>
-    public TreeHash this[int place] => _hashes.TryGetValue(place, out var hash) ? hash : _hashes[place] = Hash(place);
+    public TreeHash this[int place]
+    {
+        get
+        {
+            if (!_hashesByPlace.ContainsKey(place)) _hashesByPlace[place] = ComputeHash(place);
+            return _hashesByPlace[place];
+        }
+    }
 
-    public static IEnumerable<int> Children(int place) => [2 * place, 2 * place + 1];
+    public static IEnumerable<int> ChildrenOf(int place) => [2 * place, 2 * place + 1];
 
-    public bool IsLeaf(int place) => place >= _leaves;
+    public bool IsLeaf(int place) => place >= _leafCount;
 
-    public IReadOnlyList<Store> KeysAt(IEnumerable<int> leaves) => [.. leaves.SelectMany(leaf => _keys[leaf])];
+    public IReadOnlyList<Store> KeysAt(IEnumerable<int> leaves) => [.. leaves.SelectMany(leaf => _keysByLeaf[leaf])];
 
-    private TreeHash Hash(int place)
+    private TreeHash ComputeHash(int place)
     {
         if (IsLeaf(place))
         {
-            var versions = _keys[place].SelectMany(
-                stored => stored.Siblings.Versions, (stored, version) => $"{stored.Key} {version.Dot} {version.Put}");
-            return _keys.Contains(place) ? HashTree.Leaf(Encoding.UTF8.GetBytes(string.Join('\n', versions))) : default;
+            var lines =
+                from stored in _keysByLeaf[place]
+                from version in stored.Siblings.Versions
+                select $"{stored.Key} {version.Dot} {version.Put}";
+            var bytes = Encoding.UTF8.GetBytes(string.Join('\n', lines));
+            return _keysByLeaf.Contains(place) ? HashTree.Leaf(bytes) : default;
         }
 
         var left = this[2 * place];

@@ -77,8 +77,9 @@ public sealed class DynamoLessonTests
     {
         var (small, overlapping) = (DynamoFigures.Measure((3, 1, 1)), DynamoFigures.Measure((3, 2, 2)));
 
-        Assert.True(small.Put < overlapping.Put && small.Get < overlapping.Get);
-        Assert.Equal((true, 0), (small.Stale > 0, overlapping.Stale));
+        Assert.True(small.PutMilliseconds < overlapping.PutMilliseconds);
+        Assert.True(small.GetMilliseconds < overlapping.GetMilliseconds);
+        Assert.Equal((true, 0), (small.StaleGets > 0, overlapping.StaleGets));
     }
 
     [Fact]
@@ -98,5 +99,5 @@ public sealed class DynamoLessonTests
 
     [Fact]
     public void A_figure_without_quorums_is_refused() =>
-        Assert.Throws<ArgumentException>(() => DynamoFigures.Quorums());
+        Assert.Throws<ArgumentException>(() => DynamoFigures.CompareQuorums());
 }

@@ -9,7 +9,7 @@ namespace Workbook.Dynamo;
 /// <param name="dynamo">The stage's cluster.</param>
 internal sealed class DynamoCaptions(DynamoCluster dynamo, DynamoRules rules)
 {
-    private readonly Dictionary<NodeId, Siblings> _before = [];
+    private readonly Dictionary<NodeId, Siblings> _siblingsByNode = [];
 
     /// <summary>The most siblings that one node has had.</summary>
     public int MaxSiblings { get; private set; }
@@ -23,37 +23,45 @@ internal sealed class DynamoCaptions(DynamoCluster dynamo, DynamoRules rules)
         {
             return record.Message switch
             {
-                Versions { Siblings.Versions.Count: > 1 and var count } =>
-                    $"{node} gets {count} siblings, and merges them.",
+                Versions reply when reply.Siblings.Versions.Count > 1 =>
+                    $"{node} gets {reply.Siblings.Versions.Count} siblings, and merges them.",
                 Unavailable => $"Too few nodes have answered {record.Peer}. {node} will try another node.",
                 _ => null,
             };
         }
 
-        var before = _before.GetValueOrDefault(node, Siblings.None);
-        var now = server[CartKey];
-        _before[node] = now;
-        MaxSiblings = Math.Max(MaxSiblings, now.Versions.Count);
-        return now.Versions.Except(before.Versions).FirstOrDefault() is { } version
-            ? Conflict(node, version, before, now) ?? Arrival(record, version)
-            : null;
+        var oldSiblings = _siblingsByNode.GetValueOrDefault(node, Siblings.None);
+        var newSiblings = server[CartKey];
+        _siblingsByNode[node] = newSiblings;
+        MaxSiblings = Math.Max(MaxSiblings, newSiblings.Versions.Count);
+
+        var newVersion = newSiblings.Versions.Except(oldSiblings.Versions).FirstOrDefault();
+        if (newVersion is null) return null;
+        return ExplainConflict(node, newVersion, oldSiblings, newSiblings) ?? ExplainArrival(record, newVersion);
     }
 
-    private string? Conflict(NodeId node, DataVersion version, Siblings before, Siblings now)
+    private string? ExplainConflict(NodeId node, DataVersion version, Siblings oldSiblings, Siblings newSiblings)
     {
-        var unseen = before.Versions.FirstOrDefault(old => !dynamo.Ledger.Descends(version, old));
-        return unseen is null ? null
-            : now.Versions.Contains(unseen)
-                ? $"{node} keeps “{Plain(unseen.Value)}” beside “{Plain(version.Value)}”, because neither writer had "
-                    + "seen the other's version. They are siblings."
-            : $"{node} drops “{Plain(unseen.Value)}”, because “{Plain(version.Value)}” has "
-                + $"{(rules.KeepSiblings ? "a higher clock" : "a later time")}. But its writer never saw that version.";
+        var unseenVersion = oldSiblings.Versions.FirstOrDefault(old => !dynamo.Ledger.IsDescendant(version, old));
+        if (unseenVersion is null) return null;
+
+        var oldValue = FormatValue(unseenVersion.Value);
+        var newValue = FormatValue(version.Value);
+        if (newSiblings.Versions.Contains(unseenVersion))
+        {
+            return $"{node} keeps “{oldValue}” beside “{newValue}”, because neither writer had "
+                + "seen the other's version. They are siblings.";
+        }
+
+        var advantage = rules.KeepSiblings ? "a higher clock" : "a later time";
+        return $"{node} drops “{oldValue}”, because “{newValue}” has {advantage}. "
+            + "But its writer never saw that version.";
     }
 
-    private string? Arrival(TraceRecord record, DataVersion version) => record.Message switch
+    private string? ExplainArrival(TraceRecord record, DataVersion version) => record.Message switch
     {
         ClientPut or Forward =>
-            $"{record.Node} gives “{Plain(version.Value)}” the clock {version.ClockText}, and waits until "
+            $"{record.Node} gives “{FormatValue(version.Value)}” the clock {version.ClockText}, and waits until "
             + $"{Words.Count(dynamo.Options.W, "node has", "nodes have")} it.",
         Store { Hint: { } replica } =>
             $"{replica} has not answered, so {record.Node} stands in. It keeps the cart, with a hint for {replica}.",

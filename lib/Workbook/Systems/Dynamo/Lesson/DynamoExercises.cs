@@ -6,7 +6,7 @@ namespace Workbook.Dynamo;
 /// <summary>Checks the exercises of the lecture on Dynamo. Each check says what is wrong.</summary>
 public static class DynamoExercises
 {
-    /// <summary>Exercise 1: how does [A:2, B:1] stand to [A:1, B:2], and to [A:2, B:2]?</summary>
+    /// <summary>Exercise 1: how does [A:2, B:1] compare to [A:1, B:2] and [A:2, B:2]?</summary>
     public static ExerciseResult CheckClocks(CausalOrder first, CausalOrder second)
     {
         var clock = VectorClock.Parse("[A:2, B:1]");
@@ -22,10 +22,16 @@ public static class DynamoExercises
     /// a get at a random replica misses it?
     /// </summary>
     /// <param name="chance">A number from 0 to 1.</param>
-    public static ExerciseResult CheckMiss(double chance) =>
-        Math.Abs(chance - 2.0 / 3) < 0.01 ? ExerciseResult.Right("Two of the three replicas don't have it yet.")
-        : Math.Abs(chance - 1.0 / 3) < 0.01 ? ExerciseResult.NotYet("That is the chance that the get finds it.")
-        : ExerciseResult.NotYet("Count the replicas that lack the put. Give a chance from 0 to 1, such as 1.0 / 4.");
+    public static ExerciseResult CheckMiss(double chance)
+    {
+        const double Tolerance = 0.01;
+        if (Math.Abs(chance - 2.0 / 3) < Tolerance)
+            return ExerciseResult.Right("Two of the three replicas don't have it yet.");
+        if (Math.Abs(chance - 1.0 / 3) < Tolerance)
+            return ExerciseResult.NotYet("That is the chance that the get finds it.");
+        return ExerciseResult.NotYet(
+            "Count the replicas that lack the put. Give a chance from 0 to 1, such as 1.0 / 4.");
+    }
 
     /// <summary>Test yourself: merge one writer's entry in two siblings of a counter.</summary>
     /// <param name="merge">
@@ -34,34 +40,45 @@ public static class DynamoExercises
     public static ExerciseResult CheckMerge(Func<int, int, int> merge)
     {
         int[] totals = [1, 2, 5, 0, 12];
-        var mistakes =
+        var brokenLaws =
             from a in totals
             from b in totals
             from c in totals
-            select merge(a, a) != a
-                ? $"It is not idempotent: merge({a}, {a}) is {merge(a, a)}, so a repeated message changes the count."
-                : merge(a, b) != merge(b, a)
-                ? $"It is not commutative: merge({a}, {b}) is {merge(a, b)}, but merge({b}, {a}) is {merge(b, a)}."
-                : merge(merge(a, b), c) != merge(a, merge(b, c))
-                ? $"It is not associative: for {a}, {b} and {c}, the result depends on which two merge first."
-                : null;
-        var wrong =
+            select FindBrokenLaw(merge, a, b, c);
+        var wrongTotals =
             from old in totals
             from latest in totals
             where old < latest && merge(old, latest) != latest
             select $"The three laws hold. But a writer counted to {old} and then to {latest}, "
                 + $"and the merge says {merge(old, latest)}.";
-        return mistakes.OfType<string>().Concat(wrong).FirstOrDefault() is { } mistake
+
+        var mistake = brokenLaws.OfType<string>().Concat(wrongTotals).FirstOrDefault();
+        return mistake is not null
             ? ExerciseResult.NotYet(mistake)
             : ExerciseResult.Right("A writer's total only grows, so the higher one includes the lower one.");
     }
 
     /// <summary>Exercise 3: one of 1,024 leaves differs. How many hashes are compared?</summary>
-    public static ExerciseResult CheckHashes(int hashes) => (hashes - DynamoFigures.HashesCompared(1024)) switch
+    public static ExerciseResult CheckHashes(int hashes)
     {
-        0 => ExerciseResult.Right("The root, and then two children on each of ten levels."),
-        -1 => ExerciseResult.NotYet("Nearly. Which hash do they compare first?"),
-        < 0 => ExerciseResult.NotYet("More: below a hash that differs, they compare both children."),
-        _ => ExerciseResult.NotYet("Fewer: they never look below a hash that is equal."),
-    };
+        var excess = hashes - DynamoFigures.CountComparedHashes(leaves: 1024);
+        return excess switch
+        {
+            0 => ExerciseResult.Right("The root, and then two children on each of ten levels."),
+            -1 => ExerciseResult.NotYet("Nearly. Which hash do they compare first?"),
+            < 0 => ExerciseResult.NotYet("More: below a hash that differs, they compare both children."),
+            _ => ExerciseResult.NotYet("Fewer: they never look below a hash that is equal."),
+        };
+    }
+
+    private static string? FindBrokenLaw(Func<int, int, int> merge, int a, int b, int c)
+    {
+        if (merge(a, a) != a)
+            return $"It is not idempotent: merge({a}, {a}) is {merge(a, a)}, so a repeated message changes the count.";
+        if (merge(a, b) != merge(b, a))
+            return $"It is not commutative: merge({a}, {b}) is {merge(a, b)}, but merge({b}, {a}) is {merge(b, a)}.";
+        if (merge(merge(a, b), c) != merge(a, merge(b, c)))
+            return $"It is not associative: for {a}, {b} and {c}, the result depends on which two merge first.";
+        return null;
+    }
 }

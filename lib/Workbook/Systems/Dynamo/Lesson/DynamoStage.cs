@@ -10,13 +10,17 @@ namespace Workbook.Dynamo;
 /// </summary>
 public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(DynamoRules.Table)
 {
-    private const string Split = "split the network", Heal = "heal the network";
+    private const string SplitMove = "split the network";
+    private const string HealMove = "heal the network";
+    private const int NodeCount = 5;
+    private const int MaxLabelLength = 26;
 
     private static readonly string[] OneToFive = ["1", "2", "3", "4", "5"];
 
     private DynamoStagePicture _picture = null!;
-    private DynamoCaptions _explanation = null!;
-    private bool _hasAddedWithoutReplicas, _hasReadOldCart;
+    private DynamoCaptions _captions = null!;
+    private bool _hasAddedWithoutReplicas;
+    private bool _hasReadOldCart;
 
     protected internal override string Title => "Can both sides say yes?";
 
@@ -29,17 +33,11 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
 
     protected internal override IEnumerable<StageScenario> Scenarios => DynamoStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
 
     protected internal override StageView Picture => _picture.Draw(IsSplit, Broken);
 
-    protected internal override StageView Controls => StackView.Column(
-        new ButtonView(Words.Capital(IsSplit ? Heal : Split))
-        {
-            Move = Cluster.Clients.Where(client => Run[client].IsUp)
-                .Select(client => $"{client} {(IsSplit ? Heal : Split)}").FirstOrDefault(),
-        },
-        StackView.Row(Slider("N", Cluster.Options.N), Slider("R", Cluster.Options.R), Slider("W", Cluster.Options.W)));
+    protected internal override StageView Controls => StackView.Column(DrawNetworkButton(), DrawQuorumSliders());
 
     protected internal override string People => "c1 Alice, c2 Bob";
 
@@ -57,18 +55,19 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Add("c1", "milk"), Add("c1", "tea"), Remove("c1", "milk"), View("c1"),
-        Add("c2", "eggs"), Remove("c2", "milk"), View("c2"),
+        MakeAddButton("c1", "milk"), MakeAddButton("c1", "tea"),
+        MakeRemoveButton("c1", "milk"), MakeViewButton("c1"),
+        MakeAddButton("c2", "eggs"), MakeRemoveButton("c2", "milk"), MakeViewButton("c2"),
     ];
 
     protected internal override IEnumerable<ClientOperation> PictureMoves => Cluster.Clients.SelectMany(client => new[]
     {
-        Button<DynamoClient>(client, Split, _ =>
+        Button<DynamoClient>(client, SplitMove, _ =>
         {
             Cluster.Partition("A", "B", "c1");
             return "The network splits. A, B and c1 are on one side, and C, D, E and c2 on the other.";
         }),
-        Button<DynamoClient>(client, Heal, _ =>
+        Button<DynamoClient>(client, HealMove, _ =>
         {
             Cluster.Heal();
             return "The network is whole again.";
@@ -97,12 +96,12 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
                 + "they need not, so Dynamo is not linearizable.",
             Solution = $"""
                 seed 1
-                1ms c1 {Split} — Each side has at least two nodes.
+                1ms c1 {SplitMove} — Each side has at least two nodes.
                 2ms c1 add milk — A and B store the milk.
                 50ms c2 view cart — C can ask only D and E.
                 """,
         },
-        new("give one node three siblings", () => _explanation.MaxSiblings >= 3)
+        new("give one node three siblings", () => _captions.MaxSiblings >= 3)
         {
             Hint = "You need three puts whose writers have not seen each other's. One user can press two buttons.",
             Lesson = "Each put came from the same empty cart, so none replaces another. The next get returns all "
@@ -124,18 +123,22 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
                 1ms c1 add milk — c1 starts to read the empty cart.
                 2ms c1 add tea — So does a second window of c1.
                 """,
-            Stopped = record => record.Kind == TraceKind.Sent && record.Message is Store store
-                && store.Siblings.Versions.Any(version => version.HasGap)
-                    ? $"The new version's context lacks {record.Node}'s last dot, so both versions stay."
-                    : null,
+            Stopped = ExplainKeptSibling,
         },
     ];
 
     private IReadOnlyList<NodeId> Replicas => _picture.Replicas;
 
     /// <summary>Whether no link between the two sides works.</summary>
-    private bool IsSplit => Cluster.Servers.Take(2)
-        .All(left => Cluster.Servers.Skip(2).All(right => !Run.Network.Connects(left, right)));
+    private bool IsSplit
+    {
+        get
+        {
+            var leftSide = Cluster.Servers.Take(2);
+            var rightSide = Cluster.Servers.Skip(2);
+            return leftSide.All(left => rightSide.All(right => !Run.Network.Connects(left, right)));
+        }
+    }
 
     protected internal override string NameOfRule(string rule) => rule switch
     {
@@ -150,63 +153,94 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
     {
         var options = new DynamoOptions
         {
-            N = Input("N", 3, 1, 5),
-            R = Input("R", 2, 1, 5),
-            W = Input("W", 2, 1, 5),
+            N = ReadSlider("N", defaultValue: 3),
+            R = ReadSlider("R", defaultValue: 2),
+            W = ReadSlider("W", defaultValue: 2),
             Timeout = 15.Milliseconds(),
             HandOffEvery = 3 * Pace,
             CompareEvery = 12 * Pace,
             GossipEvery = 1.Hours(),
         };
-        if (options.Mistake(nodes: 5) is { } mistake) throw new FormatException(mistake);
+        if (options.FindMistake(NodeCount) is { } mistake) throw new FormatException(mistake);
         var network = new NetworkOptions { Delay = Delay.Constant(4.Milliseconds()) };
-        var dynamo = new DynamoCluster(5, 2, schedule, rules, options, network);
-        (_picture, _explanation) = (new(dynamo), new(dynamo, rules));
-        dynamo.Run.Always(dynamo.Harm);
+        var dynamo = new DynamoCluster(NodeCount, clients: 2, schedule, rules, options, network);
+        _picture = new(dynamo);
+        _captions = new(dynamo, rules);
+        dynamo.Run.Always(dynamo.FindViolation);
         return dynamo;
     }
 
-    protected internal override MachineAppearance AppearanceOf(Process process) =>
-        process is not DynamoServer server ? new("")
-        : Replicas.Contains(server.Self) ? new("replica")
-        : server.Copies.Any(copy => copy.Hints.Count > 0) ? new("fallback", Emphasis.Active)
-        : new("");
+    protected internal override MachineAppearance AppearanceOf(Process process)
+    {
+        if (process is not DynamoServer server) return new("");
+        if (Replicas.Contains(server.Self)) return new("replica");
+        if (server.Copies.Any(copy => copy.Hints.Count > 0)) return new("fallback", Emphasis.Active);
+        return new("");
+    }
 
     protected internal override string? Label(Message message) => message switch
     {
         Gossip or GossipReply => null,
         ClientPut or Forward or Store or Versions or FetchReply or Written or Unavailable =>
-            Words.Cut(Run.View.Label(message), 26),
+            Words.Cut(Run.View.Label(message), MaxLabelLength),
         _ => "",
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow();
-        return _explanation.Explain(record);
+        _picture.Update();
+        return _captions.Explain(record);
     }
 
-    private static SliderView Slider(string name, int value) => new(name, name, value, 1, OneToFive);
-
-    private static ClientOperation Remove(NodeId name, string item) =>
-        DynamoCluster.Operation(name, $"remove {item}", client => client.RemoveFromCart(item));
-
-    private ClientOperation Add(NodeId name, string item) => new(name, $"add {item}", async process =>
+    private static string? ExplainKeptSibling(TraceRecord record)
     {
-        await ((DynamoClient)process).AddToCart(item);
-        var written = ((DynamoClient)process).Seen(CartKey).Versions;
-        _hasAddedWithoutReplicas |=
-            !Replicas.Any(replica => Run[replica].IsUp) && written is [var only] && !Replicas.Contains(only.Dot.Node);
+        if (record is not { Kind: TraceKind.Sent, Message: Store store }) return null;
+        if (!store.Siblings.Versions.Any(version => version.HasGap)) return null;
+        return $"The new version's context lacks {record.Node}'s last dot, so both versions stay.";
+    }
+
+    private int ReadSlider(string name, int defaultValue) => Input(name, defaultValue, 1, NodeCount);
+
+    /// <summary>Splits or heals the network, as a move of the first client that is up.</summary>
+    private ButtonView DrawNetworkButton()
+    {
+        var action = IsSplit ? HealMove : SplitMove;
+        var moves = Cluster.Clients.Where(client => Run[client].IsUp).Select(client => $"{client} {action}");
+        return new(Words.Capital(action)) { Move = moves.FirstOrDefault() };
+    }
+
+    private StackView DrawQuorumSliders()
+    {
+        var options = Cluster.Options;
+        return StackView.Row(DrawSlider("N", options.N), DrawSlider("R", options.R), DrawSlider("W", options.W));
+    }
+
+    private static SliderView DrawSlider(string name, int value) => new(name, name, value, 1, OneToFive);
+
+    private static ClientOperation MakeRemoveButton(NodeId name, string item) =>
+        DynamoCluster.MakeOperation(name, $"remove {item}", client => client.RemoveFromCart(item));
+
+    private ClientOperation MakeAddButton(NodeId name, string item) => new(name, $"add {item}", async process =>
+    {
+        var client = (DynamoClient)process;
+        await client.AddToCart(item);
+
+        var versions = client.SeenVersionsOf(CartKey).Versions;
+        var areAllReplicasDown = !Replicas.Any(replica => Run[replica].IsUp);
+        var isCoordinatedByFallback = versions.Count == 1 && !Replicas.Contains(versions[0].Dot.Node);
+        if (areAllReplicasDown && isCoordinatedByFallback) _hasAddedWithoutReplicas = true;
         return "done";
     });
 
-    private ClientOperation View(NodeId name) => new(name, "view cart", async process =>
+    private ClientOperation MakeViewButton(NodeId name) => new(name, "view cart", async process =>
     {
         var client = (DynamoClient)process;
-        var finished = Cluster.Ledger.Entries.Where(put => put.IsAcknowledged && put.Change!.IsAdd).ToList();
+        var finishedAdds = Cluster.Ledger.Entries.Where(put => put.IsAcknowledged && put.Change!.IsAdd).ToList();
         var items = await client.ViewCart();
-        _hasReadOldCart |= Cluster.Ledger.Missing(client.Seen(CartKey).Versions).Any(finished.Contains);
-        return DynamoDiagrams.Listed(items);
+
+        var missedPuts = Cluster.Ledger.FindMissingPuts(client.SeenVersionsOf(CartKey).Versions);
+        if (missedPuts.Any(finishedAdds.Contains)) _hasReadOldCart = true;
+        return DynamoDiagrams.FormatItems(items);
     })
     {
         IsRead = true,

@@ -5,137 +5,167 @@ using static Workbook.Dynamo.DynamoClient;
 namespace Workbook.Dynamo;
 
 /// <summary>
-/// The ring of a <see cref="DynamoStage"/>, with each node's versions of the cart. Beside it stand
+/// The ring of a <see cref="DynamoStage"/>, with each node's versions of the cart. Beside it are
 /// the two users, and the family tree of all versions.
 /// </summary>
 /// <param name="dynamo">The stage's cluster.</param>
 internal sealed class DynamoStagePicture(DynamoCluster dynamo)
 {
-    private const int MaxCards = 3, MaxGenerations = 3;
+    private const int MaxCards = 3;
+    private const int MaxGenerations = 3;
+
+    // The positions on the ring at which a split is drawn.
+    private const double CrackBeforeA = 0.97;
+    private const double CrackAfterB = 0.4;
 
     /// <summary>Every version so far, with the length of its longest line of ancestors.</summary>
     private readonly OrderedDictionary<DataVersion, int> _generations = [];
-    private readonly HashSet<(NodeId Node, DataVersion Version)> _held = [];
+    private readonly HashSet<(NodeId Node, DataVersion Version)> _versionsEverHeld = [];
     private KeyCopy?[] _copies = new KeyCopy?[dynamo.Servers.Count];
-    private (bool IsSplit, Violation? Broken, StageView View)? _drawn;
+    private Drawing? _lastDrawing;
 
     /// <summary>The cart's replicas.</summary>
     public IReadOnlyList<NodeId> Replicas { get; } = dynamo.ReplicasOf(CartKey);
 
     /// <summary>Notes the versions that the nodes have now.</summary>
-    public void Follow()
+    public void Update()
     {
         KeyCopy?[] copies = [.. dynamo.Servers.Select(node => dynamo.CopyAt(node, CartKey))];
         if (copies.SequenceEqual(_copies)) return;
         _copies = copies;
-        _drawn = null;
-        foreach (var (node, version) in dynamo.Servers.SelectMany(VersionsAt, (node, version) => (node, version)))
+        _lastDrawing = null;
+        foreach (var node in dynamo.Servers)
         {
-            _held.Add((node, version));
-            _generations.TryAdd(version, Parents(version).Select(parent => _generations[parent] + 1).Append(0).Max());
+            foreach (var version in VersionsAt(node))
+            {
+                _versionsEverHeld.Add((node, version));
+                var generation = ParentsOf(version).Select(parent => _generations[parent] + 1).DefaultIfEmpty(0).Max();
+                _generations.TryAdd(version, generation);
+            }
         }
     }
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public Scoreboard Score(Violation? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public Scoreboard DrawScoreboard(Violation? violation)
     {
-        var agreeing = Replicas.CountBy(replica => dynamo.CopyAt(replica, CartKey)?.Siblings ?? Siblings.None)
-            .Max(group => group.Value);
-        return new(
-            "Every add and remove counts.", broken is null, ($"{agreeing} of {Replicas.Count}", "replicas agree"),
-            broken?.Property == DynamoProperties.Cart ? ("1", "came back") : ($"{Lost(broken).Count}", "lost"));
+        var carts = Replicas.Select(replica => dynamo.CopyAt(replica, CartKey)?.Siblings ?? Siblings.None);
+        var largestGroup = carts.CountBy(cart => cart).Max(group => group.Value);
+        var agreement = ($"{largestGroup} of {Replicas.Count}", "replicas agree");
+
+        var hasWrongCart = violation?.Property == DynamoProperties.Cart;
+        var damage = hasWrongCart ? ("1", "came back") : ($"{FindLostVersions(violation).Count}", "lost");
+        return new("Every add and remove counts.", violation is null, agreement, damage);
     }
 
     /// <param name="isSplit">Whether A and B are cut off from the other nodes.</param>
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public StageView Draw(bool isSplit, Violation? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public StageView Draw(bool isSplit, Violation? violation)
     {
-        if (_drawn is var (wasSplit, wasBroken, view) && (wasSplit, wasBroken) == (isSplit, broken)) return view;
+        if (_lastDrawing is not null && _lastDrawing.IsSplit == isSplit && _lastDrawing.Violation == violation)
+            return _lastDrawing.View;
+
         var tokens = dynamo.Ring.Tokens;
-        var key = HashRing.PositionOf(CartKey);
-        var lost = Lost(broken);
-        var hasWrongCart = broken?.Property == DynamoProperties.Cart;
-        view = new RingView
+        var cartPosition = HashRing.PositionOf(CartKey);
+        var lostVersions = FindLostVersions(violation);
+        var hasWrongCart = violation?.Property == DynamoProperties.Cart;
+        var view = new RingView
         {
-            Arcs = [new(key, tokens[Replicas.Count - 1].Position, Hue.Gold)],
-            Pointer = new(CartKey, key),
-            Cracks = isSplit ? [0.97, 0.4] : [],
-            Seats = [.. tokens.Select(token =>
-                new RingSeat(token.Position, Machine(token.Node), Cards(token.Node, lost, hasWrongCart)))],
-            LowerLeft = Machine("c2"),
-            LowerRight = Machine("c1"),
-            Aside = Tree(lost),
+            Arcs = [new(cartPosition, tokens[Replicas.Count - 1].Position, Hue.Gold)],
+            Pointer = new(CartKey, cartPosition),
+            Cracks = isSplit ? [CrackBeforeA, CrackAfterB] : [],
+            Seats = [.. tokens.Select(DrawSeat)],
+            LowerLeft = DrawMachine("c2"),
+            LowerRight = DrawMachine("c1"),
+            Aside = DrawVersionTree(lostVersions),
         };
-        _drawn = (isSplit, broken, view);
+        _lastDrawing = new(isSplit, violation, view);
         return view;
+
+        RingSeat DrawSeat(Token token) =>
+            new(token.Position, DrawMachine(token.Node), DrawCards(token.Node, lostVersions, hasWrongCart));
     }
 
-    private static MachineView Machine(NodeId node) => new(node.Name) { Size = 56 };
+    private static MachineView DrawMachine(NodeId node) => new(node.Name) { Size = 56 };
 
     /// <summary>A cart's items, and its marks: <c>eggs, −milk</c>.</summary>
-    private static string Text(DataVersion version)
+    private static string DescribeCart(DataVersion version)
     {
         var cart = ObservedRemoveSet.Parse(version.Value);
-        return DynamoDiagrams.Listed([.. cart.Items, .. cart.RemovedItems.Select(item => $"−{item}")]);
+        return DynamoDiagrams.FormatItems([.. cart.Items, .. cart.RemovedItems.Select(item => $"−{item}")]);
     }
 
     private IReadOnlyList<DataVersion> VersionsAt(NodeId node) => dynamo.CopyAt(node, CartKey)?.Siblings.Versions ?? [];
 
-    private IReadOnlyList<DataVersion> Parents(DataVersion version) => dynamo.Ledger[version.Put].Seen.Versions;
+    private IReadOnlyList<DataVersion> ParentsOf(DataVersion version) => dynamo.Ledger[version.Put].Seen.Versions;
 
-    private List<DataVersion> Lost(Violation? broken) => broken?.Property == DynamoProperties.NoLostWrite
-        ? [.. dynamo.LostPuts().Select(put => _generations.Keys.First(version => version.Put == put.Put.Name))]
-        : [];
+    private List<DataVersion> FindLostVersions(Violation? violation)
+    {
+        if (violation?.Property != DynamoProperties.NoLostWrite) return [];
 
-    private TileView Tile(DataVersion version, Finality finality) => new(Text(version), finality)
+        var putNames = dynamo.FindLostPuts().Select(entry => entry.Put.Name);
+        return [.. putNames.Select(name => _generations.Keys.First(version => version.Put == name))];
+    }
+
+    private TileView DrawTile(DataVersion version, Finality finality) => new(DescribeCart(version), finality)
     {
         Hue = _generations.IndexOf(version),
         IsRinged = finality == Finality.Lost,
     };
 
-    /// <summary>A node's versions, and the ghost of a lost one that it once had.</summary>
-    private StackView Cards(NodeId node, List<DataVersion> lost, bool hasWrongCart)
+    /// <summary>A node's versions, and a lost one that it once had.</summary>
+    private StackView DrawCards(NodeId node, List<DataVersion> lostVersions, bool hasWrongCart)
     {
         var hints = dynamo.CopyAt(node, CartKey)?.Hints ?? [];
         var versions = VersionsAt(node);
         var hint = hints.Count == 0 ? "" : $" for {string.Join(" ", hints)}";
-        var finality = Replicas.Contains(node) ? Finality.Final : hints.Count > 0 ? Finality.Tentative : Finality.Plain;
-        StageView?[] cards =
-        [
-            .. versions.Take(MaxCards).Select(version => Tile(version, finality) with
-            {
-                Key = $"{version.Dot} {version.Put} on {node}",
-                Note = version.ClockText + hint,
-                IsRinged = hasWrongCart && versions.Count > 1,
-            }),
-            versions.Count == 0 && Replicas.Contains(node) ? new TileView("no cart") { Hue = Hue.Gray } : null,
-            versions.Count > MaxCards ? new TextView($"and {versions.Count - MaxCards} more") : null,
-            .. lost.Where(version => _held.Contains((node, version))).Take(1).Select(version =>
-                Tile(version, Finality.Lost) with { Key = $"{version.Dot} {version.Put} on {node}" }),
-        ];
-        return StackView.Column(cards) with { Wraps = true };
+        var isReplica = Replicas.Contains(node);
+        var fallbackFinality = hints.Count > 0 ? Finality.Tentative : Finality.Plain;
+        var finality = isReplica ? Finality.Final : fallbackFinality;
+
+        var cards = versions.Take(MaxCards).Select(DrawCard);
+        var placeholder = versions.Count == 0 && isReplica ? new TileView("no cart") { Hue = Hue.Gray } : null;
+        var overflow = versions.Count > MaxCards ? new TextView($"and {versions.Count - MaxCards} more") : null;
+        var lostCards = lostVersions.Where(version => _versionsEverHeld.Contains((node, version))).Select(DrawLostCard);
+        return StackView.Column([.. cards, placeholder, overflow, .. lostCards.Take(1)]) with { Wraps = true };
+
+        TileView DrawCard(DataVersion version) => DrawTile(version, finality) with
+        {
+            Key = $"{KeyOf(version)} on {node}",
+            Note = version.ClockText + hint,
+            IsRinged = hasWrongCart && versions.Count > 1,
+        };
+
+        TileView DrawLostCard(DataVersion version) =>
+            DrawTile(version, Finality.Lost) with { Key = $"{KeyOf(version)} on {node}" };
     }
 
     /// <summary>The latest generations. A version that another one replaces is pale.</summary>
-    private PanelView Tree(List<DataVersion> lost)
+    private PanelView DrawVersionTree(List<DataVersion> lostVersions)
     {
-        var rows = _generations.GroupBy(version => version.Value, version => version.Key).OrderBy(row => row.Key)
-            .TakeLast(MaxGenerations).Select(row => row.TakeLast(MaxCards).ToList()).ToList();
-        var replaced = _generations.Keys.SelectMany(Parents).ToHashSet();
+        var generations = _generations.Keys.GroupBy(version => _generations[version]).OrderBy(group => group.Key);
+        var rows = generations.TakeLast(MaxGenerations).Select(group => group.TakeLast(MaxCards).ToList()).ToList();
+        var replacedVersions = _generations.Keys.SelectMany(ParentsOf).ToHashSet();
         var links =
             from version in rows.SelectMany(row => row)
-            from parent in Parents(version)
+            from parent in ParentsOf(version)
             select new LinkView(KeyOf(parent), KeyOf(version)) { Hue = Hue.Gray };
-        var tree = StackView.Column([.. rows.Select(row => StackView.Row(row.Select(Leaf))), .. links]);
+
+        var rowViews = rows.Select(row => StackView.Row(row.Select(DrawVersion)));
+        var tree = StackView.Column([.. rowViews, .. links]);
         return new("Versions", rows.Count == 0 ? new TextView("The cart has none yet.") : tree);
 
-        static string KeyOf(DataVersion version) => $"{version.Dot} {version.Put}";
+        TileView DrawVersion(DataVersion version) =>
+            DrawTile(version, FinalityOf(version)) with { Key = KeyOf(version), IsSmall = true };
 
-        TileView Leaf(DataVersion version) => Tile(version,
-            lost.Contains(version) ? Finality.Lost : replaced.Contains(version) ? Finality.Plain : Finality.Final) with
+        Finality FinalityOf(DataVersion version)
         {
-            Key = KeyOf(version),
-            IsSmall = true,
-        };
+            if (lostVersions.Contains(version)) return Finality.Lost;
+            return replacedVersions.Contains(version) ? Finality.Plain : Finality.Final;
+        }
     }
+
+    private static string KeyOf(DataVersion version) => $"{version.Dot} {version.Put}";
+
+    /// <summary>A picture, with the arguments for which it was drawn.</summary>
+    private sealed record Drawing(bool IsSplit, Violation? Violation, StageView View);
 }

@@ -6,10 +6,12 @@ namespace Workbook.Dynamo;
 /// <summary>The scenarios of a <see cref="DynamoStage"/>. A message takes 4 ms.</summary>
 internal static class DynamoStageScenarios
 {
-    private const string Milk = "1ms c1 split the network; 2ms c1 add milk", Eggs = "40ms c2 add eggs";
-    private const string Heal = "100ms c1 heal the network";
-    private const string Remove = "1ms c1 add milk; 40ms c1 split the network; 41ms c1 remove milk";
-    private const string AddToOld = "80ms c2 add eggs", Merge = "140ms c1 heal the network; 190ms c1 view cart";
+    private const string SplitAndAddMilk = "1ms c1 split the network; 2ms c1 add milk";
+    private const string AddEggs = "40ms c2 add eggs";
+    private const string HealNetwork = "100ms c1 heal the network";
+    private const string SplitAndRemoveMilk = "1ms c1 add milk; 40ms c1 split the network; 41ms c1 remove milk";
+    private const string AddEggsToOldCart = "80ms c2 add eggs";
+    private const string HealAndViewCart = "140ms c1 heal the network; 190ms c1 view cart";
 
     public static IReadOnlyList<StageScenario> All { get; } = [TwoCarts, MilkReturns, ReplicasAreDown];
 
@@ -26,7 +28,7 @@ internal static class DynamoStageScenarios
             + "They store the milk, and Alice is told “done”.")
         {
             Button = "Split, and add milk",
-            Script = Milk,
+            Script = SplitAndAddMilk,
             Until = 36.Milliseconds(),
         },
         new("The other side says yes, too.",
@@ -35,7 +37,7 @@ internal static class DynamoStageScenarios
         {
             Button = "Let Bob add eggs",
             Move = "c2 add eggs",
-            Script = Eggs,
+            Script = AddEggs,
             Until = 96.Milliseconds(),
         },
         new("The milk is gone.",
@@ -43,7 +45,7 @@ internal static class DynamoStageScenarios
             + "**Last writer wins** makes the copies agree, but it loses Alice's write.")
         {
             Button = "Heal the network",
-            Script = Heal,
+            Script = HealNetwork,
             Guess = new(
                 "The network heals, and Alice's version meets Bob's. What stays in the cart?",
                 ["Only the eggs", "Only the milk", "Milk and eggs"], "Only the eggs"),
@@ -54,7 +56,7 @@ internal static class DynamoStageScenarios
             + "version records that. Bob never saw the milk, so A and B keep both versions, as **siblings**.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {Milk}; {Eggs}; {Heal}",
+            Script = $"seed 1; {SplitAndAddMilk}; {AddEggs}; {HealNetwork}",
             Since = 96.Milliseconds(),
             Until = 190.Milliseconds(),
         },
@@ -82,7 +84,7 @@ internal static class DynamoStageScenarios
             + "C still has the old one.")
         {
             Button = "Add milk, split, remove it",
-            Script = Remove,
+            Script = SplitAndRemoveMilk,
             Until = 76.Milliseconds(),
             Seconds = 7,
         },
@@ -90,7 +92,7 @@ internal static class DynamoStageScenarios
         {
             Button = "Let Bob add eggs",
             Move = "c2 add eggs",
-            Script = AddToOld,
+            Script = AddEggsToOldCart,
             Until = 136.Milliseconds(),
         },
         new("The milk is back.",
@@ -98,7 +100,7 @@ internal static class DynamoStageScenarios
             + "added it. Amazon's real cart had this flaw.")
         {
             Button = "Heal, and let Alice look",
-            Script = Merge,
+            Script = HealAndViewCart,
             Until = 215.Milliseconds(),
         },
         new("The same attack fails.",
@@ -106,7 +108,7 @@ internal static class DynamoStageScenarios
             + "the marks, too, so Alice sees only eggs. Data that merges safely is called a **CRDT**.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {Remove}; {AddToOld}; {Merge}",
+            Script = $"seed 1; {SplitAndRemoveMilk}; {AddEggsToOldCart}; {HealAndViewCart}",
             Since = 136.Milliseconds(),
             Until = 215.Milliseconds(),
         },

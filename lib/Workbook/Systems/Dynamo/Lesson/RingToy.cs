@@ -11,8 +11,9 @@ namespace Workbook.Dynamo;
 /// </summary>
 public sealed class RingToy : Toy
 {
-    private const string Letters = "ABCDEF";
-    private const int Drawn = 150, MaxLabeled = 24;
+    private const string NodeLetters = "ABCDEF";
+    private const int MaxDrawnKeys = 150;
+    private const int MaxLabeledTokens = 24;
 
     /// <summary>The tokens of this seed are uneven, and far enough apart to be read.</summary>
     private const ulong TokenSeed = 405;
@@ -25,9 +26,16 @@ public sealed class RingToy : Toy
     private IReadOnlyDictionary<NodeId, double> _shares = null!;
     private (NodeId Before, NodeId Now)[] _owners = [];
     private NodeId[] _replicas = [];
-    private string _nodes = "", _change = "";
-    private bool _isRing;
-    private int _tokens, _copies, _degrees;
+
+    /// <summary>The letters of the nodes that are in the ring now.</summary>
+    private string _nodes = "";
+
+    /// <summary>The latest change, such as <c>+E</c> or <c>-B</c>; empty for none.</summary>
+    private string _change = "";
+    private bool _usesRing;
+    private int _tokenCountIndex;
+    private int _replicaCount;
+    private int _keyDegrees;
 
     /// <inheritdoc/>
     protected internal override string Title => "Where does a key live?";
@@ -38,69 +46,59 @@ public sealed class RingToy : Toy
     /// <inheritdoc/>
     protected internal override string Introduction => _change switch
     {
-        ['+', var node] => $"{node} has joined, and {Percent(Moved)} of the keys have moved. They are the large dots.",
-        ['-', var node] => $"{node} has left, and {Percent(Moved)} of the keys have moved. They are the large dots.",
+        ['+', var node] =>
+            $"{node} has joined, and {FormatPercent(MovedShare)} of the keys have moved. They are the large dots.",
+        ['-', var node] =>
+            $"{node} has left, and {FormatPercent(MovedShare)} of the keys have moved. They are the large dots.",
         _ => "Each dot is a key, in the color of its first replica.",
     };
 
     /// <inheritdoc/>
     protected internal override Scoreboard Score => new(
-        "Only one node's share moves.", !MovesOthers,
-        ($"{Words.Number(Math.Round(Busiest, 1))}×", "top load"), (Percent(Moved), "moved"));
+        "Only one node's share moves.", !HasNeedlessMoves,
+        ($"{Words.Number(Math.Round(TopLoad, 1))}×", "top load"), (FormatPercent(MovedShare), "moved"));
 
     /// <inheritdoc/>
-    protected internal override StageView Picture => StackView.Row(
-        new RingView
-        {
-            Arcs = _isRing ? [.. _ring.Tokens.Prepend(_ring.Tokens[^1]).Zip(_ring.Tokens, ArcBetween)] : [],
-            Marks = _isRing && _ring.Tokens.Count <= MaxLabeled
-                ? [.. _ring.Tokens.Select(token => new RingMark(token.Position, HueOf(token.Node), token.Node.Name))]
-                : [],
-            Dots = [.. Keys.Zip(_owners, (key, owner) =>
-                new RingDot(key, HueOf(owner.Now), owner.Before != owner.Now)).Take(Drawn)],
-            Pointer = new("key", _degrees / 360.0, _isRing ? Passed[^1].Position : null) { Input = "key" },
-            Center = StackView.Column(
-                new TextView(_replicas.Length == 1 ? "The key's replica" : "The key's replicas"),
-                StackView.Row(_replicas.Select(Tile)) with { Wraps = true }),
-            Description = $"The key lives on {Words.List(_replicas.Select(replica => replica.Name))}.",
-            Weight = 3,
-        },
-        StackView.Column(Letters.Select(NodeRow)) with { TurnsOnPhone = true }) with
+    protected internal override StageView Picture
     {
-        TurnsOnPhone = true,
-    };
+        get
+        {
+            var nodeList = StackView.Column(NodeLetters.Select(DrawNodeRow)) with { TurnsOnPhone = true };
+            return StackView.Row(DrawRing(), nodeList) with { TurnsOnPhone = true };
+        }
+    }
 
     /// <inheritdoc/>
     protected internal override StageView Controls => StackView.Column(
         new TextView(FreePlayPrompt),
         StackView.Row(
-            new SliderView("tokens", "Tokens", _tokens, 0, [.. TokenCounts.Select(count => $"{count} each")]),
-            new SliderView("copies", "Copies", _copies, 1, ["N = 1", "N = 2", "N = 3"])),
-        new ButtonView(_isRing ? "Use the modulo rule instead" : "Use the ring")
+            new SliderView("tokens", "Tokens", _tokenCountIndex, 0, [.. TokenCounts.Select(count => $"{count} each")]),
+            new SliderView("copies", "Copies", _replicaCount, 1, ["N = 1", "N = 2", "N = 3"])),
+        new ButtonView(_usesRing ? "Use the modulo rule instead" : "Use the ring")
         {
-            Sets = ("ring", _isRing ? "0" : "1"),
+            Sets = ("ring", _usesRing ? "0" : "1"),
         });
 
     /// <inheritdoc/>
     protected internal override IEnumerable<StageScenario> Scenarios =>
     [
         new("Add a node",
-            Step("", "set ring 0", "Four nodes share the keys.",
+            MakeStep("", "set ring 0", "Four nodes share the keys.",
                 "Each dot is a key, placed by its hash, in the color of its node. The obvious rule picks that node "
                 + "by **the hash, modulo the number of nodes**. What happens when a fifth node joins?"),
-            Step("Add a node", "set ring 0; set nodes ABCD+E", "Four in five keys move.",
+            MakeStep("Add a node", "set ring 0; set nodes ABCD+E", "Four in five keys move.",
                 "The large dots are the keys that have moved. E needs only a fifth of them. But a hash modulo 5 is "
                 + "rarely the same as modulo 4, so the old nodes swap keys, too."),
-            Step("Try it with a ring", "", "Nodes get positions, too.",
+            MakeStep("Try it with a ring", "", "Nodes get positions, too.",
                 "The hashes form a ring. Give each node a random position on it, its **token**. "
                 + "The rule: **a key belongs to the next token clockwise.**"),
-            Step("Add a node", "set nodes ABCD+E", "Only one arc moves.",
+            MakeStep("Add a node", "set nodes ABCD+E", "Only one arc moves.",
                 "E takes keys from one neighbor, and all others stay. This is **consistent hashing**. "
                 + "But random arcs differ in length. The top load, C's, is 1.6 times a fair share."),
-            Step("Use 64 tokens", "set nodes ABCD+E; set tokens 6", "Many small arcs even out.",
+            MakeStep("Use 64 tokens", "set nodes ABCD+E; set tokens 6", "Many small arcs even out.",
                 "Each token is a **virtual node**. Now the shares are nearly equal, and E takes a little from "
                 + "every other node."),
-            Step("Keep three copies", "set nodes ABCDE; set tokens 1; set copies 3", "A key has three replicas.",
+            MakeStep("Keep three copies", "set nodes ABCDE; set tokens 1; set copies 3", "A key has three replicas.",
                 "Back to two tokens each. Walk clockwise from the key, skipping nodes that you have met. This is its "
                 + "**preference list**, and the first three store it. So the shares now add up to 300%.")),
     ];
@@ -108,14 +106,14 @@ public sealed class RingToy : Toy
     /// <inheritdoc/>
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("find a key whose list skips a token", () => _isRing && Passed.Count > _replicas.Length)
+        new("find a key whose list skips a token", () => _usesRing && PassedTokens.Count > _replicas.Length)
         {
             Start = "seed 1; set tokens 1; set copies 3",
             Hint = "Look for two tokens of one node that are close together, and put the key before them.",
             Lesson = "Two copies on one machine would die together. So the list takes each node only once.",
             Solution = "seed 1; set tokens 1; set copies 3; set key 100",
         },
-        new("make more than half of the keys move at once", () => _isRing && Moved > 0.5)
+        new("make more than half of the keys move at once", () => _usesRing && MovedShare > 0.5)
         {
             Start = "seed 1",
             Hint = "Remove the node with the longest arc. Its neighbor inherits the arc. And then?",
@@ -123,7 +121,7 @@ public sealed class RingToy : Toy
                 + "Virtual nodes spread them over everybody.",
             Solution = "seed 1; set nodes ACD-D",
         },
-        new("get six nodes below a top load of 1.3×", () => _isRing && _nodes.Length == 6 && Busiest < 1.25)
+        new("get six nodes below a top load of 1.3×", () => _usesRing && _nodes.Length == 6 && TopLoad < 1.25)
         {
             Start = "seed 1",
             Hint = "The top load is the largest share, divided by a fair share. Long and short arcs can cancel out.",
@@ -132,77 +130,134 @@ public sealed class RingToy : Toy
         },
     ];
 
-    private double Moved => _owners.Count(owner => owner.Before != owner.Now) / (double)Keys.Length;
+    private double MovedShare => _owners.Count(owner => owner.Before != owner.Now) / (double)Keys.Length;
 
-    private bool MovesOthers => _owners.Any(owner =>
-        owner.Before != owner.Now && owner.Before.Name != _change[1..] && owner.Now.Name != _change[1..]);
+    private double KeyPosition => _keyDegrees / 360.0;
+
+    private string ChangedNode => _change.TrimStart('+', '-');
+
+    /// <summary>Whether a key has moved between two nodes that have not joined or left.</summary>
+    private bool HasNeedlessMoves => _owners
+        .Where(owner => owner.Before != owner.Now)
+        .Any(owner => owner.Before.Name != ChangedNode && owner.Now.Name != ChangedNode);
 
     /// <summary>The largest share, as a multiple of the mean.</summary>
-    private double Busiest => _shares.Values.Max() / _shares.Values.Average();
+    private double TopLoad => _shares.Values.Max() / _shares.Values.Average();
 
     /// <summary>The tokens from the key to its last replica.</summary>
-    private List<Token> Passed
+    private List<Token> PassedTokens
     {
         get
         {
-            List<Token> ahead = [.. _ring.Tokens.OrderBy(token => token.Position < _degrees / 360.0)];
-            return ahead[..(ahead.FindIndex(token => token.Node == _replicas[^1]) + 1)];
+            var tokensAfterKey = _ring.Tokens.Where(token => token.Position >= KeyPosition);
+            var tokensBeforeKey = _ring.Tokens.Where(token => token.Position < KeyPosition);
+            List<Token> clockwise = [.. tokensAfterKey, .. tokensBeforeKey];
+            var lastReplicaIndex = clockwise.FindIndex(token => token.Node == _replicas[^1]);
+            return clockwise[..(lastReplicaIndex + 1)];
         }
     }
 
     /// <inheritdoc/>
     protected override void Compute()
     {
-        var text = Input("nodes", "ABCD");
-        _change = text is [.., '+' or '-', _] ? text[^2..] : "";
-        var before = text[..^_change.Length];
-        _nodes = string.Concat(Letters.Where(node => _change is [var sign, var changed] && changed == node
-            ? sign == '+'
-            : before.Contains(node)));
-        if ($"{before}{_change.TrimStart('+', '-')}".Except(Letters).Any()
-            || _nodes.Length < 2 || before == "" || (_change != "" && _nodes.Length == before.Distinct().Count()))
-        {
-            throw new FormatException("Set nodes to at least two of A to F, and perhaps one change: ABCD+E or ABCD-B.");
-        }
+        var oldNodes = ParseNodes(Input("nodes", "ABCD"));
 
-        (_isRing, _tokens) = (Input("ring", 1, 0, 1) == 1, Input("tokens", 0, 0, TokenCounts.Length - 1));
-        (_copies, _degrees) = (Input("copies", 1, 1, 3), Input("key", 20, 0, 359));
-        var old = RingOf(before);
-        _ring = RingOf(_nodes);
-        _shares = _ring.Shares(Math.Min(_copies, _nodes.Length));
-        _replicas = [.. _ring.PreferenceList(_degrees / 360.0).Take(_copies)];
-        _owners = [.. Keys.Select(key => (old.PreferenceList(key).First(), _ring.PreferenceList(key).First()))];
+        // Each input has a default, a minimum and a maximum.
+        _usesRing = Input("ring", 1, 0, 1) == 1;
+        _tokenCountIndex = Input("tokens", 0, 0, TokenCounts.Length - 1);
+        _replicaCount = Input("copies", 1, 1, 3);
+        _keyDegrees = Input("key", 20, 0, 359);
+
+        var oldRing = BuildRing(oldNodes);
+        _ring = BuildRing(_nodes);
+        _shares = _ring.ComputeShares(Math.Min(_replicaCount, _nodes.Length));
+        _replicas = [.. _ring.PreferenceList(KeyPosition).Take(_replicaCount)];
+        _owners = [.. Keys.Select(key => (OwnerOf(key, oldRing), OwnerOf(key, _ring)))];
     }
 
-    private static GuidedStep Step(string button, string inputs, string headline, string text) =>
+    /// <summary>Sets the nodes and the change from a text such as <c>ABCD+E</c>.</summary>
+    /// <returns>The nodes before the change.</returns>
+    private string ParseNodes(string text)
+    {
+        var hasChange = text.Length >= 2 && text[^2] is '+' or '-';
+        _change = hasChange ? text[^2..] : "";
+        var oldNodes = text[..^_change.Length];
+        _nodes = string.Concat(NodeLetters.Where(IsMember));
+
+        var hasUnknownNode = (oldNodes + ChangedNode).Except(NodeLetters).Any();
+        var hasTooFewNodes = _nodes.Length < 2 || oldNodes == "";
+        var isChangeUseless = hasChange && _nodes.Length == oldNodes.Distinct().Count();
+        if (hasUnknownNode || hasTooFewNodes || isChangeUseless)
+            throw new FormatException("Set nodes to at least two of A to F, and perhaps one change: ABCD+E or ABCD-B.");
+        return oldNodes;
+
+        bool IsMember(char node)
+        {
+            if (_change == $"+{node}") return true;
+            if (_change == $"-{node}") return false;
+            return oldNodes.Contains(node);
+        }
+    }
+
+    private RingView DrawRing()
+    {
+        var tokens = _ring.Tokens;
+        var previousTokens = tokens.Prepend(tokens[^1]);
+        var arcs = previousTokens.Zip(tokens, DrawArc);
+        var marks = tokens.Select(token => new RingMark(token.Position, HueOf(token.Node), token.Node.Name));
+        var dots = Keys.Zip(_owners, (key, owner) => new RingDot(key, HueOf(owner.Now), owner.Before != owner.Now));
+        double? lastReplicaPosition = _usesRing ? PassedTokens[^1].Position : null;
+
+        var heading = new TextView(_replicas.Length == 1 ? "The key's replica" : "The key's replicas");
+        var replicaTiles = StackView.Row(_replicas.Select(DrawTile)) with { Wraps = true };
+        var replicaNames = Words.List(_replicas.Select(replica => replica.Name));
+        return new RingView
+        {
+            Arcs = _usesRing ? [.. arcs] : [],
+            Marks = _usesRing && tokens.Count <= MaxLabeledTokens ? [.. marks] : [],
+            Dots = [.. dots.Take(MaxDrawnKeys)],
+            Pointer = new("key", KeyPosition, lastReplicaPosition) { Input = "key" },
+            Center = StackView.Column(heading, replicaTiles),
+            Description = $"The key lives on {replicaNames}.",
+            Weight = 3,
+        };
+    }
+
+    private static NodeId OwnerOf(double position, HashRing ring) => ring.PreferenceList(position).First();
+
+    private static GuidedStep MakeStep(string button, string inputs, string headline, string text) =>
         new(headline, text) { Button = button, Script = $"seed 1; {inputs}" };
 
-    private static Hue HueOf(NodeId node) => Letters.IndexOf(node.Name[0]);
+    private static Hue HueOf(NodeId node) => NodeLetters.IndexOf(node.Name[0]);
 
-    private static TileView Tile(NodeId node) => new(node.Name, Finality.Final) { Hue = HueOf(node) };
+    private static TileView DrawTile(NodeId node) => new(node.Name, Finality.Final) { Hue = HueOf(node) };
 
-    private static RingArc ArcBetween(Token before, Token token) =>
-        new(before.Position, token.Position, HueOf(token.Node));
+    private static RingArc DrawArc(Token previous, Token token) =>
+        new(previous.Position, token.Position, HueOf(token.Node));
 
-    private HashRing RingOf(string nodes) => new(
-        nodes.Distinct().SelectMany(node => HashRing.RandomTokens($"{node}", TokenCounts[_tokens], TokenSeed)),
-        DynamoRules.All with { ConsistentHashing = _isRing });
+    private HashRing BuildRing(string nodes)
+    {
+        var tokensPerNode = TokenCounts[_tokenCountIndex];
+        var tokens = nodes.Distinct().SelectMany(node => HashRing.RandomTokens($"{node}", tokensPerNode, TokenSeed));
+        return new(tokens, DynamoRules.All with { ConsistentHashing = _usesRing });
+    }
 
     /// <summary>A node's share of the keys, and the button that adds or removes it.</summary>
-    private StackView NodeRow(char letter)
+    private StackView DrawNodeRow(char letter)
     {
         var node = (NodeId)$"{letter}";
-        var isIn = _nodes.Contains(letter);
-        return StackView.Row(
-            isIn ? Tile(node) with { Note = Percent(_shares[node]) }
-                : new TileView(node.Name, Finality.Tentative) { Hue = Hue.Gray, Note = "out" },
-            new ButtonView(isIn ? "−" : "+")
-            {
-                Sets = isIn && _nodes.Length == 2 ? null : ("nodes", $"{_nodes}{(isIn ? '-' : '+')}{letter}"),
-                Description = $"{(isIn ? "Remove" : "Add")} {node}",
-            }) with
+        var isMember = _nodes.Contains(letter);
+        var tile = isMember
+            ? DrawTile(node) with { Note = FormatPercent(_shares[node]) }
+            : new TileView(node.Name, Finality.Tentative) { Hue = Hue.Gray, Note = "out" };
+
+        var change = isMember ? $"-{letter}" : $"+{letter}";
+        var mustStay = isMember && _nodes.Length == 2;
+        var button = new ButtonView(isMember ? "−" : "+")
         {
-            TurnsOnPhone = true,
+            Sets = mustStay ? null : ("nodes", _nodes + change),
+            Description = isMember ? $"Remove {node}" : $"Add {node}",
         };
+        return StackView.Row(tile, button) with { TurnsOnPhone = true };
     }
 }

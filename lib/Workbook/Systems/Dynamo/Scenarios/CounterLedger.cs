@@ -5,26 +5,33 @@ namespace Workbook.Dynamo;
 /// <summary>Checks counts without a CRDT. Its counter is a set of numbered additions.</summary>
 internal sealed class CounterLedger
 {
+    /// <summary>Each addition's amount. An addition's number is its index here.</summary>
     private readonly List<long> _amounts = [];
-    private readonly Dictionary<(string Key, string Value), int[]> _inValue = [];
-    private readonly Dictionary<(string Key, string Writer), int[]> _knownTo = [];
-    private readonly HashSet<string> _setByHand = [];
+    private readonly Dictionary<(string Key, string Value), int[]> _additionsByValue = [];
+    private readonly Dictionary<(string Key, string Writer), int[]> _additionsByWriter = [];
+    private readonly HashSet<string> _keysSetByHand = [];
 
     /// <summary>Records an addition, and returns a violation if its count is wrong.</summary>
     public Violation? CheckCount(AmountAdded added)
     {
-        var (writer, key, seen, amount, result) = added;
-        if (seen.Values.Any(value => !_inValue.ContainsKey((key, value)))) _setByHand.Add(key);
-        if (_setByHand.Contains(key)) return null;
+        var key = added.Key;
+        var writer = added.Writer;
 
-        var read = seen.Values.SelectMany(value => _inValue[(key, value)]);
-        int[] known = [.. read.Union(_knownTo.GetValueOrDefault((key, writer), [])), _amounts.Count];
-        _amounts.Add(amount);
-        _knownTo[(key, writer)] = known;
-        _inValue[(key, $"{result}")] = known;
+        // A value that no addition has produced comes from a plain put. We can't judge that key.
+        var hasUnknownValue = added.Seen.Values.Any(value => !_additionsByValue.ContainsKey((key, value)));
+        if (hasUnknownValue) _keysSetByHand.Add(key);
+        if (_keysSetByHand.Contains(key)) return null;
 
-        var sum = known.Sum(addition => _amounts[addition]);
-        return result.Value == sum ? null
-            : new(DynamoProperties.Counter, $"{writer} counts {result.Value}, but the amounts add up to {sum}.");
+        var readAdditions = added.Seen.Values.SelectMany(value => _additionsByValue[(key, value)]);
+        var earlierAdditions = _additionsByWriter.GetValueOrDefault((key, writer), []);
+        var newAddition = _amounts.Count;
+        int[] knownAdditions = [.. readAdditions.Union(earlierAdditions), newAddition];
+        _amounts.Add(added.Amount);
+        _additionsByWriter[(key, writer)] = knownAdditions;
+        _additionsByValue[(key, $"{added.Result}")] = knownAdditions;
+
+        var sum = knownAdditions.Sum(addition => _amounts[addition]);
+        if (added.Result.Value == sum) return null;
+        return new(DynamoProperties.Counter, $"{writer} counts {added.Result.Value}, but the amounts add up to {sum}.");
     }
 }

@@ -13,62 +13,81 @@ public sealed partial class DynamoCluster
     public override DynamoCluster Quiesce()
     {
         base.Quiesce();
-        return Run.IsTruncated ? this : Settle();
+        return Run.IsTruncated ? this : AwaitConvergence();
     }
 
     /// <summary>Waits for the nodes that are up to agree, and repairs nothing.</summary>
-    internal DynamoCluster Settle()
+    internal DynamoCluster AwaitConvergence()
     {
-        Run.Eventually(DynamoProperties.OneRing, UnknownChange, 40 * Options.GossipEvery).RunToDeadlines();
-        var round = Options.CompareEvery + Options.HandOffEvery + Options.Timeout;
-        Run.Eventually(DynamoProperties.Convergence, Disagreement, 2 * _servers.Count * round).RunToDeadlines();
+        var gossipTimeout = 40 * Options.GossipEvery;
+        Run.Eventually(DynamoProperties.OneRing, DescribeOutdatedRing, gossipTimeout).RunToDeadlines();
+
+        var repairRound = Options.CompareEvery + Options.HandOffEvery + Options.Timeout;
+        var repairTimeout = 2 * _servers.Count * repairRound;
+        Run.Eventually(DynamoProperties.Convergence, DescribeDisagreement, repairTimeout).RunToDeadlines();
         return this;
     }
 
     /// <summary>The acknowledged puts of which no node has a version or a descendant.</summary>
-    internal IEnumerable<PutLedger.Entry> LostPuts() =>
-        Ledger.Missing(_servers.SelectMany(CopiesAt).SelectMany(copy => copy.Siblings.Versions));
+    internal IEnumerable<PutLedger.Entry> FindLostPuts() =>
+        Ledger.FindMissingPuts(_servers.SelectMany(CopiesAt).SelectMany(copy => copy.Siblings.Versions));
 
     /// <summary>A wrong answer, a lost write or a wrong copy; null if there is none.</summary>
-    internal Violation? Harm() =>
-        Ledger.WrongCart is var (client, wrong) ? DynamoProperties.WrongCart(client, wrong)
-        : LostPuts().FirstOrDefault() is { } lost ? DynamoProperties.Lost(lost)
-        : Ledger.WrongAnswer ?? FindWrongCopy();
+    internal Violation? FindViolation()
+    {
+        if (Ledger.WrongCart is { } read) return DynamoProperties.ReportWrongCart(read.Client, read.Wrong);
+        if (FindLostPuts().FirstOrDefault() is { } lostEntry) return DynamoProperties.ReportLostPut(lostEntry);
+        return Ledger.WrongAnswer ?? FindWrongCopy();
+    }
 
     /// <summary>
     /// Harm that clients can see is reported before a violation inside the nodes.
     /// </summary>
-    protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
-        Ledger.WrongCart is null && LostPuts().FirstOrDefault() is { } lost
-            ? played.WithViolation(Harm()).ShownBy(trace => DynamoProperties.Loss(trace, lost.Put))
-            : played.WithViolation(Harm());
+    protected override ScenarioRun WithFinalChecks(ScenarioRun played)
+    {
+        var judgedRun = played.WithViolation(FindViolation());
+        if (Ledger.WrongCart is null && FindLostPuts().FirstOrDefault() is { } lostEntry)
+            return judgedRun.ShownBy(trace => DynamoProperties.ExplainLoss(trace, lostEntry.Put));
+        return judgedRun;
+    }
 
-    private IEnumerable<DynamoServer> Running() => _servers.Select(node => Run[node].Process).OfType<DynamoServer>();
+    private IEnumerable<DynamoServer> ListRunningServers() =>
+        _servers.Select(node => Run[node].Process).OfType<DynamoServer>();
 
     private Violation? FindWrongCopy() => _servers
         .SelectMany(CopiesAt, (node, copy) => Ledger.CheckVersions(node, copy.Key, copy.Siblings))
-        .FirstOrDefault(wrong => wrong is not null);
+        .FirstOrDefault(violation => violation is not null);
 
-    private string? UnknownChange() => Running().Where(server => server.ChangesKnown < _changes.Count)
-        .Select(server => $"{server.Self} believes that the ring has only {string.Join(" ", server.Ring.Nodes)}")
-        .FirstOrDefault();
-
-    private string? Disagreement()
+    private string? DescribeOutdatedRing()
     {
-        foreach (var key in Running().SelectMany(server => server.Copies).Select(copy => copy.Key).Distinct())
+        var outdatedServer = ListRunningServers().FirstOrDefault(server => server.KnownChangeCount < _changes.Count);
+        if (outdatedServer is null) return null;
+        return $"{outdatedServer.Self} believes that the ring has only {string.Join(" ", outdatedServer.Ring.Nodes)}";
+    }
+
+    private string? DescribeDisagreement()
+    {
+        var keys = ListRunningServers().SelectMany(server => server.Copies).Select(copy => copy.Key).Distinct();
+        foreach (var key in keys)
         {
             var names = ReplicasOf(key);
-            if (Running().Where(server => names.Contains(server.Self)).ToList() is not [var first, ..] replicas)
-                continue;
+            var replicas = ListRunningServers().Where(server => names.Contains(server.Self)).ToList();
+            if (replicas.Count == 0) continue;
+
+            var first = replicas[0];
             if (replicas.Find(replica => replica[key] != first[key]) is { } other)
                 return $"{first.Self} and {other.Self} still have different versions of {key}";
-            if (Ledger.Missing(first[key].Versions).FirstOrDefault(entry => entry.Put.Key == key) is { } missing)
+
+            var missingPuts = Ledger.FindMissingPuts(first[key].Versions);
+            if (missingPuts.FirstOrDefault(entry => entry.Put.Key == key) is { } missing)
                 return $"No replica of {key} has got {missing.Client}'s write";
         }
 
-        return (from server in Running()
-                from copy in server.Copies
-                where copy.Hints.Any(replica => Run[replica].IsUp)
-                select $"{server.Self} still holds {copy.Key} for {copy.Hints[0]}").FirstOrDefault();
+        var pendingHandoffs =
+            from server in ListRunningServers()
+            from copy in server.Copies
+            where copy.Hints.Any(replica => Run[replica].IsUp)
+            select $"{server.Self} still holds {copy.Key} for {copy.Hints[0]}";
+        return pendingHandoffs.FirstOrDefault();
     }
 }

@@ -13,14 +13,14 @@ namespace Workbook.Dynamo;
 [TypeFormatterSource]
 public sealed partial class DynamoCluster : Cluster<DynamoCluster>
 {
-    private static readonly TimeSpan Longest = 10.Seconds();
+    private static readonly TimeSpan ScriptTimeout = 10.Seconds();
 
     private readonly List<NodeId> _servers = [];
     private readonly List<RingChange> _changes = [];
     private readonly DynamoRules _rules;
 
     /// <summary>Each node's latest process. After a crash, it stands for the disk.</summary>
-    private readonly Dictionary<NodeId, DynamoServer> _latest = [];
+    private readonly Dictionary<NodeId, DynamoServer> _latestProcessByNode = [];
 
     /// <summary>Boots the nodes A, B, C… and the clients c1, c2…, at virtual time 0.</summary>
     /// <param name="nodes">
@@ -42,24 +42,30 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
         NetworkOptions? network = null)
         : base(new Simulation(seed ?? 1UL, network))
     {
-        var names = Names(nodes);
-        (_rules, Options) = (rules ?? DynamoRules.All, options ?? new DynamoOptions());
-        if (Options.Mistake(nodes) is { } mistake) throw new ArgumentException(mistake);
+        var names = MakeNodeNames(nodes);
+        _rules = rules ?? DynamoRules.All;
+        Options = options ?? new DynamoOptions();
+        if (Options.FindMistake(nodes) is { } mistake) throw new ArgumentException(mistake);
         CheckWaits(Options.Timeout, Options.HandOffEvery, Options.CompareEvery, Options.GossipEvery);
         Run.View = DynamoDiagrams.View;
-        foreach (var (place, name) in names.Index())
-            Record(name, Options.Tokens is null ? [(place + 0.5) / nodes] : RandomPositions(name));
-
-        Clients = ClientNames(clients);
-        List<NodeId> contacts = [.. names.Index().OrderBy(node => node.Index % 2).Select(node => node.Item)];
-        foreach (var (place, client) in Clients.Index())
+        foreach (var (index, name) in names.Index())
         {
-            var contact = contacts[place % nodes];
-            Run.Add(client, () => new DynamoClient(contact, _servers, _rules, Options, Ledger.Follow));
+            var evenlySpacedPosition = (index + 0.5) / nodes;
+            RecordRingChange(name, Options.Tokens is null ? [evenlySpacedPosition] : PickTokenPositions(name));
         }
 
-        List<RingChange> founders = [.. _changes];
-        foreach (var name in names) Boot(name, founders);
+        Clients = ClientNames(clients);
+
+        // Every second node comes first: A, C, E, B, D.
+        List<NodeId> contacts = [.. names.Index().OrderBy(node => node.Index % 2).Select(node => node.Item)];
+        foreach (var (index, client) in Clients.Index())
+        {
+            var contact = contacts[index % nodes];
+            Run.Add(client, () => new DynamoClient(contact, _servers, _rules, Options, Ledger.RecordEvent));
+        }
+
+        List<RingChange> initialRing = [.. _changes];
+        foreach (var name in names) Boot(name, initialRing);
         Run.Operations = [.. Clients.SelectMany(OperationsOf)];
     }
 
@@ -92,63 +98,65 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     public DynamoCluster DoAndWait(NodeId client, Func<DynamoClient, Task> script) => RunScript(client, script);
 
     /// <summary>Runs a script on a client until it ends.</summary>
-    /// <param name="by">The client; c1 by default.</param>
+    /// <param name="clientName">The client; c1 by default.</param>
     /// <param name="via">
     /// The node that the client asks first from now on; by default, as before.
     /// </param>
     /// <exception cref="TimeoutException">It had not ended after 10 s of virtual time.</exception>
-    private T Await<T>(NodeId? by, NodeId? via, Func<DynamoClient, Task<T>> script)
+    private T AwaitResult<T>(NodeId? clientName, NodeId? via, Func<DynamoClient, Task<T>> script)
     {
-        var client = by ?? Clients[0];
-        var result = default(T);
+        var client = clientName ?? Clients[0];
         if (!Clients.Contains(client))
-            throw new ArgumentException($"There is no client {client}: name one of {Listed(Clients)}.");
+            throw new ArgumentException($"There is no client {client}: name one of {FormatNodes(Clients)}.");
         if (!Run[client].IsUp) throw new ArgumentException($"{client} is down: restart it, or name another client.");
-        if (via is { } contact) Run.Process<DynamoClient>(client).Contact = Known(contact);
-        return TryRunScript<DynamoClient>(client, async self => result = await script(self), Longest)
-            ? result!
-            : throw new TimeoutException(
-                $"{client} had no answer in {Longest.TotalSeconds:0} s: it needs R = {Options.R} nodes for a get and "
-                + $"W = {Options.W} for a put, and they must answer each other within the option Timeout.");
+        if (via is { } contact) Run.Process<DynamoClient>(client).Contact = CheckNodeExists(contact);
+
+        var result = default(T);
+        var hasEnded = TryRunScript<DynamoClient>(client, async self => result = await script(self), ScriptTimeout);
+        if (hasEnded) return result!;
+
+        throw new TimeoutException(
+            $"{client} had no answer in {ScriptTimeout.TotalSeconds:0} s: it needs R = {Options.R} nodes for a get and "
+            + $"W = {Options.W} for a put, and they must answer each other within the option Timeout.");
     }
 
     /// <summary>Writes a value that replaces what the client has last read or written.</summary>
     /// <exception cref="TimeoutException">No node could reach W nodes for 10 s.</exception>
     public DynamoCluster Put(string key, string value, NodeId? client = null, NodeId? via = null) =>
-        Update(client, via, asked => asked.Put(CheckText(key), CheckText(value)));
+        AwaitUpdate(client, via, process => process.Put(CheckText(key), CheckText(value)));
 
     /// <summary>Reads a key, and returns its versions.</summary>
     /// <exception cref="TimeoutException">No node could reach R nodes for 10 s.</exception>
     public Siblings Get(string key, NodeId? client = null, NodeId? via = null) =>
-        Await(client, via, asked => asked.Get(CheckText(key)));
+        AwaitResult(client, via, process => process.Get(CheckText(key)));
 
     /// <summary>Tries a put once, at one node, and says whether it was acknowledged.</summary>
     public bool TryPut(string key, string value, NodeId? client = null, NodeId? via = null) =>
-        Await(client, via, asked => asked.TryPut(CheckText(key), CheckText(value)));
+        AwaitResult(client, via, process => process.TryPut(CheckText(key), CheckText(value)));
 
     /// <summary>Tries a get once, at one node. Returns null if it fails.</summary>
     public Siblings? TryGet(string key, NodeId? client = null, NodeId? via = null) =>
-        Await(client, via, asked => asked.TryGet(CheckText(key)));
+        AwaitResult(client, via, process => process.TryGet(CheckText(key)));
 
     /// <summary>Adds an item to the shopping cart, which all clients share.</summary>
     public DynamoCluster AddToCart(string item, NodeId? client = null, NodeId? via = null) =>
-        Update(client, via, asked => asked.AddToCart(item));
+        AwaitUpdate(client, via, process => process.AddToCart(item));
 
     /// <summary>Removes an item from the shopping cart.</summary>
     public DynamoCluster RemoveFromCart(string item, NodeId? client = null, NodeId? via = null) =>
-        Update(client, via, asked => asked.RemoveFromCart(item));
+        AwaitUpdate(client, via, process => process.RemoveFromCart(item));
 
     /// <summary>
     /// The items that a client finds in the cart: <c>eggs, milk</c>, or <c>empty</c>.
     /// </summary>
     public string ViewCart(NodeId? client = null, NodeId? via = null) =>
-        DynamoDiagrams.Listed(Await(client, via, asked => asked.ViewCart()));
+        DynamoDiagrams.FormatItems(AwaitResult(client, via, process => process.ViewCart()));
 
     /// <summary>
     /// Adds an amount to a counter, and returns its count. The amount 0 only reads.
     /// </summary>
     public long AddToCounter(string key, long amount = 0, NodeId? client = null, NodeId? via = null) =>
-        Await(client, via, asked => asked.AddToCounter(CheckText(key), amount));
+        AwaitResult(client, via, process => process.AddToCounter(CheckText(key), amount));
 
     /// <summary>Adds a node to the ring, with random tokens. A new node is booted first.</summary>
     /// <param name="via">
@@ -158,13 +166,17 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     public DynamoCluster Join(NodeId node, NodeId? via = null)
     {
         // The name goes into vector clocks, whose text must be read back from the disk.
-        if (node.Name is null or "" || !node.Name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_'))
+        if (string.IsNullOrEmpty(node.Name) || !node.Name.All(IsNameCharacter))
             throw new ArgumentException($"“{node.Name}” can't name a node: use letters, digits, - and _.");
         if (Ring.Nodes.Contains(node) || Clients.Contains(node))
             throw new ArgumentException($"There is already a machine {node}: give the new node another name.");
-        var taker = via == node && !_servers.Contains(node) ? node : Taker(via);
-        if (!_servers.Contains(node)) Boot(node, []);
-        return Invoke<DynamoServer>(taker, server => server.Order(Record(node, RandomPositions(node))));
+
+        var isNew = !_servers.Contains(node);
+        var receiver = via == node && isNew ? node : ChooseReceiver(via);
+        if (isNew) Boot(node, initialRing: []);
+        return SubmitRingChange(receiver, node, PickTokenPositions(node));
+
+        static bool IsNameCharacter(char letter) => char.IsLetterOrDigit(letter) || letter is '-' or '_';
     }
 
     /// <summary>Removes a node from the ring. It keeps running, to hand over its keys.</summary>
@@ -173,80 +185,113 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     public DynamoCluster Leave(NodeId node, NodeId? via = null)
     {
         if (!Ring.Nodes.Contains(node))
-            throw new ArgumentException($"{node} is not in the ring: name one of {Listed(Ring.Nodes)}.");
+            throw new ArgumentException($"{node} is not in the ring: name one of {FormatNodes(Ring.Nodes)}.");
         if (Ring.Nodes.Count == Options.N)
             throw new ArgumentException($"The ring needs N = {Options.N} nodes: let another node join first.");
-        return Invoke<DynamoServer>(Taker(via), server => server.Order(Record(node, [])));
+        return SubmitRingChange(ChooseReceiver(via), node, positions: []);
     }
 
     /// <summary>One line per node, with its keys, their versions, and its hints.</summary>
-    public override string ToString() => string.Join('\n', _servers.Select(node =>
-        $"{Run[node]}: {string.Join("; ", CopiesAt(node).Select(DynamoDiagrams.Text).DefaultIfEmpty("nothing"))}"));
+    public override string ToString() => string.Join('\n', _servers.Select(DescribeNode));
 
     /// <summary>Draws the versions of a key on each node, with their clocks and hints.</summary>
-    public StripDiagram Picture(string key) => DynamoDiagrams.Copies(this, CheckText(key));
+    public StripDiagram Picture(string key) => DynamoDiagrams.DrawCopies(this, CheckText(key));
 
     /// <summary>A node's keys, also while it is down.</summary>
-    internal IEnumerable<KeyCopy> CopiesAt(NodeId node) => _latest[node].Copies;
+    internal IEnumerable<KeyCopy> CopiesAt(NodeId node) => _latestProcessByNode[node].Copies;
 
     internal KeyCopy? CopyAt(NodeId node, string key) => CopiesAt(node).FirstOrDefault(copy => copy.Key == key);
 
     /// <summary>Boots a node that knows these changes to the ring.</summary>
-    internal void Boot(NodeId node, IReadOnlyList<RingChange> founders)
+    internal void Boot(NodeId node, IReadOnlyList<RingChange> initialRing)
     {
         _servers.Add(node);
-        Run.Add(node, () => _latest[node] = new DynamoServer(founders, _servers[0], _rules, Options));
+        Run.Add(node, () =>
+        {
+            var server = new DynamoServer(initialRing, seed: _servers[0], _rules, Options);
+            _latestProcessByNode[node] = server;
+            return server;
+        });
     }
 
     /// <summary>Notes a change that the administrator orders.</summary>
-    internal RingChange Record(NodeId node, IReadOnlyList<double> positions)
+    internal RingChange RecordRingChange(NodeId node, IReadOnlyList<double> positions)
     {
         _changes.Add(new(_changes.Count, node, positions));
-        var others = Ring.Tokens.Where(token => token.Node != node);
-        Ring = new(others.Concat(positions.Select(position => new Token(position, node))), _rules);
+        var otherTokens = Ring.Tokens.Where(token => token.Node != node);
+        Ring = new(otherTokens.Concat(positions.Select(position => new Token(position, node))), _rules);
         return _changes[^1];
     }
 
-    internal IReadOnlyList<double> RandomPositions(NodeId node) =>
-        [.. HashRing.RandomTokens(node, _rules.VirtualNodes ? Options.Tokens ?? 1 : 1, Run.Seed)
-            .Select(token => token.Position)];
+    internal IReadOnlyList<double> PickTokenPositions(NodeId node)
+    {
+        var configuredCount = Options.Tokens ?? 1;
+        var tokenCount = _rules.VirtualNodes ? configuredCount : 1;
+        return [.. HashRing.RandomTokens(node, tokenCount, Run.Seed).Select(token => token.Position)];
+    }
 
-    internal static NodeId[] Names(int nodes) => nodes is >= 1 and <= 100
-        ? [.. Enumerable.Range(0, nodes).Select(at => $"{(char)('A' + at % 26)}{(at < 26 ? "" : at / 26 + 1)}")]
-        : throw new ArgumentException("Give 1 to 100 nodes.");
+    internal static NodeId[] MakeNodeNames(int nodes)
+    {
+        if (nodes is < 1 or > 100) throw new ArgumentException("Give 1 to 100 nodes.");
+        return [.. Enumerable.Range(0, nodes).Select(NameAt)];
 
-    private static string Listed(IEnumerable<NodeId> nodes) => Words.List(nodes.Select(node => node.Name));
+        static NodeId NameAt(int index)
+        {
+            const int AlphabetLength = 26;
+            var letter = (char)('A' + index % AlphabetLength);
+            var round = index / AlphabetLength + 1;
+            return round == 1 ? $"{letter}" : $"{letter}{round}";
+        }
+    }
+
+    private DynamoCluster SubmitRingChange(NodeId receiver, NodeId node, IReadOnlyList<double> positions) =>
+        Invoke<DynamoServer>(receiver, server =>
+        {
+            var change = RecordRingChange(node, positions);
+            server.AcceptRingChange(change);
+        });
+
+    private string DescribeNode(NodeId node)
+    {
+        var copies = CopiesAt(node).Select(DynamoDiagrams.Format).DefaultIfEmpty("nothing");
+        return $"{Run[node]}: {string.Join("; ", copies)}";
+    }
+
+    private static string FormatNodes(IEnumerable<NodeId> nodes) => Words.List(nodes.Select(node => node.Name));
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId name) =>
     [
-        Operation(name, "add milk", client => client.AddToCart("milk")),
-        Operation(name, "remove milk", client => client.RemoveFromCart("milk")),
-        new(name, "view cart", async client => DynamoDiagrams.Listed(await ((DynamoClient)client).ViewCart()))
-        {
-            IsRead = true,
-        },
+        MakeOperation(name, "add milk", client => client.AddToCart("milk")),
+        MakeOperation(name, "remove milk", client => client.RemoveFromCart("milk")),
+        new(name, "view cart", client => DescribeCart((DynamoClient)client)) { IsRead = true },
     ];
 
+    private static async Task<string> DescribeCart(DynamoClient client) =>
+        DynamoDiagrams.FormatItems(await client.ViewCart());
+
     /// <summary>An operation whose answer is “done”.</summary>
-    internal static ClientOperation Operation(NodeId client, string name, Func<DynamoClient, Task> script) =>
+    internal static ClientOperation MakeOperation(NodeId client, string name, Func<DynamoClient, Task> script) =>
         new(client, name, async process =>
         {
             await script((DynamoClient)process);
             return "done";
         });
 
-    private DynamoCluster Update(NodeId? client, NodeId? via, Func<DynamoClient, Task> script) =>
-        Await(client, via, async asked =>
+    private DynamoCluster AwaitUpdate(NodeId? client, NodeId? via, Func<DynamoClient, Task> script) =>
+        AwaitResult(client, via, async process =>
         {
-            await script(asked);
+            await script(process);
             return this;
         });
 
-    private NodeId Known(NodeId node) => _servers.Contains(node)
+    private NodeId CheckNodeExists(NodeId node) => _servers.Contains(node)
         ? node
-        : throw new ArgumentException($"There is no node {node}: name one of {Listed(_servers)}.");
+        : throw new ArgumentException($"There is no node {node}: name one of {FormatNodes(_servers)}.");
 
-    private NodeId Taker(NodeId? via) => Known(via ?? _servers[0]) is var node && Run[node].IsUp
-        ? node
-        : throw new ArgumentException($"{node} is down and can't take the order: name another node with “via”.");
+    private NodeId ChooseReceiver(NodeId? via)
+    {
+        var node = CheckNodeExists(via ?? _servers[0]);
+        if (Run[node].IsUp) return node;
+        throw new ArgumentException($"{node} is down and can't take the order: name another node with “via”.");
+    }
 }

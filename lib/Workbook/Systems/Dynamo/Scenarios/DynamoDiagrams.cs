@@ -6,13 +6,17 @@ namespace Workbook.Dynamo;
 /// <summary>The words and colors of Dynamo's pictures.</summary>
 internal static class DynamoDiagrams
 {
+    private const int MaxValueLength = 30;
+    private const int HueCount = 6;
+    private const double MinBarLength = 0.02;
+
     /// <summary>The labels and colors of messages.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "Dynamo",
         Shows = message => message is not (Gossip or GossipReply or CompareHashes or CompareHashesReply
             or ForwardReply),
-        Label = Label,
+        Label = LabelOf,
         Describes = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
             : Describe(record.Message, record.Node, record.Peer),
@@ -24,67 +28,92 @@ internal static class DynamoDiagrams
     };
 
     /// <summary><c>eggs, milk</c></summary>
-    public static string Listed(IReadOnlyList<string> items) => items.Count == 0 ? "empty" : string.Join(", ", items);
+    public static string FormatItems(IReadOnlyList<string> items) =>
+        items.Count == 0 ? "empty" : string.Join(", ", items);
 
     /// <summary>A value as its user sees it: a cart without its tags.</summary>
-    public static string Plain(string value) =>
-        value == "" || value.Split(' ').All(entry => entry.Contains('@') && entry.Contains('/'))
-            ? Listed(ObservedRemoveSet.Parse(value).Items)
-            : value;
+    public static string FormatValue(string value)
+    {
+        var isCart = value == "" || value.Split(' ').All(entry => entry.Contains('@') && entry.Contains('/'));
+        return isCart ? FormatItems(ObservedRemoveSet.Parse(value).Items) : value;
+    }
 
     /// <summary><c>x = 1 [A:1] (for B)</c></summary>
-    public static string Text(KeyCopy copy) =>
-        $"{copy.Key} = {string.Join(" | ", copy.Siblings.Versions.Select(Text))}"
-        + (copy.Hints.Count == 0 ? "" : $" (for {Words.List(copy.Hints.Select(replica => replica.Name))})");
+    public static string Format(KeyCopy copy)
+    {
+        var versions = string.Join(" | ", copy.Siblings.Versions.Select(Format));
+        if (copy.Hints.Count == 0) return $"{copy.Key} = {versions}";
+
+        var replicas = Words.List(copy.Hints.Select(replica => replica.Name));
+        return $"{copy.Key} = {versions} (for {replicas})";
+    }
 
     /// <summary>The values of some siblings: <c>milk | eggs</c>.</summary>
-    public static string Values(Siblings siblings) =>
-        Words.Cut(string.Join(" | ", siblings.Values.Select(Plain).DefaultIfEmpty("nothing")), 30);
+    public static string FormatValues(Siblings siblings)
+    {
+        var values = siblings.Values.Select(FormatValue).DefaultIfEmpty("nothing");
+        return Words.Cut(string.Join(" | ", values), MaxValueLength);
+    }
 
     /// <summary>A row for each node, with its versions of a key.</summary>
-    public static StripDiagram Copies(DynamoCluster dynamo, string key)
+    public static StripDiagram DrawCopies(DynamoCluster dynamo, string key)
     {
         var replicas = dynamo.ReplicasOf(key);
-        return new($"Each node's versions of “{key}”", dynamo.Servers.Select(node =>
-            new Strip($"{node}{(dynamo.Run[node].IsUp ? "" : " (down)")}", [.. Cells(node)])));
+        return new($"Each node's versions of “{key}”", dynamo.Servers.Select(DrawRow));
 
-        IEnumerable<StripCell> Cells(NodeId node)
+        Strip DrawRow(NodeId node)
         {
+            var name = dynamo.Run[node].IsUp ? node.Name : $"{node} (down)";
             if (dynamo.CopyAt(node, key) is not { } copy)
-                return [new(0, 1, replicas.Contains(node) ? "nothing" : "not a replica", Accent: Accent.Pale)];
+            {
+                var label = replicas.Contains(node) ? "nothing" : "not a replica";
+                return new(name, [new StripCell(From: 0, To: 1, label, Accent: Accent.Pale)]);
+            }
+
             var hint = copy.Hints.Count == 0 ? "" : $", for {string.Join(" ", copy.Hints)}";
-            return copy.Siblings.Versions.Select((version, place) => new StripCell(
-                place, place + 1, Text(version) + hint, dynamo.Ledger.PlaceOf(version) % 6));
+            var cells = new List<StripCell>();
+            foreach (var (index, version) in copy.Siblings.Versions.Index())
+            {
+                var hue = dynamo.Ledger.IndexOf(version) % HueCount;
+                cells.Add(new(From: index, To: index + 1, Format(version) + hint, hue));
+            }
+
+            return new(name, cells);
         }
     }
 
     /// <summary>A bar for each row, as long as its share.</summary>
-    public static StripDiagram Bars(string title, IEnumerable<(string Name, double Share)> bars) => new(
-        title, bars.Select(bar => new Strip(bar.Name, [new(0, Math.Max(0.02, bar.Share), Percent(bar.Share), 0)])));
+    public static StripDiagram DrawBars(string title, IEnumerable<(string Name, double Share)> bars)
+    {
+        return new(title, bars.Select(bar => new Strip(bar.Name, [DrawBar(bar.Share)])));
+
+        static StripCell DrawBar(double share) =>
+            new(From: 0, To: Math.Max(MinBarLength, share), FormatPercent(share), Hue: 0);
+    }
 
     /// <summary><c>21%</c></summary>
-    public static string Percent(double share) => $"{Math.Round(100 * share)}%";
+    public static string FormatPercent(double share) => $"{Math.Round(100 * share)}%";
 
-    private static string Text(DataVersion version) => $"{Plain(version.Value)} {version.ClockText}";
+    private static string Format(DataVersion version) => $"{FormatValue(version.Value)} {version.ClockText}";
 
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
-        ClientPut put => $"{from} puts {Label(put)} at {to}, with the context {put.Context}",
-        Written written => $"{from} tells {to} that it has stored {Text(written.Version)}",
-        Versions found => $"{to} gets {Values(found.Siblings)} from {from}, with the context {found.Siblings.Context}",
+        ClientPut put => $"{from} puts {LabelOf(put)} at {to}, with the context {put.Context}",
+        Written written => $"{from} tells {to} that it has stored {Format(written.Version)}",
+        Versions found =>
+            $"{to} gets {FormatValues(found.Siblings)} from {from}, with the context {found.Siblings.Context}",
         _ => null,
     };
 
-    private static string Label(Message message) => message switch
+    private static string LabelOf(Message message) => message switch
     {
         ClientGet get => $"get {get.Key}",
-        ClientPut put => $"{put.Key} = {Words.Cut(Plain(put.Value), 30)}",
-        Forward forward => Label(forward.Put),
-        Store store => (store.Key == DynamoClient.CartKey ? "" : $"{store.Key} = ") + Values(store.Siblings)
-            + (store.Hint is { } replica ? $", for {replica}" : ""),
+        ClientPut put => $"{put.Key} = {Words.Cut(FormatValue(put.Value), MaxValueLength)}",
+        Forward forward => LabelOf(forward.Put),
+        Store store => LabelStore(store),
         Fetch fetch => $"{fetch.Key}?",
-        FetchReply reply => Values(reply.Siblings),
-        Versions found => Values(found.Siblings),
+        FetchReply reply => FormatValues(reply.Siblings),
+        Versions found => FormatValues(found.Siblings),
         StoreReply or ForwardReply => "ok",
         Written => "done",
         Unavailable => "failed",
@@ -95,4 +124,11 @@ internal static class DynamoDiagrams
         Gossip or GossipReply => "gossip",
         _ => message.GetType().Name,
     };
+
+    private static string LabelStore(Store store)
+    {
+        var key = store.Key == DynamoClient.CartKey ? "" : $"{store.Key} = ";
+        var hint = store.Hint is { } replica ? $", for {replica}" : "";
+        return key + FormatValues(store.Siblings) + hint;
+    }
 }

@@ -42,32 +42,39 @@ internal sealed class DynamoLitmus : LitmusSystem
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
         var options = new DynamoOptions { Timeout = 3 * Slowest + Request };
-        var dynamo =
-            new DynamoCluster(5, question.Test.Programs.Count, schedule, question.Rules<DynamoRules>(), options);
+        var dynamo = new DynamoCluster(
+            nodes: 5, clients: question.Test.Programs.Count, schedule, question.Rules<DynamoRules>(), options);
         var run = dynamo.Run;
         var random = new Rng(schedule.Seed).Fork("late copies");
-        var isLate = false;
+        var hasLateCopies = false;
 
         // A slow link delays gets as much as puts. A get that overtakes a put needs a late copy.
-        var share = random.Pick([0, 0.5, 1]);
+        var lateShare = random.Pick([0, 0.5, 1]);
         run.Network.Hold(held =>
         {
-            if (held.Message is not Store || !random.Chance(share)) return false;
-            run.At(run.Now.SinceStart + random.Next(Slowest / 2, Slowest), () => run.Network.Release(held));
-            return isLate = true;
+            if (held.Message is not Store || !random.Chance(lateShare)) return false;
+
+            var delay = random.Next(Slowest / 2, Slowest);
+            run.At(run.Now.SinceStart + delay, () => run.Network.Release(held));
+            hasLateCopies = true;
+            return true;
         });
-        return new(run, dynamo.Clients, dynamo.Servers, Do)
+        return new(run, dynamo.Clients, dynamo.Servers, RunStep)
         {
-            Note = () => isLate ? "Some copies are late, and other messages overtake them." : null,
+            Note = () => hasLateCopies ? "Some copies are late, and other messages overtake them." : null,
         };
 
-        async Task<string?> Do(Process process, LitmusStep step)
+        async Task<string?> RunStep(Process process, LitmusStep step)
         {
             var client = (DynamoClient)process;
             client.Contact = client.ScriptRandom.Pick(dynamo.Servers);
             if (step.Verb == LitmusVerb.Get)
-                return Model(question).Combine((await client.Get(step.Key)).Versions
-                    .DistinctBy(version => version.Put).Select(version => version.Value));
+            {
+                var siblings = await client.Get(step.Key);
+                var values = siblings.Versions.DistinctBy(version => version.Put).Select(version => version.Value);
+                return Model(question).Combine(values);
+            }
+
             await client.Put(step.Key, step.Value);
             return "";
         }

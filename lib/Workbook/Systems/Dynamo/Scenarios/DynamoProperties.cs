@@ -53,15 +53,15 @@ internal static class DynamoProperties
         "Even load", "No node has twice its share of the keys.", "One node has far too many keys", PropertyKind.Cost);
 
     /// <summary>The violation for a put that no version descends from.</summary>
-    public static Violation Lost(PutLedger.Entry put)
+    public static Violation ReportLostPut(PutLedger.Entry put)
     {
-        var (what, headline) = put.Change switch
+        var (promise, headline) = put.Change switch
         {
             { IsAdd: true, Item: var item } => ($"the cart had its {item}", $"The cart loses {put.Client}'s {item}"),
             { Item: var item } => ($"it had removed the {item}", $"{put.Client}'s remove is lost"),
             _ => ($"{put.Put.Key} = {put.Put.Value} was stored", $"{put.Client}'s write is lost"),
         };
-        var sentence = $"{put.Client} was told that {what}, but no node has that write.";
+        var sentence = $"{put.Client} was told that {promise}, but no node has that write.";
         return new(NoLostWrite, sentence) { Headline = headline };
     }
 
@@ -69,23 +69,36 @@ internal static class DynamoProperties
     /// The events that explain a lost put: its acknowledgment, a get that claims it without having
     /// it, and the put that then replaces it.
     /// </summary>
-    public static IEnumerable<TraceRecord> Loss(List<TraceRecord> trace, ClientPut lost)
+    public static IEnumerable<TraceRecord> ExplainLoss(List<TraceRecord> trace, ClientPut lostPut)
     {
-        var done = trace.Arrivals(message => message is Written written && written.Version.Put == lost.Name).Take(1);
-        if (done.FirstOrDefault().Message is not Written { Version.Dot: var dot }) return [];
-        var read = trace.Arrivals(message => message is Versions found && found.Key == lost.Key
-            && Covers(found.Siblings.Context) && found.Siblings.Versions.All(version => version.Put != lost.Name));
-        var put = trace.Arrivals(message => message is ClientPut next && next.Key == lost.Key && Covers(next.Context));
-        return [.. done, .. read.Take(1), .. put.Take(1)];
+        var acknowledgment = trace.Arrivals(IsAcknowledgment).FirstOrDefault();
+        if (acknowledgment.Message is not Written { Version.Dot: var dot }) return [];
 
-        bool Covers(VectorClock context) => context[dot.Node] >= dot.Counter;
+        var misleadingGets = trace.Arrivals(IsMisleadingGet);
+        var replacingPuts = trace.Arrivals(IsReplacingPut);
+        return [acknowledgment, .. misleadingGets.Take(1), .. replacingPuts.Take(1)];
+
+        bool IsAcknowledgment(Message message) => message is Written written && written.Version.Put == lostPut.Name;
+
+        bool IsMisleadingGet(Message message) =>
+            message is Versions reply
+            && reply.Key == lostPut.Key
+            && IsLostPutCoveredBy(reply.Siblings.Context)
+            && reply.Siblings.Versions.All(version => version.Put != lostPut.Name);
+
+        bool IsReplacingPut(Message message) =>
+            message is ClientPut put && put.Key == lostPut.Key && IsLostPutCoveredBy(put.Context);
+
+        bool IsLostPutCoveredBy(VectorClock context) => context[dot.Node] >= dot.Counter;
     }
 
     /// <summary>The violation for a read that has an item too many, or too few.</summary>
-    public static Violation WrongCart(NodeId client, CartChange wrong) => wrong.IsAdd
-        ? new(Cart, $"{client} finds {wrong.Item} in the cart, after a remove and without a new add.")
-        {
-            Headline = "A removed item is back",
-        }
-        : new(Cart, $"{client} finds no {wrong.Item} in the cart, although no remove has seen its add.");
+    public static Violation ReportWrongCart(NodeId client, CartChange mistake)
+    {
+        if (!mistake.IsAdd)
+            return new(Cart, $"{client} finds no {mistake.Item} in the cart, although no remove has seen its add.");
+
+        var sentence = $"{client} finds {mistake.Item} in the cart, after a remove and without a new add.";
+        return new(Cart, sentence) { Headline = "A removed item is back" };
+    }
 }

@@ -6,7 +6,8 @@ namespace Workbook.Dynamo;
 
 public static partial class DynamoScenarios
 {
-    private static readonly string[] PlainKeys = ["x", "y", "z"], Items = ["milk", "milkshake"];
+    private static readonly string[] PlainKeys = ["x", "y", "z"];
+    private static readonly string[] Items = ["milk", "milkshake"];
 
     /// <summary>
     /// The <see cref="HardScenario"/>, with any N, R and W. Clients share a cart and two counters,
@@ -29,77 +30,82 @@ public static partial class DynamoScenarios
             GossipEvery = random.Pick([50, 300]).Milliseconds(),
         };
         var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), 1) };
-        var dynamo = new DynamoCluster(n + random.Next(4), random.Next(2, 4), schedule, rules, options, network);
-        dynamo.Boot("new", []);
+        var nodes = n + random.Next(4);
+        var clients = random.Next(2, 4);
+        var dynamo = new DynamoCluster(nodes, clients, schedule, rules, options, network);
+        dynamo.Boot("new", initialRing: []);
 
         // The first N nodes stay, so the ring is never too small.
-        List<NodeId> guests = [.. dynamo.Servers.Skip(n)];
+        List<NodeId> optionalNodes = [.. dynamo.Servers.Skip(n)];
         dynamo.Run.Operations =
         [
-            .. dynamo.Clients.SelectMany(client => HardOperations(client, dynamo.Servers)),
-            .. guests.Select(guest => ChangeRing(dynamo, random.Pick(dynamo.Servers), guest)),
+            .. dynamo.Clients.SelectMany(client => ListOperations(client, dynamo.Servers)),
+            .. optionalNodes.Select(node => MakeRingOperation(dynamo, random.Pick(dynamo.Servers), node)),
         ];
         dynamo.Run.SometimesInTheEnd("a client merges siblings", () =>
             dynamo.Ledger.Entries.Any(put => put.Seen.Versions.Count > 1));
-        dynamo.Run.SometimesInTheEnd("a node that is not a replica has coordinated a put", () => dynamo.Servers.Any(
-            node => dynamo.CopiesAt(node).Any(copy => !dynamo.ReplicasOf(copy.Key).Contains(node))));
+        dynamo.Run.SometimesInTheEnd("a node that is not a replica has coordinated a put", () =>
+            dynamo.Servers.Any(HoldsKeyAsFallback));
         dynamo.Run.SometimesInTheEnd("a new node has joined", () => dynamo.Ring.Nodes.Contains("new"));
         return HardScenario.Play(dynamo, new Swarm(Request: 3.Milliseconds(), Timeout: 60.Milliseconds())
         {
             ClockDrift = 0.1,
         });
+
+        bool HoldsKeyAsFallback(NodeId node) =>
+            dynamo.CopiesAt(node).Any(copy => !dynamo.ReplicasOf(copy.Key).Contains(node));
     }
 
-    private static ClientOperation ChangeRing(DynamoCluster dynamo, NodeId taker, NodeId guest) =>
-        new(taker, $"add or remove {guest}", _ =>
+    private static ClientOperation MakeRingOperation(DynamoCluster dynamo, NodeId receiver, NodeId node) =>
+        new(receiver, $"add or remove {node}", _ =>
         {
-            var positions = dynamo.Ring.Nodes.Contains(guest) ? [] : dynamo.RandomPositions(guest);
+            var positions = dynamo.Ring.Nodes.Contains(node) ? [] : dynamo.PickTokenPositions(node);
             var run = dynamo.Run;
-            var change = dynamo.Record(guest, positions);
-            var isTaken = false;
-            run.At(run.Now.SinceStart, Order);
+            var change = dynamo.RecordRingChange(node, positions);
+            var isAccepted = false;
+            run.At(run.Now.SinceStart, SubmitChange);
             return Task.FromResult("done");
 
             // The node may crash before the order is on its disk, so the administrator repeats it.
-            void Order()
+            void SubmitChange()
             {
-                run.Invoke<DynamoServer>(taker, server =>
+                run.Invoke<DynamoServer>(receiver, server =>
                 {
-                    server.Order(change);
-                    isTaken = true;
+                    server.AcceptRingChange(change);
+                    isAccepted = true;
                 });
-                if (!isTaken) run.At(run.Now.SinceStart + 20.Milliseconds(), Order);
+                if (!isAccepted) run.At(run.Now.SinceStart + 20.Milliseconds(), SubmitChange);
             }
         });
 
-    private static IEnumerable<ClientOperation> HardOperations(NodeId name, IReadOnlyList<NodeId> servers)
+    private static IEnumerable<ClientOperation> ListOperations(NodeId name, IReadOnlyList<NodeId> servers)
     {
         return
         [
-            Operation("add an item", client => client.AddToCart(client.ScriptRandom.Pick(Items))),
-            Operation("remove an item", client => client.RemoveFromCart(client.ScriptRandom.Pick(Items))),
-            Operation("view cart", client => client.ViewCart()) with { IsRead = true },
-            Operation("count", client => client.AddToCounter(
+            MakeOperation("add an item", client => client.AddToCart(client.ScriptRandom.Pick(Items))),
+            MakeOperation("remove an item", client => client.RemoveFromCart(client.ScriptRandom.Pick(Items))),
+            MakeOperation("view cart", client => client.ViewCart()) with { IsRead = true },
+            MakeOperation("count", client => client.AddToCounter(
                 client.ScriptRandom.Pick(["likes", "stock"]), client.ScriptRandom.Pick([-2, 0, 1, 2]))),
-            Operation("put a key", client => Put(client, client.ScriptRandom.Pick(PlainKeys))),
-            Operation("get and put a key", async client =>
+            MakeOperation("put a key", client => PutRandomValue(client, client.ScriptRandom.Pick(PlainKeys))),
+            MakeOperation("get and put a key", async client =>
             {
                 var key = client.ScriptRandom.Pick(PlainKeys);
                 if (client.ScriptRandom.Chance(0.2)) await client.TryGet(key);
                 else await client.Get(key);
-                await Put(client, key);
+                await PutRandomValue(client, key);
             }),
         ];
 
-        static Task Put(DynamoClient client, string key)
+        static Task PutRandomValue(DynamoClient client, string key)
         {
             var value = client.ScriptRandom.Pick([client.NewValue(), "same", ""]);
             return client.ScriptRandom.Chance(0.2) ? client.TryPut(key, value) : client.Put(key, value);
         }
 
         // A load balancer sends each operation to any node.
-        ClientOperation Operation(string text, Func<DynamoClient, Task> script) =>
-            DynamoCluster.Operation(name, text, client =>
+        ClientOperation MakeOperation(string text, Func<DynamoClient, Task> script) =>
+            DynamoCluster.MakeOperation(name, text, client =>
             {
                 client.Contact = client.ScriptRandom.Pick(servers);
                 return script(client);

@@ -36,9 +36,14 @@ internal sealed class SiblingModel : ConsistencyModel
 
     public override IEnumerable<LitmusStep[]> Sources(LitmusTest test, string key)
     {
-        List<LitmusStep[]> sets = [[]];
-        foreach (var put in test.WritesOf(key)) sets.AddRange([.. sets.Select(set => (LitmusStep[])[.. set, put])]);
-        return sets;
+        List<LitmusStep[]> subsets = [[]];
+        foreach (var put in test.WritesOf(key))
+        {
+            // Each subset so far exists once without this put, and once with it.
+            foreach (var subset in subsets.ToList()) subsets.Add([.. subset, put]);
+        }
+
+        return subsets;
     }
 
     public override IReadOnlyList<LitmusStep>? SerialOrder(Execution execution) =>
@@ -46,71 +51,96 @@ internal sealed class SiblingModel : ConsistencyModel
 
     public override string? Objection(Execution execution)
     {
-        var test = execution.Test;
-        var facts = (
-            from first in test.Steps
-            from second in test.Steps
-            where test.Precedes(first, second)
-            select new Fact(End(first), Start(second), $"{first.Named} ends before {second.Named} begins.")).ToList();
-        facts.AddRange(test.Steps.Select(step => new Fact(Start(step), End(step), "")));
+        var facts = ListTimingFacts(execution.Test);
         foreach (var get in execution.Gets)
         {
-            var seen = execution.SeenBy(get);
-            var returns = execution.Returns(get);
-            facts.AddRange(seen.Select(put =>
-                new Fact(Start(put), End(get), $"{returns}, so {put.Named} begins before that get ends.")));
+            var seenPuts = execution.SeenBy(get);
+            var resultText = execution.Returns(get);
+            foreach (var put in seenPuts)
+                facts.Add(new(StartOf(put), EndOf(get), $"{resultText}, so {put.Named} begins before that get ends."));
             if (!_quorumsOverlap) continue;
-            foreach (var put in seen)
+
+            foreach (var put in seenPuts)
             {
-                if (LastRead(put).Intersect(seen).FirstOrDefault() is { } old)
-                    return $"{returns}, but {put.Program} had read {execution.ValueOf(old)}, "
+                if (FindLastReadPuts(execution, put).Intersect(seenPuts).FirstOrDefault() is { } old)
+                    return $"{resultText}, but {put.Program} had read {execution.ValueOf(old)}, "
                         + $"so its “{put}” replaces that value.";
             }
 
-            facts.AddRange(
-                from missed in execution.WritesOf(get.Key).Except(seen).Except(Ancestors(seen))
-                select new Fact(Start(get), End(missed), $"{returns}, so it begins before {missed.Named} ends."));
+            var missedPuts = execution.WritesOf(get.Key).Except(seenPuts).Except(FindAncestors(execution, seenPuts));
+            foreach (var put in missedPuts)
+                facts.Add(new(StartOf(get), EndOf(put), $"{resultText}, so it begins before {put.Named} ends."));
         }
 
-        var cycle = facts.Select(fact => ShortestCycle(facts, fact)).OfType<List<Fact>>().MinBy(path => path.Count);
-        return cycle is null ? null
-            : $"{string.Join(' ', cycle.Select(fact => fact.Sentence).Where(text => text != ""))} "
-                + "No order of the steps fits all of this.";
+        var cycles = facts.Select(fact => FindShortestCycle(facts, fact)).OfType<List<Fact>>();
+        var shortestCycle = cycles.MinBy(cycle => cycle.Count);
+        if (shortestCycle is null) return null;
 
-        IEnumerable<LitmusStep> Earlier(LitmusStep put) =>
-            execution.Steps.Where(step => step.Program == put.Program && step.Key == put.Key && step.Index < put.Index);
-
-        LitmusStep[] LastRead(LitmusStep put) =>
-            Earlier(put).LastOrDefault(step => step.HasResult) is { } get ? execution.SeenBy(get) : [];
-
-        // A put replaces what its client has last read, and perhaps that client's puts since then.
-        HashSet<LitmusStep> Ancestors(LitmusStep[] puts)
-        {
-            var found = new HashSet<LitmusStep>();
-            var open = new Stack<LitmusStep>(puts);
-            while (open.TryPop(out var put))
-            {
-                var own = Earlier(put).Reverse().TakeWhile(step => step.IsWrite);
-                foreach (var parent in LastRead(put).Concat(own).Where(found.Add)) open.Push(parent);
-            }
-
-            return found;
-        }
+        var sentences = shortestCycle.Select(fact => fact.Sentence).Where(sentence => sentence != "");
+        return $"{string.Join(' ', sentences)} No order of the steps fits all of this.";
     }
 
-    private static int Start(LitmusStep step) => 2 * step.Index;
+    /// <summary>The facts that hold whatever the gets return.</summary>
+    private static List<Fact> ListTimingFacts(LitmusTest test)
+    {
+        var betweenSteps =
+            from first in test.Steps
+            from second in test.Steps
+            where test.Precedes(first, second)
+            select new Fact(EndOf(first), StartOf(second), $"{first.Named} ends before {second.Named} begins.");
+        var withinSteps = test.Steps.Select(step => new Fact(StartOf(step), EndOf(step), Sentence: ""));
+        return [.. betweenSteps, .. withinSteps];
+    }
 
-    private static int End(LitmusStep step) => Start(step) + 1;
+    /// <summary>The earlier steps of a put's program on the same key.</summary>
+    private static IEnumerable<LitmusStep> FindEarlierSteps(Execution execution, LitmusStep put) =>
+        execution.Steps.Where(step => step.Program == put.Program && step.Key == put.Key && step.Index < put.Index);
 
-    private static List<Fact>? ShortestCycle(List<Fact> facts, Fact first)
+    private static LitmusStep[] FindLastReadPuts(Execution execution, LitmusStep put)
+    {
+        var lastGet = FindEarlierSteps(execution, put).LastOrDefault(step => step.HasResult);
+        return lastGet is null ? [] : execution.SeenBy(lastGet);
+    }
+
+    /// <summary>
+    /// A put replaces what its client has last read, and perhaps that client's puts since then.
+    /// </summary>
+    private static HashSet<LitmusStep> FindAncestors(Execution execution, LitmusStep[] puts)
+    {
+        var ancestors = new HashSet<LitmusStep>();
+        var pendingPuts = new Stack<LitmusStep>(puts);
+        while (pendingPuts.TryPop(out var put))
+        {
+            var putsSinceLastGet = FindEarlierSteps(execution, put).Reverse().TakeWhile(step => step.IsWrite);
+            foreach (var parent in FindLastReadPuts(execution, put).Concat(putsSinceLastGet))
+            {
+                var isNew = ancestors.Add(parent);
+                if (isNew) pendingPuts.Push(parent);
+            }
+        }
+
+        return ancestors;
+    }
+
+    /// <summary>The number that identifies the moment at which a step starts.</summary>
+    private static int StartOf(LitmusStep step) => 2 * step.Index;
+
+    private static int EndOf(LitmusStep step) => StartOf(step) + 1;
+
+    /// <summary>Searches breadth first for a path from a fact back to itself.</summary>
+    private static List<Fact>? FindShortestCycle(List<Fact> facts, Fact first)
     {
         var paths = new Queue<List<Fact>>([[first]]);
-        var reached = new HashSet<int> { first.Later };
+        var reachedMoments = new HashSet<int> { first.Later };
         while (paths.TryDequeue(out var path))
         {
-            if (path[^1].Later == first.Earlier) return path;
-            foreach (var next in facts.Where(fact => fact.Earlier == path[^1].Later && reached.Add(fact.Later)))
-                paths.Enqueue([.. path, next]);
+            var moment = path[^1].Later;
+            if (moment == first.Earlier) return path;
+            foreach (var next in facts.Where(fact => fact.Earlier == moment))
+            {
+                var isNew = reachedMoments.Add(next.Later);
+                if (isNew) paths.Enqueue([.. path, next]);
+            }
         }
 
         return null;
