@@ -14,7 +14,7 @@ public sealed class FittedNumbersTests
     private static readonly string[] NothingFitted =
     [
         "CopsFigures.Figure9", "CraqFigures.Figure13", "Failures.Figure6", "FarmFigures.Figure4",
-        "FrangipaniFigures.CompareOneFile", "MemcacheFigures.ColdClusters", "Outage.Compare",
+        "FrangipaniFigures.CompareOneFile", "MemcacheFigures.CompareColdClusterLoads", "Outage.Compare",
         "RacePictures.CompareChances", "RacePictures.CompareWaits", "ReadCost.TestSpeed", "SpannerFigures.Figure5",
         "DynamoFigures.Figure8", "Throughput.Figure4",
     ];

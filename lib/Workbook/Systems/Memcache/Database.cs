@@ -12,35 +12,38 @@ namespace Workbook.Memcache;
 /// <param name="follower">
 /// The other region's database. Null if there is none, and for the follower itself.
 /// </param>
-/// <param name="farCaches">The other region's caches.</param>
+/// <param name="remoteCaches">The other region's caches.</param>
 /// <param name="options">The timeouts and delays.</param>
 public sealed class Database(
     IReadOnlyList<NodeId> caches,
     NodeId? follower,
-    IReadOnlyList<NodeId> farCaches,
+    IReadOnlyList<NodeId> remoteCaches,
     MemcacheRules rules,
     MemcacheOptions options) : Process
 {
-    internal static readonly Row Nothing = new("0", 0);
+    /// <summary>The row of a key that nobody has written.</summary>
+    internal static readonly Row InitialRow = new("0", Version: 0);
 
     private readonly SortedDictionary<string, Row> _rows = new(StringComparer.Ordinal);
-    private readonly Dictionary<(string Client, int Number), Row> _done = [];
+    private readonly Dictionary<(string Client, int Number), Row> _rowByWrite = [];
     private readonly List<Change> _log = [];
     private Journal<Change>? _journal;
-    private int _told;
-    private int _unsent;
+
+    /// <summary>The length of the log's prefix that the follower has acknowledged.</summary>
+    private int _replicatedCount;
+    private int _pendingDeletes;
 
     /// <summary>The number of queries that this database has received.</summary>
     public long Queries { get; private set; }
 
     /// <summary>Whether the other region's database and all caches know of every change.</summary>
-    public bool IsQuiet => _unsent == 0 && (follower is null || _told == _log.Count);
+    public bool IsQuiet => _pendingDeletes == 0 && (follower is null || _replicatedCount == _log.Count);
 
     /// <summary>The changes so far, oldest first.</summary>
     internal IReadOnlyList<Change> Log => _log;
 
     /// <summary>A key's current row.</summary>
-    public Row this[string key] => _rows.GetValueOrDefault(key, Nothing);
+    public Row this[string key] => _rows.GetValueOrDefault(key, InitialRow);
 
     /// <summary>
     /// Recovers from the journal. The database does not persist who has heard of each change, so it
@@ -51,8 +54,8 @@ public sealed class Database(
     {
         _journal = new Journal<Change>(Disk);
         foreach (var change in _journal.Read()) Apply(change);
-        foreach (var key in _rows.Keys) TellCaches(new Delete(key));
-        if (follower is { } other) Spawn(() => TellFollower(other));
+        foreach (var key in _rows.Keys) InvalidateCaches(new Delete(key));
+        if (follower is { } replica) Spawn(() => ReplicateLogTo(replica));
     }
 
     /// <inheritdoc/>
@@ -65,7 +68,7 @@ public sealed class Database(
                 After(options.QueryTakes, () => from.Reply(new Answer(this[query.Key])));
                 break;
             case Write write:
-                if (!_done.TryGetValue((write.Client, write.Number), out var row))
+                if (!_rowByWrite.TryGetValue((write.Client, write.Number), out var row))
                 {
                     row = new Row(write.Value, _log.Count + 1);
                     Assert(row.Version > this[write.Key].Version);
@@ -75,7 +78,8 @@ public sealed class Database(
                 from.Reply(new Committed(row));
                 break;
             case Replicate replicate:
-                Commit([.. replicate.Changes.Skip(_log.Count - replicate.From)]);
+                var duplicateCount = _log.Count - replicate.From;
+                Commit([.. replicate.Changes.Skip(duplicateCount)]);
                 from.Reply(new Done());
                 break;
         }
@@ -87,17 +91,18 @@ public sealed class Database(
         foreach (var change in changes)
         {
             Apply(change);
-            TellCaches(new Delete(change.Write.Key, change.Write.HasMarker));
+            InvalidateCaches(new Delete(change.Write.Key, change.Write.HasMarker));
         }
     }
 
     private void Apply(Change change)
     {
-        _rows[change.Write.Key] = _done[(change.Write.Client, change.Write.Number)] = change.Row;
+        _rows[change.Write.Key] = change.Row;
+        _rowByWrite[(change.Write.Client, change.Write.Number)] = change.Row;
         _log.Add(change);
     }
 
-    private void TellCaches(Delete delete)
+    private void InvalidateCaches(Delete delete)
     {
         if (!rules.DeleteFromCommitLog)
         {
@@ -105,9 +110,15 @@ public sealed class Database(
             return;
         }
 
-        var isMaster = farCaches.Count > 0;
-        IReadOnlyList<NodeId> told = rules.DeletesFollowData ? caches : isMaster ? [.. caches, .. farCaches] : [];
-        foreach (var cache in told) Spawn(() => DeleteFrom(cache, delete));
+        foreach (var cache in ChooseCachesToInvalidate()) Spawn(() => DeleteFrom(cache, delete));
+    }
+
+    private IReadOnlyList<NodeId> ChooseCachesToInvalidate()
+    {
+        if (rules.DeletesFollowData) return caches;
+
+        var isMaster = remoteCaches.Count > 0;
+        return isMaster ? [.. caches, .. remoteCaches] : [];
     }
 
     /// <summary>
@@ -115,25 +126,33 @@ public sealed class Database(
     /// </summary>
     private async Task DeleteFrom(NodeId cache, Delete delete)
     {
-        _unsent++;
+        _pendingDeletes++;
         await Sleep(options.LogReadAfter);
-        if (rules.RepeatLostDeletes) await CallWithRetry<Done>(cache, delete, options.RepeatAfter);
-        else if (await Call<Done>(cache, delete, options.RepeatAfter) is null)
-            Note(new DeleteAbandoned(delete.Key, cache));
-        _unsent--;
+        if (rules.RepeatLostDeletes)
+        {
+            await CallWithRetry<Done>(cache, delete, options.RepeatAfter);
+        }
+        else
+        {
+            var reply = await Call<Done>(cache, delete, options.RepeatAfter);
+            if (reply is null) Note(new DeleteAbandoned(delete.Key, cache));
+        }
+
+        _pendingDeletes--;
     }
 
-    private async Task TellFollower(NodeId other)
+    private async Task ReplicateLogTo(NodeId replica)
     {
+        var timeout = options.RepeatAfter + (2 * options.Lag);
         while (true)
         {
-            Assert(_told <= _log.Count);
-            var from = _told;
-            var changes = _log[_told..];
-            var replicate = new Replicate(from, changes);
-            if (changes.Count > 0) await CallWithRetry<Done>(other, replicate, options.RepeatAfter + (2 * options.Lag));
+            Assert(_replicatedCount <= _log.Count);
+            var startIndex = _replicatedCount;
+            var changes = _log[_replicatedCount..];
+            var replicate = new Replicate(startIndex, changes);
+            if (changes.Count > 0) await CallWithRetry<Done>(replica, replicate, timeout);
             else await Sleep(options.LogReadAfter);
-            _told = from + changes.Count;
+            _replicatedCount = startIndex + changes.Count;
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed record OwnDeleteSkipped(string Key, NodeId? Cache) : DeleteMisse
 }
 
 /// <summary>A database tells no cache of a change in its log.</summary>
-internal sealed record LogDeletesSkipped(string Key) : DeleteMissed(Key, null)
+internal sealed record LogDeletesSkipped(string Key) : DeleteMissed(Key, Cache: null)
 {
     public override string Text => $"sends no deletes for {Key}";
 }

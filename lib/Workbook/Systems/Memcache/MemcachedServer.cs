@@ -14,26 +14,28 @@ namespace Workbook.Memcache;
 /// <param name="options">The timeouts and delays.</param>
 public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules rules, MemcacheOptions options) : Process
 {
-    private readonly SortedDictionary<string, (Row Row, Instant Until)> _items = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (ulong Token, Instant Issued)> _leases = [];
-    private readonly Dictionary<string, Instant> _holdOff = [];
+    private static readonly Instant Never = new(long.MaxValue);
+
+    private readonly SortedDictionary<string, (Row Row, Instant ExpiresAt)> _items = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (ulong Token, Instant IssuedAt)> _leases = [];
+    private readonly Dictionary<string, Instant> _holdOffEndByKey = [];
     private readonly HashSet<string> _markers = [];
     private readonly bool _isRuleOff = rules != MemcacheRules.All;
-    private Instant _holdOffAll;
+    private Instant _defaultHoldOffEnd;
 
     /// <summary>The cached values that have not expired.</summary>
     public IEnumerable<(string Key, Row Row)> Items =>
-        _items.Where(item => item.Value.Until > Now).Select(item => (item.Key, item.Value.Row));
+        _items.Where(item => item.Value.ExpiresAt > Now).Select(item => (item.Key, item.Value.Row));
 
     /// <summary>When the lease on a key was given out; null when there is none.</summary>
-    internal Instant? LeasedAt(string key) => _leases.TryGetValue(key, out var lease) ? lease.Issued : null;
+    internal Instant? LeasedAt(string key) => _leases.TryGetValue(key, out var lease) ? lease.IssuedAt : null;
 
     /// <summary>
     /// A crash loses the hold-offs, so a cold cache that reboots assumes one for every key.
     /// </summary>
     protected override void Start()
     {
-        if (Incarnation > 1 && rules.HoldOffInColdCluster) _holdOffAll = Now + options.HoldOff;
+        if (Incarnation > 1 && rules.HoldOffInColdCluster) _defaultHoldOffEnd = Now + options.HoldOff;
     }
 
     /// <inheritdoc/>
@@ -42,20 +44,21 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
         switch (message)
         {
             case LeaseGet get:
-                from.Reply(Look(get));
+                from.Reply(OnLeaseGet(get));
                 break;
             case Fill fill:
-                from.Reply(new Filled(Store(fill)));
+                var isStored = TryFill(fill);
+                from.Reply(new Filled(isStored));
                 break;
             case Delete delete:
                 _items.Remove(delete.Key);
                 _leases.Remove(delete.Key);
                 if (delete.AndMarker) _markers.Remove(delete.Key);
-                if (isCold && rules.HoldOffInColdCluster) _holdOff[delete.Key] = Now + options.HoldOff;
+                if (isCold && rules.HoldOffInColdCluster) _holdOffEndByKey[delete.Key] = Now + options.HoldOff;
                 from.Reply(new Done());
                 break;
             case Replace replace:
-                _items[replace.Key] = (replace.Row, new Instant(long.MaxValue));
+                _items[replace.Key] = (replace.Row, Never);
                 from.Reply(new Done());
                 break;
             case SetMarker mark:
@@ -65,29 +68,38 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
         }
     }
 
-    private Message Look(LeaseGet get)
+    private Message OnLeaseGet(LeaseGet get)
     {
         var key = get.Key;
-        if (_items.TryGetValue(key, out var item) && item.Until > Now) return new Hit(item.Row);
-        if (get.IsForCopy) return new Miss(0, false);
-        var isLeased = _leases.TryGetValue(key, out var lease) && Now - lease.Issued < options.LeaseFor;
+        if (_items.TryGetValue(key, out var item) && item.ExpiresAt > Now) return new Hit(item.Row);
+        if (get.IsForCopy) return new Miss(Token: 0, HasMarker: false);
+
+        var isLeased = _leases.TryGetValue(key, out var lease) && Now - lease.IssuedAt < options.LeaseFor;
         if (isLeased && rules.LimitTokens) return new Wait();
         if (!isLeased) _leases[key] = (Random.NextUInt64(), Now);
         return new Miss(_leases[key].Token, _markers.Contains(key));
     }
 
-    private bool Store(Fill fill)
+    private bool HasValidLease(Fill fill) =>
+        !rules.CheckTokenOnSet || (_leases.TryGetValue(fill.Key, out var lease) && lease.Token == fill.Token);
+
+    private bool TryFill(Fill fill)
     {
-        var isAllowed = fill.Token is null
-            ? !_items.ContainsKey(fill.Key) && _holdOff.GetValueOrDefault(fill.Key, _holdOffAll) <= Now
-            : !rules.CheckTokenOnSet || (_leases.TryGetValue(fill.Key, out var lease) && lease.Token == fill.Token);
+        var isAllowed = fill.Token is null ? CanAcceptCopy(fill.Key) : HasValidLease(fill);
         if (!isAllowed) return false;
 
         // A delete cancels the lease, so a fill with a lease has seen no delete (§3.2.1).
         Assert(_isRuleOff || fill.Token is null || _leases.ContainsKey(fill.Key));
-        _items[fill.Key] =
-            (fill.Row, isGutter && rules.ExpireInGutter ? Now + options.GutterFor : new Instant(long.MaxValue));
+        var expiresAt = isGutter && rules.ExpireInGutter ? Now + options.GutterFor : Never;
+        _items[fill.Key] = (fill.Row, expiresAt);
         _leases.Remove(fill.Key);
         return true;
+    }
+
+    /// <summary>A copy from a warm cache has no lease, so the hold-off guards it (§4.3).</summary>
+    private bool CanAcceptCopy(string key)
+    {
+        var holdOffEnd = _holdOffEndByKey.GetValueOrDefault(key, _defaultHoldOffEnd);
+        return !_items.ContainsKey(key) && holdOffEnd <= Now;
     }
 }

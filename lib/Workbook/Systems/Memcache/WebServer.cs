@@ -6,10 +6,11 @@ namespace Workbook.Memcache;
 /// <summary>The servers that a web server uses.</summary>
 /// <param name="Cache">Its cluster's cache.</param>
 /// <param name="Gutter">The server that takes over when that cache fails.</param>
-/// <param name="Warm">The warm cache from which a cold cluster copies.</param>
+/// <param name="WarmCache">The warm cache from which a cold cluster copies.</param>
 /// <param name="Database">Its region's database.</param>
 /// <param name="Master">The database that accepts writes.</param>
-internal sealed record MemcachePlace(NodeId Cache, NodeId? Gutter, NodeId? Warm, NodeId Database, NodeId Master);
+internal sealed record WebServerBackends(
+    NodeId Cache, NodeId? Gutter, NodeId? WarmCache, NodeId Database, NodeId Master);
 
 /// <summary>Watches a web server's reads and writes from outside.</summary>
 internal interface IWebServerObserver
@@ -31,20 +32,25 @@ internal interface IWebServerObserver
 public sealed class WebServer : ScriptedProcess<WebServer>
 {
     // After this many timeouts, the web server assumes that the cache is dead.
-    private const int MaxSilence = 3;
+    private const int MaxTimeouts = 3;
 
-    private readonly MemcachePlace _place;
+    private readonly WebServerBackends _backends;
     private readonly MemcacheRules _rules;
     private readonly MemcacheOptions _options;
-    private int _count;
-    private int _values;
+    private int _writeCount;
+    private int _valueCount;
 
     internal WebServer(
-        MemcachePlace place, MemcacheRules rules, MemcacheOptions options, IWebServerObserver observer) =>
-        (_place, _rules, _options, Observer) = (place, rules, options, observer);
+        WebServerBackends backends, MemcacheRules rules, MemcacheOptions options, IWebServerObserver observer)
+    {
+        _backends = backends;
+        _rules = rules;
+        _options = options;
+        Observer = observer;
+    }
 
     /// <summary>The number of user requests that are still running.</summary>
-    public int Busy { get; private set; }
+    public int OpenRequests { get; private set; }
 
     /// <summary>The observer of this server's reads and writes.</summary>
     internal IWebServerObserver Observer { get; }
@@ -53,15 +59,19 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     internal int Bypasses { get; private set; }
 
     /// <summary>A value that nobody has written before: <c>c1.14</c></summary>
-    public string NewValue() => $"{UniqueName}.{++_values}";
+    public string NewValue()
+    {
+        _valueCount++;
+        return $"{UniqueName}.{_valueCount}";
+    }
 
     /// <summary>Reads a key.</summary>
     public async Task<string> Read(string key)
     {
-        Busy++;
+        OpenRequests++;
         var endRead = Observer.BeginRead(key);
-        var row = await Find(key);
-        Busy--;
+        var row = await FetchRow(key);
+        OpenRequests--;
         endRead(row);
         return row.Value;
     }
@@ -72,84 +82,111 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     /// </summary>
     public async Task Write(string key, string value)
     {
-        Busy++;
+        OpenRequests++;
         var reportCommit = Observer.BeginWrite(key, value);
-        var hasMarker = _place.Database != _place.Master && _rules.RemoteMarkers;
-        var isKnown = !hasMarker || await Tell(new SetMarker(key));
-        if (!_rules.WriteBeforeDelete) isKnown &= await Forget(key);
-        var write = new Write(key, value, hasMarker, UniqueName, ++_count);
-        var row = (await Ask<Committed>(_place.Master, write)).Row;
+        var hasMarker = _backends.Database != _backends.Master && _rules.RemoteMarkers;
+
+        var hasCacheAnswered = true;
+        if (hasMarker) hasCacheAnswered = await TryCallCache(new SetMarker(key));
+        if (!_rules.WriteBeforeDelete) hasCacheAnswered &= await TryInvalidate(key);
+
+        _writeCount++;
+        var write = new Write(key, value, hasMarker, UniqueName, _writeCount);
+        var row = (await CallDatabase<Committed>(_backends.Master, write)).Row;
         reportCommit(row);
-        if (!_rules.DeleteInOwnCluster) Note(new OwnDeleteSkipped(key, _place.Cache));
-        if (_rules.WriteBeforeDelete) isKnown &= await Forget(key);
-        if (!_rules.DeleteRatherThanSet) await Tell(new Replace(key, row));
-        if (isKnown) Observer.OnWritten(key, row);
-        Busy--;
+
+        if (!_rules.DeleteInOwnCluster) Note(new OwnDeleteSkipped(key, _backends.Cache));
+        if (_rules.WriteBeforeDelete) hasCacheAnswered &= await TryInvalidate(key);
+        if (!_rules.DeleteRatherThanSet) await TryCallCache(new Replace(key, row));
+        if (hasCacheAnswered) Observer.OnWritten(key, row);
+        OpenRequests--;
     }
 
-    private async Task<bool> Forget(string key) =>
-        !_rules.DeleteInOwnCluster || !_rules.DeleteRatherThanSet || await Tell(new Delete(key));
+    /// <summary>Deletes a key from the cache. Returns false if the cache stays silent.</summary>
+    private async Task<bool> TryInvalidate(string key)
+    {
+        if (!_rules.DeleteInOwnCluster || !_rules.DeleteRatherThanSet) return true;
+        return await TryCallCache(new Delete(key));
+    }
 
     /// <summary>
     /// Sends the cache a message, and returns false if it stays silent. Nobody waits for a dead
     /// cache, because the database repeats all deletes (§4.1).
     /// </summary>
-    private async Task<bool> Tell(Message message)
+    private async Task<bool> TryCallCache(Message message)
     {
         var attempts = new RetriedCall();
-        for (var silent = 0; silent < MaxSilence; silent++)
+        for (var timeouts = 0; timeouts < MaxTimeouts; timeouts++)
         {
-            if (await Call<Done>(_place.Cache, message, _options.RepeatAfter, attempts) is not null) return true;
+            var reply = await Call<Done>(_backends.Cache, message, _options.RepeatAfter, attempts);
+            if (reply is not null) return true;
         }
 
         return false;
     }
 
-    private async Task<Row> Find(string key)
+    /// <summary>
+    /// A look-aside read (§2). After a miss, the web server queries the database and fills the
+    /// cache. While another reader has the lease, it waits and asks again (§3.2.1). If the cache
+    /// stays silent, it tries the gutter (§3.3), and finally goes straight to the database.
+    /// </summary>
+    private async Task<Row> FetchRow(string key)
     {
-        var cache = _place.Cache;
+        var cache = _backends.Cache;
         var attempts = new RetriedCall();
-        var silent = 0;
-        var until = Now + _options.WaitAtMost;
-        while (Now < until && silent < MaxSilence)
+        var timeouts = 0;
+        var deadline = Now + _options.WaitAtMost;
+        while (Now < deadline && timeouts < MaxTimeouts)
         {
-            switch (await Call<Message>(cache, new LeaseGet(key), _options.GetTimeout, attempts))
+            var reply = await Call<Message>(cache, new LeaseGet(key), _options.GetTimeout, attempts);
+            switch (reply)
             {
                 case Hit hit:
                     return hit.Row;
                 case Miss miss:
-                    return await FillFrom(cache, key, miss);
+                    return await FillAfterMiss(cache, key, miss);
                 case Wait:
                     attempts = new RetriedCall();
                     await Sleep(_options.AskAgainAfter);
                     break;
                 default:
-                    // The cache seems dead, so the gutter takes over.
-                    if (++silent == MaxSilence && _place.Gutter is { } gutter && _rules.UseGutter && cache != gutter)
-                        (cache, attempts, silent) = (gutter, new RetriedCall(), 0);
+                    timeouts++;
+                    var isCacheDead = timeouts == MaxTimeouts;
+                    if (isCacheDead && _rules.UseGutter && _backends.Gutter is { } gutter && cache != gutter)
+                    {
+                        cache = gutter;
+                        attempts = new RetriedCall();
+                        timeouts = 0;
+                    }
+
                     break;
             }
         }
 
         // Without a token, the database's answer is not cached (§3.1).
         Bypasses++;
-        return (await Ask<Answer>(_place.Master, new Query(key))).Row;
+        return (await CallDatabase<Answer>(_backends.Master, new Query(key))).Row;
     }
 
-    private async Task<Row> FillFrom(NodeId cache, string key, Miss miss)
+    private async Task<Row> FillAfterMiss(NodeId cache, string key, Miss miss)
     {
-        if (_place.Warm is { } warm && cache == _place.Cache
-            && await Call<Message>(warm, new LeaseGet(key, IsForCopy: true), _options.GetTimeout) is Hit copy
-            && await Call<Filled>(cache, new Fill(key, copy.Row, null), _options.RepeatAfter) is { IsStored: true })
+        if (_backends.WarmCache is { } warmCache && cache == _backends.Cache)
         {
-            return copy.Row;
+            // A cold cluster first tries to copy the value from a warm one (§4.3).
+            var warmReply = await Call<Message>(warmCache, new LeaseGet(key, IsForCopy: true), _options.GetTimeout);
+            if (warmReply is Hit hit)
+            {
+                var fillReply = await Call<Filled>(cache, new Fill(key, hit.Row, Token: null), _options.RepeatAfter);
+                if (fillReply is { IsStored: true }) return hit.Row;
+            }
         }
 
-        var row = (await Ask<Answer>(miss.HasMarker ? _place.Master : _place.Database, new Query(key))).Row;
+        var database = miss.HasMarker ? _backends.Master : _backends.Database;
+        var row = (await CallDatabase<Answer>(database, new Query(key))).Row;
         await Call<Filled>(cache, new Fill(key, row, miss.Token), _options.RepeatAfter);
         return row;
     }
 
-    private Task<TReply> Ask<TReply>(NodeId node, Message request)
+    private Task<TReply> CallDatabase<TReply>(NodeId node, Message request)
         where TReply : Message => CallWithRetry<TReply>(node, request, _options.RepeatAfter);
 }

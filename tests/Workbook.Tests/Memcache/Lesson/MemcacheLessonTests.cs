@@ -20,11 +20,12 @@ public sealed class MemcacheLessonTests
     [Fact]
     public void Leases_keep_the_herd_away()
     {
-        Assert.Equal(1, MemcacheCosts.QueriesOfAWrite(1000));
-        Assert.InRange(MemcacheCosts.QueriesOfAWrite(1000, MemcacheRules.All with { LimitTokens = false }), 9, 14);
-        Assert.InRange(MemcacheCosts.QueriesOfADeadServer(), 1, 5);
-        Assert.InRange(MemcacheCosts.QueriesOfADeadServer(MemcacheRules.All with { UseGutter = false }), 900, 1100);
-        Assert.Equal(50.5, MemcacheFigures.ColdCluster(0.01), 0.01);
+        Assert.Equal(1, MemcacheCosts.MeasureQueriesPerDelete(1000));
+        Assert.InRange(
+            MemcacheCosts.MeasureQueriesPerDelete(1000, MemcacheRules.All with { LimitTokens = false }), 9, 14);
+        Assert.InRange(MemcacheCosts.CountQueriesAfterCrash(), 1, 5);
+        Assert.InRange(MemcacheCosts.CountQueriesAfterCrash(MemcacheRules.All with { UseGutter = false }), 900, 1100);
+        Assert.Equal(50.5, MemcacheFigures.ComputeColdClusterLoad(0.01), 0.01);
     }
 
     [Fact]

@@ -4,26 +4,26 @@ namespace Workbook.Memcache;
 
 /// <summary>Follows the leases and writes on the stage, and says what happens.</summary>
 /// <param name="site">The stage's site.</param>
-/// <param name="writes">Counts the writes that the reader has started.</param>
+/// <param name="countWrites">Counts the writes that the reader has started.</param>
 /// <param name="hasLeases">False where the caches ignore their leases.</param>
-internal sealed class MemcacheCaptions(MemcacheCluster site, Func<int> writes, bool hasLeases)
+internal sealed class MemcacheCaptions(MemcacheCluster site, Func<int> countWrites, bool hasLeases)
 {
-    private readonly Dictionary<NodeId, (ulong Token, NodeId Holder)> _leases = [];
-    private readonly Dictionary<string, long> _versions = [];
-    private readonly HashSet<(string Topic, object Detail)> _topics = [];
-    private readonly Dictionary<NodeId, Message> _deletes = [];
+    private readonly Dictionary<NodeId, (ulong Token, NodeId Holder)> _leaseByCache = [];
+    private readonly Dictionary<string, long> _versionByValue = [];
+    private readonly HashSet<(string Topic, object Occasion)> _explainedTopics = [];
+    private readonly Dictionary<NodeId, Message> _lastDeleteByCache = [];
 
     /// <summary>Whether a read has given up on its cache.</summary>
     public bool HasBypassed { get; private set; }
 
     /// <summary>Whether a cache has sent two readers to the database at once.</summary>
-    public bool IsHerd { get; private set; }
+    public bool HasThunderingHerd { get; private set; }
 
     /// <summary>The latest record in which the database sends a delete again.</summary>
     public TraceRecord? RepeatedDelete { get; private set; }
 
     /// <summary>The version under which a value was committed; 0 for the first value.</summary>
-    public long VersionOf(string value) => _versions.GetValueOrDefault(value);
+    public long VersionOf(string value) => _versionByValue.GetValueOrDefault(value);
 
     /// <summary>Follows one event, and returns its sentence, if it has one.</summary>
     public string? Explain(TraceRecord record)
@@ -31,49 +31,74 @@ internal sealed class MemcacheCaptions(MemcacheCluster site, Func<int> writes, b
         if (record.Kind != TraceKind.Sent) return null;
         var from = record.Node;
         var to = record.Peer;
-        if (record.Message is Committed committed) _versions[committed.Row.Value] = committed.Row.Version;
+        if (record.Message is Committed committed) _versionByValue[committed.Row.Value] = committed.Row.Version;
         if (record.Message is Delete delete && from == MemcacheCluster.West)
         {
-            if (ReferenceEquals(_deletes.GetValueOrDefault(to), delete)) RepeatedDelete = record;
-            _deletes[to] = delete;
+            if (ReferenceEquals(_lastDeleteByCache.GetValueOrDefault(to), delete)) RepeatedDelete = record;
+            _lastDeleteByCache[to] = delete;
         }
 
         return record.Message switch
         {
-            Miss miss => Lease(from, to, miss.Token),
-            Hit hit => site.Run[MemcacheCluster.West].IsUp && hit.Row != site.Database["k"]
-                ? $"{from} answers with an old photo. It can't know that the database has a newer one."
-                : $"{from} has k, so the database is not asked at all. This is a hit.",
-            Wait when IsFirst($"{to} waits", site.Run.Requests.Count) =>
-                $"{from} has already given {_leases[from].Holder} the lease to fill in k, so it tells {to} to wait.",
-            Query when site.Run[from].Process is WebServer { Bypasses: > 0 } server
-                && IsFirst("bypass", (server, server.Bypasses)) => Bypass(from),
+            Miss miss => ExplainMiss(from, to, miss.Token),
+            Hit hit when IsStale(hit.Row) =>
+                $"{from} answers with an old photo. It can't know that the database has a newer one.",
+            Hit => $"{from} has k, so the database is not asked at all. This is a hit.",
+            Wait => ExplainWait(from, to),
+            Query => ExplainBypass(from),
             Fill => $"The cache never asks the database, so {from} fills it. This is a look-aside cache.",
             Filled { IsStored: false } => $"{from} refuses the set, because {to}'s lease is no longer valid.",
-            Delete when from != MemcacheCluster.West && IsFirst($"{from} deletes", writes()) =>
-                $"The database has the new value. {from} deletes k from {to}, so that the next read there fetches it.",
-            Delete when from == MemcacheCluster.West && IsFirst("log", site.Database["k"].Version) =>
-                "A little later, the database goes through its log of changes, and deletes k from every cache.",
+            Delete when from == MemcacheCluster.West => ExplainLogDelete(),
+            Delete => ExplainWriterDelete(from, to),
             _ => null,
         };
     }
 
-    private string Lease(NodeId cache, NodeId server, ulong token)
+    private bool IsStale(Row row) => site.Run[MemcacheCluster.West].IsUp && row != site.Database["k"];
+
+    private string ExplainMiss(NodeId cache, NodeId server, ulong token)
     {
-        var isShared = _leases.TryGetValue(cache, out var lease) && lease.Token == token && lease.Holder != server;
-        _leases[cache] = (token, server);
-        IsHerd |= isShared;
+        var isShared = _leaseByCache.TryGetValue(cache, out var lease)
+            && lease.Token == token
+            && lease.Holder != server;
+        _leaseByCache[cache] = (token, server);
+        HasThunderingHerd |= isShared;
         if (!hasLeases) return $"{cache} does not have k: a miss. So {server} must ask the database.";
         return isShared
             ? $"{cache} has sent {lease.Holder} to the database already, and now sends {server} there, too."
             : $"{cache} does not have k: a miss. It gives {server} permission to fill in k, called a lease.";
     }
 
-    private string Bypass(NodeId server)
+    private string? ExplainWait(NodeId cache, NodeId server)
     {
-        HasBypassed = true;
-        return $"{server} has waited long enough for the cache, and goes straight to the database.";
+        if (!TryMarkExplained($"{server} waits", occasion: site.Run.Requests.Count)) return null;
+
+        var holder = _leaseByCache[cache].Holder;
+        return $"{cache} has already given {holder} the lease to fill in k, so it tells {server} to wait.";
     }
 
-    private bool IsFirst(string topic, object detail) => _topics.Add((topic, detail));
+    private string? ExplainBypass(NodeId name)
+    {
+        if (site.Run[name].Process is not WebServer { Bypasses: > 0 } server) return null;
+        if (!TryMarkExplained("bypass", occasion: (server, server.Bypasses))) return null;
+
+        HasBypassed = true;
+        return $"{name} has waited long enough for the cache, and goes straight to the database.";
+    }
+
+    private string? ExplainLogDelete()
+    {
+        if (!TryMarkExplained("log", occasion: site.Database["k"].Version)) return null;
+        return "A little later, the database goes through its log of changes, and deletes k from every cache.";
+    }
+
+    private string? ExplainWriterDelete(NodeId writer, NodeId cache)
+    {
+        if (!TryMarkExplained($"{writer} deletes", occasion: countWrites())) return null;
+        return $"The database has the new value. {writer} deletes k from {cache}, "
+            + "so that the next read there fetches it.";
+    }
+
+    /// <summary>Returns false if the topic was already explained on this occasion.</summary>
+    private bool TryMarkExplained(string topic, object occasion) => _explainedTopics.Add((topic, occasion));
 }

@@ -26,14 +26,14 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
         RepeatAfter = 80.Milliseconds(),
     };
 
-    private MemcacheCaptions _explanation = null!;
+    private MemcacheCaptions _captions = null!;
     private MemcacheStagePicture _picture = null!;
-    private long _doneVersion;
-    private int _writes;
-    private bool _hasReadOld;
+    private long _acknowledgedVersion;
+    private int _writeCount;
+    private bool _hasReadOldValue;
 
     /// <summary>The open reads that began while a cache had an old value.</summary>
-    private int _hopefulReads;
+    private int _possiblyStaleReads;
 
     protected internal override string Title => "Is the cache still right?";
 
@@ -119,17 +119,21 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
     {
         get
         {
-            var cache = Stale ?? Caches.FirstOrDefault(cache => Cached(cache) is not null, Caches[0]);
-            var stored = (Photo(_picture.Truth.Value), "stored");
-            var cached = (Cached(cache) is { } row ? Photo(row.Value) : "–", "cached");
-            return Broken is not null && Broken.Property != MemcacheCluster.Convergence
-                ? new(Broken.Property.Definition, false)
-                : new("No old value stays cached forever.", Broken is null, stored, cached);
+            var isIntact = Broken is null;
+            if (Broken is not null && Broken.Property != MemcacheCluster.Convergence)
+                return new(Broken.Property.Definition, isIntact);
+
+            var filledCache = Caches.FirstOrDefault(cache => CachedRowAt(cache) is not null, Caches[0]);
+            var cachedRow = CachedRowAt(StaleCache ?? filledCache);
+            var cachedPhoto = cachedRow is null ? "–" : PhotoOf(cachedRow.Value);
+            var storedPhoto = PhotoOf(_picture.DatabaseRow.Value);
+            return new(
+                "No old value stays cached forever.", isIntact, (storedPhoto, "stored"), (cachedPhoto, "cached"));
         }
     }
 
     protected internal override StageView Picture =>
-        _picture.Current(Broken?.Property == MemcacheCluster.Convergence ? Stale : null);
+        _picture.Draw(Broken?.Property == MemcacheCluster.Convergence ? StaleCache : null);
 
     protected internal override string VisibleMachines => "c1 c2 c3 X west Y";
 
@@ -153,7 +157,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("read the old k after a write is done", () => _hasReadOld)
+        new("read the old k after a write is done", () => _hasReadOldValue)
         {
             Hint = "A writer deletes k only from its own cache. When does the other cache hear of the write?",
             Lesson = "Memcache is not linearizable, and Facebook accepts that: a page may be a moment out of date. "
@@ -164,18 +168,16 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 10ms c1 write k — c1 deletes k only from X.
                 18ms c3 read k — Nobody has told Y yet.
                 """,
-            Missed = () => _doneVersion > 0 && _hopefulReads == 0 && Stale is null && IsSettled()
-                ? "The database has sent its deletes, so no cache has the old k any more."
-                : null,
+            Missed = ExplainMissedStaleRead,
         },
-        new("make a read bypass its cache", () => _explanation.HasBypassed)
+        new("make a read bypass its cache", () => _captions.HasBypassed)
         {
             Hint = "A web server always asks its cache first. What could make it give up?",
             Lesson = "No data is lost, but all of this cache's reads now hit the database and may overload it. "
                 + "Facebook keeps idle caches, called Gutter, that stand in for dead ones.",
             Solution = "seed 1 until 0.08s; 1ms crash X — Take the cache away.; 2ms c1 read k — Who answers now?",
         },
-        new("make X send two readers to the database at once", () => _explanation.IsHerd)
+        new("make X send two readers to the database at once", () => _captions.HasThunderingHerd)
         {
             Hint = "A miss does not fill the cache at once. What does X say to others in the meantime?",
             Lesson = "With a popular key, thousands would ask at once: a thundering herd. "
@@ -185,7 +187,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 1ms c1 read k — c1 will find the cache empty.
                 2.5ms c2 read k — So will c2.
                 """,
-            Missed = () => Cached("X") is not null && !_explanation.IsHerd
+            Missed = () => CachedRowAt("X") is not null && !_captions.HasThunderingHerd
                 ? "X has k now, so it sends nobody else to the database."
                 : null,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: Wait }
@@ -204,7 +206,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 10ms cut west Y — Y has k. Only the database will tell it of c1's write.
                 12ms c1 write k — The database will send its delete only once.
                 """,
-            Stopped = record => record == _explanation.RepeatedDelete && Stale == record.Peer
+            Stopped = record => record == _captions.RepeatedDelete && StaleCache == record.Peer
                 ? $"{record.Peer} has not confirmed the delete, so the database sends it again, until it gets through."
                 : null,
         },
@@ -213,16 +215,26 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
     private bool HasLeases => Without != nameof(MemcacheRules.CheckTokenOnSet);
 
     /// <summary>A cache whose value is older than the database's, if there is one.</summary>
-    private NodeId? Stale => Caches.Where(cache => Cached(cache) is { } row && row != _picture.Truth)
-        .Cast<NodeId?>().FirstOrDefault();
+    private NodeId? StaleCache
+    {
+        get
+        {
+            foreach (var cache in Caches)
+            {
+                if (CachedRowAt(cache) is { } row && row != _picture.DatabaseRow) return cache;
+            }
+
+            return null;
+        }
+    }
 
     protected override MemcacheCluster Boot(Schedule schedule, MemcacheRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
         var site = new MemcacheCluster(seed: schedule, rules: rules, options: Options, network: network);
-        _explanation = new(site, () => _writes, HasLeases);
+        _captions = new(site, () => _writeCount, HasLeases);
         _picture = new(site, HasLeases);
-        site.Run.Always(StaleForever);
+        site.Run.Always(FindLastingStaleValue);
         return site;
     }
 
@@ -250,14 +262,14 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
     protected internal override string? Label(Message message) => message switch
     {
         LeaseGet => "get k",
-        Hit hit => $"hit: {Photo(hit.Row.Value)}",
+        Hit hit => $"hit: {PhotoOf(hit.Row.Value)}",
         Miss => HasLeases ? "miss, with lease" : "miss",
         Wait => "wait",
         Query => "read k",
-        Answer answer => Photo(answer.Row.Value),
-        Fill fill => $"set k = {Photo(fill.Row.Value)}",
+        Answer answer => PhotoOf(answer.Row.Value),
+        Fill fill => $"set k = {PhotoOf(fill.Row.Value)}",
         Filled { IsStored: false } => "refused",
-        Write write => $"write k = {Photo(write.Value)}",
+        Write write => $"write k = {PhotoOf(write.Value)}",
         Committed => "written",
         Delete => "delete k",
         _ => "",
@@ -265,45 +277,55 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
-        return _explanation.Explain(record);
+        _picture.Update(record);
+        return _captions.Explain(record);
     }
 
-    private Row? Cached(NodeId cache) => _picture.Cached(cache);
+    private Row? CachedRowAt(NodeId cache) => _picture.CachedRowAt(cache);
+
+    private string? ExplainMissedStaleRead()
+    {
+        var hasWritten = _acknowledgedVersion > 0;
+        var canStillReadOldValue = _possiblyStaleReads != 0 || StaleCache is not null;
+        if (!hasWritten || canStillReadOldValue || !IsSettled()) return null;
+        return "The database has sent its deletes, so no cache has the old k any more.";
+    }
 
     private async Task<string> ReadKey(Process server)
     {
-        var done = _doneVersion;
-        var hopeful = Stale is null ? 0 : 1;
-        _hopefulReads += hopeful;
+        var versionAtStart = _acknowledgedVersion;
+        var mayBeStale = StaleCache is not null;
+        if (mayBeStale) _possiblyStaleReads++;
         var value = await ((WebServer)server).Read("k");
-        _hopefulReads -= hopeful;
-        _hasReadOld |= _explanation.VersionOf(value) < done;
-        return Photo(value);
+        if (mayBeStale) _possiblyStaleReads--;
+
+        if (_captions.VersionOf(value) < versionAtStart) _hasReadOldValue = true;
+        return PhotoOf(value);
     }
 
     private async Task<string> WriteKey(Process server)
     {
-        var value = $"{++_writes}";
+        _writeCount++;
+        var value = $"{_writeCount}";
         await ((WebServer)server).Write("k", value);
-        _doneVersion = Math.Max(_doneVersion, _explanation.VersionOf(value));
-        return $"{Photo(value)} is stored";
+        _acknowledgedVersion = Math.Max(_acknowledgedVersion, _captions.VersionOf(value));
+        return $"{PhotoOf(value)} is stored";
     }
 
     /// <summary>Whether the database and all writers have finished sending deletes.</summary>
     private bool IsSettled() => Run[MemcacheCluster.West].Process is Database { IsQuiet: true }
         && !Run.Requests.Any(request => request is { IsOpen: true, Operation.IsRead: false });
 
-    private Violation? StaleForever()
+    private Violation? FindLastingStaleValue()
     {
         if (!IsSettled()) return null;
-        var truth = Cluster.Database["k"];
+        var databaseRow = Cluster.Database["k"];
         foreach (var cache in Caches)
         {
-            if (Cached(cache) is not { } row || row == truth) continue;
+            if (CachedRowAt(cache) is not { } row || row == databaseRow) continue;
             return new(
                 MemcacheCluster.Convergence,
-                $"{cache} has the {Photo(row.Value)}, but the database has the {Photo(truth.Value)}. "
+                $"{cache} has the {PhotoOf(row.Value)}, but the database has the {PhotoOf(databaseRow.Value)}. "
                 + "Nobody will send another delete until k is written again.");
         }
 

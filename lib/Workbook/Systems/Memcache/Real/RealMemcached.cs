@@ -21,44 +21,59 @@ public static class RealMemcached
     /// <exception cref="SocketException">No server answers at that address.</exception>
     public static Table LateFill(string? address)
     {
-        var lines = address is null
-            ? [("nobody", "", "", "start a memcached, and put its address into WORKBOOK_MEMCACHED: 127.0.0.1:11211")]
-            : Play(address);
+        const string Advice = "start a memcached, and put its address into WORKBOOK_MEMCACHED: 127.0.0.1:11211";
+        var lines = address is null ? [new Exchange("nobody", Command: "", Answer: "", Advice)] : PlayLateFill(address);
         return Table.Of(
-            "What a real memcached says", lines, ("", line => line.Who), ("sends", line => line.Sent),
+            "What a real memcached says", lines, ("", line => line.Client), ("sends", line => line.Command),
             ("answer", line => line.Answer), ("which means", line => line.Meaning));
     }
 
-    private static List<(string Who, string Sent, string Answer, string Meaning)> Play(string address)
+    private static List<Exchange> PlayLateFill(string address)
     {
         var colon = address.LastIndexOf(':');
-        using var connection = new TcpClient(
-            address[..colon], int.Parse(address[(colon + 1)..], System.Globalization.CultureInfo.InvariantCulture));
+        var host = address[..colon];
+        var port = int.Parse(address[(colon + 1)..], System.Globalization.CultureInfo.InvariantCulture);
+        using var connection = new TcpClient(host, port);
         using var reader = new StreamReader(connection.GetStream());
         using var writer = new StreamWriter(connection.GetStream()) { AutoFlush = true, NewLine = "\r\n" };
-        var lines = new List<(string, string, string, string)>();
+        var lines = new List<Exchange>();
+
+        // The commands are mg (get), ms (set) and md (delete). The flag v asks for the value, and
+        // c for its token. N30 takes a lease for 30 s on a miss, and I marks the value as stale.
         writer.WriteLine("md k");
         reader.ReadLine();
 
-        var first = Say("c1", "mg k c v N30", "nothing is there, and c1 may fill it");
-        Say("c2", "mg k c v N30", "somebody fills it already: wait");
-        Say("c2", "md k I T30", "what is there is old now");
-        Say("c1", $"ms k 3 {Token(first)}\r\nold", "refused: c1's value is from before the change");
-        var second = Say("c2", "mg k c v N30", "c2 may fill it");
-        Say("c2", $"ms k 3 {Token(second)}\r\nnew", "done");
-        Say("c1", "mg k v", "the new value");
+        var firstMiss = SendCommand("c1", "mg k c v N30", "nothing is there, and c1 may fill it");
+        SendCommand("c2", "mg k c v N30", "somebody fills it already: wait");
+        SendCommand("c2", "md k I T30", "what is there is old now");
+        SendCommand("c1", $"ms k 3 {ExtractToken(firstMiss)}\r\nold", "refused: c1's value is from before the change");
+        var secondMiss = SendCommand("c2", "mg k c v N30", "c2 may fill it");
+        SendCommand("c2", $"ms k 3 {ExtractToken(secondMiss)}\r\nnew", "done");
+        SendCommand("c1", "mg k v", "the new value");
         return lines;
 
-        string Say(string who, string command, string meaning)
+        string SendCommand(string client, string command, string meaning)
         {
             writer.WriteLine(command);
             var answer = reader.ReadLine() ?? "";
-            if (answer.StartsWith("VA", StringComparison.Ordinal)) answer = $"{answer} {reader.ReadLine()}".TrimEnd();
-            lines.Add((who, command.Replace("\r\n", " ", StringComparison.Ordinal), answer, meaning));
+            var hasValueLine = answer.StartsWith("VA", StringComparison.Ordinal);
+            if (hasValueLine)
+            {
+                var value = reader.ReadLine();
+                answer = $"{answer} {value}".TrimEnd();
+            }
+
+            lines.Add(new(client, command.Replace("\r\n", " ", StringComparison.Ordinal), answer, meaning));
             return answer;
         }
     }
 
     /// <summary>Extracts the token from a miss, in the form that a set needs.</summary>
-    private static string Token(string answer) => $"C{answer.Split(' ').First(word => word.StartsWith('c'))[1..]}";
+    private static string ExtractToken(string answer)
+    {
+        var tokenFlag = answer.Split(' ').First(word => word.StartsWith('c'));
+        return $"C{tokenFlag[1..]}";
+    }
+
+    private sealed record Exchange(string Client, string Command, string Answer, string Meaning);
 }

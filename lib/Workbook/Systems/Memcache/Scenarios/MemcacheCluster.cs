@@ -28,9 +28,11 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
         "Once the writes stop, every cache comes to agree with the database.",
         "A cache stays stale forever");
 
-    internal static readonly NodeId West = "west", East = "east", GutterName = "gutter";
+    internal static readonly NodeId West = "west";
+    internal static readonly NodeId East = "east";
+    internal static readonly NodeId GutterName = "gutter";
 
-    private static readonly TimeSpan Longest = 20.Seconds();
+    private static readonly TimeSpan ScriptTimeout = 20.Seconds();
 
     private readonly List<NodeId> _caches = [];
     private readonly AnswerLedger _answers = new();
@@ -67,41 +69,53 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
         : base(new Simulation(seed ?? 1UL, network))
     {
         if (webServers < 1) throw new ArgumentException("Give each cluster at least 1 web server.");
-        (rules, options) = (rules ?? MemcacheRules.All, options ?? new MemcacheOptions());
+        rules ??= MemcacheRules.All;
+        options ??= new MemcacheOptions();
         CheckWaits(
             options.LogReadAfter, options.LeaseFor, options.AskAgainAfter, options.WaitAtMost, options.GetTimeout,
             options.RepeatAfter);
-        (_gutterFor, _lag) = (hasGutter ? options.GutterFor : TimeSpan.Zero, east ? options.Lag : TimeSpan.Zero);
+        _gutterFor = hasGutter ? options.GutterFor : TimeSpan.Zero;
+        _lag = east ? options.Lag : TimeSpan.Zero;
+
         NodeId[] clusters = east ? ["X", "Y", "Z"] : ["X", "Y"];
         Run.View = MemcacheDiagrams.View;
         WebServers = [.. Enumerable.Range(1, clusters.Length * webServers).Select(number => (NodeId)$"c{number}")];
-        foreach (var (name, number) in WebServers.Select((name, number) => (name, number)))
+        foreach (var (index, name) in WebServers.Index())
         {
-            var cluster = clusters[number / webServers];
-            var place = new MemcachePlace(
-                cluster, hasGutter && cluster == "X" ? GutterName : (NodeId?)null,
-                isCold && cluster == "X" ? "Y" : (NodeId?)null, cluster == "Z" ? East : West, West);
-            Run.Add(name, () => new WebServer(
-                place, rules, options, new WebServerJudge(name, judgesOwnWrites && !hasGutter, _answers)));
+            var cluster = clusters[index / webServers];
+            var backends = new WebServerBackends(
+                Cache: cluster,
+                Gutter: hasGutter && cluster == "X" ? GutterName : (NodeId?)null,
+                WarmCache: isCold && cluster == "X" ? "Y" : (NodeId?)null,
+                Database: cluster == "Z" ? East : West,
+                Master: West);
+            Run.Add(name, () =>
+            {
+                var judge = new WebServerJudge(name, judgesOwnWrites && !hasGutter, _answers);
+                return new WebServer(backends, rules, options, judge);
+            });
         }
 
         foreach (var cluster in clusters)
-            AddCache(cluster, () => new MemcachedServer(isCold && cluster == "X", false, rules, options));
-        if (hasGutter) AddCache(GutterName, () => new MemcachedServer(false, true, rules, options));
-        Run.Add(West, () => new Database(["X", "Y"], east ? East : (NodeId?)null, east ? ["Z"] : [], rules, options));
+            AddCache(cluster, () => new MemcachedServer(isCold && cluster == "X", isGutter: false, rules, options));
+        if (hasGutter) AddCache(GutterName, () => new MemcachedServer(isCold: false, isGutter: true, rules, options));
+
         if (east)
         {
-            Run.Add(East, () => new Database(["Z"], null, [], rules, options));
+            Run.Add(West, () => new Database(caches: ["X", "Y"], follower: East, remoteCaches: ["Z"], rules, options));
+            Run.Add(East, () => new Database(caches: ["Z"], follower: null, remoteCaches: [], rules, options));
             Run.Network.SetDelay(West, East, Delay.Constant(options.Lag));
+        }
+        else
+        {
+            Run.Add(West, () => new Database(caches: ["X", "Y"], follower: null, remoteCaches: [], rules, options));
         }
 
         // One web server from each cluster comes first, because servers of one cluster share a
         // cache.
-        var inTurn = WebServers.Select((name, number) => (name, number)).OrderBy(server => server.number % webServers);
-        Run.Operations = [.. inTurn.SelectMany(server => OperationsOf(server.name))];
-        Run.Always(() => MissedWrite is { } read && !MayMiss(read)
-            ? new(OwnWrites, $"{read.Holder} wrote {read.Key} = {read.New.Value}, but then reads {read.Old.Value}.")
-            : null);
+        var interleavedServers = WebServers.Index().OrderBy(server => server.Index % webServers);
+        Run.Operations = [.. interleavedServers.SelectMany(server => OperationsOf(server.Item))];
+        Run.Always(CheckOwnWrites);
     }
 
     /// <summary>The web servers.</summary>
@@ -111,18 +125,19 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     public Database Database => Run.Process<Database>(West);
 
     /// <summary>Whether all databases and caches know of every change.</summary>
-    public bool IsQuiet =>
-        Database.IsQuiet && (Run.Nodes.All(node => node.Id != East) || Run.Process<Database>(East).IsQuiet);
+    public bool IsQuiet => Database.IsQuiet && (!HasEastRegion || Run.Process<Database>(East).IsQuiet);
 
     /// <summary>Picks the reads that may miss their own write, because of a known race.</summary>
-    internal Func<StaleValue, bool> MayMiss { get; set; } = _ => false;
+    internal Func<StaleValue, bool> MayMissOwnWrite { get; set; } = _ => false;
+
+    private bool HasEastRegion => Run.Nodes.Any(node => node.Id == East);
 
     /// <summary>The east region's database; null if it is down, or there is none.</summary>
     private Database? Follower => Run.Nodes.FirstOrDefault(node => node.Id == East)?.Process as Database;
 
     /// <summary>The read, if any, in which the last node to run missed its own write.</summary>
     private StaleValue? MissedWrite =>
-        Run.LastRan?.Process is WebServer { Observer: WebServerJudge judge } ? judge.Missed : null;
+        Run.LastRan?.Process is WebServer { Observer: WebServerJudge judge } ? judge.MissedWrite : null;
 
     /// <summary>
     /// Starts a script on a web server. The script continues as the run advances.
@@ -133,10 +148,10 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// <summary>Starts a script on a web server, and runs until the script ends.</summary>
     /// <exception cref="TimeoutException">The script did not end in time.</exception>
     public MemcacheCluster DoAndWait(NodeId webServer, Func<WebServer, Task> script) =>
-        TryRunScript(webServer, script, Longest)
+        TryRunScript(webServer, script, ScriptTimeout)
             ? this
             : throw new TimeoutException(
-                $"{webServer} has not ended in {Longest.TotalSeconds:0} s: is the database down?");
+                $"{webServer} has not ended in {ScriptTimeout.TotalSeconds:0} s: is the database down?");
 
     /// <summary>Writes a key at a web server, and runs until the write is acknowledged.</summary>
     /// <exception cref="TimeoutException">It had not ended after 20 s of virtual time.</exception>
@@ -153,9 +168,8 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     }
 
     /// <summary>One line per cache that is up.</summary>
-    public override string ToString() => string.Join("\n", _caches.Where(cache => Run[cache].IsUp)
-        .Select(cache =>
-            $"{cache}: {string.Join(", ", Run.Process<MemcachedServer>(cache).Items.Select(item => $"{item.Key} = {item.Row.Value}"))}"));
+    public override string ToString() =>
+        string.Join("\n", _caches.Where(cache => Run[cache].IsUp).Select(DescribeCache));
 
     /// <summary>
     /// Repairs the network and waits. In the end, no cache may have a stale value, and the database
@@ -176,14 +190,17 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         if (played.Property == OwnWrites.Name && MissedWrite is { } read)
-            return played.ShownBy(read.Origin);
-        if (played.Violation is null) return played.WithViolation(FindDamage());
-        if (played.Broken is not { IsLiveness: true } || !Run.Nodes.All(node => node.IsUp) || !IsQuiet) return played;
-        if (StaleEntries().FirstOrDefault() is not { } stale) return played;
+            return played.ShownBy(read.ExplainOrigin);
+        if (played.Violation is null) return played.WithViolation(FindDatabaseViolation());
+
+        // A stale value stays forever only if all nodes are up and have nothing left to send.
+        if (played.Broken is not { IsLiveness: true }) return played;
+        if (!Run.Nodes.All(node => node.IsUp) || !IsQuiet) return played;
+        if (FindStaleValues().FirstOrDefault() is not { } stale) return played;
         var violation = new Violation(Convergence, $"{stale}, and no further delete will come.");
 
         // Shrinking must not take deletes away: that would leave stale values of its own.
-        return played.WithViolation(violation).ShownBy(stale.Origin) with { IsSafety = false };
+        return played.WithViolation(violation).ShownBy(stale.ExplainOrigin) with { IsSafety = false };
     }
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId webServer) =>
@@ -199,33 +216,53 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
         return $"k = {value} is written";
     }
 
-    private static async Task<string> ReadOnce(WebServer server) => $"k = {await server.Read("k")}";
+    private static async Task<string> ReadOnce(WebServer server)
+    {
+        var value = await server.Read("k");
+        return $"k = {value}";
+    }
 
-    private void AddCache(NodeId name, Func<Process> cache)
+    private Violation? CheckOwnWrites()
+    {
+        if (MissedWrite is not { } read || MayMissOwnWrite(read)) return null;
+        return new(OwnWrites, $"{read.Holder} wrote {read.Key} = {read.New.Value}, but then reads {read.Old.Value}.");
+    }
+
+    private string DescribeCache(NodeId cache)
+    {
+        var items = Run.Process<MemcachedServer>(cache).Items.Select(item => $"{item.Key} = {item.Row.Value}");
+        return $"{cache}: {string.Join(", ", items)}";
+    }
+
+    private void AddCache(NodeId name, Func<Process> createCache)
     {
         _caches.Add(name);
-        Run.Add(name, cache);
+        Run.Add(name, createCache);
     }
 
     private MemcacheCluster AwaitAgreement()
     {
-        if (!Run.IsTruncated) Run.Eventually(Convergence, Old, 3.Seconds() + (4 * _lag)).RunToDeadlines();
-        Run.Judge(FindDamage());
+        var timeout = 3.Seconds() + (4 * _lag);
+        if (!Run.IsTruncated) Run.Eventually(Convergence, DescribeDisagreement, timeout).RunToDeadlines();
+        Run.Judge(FindDatabaseViolation());
         return this;
     }
 
-    private Violation? FindDamage() => _answers.FindDamage(Run[West].Process as Database, Follower);
+    private Violation? FindDatabaseViolation() => _answers.FindViolation(Run[West].Process as Database, Follower);
 
-    private string? Old()
+    private string? DescribeDisagreement()
     {
-        if (WebServers.FirstOrDefault(name => Run.Process<WebServer>(name).Busy > 0) is { Name: not null } busy)
-            return $"{busy} still waits";
+        foreach (var name in WebServers)
+        {
+            if (Run.Process<WebServer>(name).OpenRequests > 0) return $"{name} still waits";
+        }
+
         if (!IsQuiet) return "not all caches are told";
         if (Follower?.Log.Count < Database.Log.Count) return "the east database lacks a write";
-        return StaleEntries().Select(stale => stale.ToString()).FirstOrDefault();
+        return FindStaleValues().Select(stale => stale.ToString()).FirstOrDefault();
     }
 
-    private IEnumerable<StaleValue> StaleEntries() =>
+    private IEnumerable<StaleValue> FindStaleValues() =>
         from cache in _caches
         from item in Run.Process<MemcachedServer>(cache).Items
         where item.Row.Value != Database[item.Key].Value

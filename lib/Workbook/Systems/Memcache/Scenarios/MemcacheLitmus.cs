@@ -48,12 +48,16 @@ internal sealed class MemcacheLitmus : LitmusSystem
             rules: question.Rules<MemcacheRules>(),
             options: Options);
         NodeId[] servers = [.. site.Run.Nodes.Select(node => node.Id).Except(site.WebServers)];
-        return new(site.Run, site.WebServers, servers, Do) { HasCaches = true, ReadTimeout = 3 * Options.GetTimeout };
+        return new(site.Run, site.WebServers, servers, RunStep)
+        {
+            HasCaches = true,
+            ReadTimeout = 3 * Options.GetTimeout,
+        };
     }
 
     private static bool IsCold(LitmusQuestion question) => !question.Rules<MemcacheRules>().HoldOffInColdCluster;
 
-    private static async Task<string?> Do(Process process, LitmusStep step)
+    private static async Task<string?> RunStep(Process process, LitmusStep step)
     {
         var server = (WebServer)process;
         if (step.Verb == LitmusVerb.Get) return await server.Read(step.Key);

@@ -6,7 +6,7 @@ namespace Workbook.Memcache;
 public sealed partial record MemcacheRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", scripted: Scripted)
+    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", scripted: FindScriptedStory)
     {
         { nameof(CheckTokenOnSet), "§3.2.1",
             "an old value arrives after the delete and stays in the cache",
@@ -39,15 +39,11 @@ public sealed partial record MemcacheRules
             MemcacheScenarios.DeadServer },
         {
             nameof(LimitTokens), "§3.2.1", "every reader of a deleted key queries the database at once",
-            () => "At 1,000 reads per second, a delete causes "
-                + $"{MemcacheCosts.QueriesOfAWrite(1000, All with { LimitTokens = false }):0.#} queries "
-                + $"instead of {MemcacheCosts.QueriesOfAWrite(1000):0.#}."
+            DescribeHerdCost
         },
         {
             nameof(UseGutter), "§3.3", "the database gets the whole load of a dead cache",
-            () => "While a cache is dead, about 1,000 reads cause "
-                + $"{MemcacheCosts.QueriesOfADeadServer(All with { UseGutter = false }):N0} queries "
-                + $"instead of {MemcacheCosts.QueriesOfADeadServer()}."
+            DescribeDeadCacheCost
         },
         new RuleExplanation(nameof(CheckTokenOnSet), "the delete has canceled c1's lease, so X refuses the fill"),
         new RuleExplanation(nameof(DeleteFromCommitLog), "the database sends a delete to every cluster")
@@ -60,7 +56,22 @@ public sealed partial record MemcacheRules
         new RuleExplanation(nameof(DeletesFollowData), "the delete waits until the region's database has the write"),
     };
 
-    private static Story? Scripted(string rule) => rule switch
+    private static string DescribeHerdCost()
+    {
+        const int ReadsPerSecond = 1000;
+        var withoutRule = MemcacheCosts.MeasureQueriesPerDelete(ReadsPerSecond, All with { LimitTokens = false });
+        var withRule = MemcacheCosts.MeasureQueriesPerDelete(ReadsPerSecond);
+        return $"At 1,000 reads per second, a delete causes {withoutRule:0.#} queries instead of {withRule:0.#}.";
+    }
+
+    private static string DescribeDeadCacheCost()
+    {
+        var withoutRule = MemcacheCosts.CountQueriesAfterCrash(All with { UseGutter = false });
+        var withRule = MemcacheCosts.CountQueriesAfterCrash();
+        return $"While a cache is dead, about 1,000 reads cause {withoutRule:N0} queries instead of {withRule}.";
+    }
+
+    private static Story? FindScriptedStory(string rule) => rule switch
     {
         nameof(CheckTokenOnSet) => Table.Tell(rule, MemcacheStories.LateFill),
         nameof(DeleteRatherThanSet) => Table.Tell(rule, MemcacheStories.TwoWriters),

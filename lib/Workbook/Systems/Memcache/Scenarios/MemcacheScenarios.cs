@@ -10,9 +10,9 @@ namespace Workbook.Memcache;
 /// </summary>
 public static class MemcacheScenarios
 {
-    private static readonly TimeSpan Length = 500.Milliseconds();
+    private static readonly TimeSpan Duration = 500.Milliseconds();
     private static readonly string[] Keys = ["a", "b", "c"];
-    private static readonly MemcacheOptions Short = new()
+    private static readonly MemcacheOptions ShortTimeouts = new()
     {
         Lag = 60.Milliseconds(),
         LeaseFor = 100.Milliseconds(),
@@ -30,34 +30,45 @@ public static class MemcacheScenarios
     /// messages are late, and others are lost.
     /// </summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    public static ScenarioRun TwoRegions(Schedule schedule, MemcacheRules? rules = null) =>
-        Play(
-            new MemcacheCluster(2, true, false, false, true, schedule, rules, Short, Uneven),
-            [("a", "c1"), ("b", "c3"), ("c", "c5")]);
+    public static ScenarioRun TwoRegions(Schedule schedule, MemcacheRules? rules = null)
+    {
+        var site = new MemcacheCluster(
+            east: true, seed: schedule, rules: rules, options: ShortTimeouts, network: UnreliableNetwork);
+        return PlayWorkload(site, writers: [("a", "c1"), ("b", "c3"), ("c", "c5")]);
+    }
 
     /// <summary>Two web servers write the same key.</summary>
     /// <inheritdoc cref="TwoRegions"/>
-    public static ScenarioRun TwoWriters(Schedule schedule, MemcacheRules? rules = null) =>
-        Play(
-            new MemcacheCluster(2, false, false, false, false, schedule, rules, Short, Uneven),
-            [("a", "c1"), ("a", "c2"), ("b", "c1"), ("b", "c3")]);
+    public static ScenarioRun TwoWriters(Schedule schedule, MemcacheRules? rules = null)
+    {
+        var site = new MemcacheCluster(
+            judgesOwnWrites: false, seed: schedule, rules: rules, options: ShortTimeouts, network: UnreliableNetwork);
+        return PlayWorkload(site, writers: [("a", "c1"), ("a", "c2"), ("b", "c1"), ("b", "c3")]);
+    }
 
     /// <summary>Cluster X is cold, and copies missing values from Y.</summary>
     /// <inheritdoc cref="TwoRegions"/>
-    public static ScenarioRun ColdCluster(Schedule schedule, MemcacheRules? rules = null) =>
-        Play(
-            new MemcacheCluster(2, false, true, false, true, schedule, rules, Short, Uneven),
-            [("a", "c1"), ("b", "c3"), ("c", "c4")]);
+    public static ScenarioRun ColdCluster(Schedule schedule, MemcacheRules? rules = null)
+    {
+        var site = new MemcacheCluster(
+            isCold: true, seed: schedule, rules: rules, options: ShortTimeouts, network: UnreliableNetwork);
+        return PlayWorkload(site, writers: [("a", "c1"), ("b", "c3"), ("c", "c4")]);
+    }
 
     /// <summary>X's cache crashes now and then, and the gutter takes over.</summary>
     /// <inheritdoc cref="TwoRegions"/>
     public static ScenarioRun DeadServer(Schedule schedule, MemcacheRules? rules = null)
     {
-        var site = new MemcacheCluster(2, false, false, true, false, schedule, rules, Short);
-        site.Run.Plan(
-            new FaultProfile { Until = Length, CrashEvery = 100.Milliseconds(), RestartAfter = 60.Milliseconds() }
-                .Draw(schedule.Seed, ["X"]));
-        return Play(site, [("a", "c1"), ("b", "c3")]);
+        var site = new MemcacheCluster(
+            hasGutter: true, judgesOwnWrites: false, seed: schedule, rules: rules, options: ShortTimeouts);
+        var faults = new FaultProfile
+        {
+            Until = Duration,
+            CrashEvery = 100.Milliseconds(),
+            RestartAfter = 60.Milliseconds(),
+        };
+        site.Run.Plan(faults.Draw(schedule.Seed, ["X"]));
+        return PlayWorkload(site, writers: [("a", "c1"), ("b", "c3")]);
     }
 
     /// <summary>
@@ -68,34 +79,37 @@ public static class MemcacheScenarios
     public static ScenarioRun Load(Schedule schedule, MemcacheRules? rules = null) =>
         new MemcacheCluster(isCold: true, hasGutter: true, seed: schedule, rules: rules).Play(site =>
         {
-            Expect(1, "a", "c3", "c4");
-            Expect(0, "a", "c3");
-            Expect(0, "a", "c1");
+            ExpectQueries(1, "a", "c3", "c4");
+            ExpectQueries(0, "a", "c3");
+            ExpectQueries(0, "a", "c1");
 
             // The cold cluster looks into Y, but takes no lease there.
-            Expect(1, "b", "c1");
-            Expect(1, "b", "c3", "c4");
+            ExpectQueries(1, "b", "c1");
+            ExpectQueries(1, "b", "c3", "c4");
 
-            var read = site.Write("a", "new", "c3").Read("a", "c3");
+            site.Write("a", "new", "c3");
+            var read = site.Read("a", "c3");
             site.Run.Judge(
                 MemcacheCluster.OwnWrites, read == "new" ? null : $"c3 wrote a = new, but then reads {read}.");
 
             // A lease ends although its holder has crashed.
             site.Do("c4", server => server.Read("c")).RunFor(4.Milliseconds()).Crash("c4").Restart("c4");
             site.RunFor(new MemcacheOptions().LeaseFor);
-            Expect(1, "c", "c3", "c4");
+            ExpectQueries(1, "c", "c3", "c4");
 
             site.Crash("X");
-            Expect(1, "a", "c1", "c2");
+            ExpectQueries(1, "a", "c1", "c2");
             site.Quiesce();
 
-            void Expect(int queries, string key, params string[] readers)
+            void ExpectQueries(int maxQueries, string key, params string[] readers)
             {
-                var before = site.Database.Queries;
+                var queriesBefore = site.Database.Queries;
                 foreach (var reader in readers) site.Do(reader, server => server.Read(key));
-                var asked = site.RunFor(200.Milliseconds()).Database.Queries - before;
-                site.Run.Judge(
-                    FewQueries, asked <= queries ? null : $"The reads of {key} cause {asked} queries, not {queries}.");
+                site.RunFor(200.Milliseconds());
+
+                var actualQueries = site.Database.Queries - queriesBefore;
+                var violation = $"The reads of {key} cause {actualQueries} queries, not {maxQueries}.";
+                site.Run.Judge(FewQueries, actualQueries <= maxQueries ? null : violation);
             }
         });
 
@@ -108,7 +122,9 @@ public static class MemcacheScenarios
         {
             site.Read("k", "c3");
             site.CutOneWay(MemcacheCluster.West, "Y");
-            site.Write("k", "new", "c1").RunFor(100.Milliseconds()).Crash("X").Restart("X").Read("k", "c2");
+            site.Write("k", "new", "c1").RunFor(100.Milliseconds());
+            site.Crash("X").Restart("X");
+            site.Read("k", "c2");
             site.Quiesce();
         });
 
@@ -121,19 +137,28 @@ public static class MemcacheScenarios
     public static ScenarioRun Hard(Schedule schedule, MemcacheRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var options = Short with { LeaseFor = random.Pick([10, 100, 10_000]).Milliseconds(), HoldOff = 1.Hours() };
+        var leaseFor = random.Pick([10, 100, 10_000]).Milliseconds();
+        var options = ShortTimeouts with { LeaseFor = leaseFor, HoldOff = 1.Hours() };
         var east = random.Chance(0.5);
         var isCold = random.Chance(0.4);
         var hasGutter = random.Chance(0.25);
-        var site = new MemcacheCluster(random.Next(1, 3), east, isCold, hasGutter, true, schedule, rules, options);
-        site.Run.Operations = [.. site.WebServers.SelectMany(HardOperations)];
+        var webServers = random.Next(1, 3);
+        var site = new MemcacheCluster(
+            webServers, east, isCold, hasGutter, judgesOwnWrites: true, schedule, rules, options);
+        site.Run.Operations = [.. site.WebServers.SelectMany(ListOperations)];
         if (east)
         {
             // A marker is lost with its cache, and the delete for another write may remove it (§5).
-            var cache = site.Run["Z"].Process;
-            var inEast = site.WebServers.Skip(2 * site.WebServers.Count / 3).ToList();
-            site.MayMiss = read =>
-                inEast.Contains(read.Holder) && (read.Key[0] == 'k' || site.Run["Z"].Process != cache);
+            var originalCache = site.Run["Z"].Process;
+            var eastServers = site.WebServers.TakeLast(webServers).ToList();
+            site.MayMissOwnWrite = read =>
+            {
+                if (!eastServers.Contains(read.Holder)) return false;
+
+                var isSharedKey = read.Key[0] == 'k';
+                var hasCacheCrashed = site.Run["Z"].Process != originalCache;
+                return isSharedKey || hasCacheCrashed;
+            };
         }
 
         site.Run.SometimesInTheEnd("a read gives up on its cache", () => site.WebServers.Any(
@@ -141,65 +166,75 @@ public static class MemcacheScenarios
         return HardScenario.Play(site, new Swarm(Request: 8.Milliseconds(), Timeout: 100.Milliseconds()));
     }
 
-    private static NetworkOptions Uneven =>
+    private static NetworkOptions UnreliableNetwork =>
         new() { Loss = 0.003, Reordering = 0.03, ReorderDelay = Delay.Uniform(TimeSpan.Zero, 80.Milliseconds()) };
 
     /// <summary>
     /// All web servers share the key k, and a key that changes five times a second. A cold cluster
     /// copies only keys that nobody has deleted yet.
     /// </summary>
-    private static IEnumerable<ClientOperation> HardOperations(NodeId name)
+    private static IEnumerable<ClientOperation> ListOperations(NodeId name)
     {
         return
         [
-            Operation("read k", server => server.Read("k")) with { IsRead = true },
-            Operation("write k", server => WriteAndRead(server, "k")),
-            Operation("read the latest key", server => server.Read(Latest(server))) with { IsRead = true },
-            Operation("write the latest key", server => WriteAndRead(server, Latest(server))),
-            Operation("write a key of its own", server => WriteAndRead(server, server.NewValue())),
+            MakeOperation("read k", server => server.Read("k")) with { IsRead = true },
+            MakeOperation("write k", server => WriteAndRead(server, "k")),
+            MakeOperation("read the latest key", server => server.Read(GetLatestKey(server))) with { IsRead = true },
+            MakeOperation("write the latest key", server => WriteAndRead(server, GetLatestKey(server))),
+            MakeOperation("write a key of its own", server => WriteAndRead(server, server.NewValue())),
         ];
 
-        static string Latest(WebServer server) => $"k{(int)(5 * server.Time.SinceStart.TotalSeconds)}";
+        static string GetLatestKey(WebServer server)
+        {
+            const int KeysPerSecond = 5;
+            var keyNumber = (int)(KeysPerSecond * server.Time.SinceStart.TotalSeconds);
+            return $"k{keyNumber}";
+        }
 
         static async Task<string> WriteAndRead(WebServer server, string key)
         {
-            var dice = server.ScriptRandom;
-            await server.Write(key, dice.Chance(0.8) ? server.NewValue() : dice.Pick([Database.Nothing.Value, ""]));
+            var random = server.ScriptRandom;
+            var value = random.Chance(0.8) ? server.NewValue() : random.Pick([Database.InitialRow.Value, ""]);
+            await server.Write(key, value);
             return await server.Read(key);
         }
 
-        ClientOperation Operation(string words, Func<WebServer, Task<string>> request) =>
-            new(name, words, server => request((WebServer)server));
+        ClientOperation MakeOperation(string label, Func<WebServer, Task<string>> request) =>
+            new(name, label, server => request((WebServer)server));
     }
 
-    private static ScenarioRun Play(MemcacheCluster site, IReadOnlyList<(string Key, string Writer)> writers) =>
+    private static ScenarioRun PlayWorkload(MemcacheCluster site, IReadOnlyList<(string Key, string Writer)> writers) =>
         site.Play(_ =>
         {
-            foreach (var server in site.WebServers) site.Do(server, process => Read(process, site));
-            foreach (var (key, writer) in writers) site.Do(writer, process => Write(process, key, site));
-            site.RunFor(Length).Quiesce();
+            foreach (var server in site.WebServers) site.Do(server, process => RunReader(process, site));
+            foreach (var (key, writer) in writers) site.Do(writer, process => RunWriter(process, key, site));
+            site.RunFor(Duration).Quiesce();
         });
 
-    private static async Task Read(WebServer server, MemcacheCluster site)
+    private static async Task RunReader(WebServer server, MemcacheCluster site)
     {
-        while (site.Run.Now.SinceStart < Length)
+        while (site.Run.Now.SinceStart < Duration)
         {
             await server.Sleep(server.ScriptRandom.Next(TimeSpan.Zero, 8.Milliseconds()));
             await server.Read(server.ScriptRandom.Pick(Keys));
         }
     }
 
-    private static async Task Write(WebServer server, string key, MemcacheCluster site)
+    private static async Task RunWriter(WebServer server, string key, MemcacheCluster site)
     {
-        for (var count = 1; site.Run.Now.SinceStart < Length; count++)
+        var serverNumber = server.Self.Name[1..];
+        for (var count = 1; site.Run.Now.SinceStart < Duration; count++)
         {
             await server.Sleep(server.ScriptRandom.Next(0.Milliseconds(), 60.Milliseconds()));
-            await server.Write(key, $"{server.Self.Name[1..]}{count:00}");
+            await server.Write(key, $"{serverNumber}{count:00}");
             await server.Read(key);
 
             // If a second write started too early, the first one's delete would remove its marker
             // (§5).
-            do await server.Sleep(100.Milliseconds());
+            do
+            {
+                await server.Sleep(100.Milliseconds());
+            }
             while (!site.IsQuiet);
         }
     }

@@ -6,22 +6,24 @@ namespace Workbook.Memcache;
 /// <summary>Four races in which an old value comes back.</summary>
 public static class MemcacheStories
 {
-    private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
+    private static readonly NetworkOptions SteadyNetwork = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
     /// <summary>c1 reads "old", but its fill reaches the cache only after c2's write.</summary>
     public static ScenarioRun LateFill(MemcacheRules? rules = null) =>
-        new MemcacheCluster(network: Even, rules: rules, judgesOwnWrites: false).Play(site =>
+        new MemcacheCluster(network: SteadyNetwork, rules: rules, judgesOwnWrites: false).Play(site =>
         {
             site.Write("k", "old", client: "c1").RunFor(50.Milliseconds()).DrawFromNow("c1", "X", "west", "c2");
-            var hasLeases = rules is not { CheckTokenOnSet: false };
+            var hasLeases = (rules ?? MemcacheRules.All).CheckTokenOnSet;
+            var leaseClause = hasLeases ? ", holds a lease" : "";
+            var deleteEffect = hasLeases ? " That cancels c1's lease." : "";
+            var fillOutcome = hasLeases ? "Its lease is void, so X refuses it." : "X stores it.";
             site.Explain(record => (record.Kind, record.Message) switch
             {
                 (TraceKind.Delivered, Answer { Row.Value: "old" }) =>
-                    $"c1 has missed{(hasLeases ? ", holds a lease" : "")}, and reads “old” in the database.",
-                (TraceKind.Delivered, Delete) => "c2 has written “new”, and deletes k from the empty cache."
-                    + (hasLeases ? " That cancels c1's lease." : ""),
-                (TraceKind.Delivered, Fill) => "c1's slow fill arrives after both deletes. "
-                    + (hasLeases ? "Its lease is void, so X refuses it." : "X stores it."),
+                    $"c1 has missed{leaseClause}, and reads “old” in the database.",
+                (TraceKind.Delivered, Delete) =>
+                    $"c2 has written “new”, and deletes k from the empty cache.{deleteEffect}",
+                (TraceKind.Delivered, Fill) => $"c1's slow fill arrives after both deletes. {fillOutcome}",
                 _ => null,
             });
             site.Do("c1", server => server.Read("k")).RunFor(3.Milliseconds());
@@ -31,7 +33,7 @@ public static class MemcacheStories
 
     /// <summary>c1 writes "old" and c2 writes "new". c1's message to the cache is slow.</summary>
     public static ScenarioRun TwoWriters(MemcacheRules? rules = null) =>
-        new MemcacheCluster(network: Even, rules: rules).DrawFromNow("c1", "X", "west", "c2").Play(site =>
+        new MemcacheCluster(network: SteadyNetwork, rules: rules).DrawFromNow("c1", "X", "west", "c2").Play(site =>
         {
             site.Explain(record => (record.Kind, record.Message) switch
             {
@@ -48,7 +50,7 @@ public static class MemcacheStories
 
     /// <summary>The cold cluster X copies k from Y before Y has heard of c1's write.</summary>
     public static ScenarioRun ColdCopy(MemcacheRules? rules = null) =>
-        new MemcacheCluster(isCold: true, network: Even, rules: rules, judgesOwnWrites: false).Play(site =>
+        new MemcacheCluster(isCold: true, network: SteadyNetwork, rules: rules, judgesOwnWrites: false).Play(site =>
         {
             site.Write("k", "old", client: "c1").RunFor(3.Seconds()).Read("k", client: "c3");
             site.Run.Network.SetDelay(MemcacheCluster.West, "Y", Delay.Constant(40.Milliseconds()));
@@ -69,7 +71,7 @@ public static class MemcacheStories
 
     /// <summary>c5 writes k and reads it in the east, whose database is a second behind.</summary>
     public static ScenarioRun FromAfar(MemcacheRules? rules = null) =>
-        new MemcacheCluster(east: true, network: Even, rules: rules).Play(site =>
+        new MemcacheCluster(east: true, network: SteadyNetwork, rules: rules).Play(site =>
         {
             site.Write("k", "old", client: "c1").RunFor(2.Seconds()).DrawFromNow("Z", "c5", "east", "west");
             site.Explain(record => (record.Kind, record.Message) switch

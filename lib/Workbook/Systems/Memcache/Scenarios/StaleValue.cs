@@ -6,26 +6,33 @@ namespace Workbook.Memcache;
 /// <summary>A cache or a web server has an old row, although it should have the new one.</summary>
 internal sealed record StaleValue(NodeId Holder, string Key, Row Old, Row New)
 {
+    private const string EastCache = "Z";
+
     /// <summary>
     /// Picks the messages that carried the old row, and the write and delete that it outlived.
     /// </summary>
-    public IEnumerable<TraceRecord> Origin(List<TraceRecord> trace)
+    public IEnumerable<TraceRecord> ExplainOrigin(List<TraceRecord> trace)
     {
-        var carriers = trace.Arrivals(CarriesOld).ToList();
-        var last = carriers.FindLast(record => record.Node == Holder);
-        var cache = last.Message is Fill or Replace ? Holder
-            : trace.FindLast(record => record.Node == Holder && record.Message is Hit or Miss).Peer;
-        var way = carriers.Where(record => record.Node == last.Peer && record.Index < last.Index).TakeLast(1);
-        var deletes = trace.Where(record => record.Node == cache && Invalidates(record.Message));
-        var writes = trace.Arrivals(message => message is Write write && (write.Key, write.Value) == (Key, New.Value));
-        var copies = trace.Arrivals(message => message is Replicate log && log.Changes.Any(line => line.Row == New));
-        return
-        [
-            last, .. writes.Take(1), .. deletes.TakeLast(1), .. way, .. copies.Take(cache == "Z" ? 1 : 0),
-            .. MissedDeletes(trace, cache).TakeLast(1),
-            .. trace.Arrivals(message => message is Miss && last.Message is Answer)
-                .Where(miss => miss.Node == Holder).TakeLast(1),
-        ];
+        var oldRowArrivals = trace.Arrivals(HasOldRow).ToList();
+        var lastHop = oldRowArrivals.FindLast(record => record.Node == Holder);
+        var earlierHops = oldRowArrivals.Where(record => record.Node == lastHop.Peer && record.Index < lastHop.Index);
+        var isHolderCache = lastHop.Message is Fill or Replace;
+        var cache = isHolderCache ? Holder : FindLastCacheAsked(trace);
+
+        var writes = trace.Arrivals(IsWriteOfNewRow);
+        var deletes = trace.Where(record => record.Node == cache && IsInvalidation(record.Message));
+        List<TraceRecord> records = [lastHop, .. writes.Take(1), .. deletes.TakeLast(1), .. earlierHops.TakeLast(1)];
+        if (cache == EastCache) records.AddRange(trace.Arrivals(IsReplicationOfNewRow).Take(1));
+        records.AddRange(FindMissedDeletes(trace, cache).TakeLast(1));
+
+        // If the old row came straight from a database, a miss has sent the holder there.
+        if (lastHop.Message is Answer)
+        {
+            var misses = trace.Arrivals(message => message is Miss).Where(miss => miss.Node == Holder);
+            records.AddRange(misses.TakeLast(1));
+        }
+
+        return records;
     }
 
     public override string ToString() => $"{Holder} has {Key} = {Old.Value}, but the database has {New.Value}";
@@ -34,18 +41,29 @@ internal sealed record StaleValue(NodeId Holder, string Key, Row Old, Row New)
     /// The deletes of the key that were not done. Those that concern this cache or its region's
     /// database come last.
     /// </summary>
-    private IEnumerable<TraceRecord> MissedDeletes(List<TraceRecord> trace, NodeId cache) =>
+    private IEnumerable<TraceRecord> FindMissedDeletes(List<TraceRecord> trace, NodeId cache) =>
         from record in trace
         let missed = record.Event as DeleteMissed
         where missed?.Key == Key
-        let database = cache == "Z" ? MemcacheCluster.East : MemcacheCluster.West
-        orderby (missed.Cache == cache ? 1 : 0) + (record.Node == database ? 1 : 0)
+        let database = cache == EastCache ? MemcacheCluster.East : MemcacheCluster.West
+        let cacheScore = missed.Cache == cache ? 1 : 0
+        let databaseScore = record.Node == database ? 1 : 0
+        orderby cacheScore + databaseScore
         select record;
 
-    private bool Invalidates(Message? message) =>
+    private NodeId FindLastCacheAsked(List<TraceRecord> trace) =>
+        trace.FindLast(record => record.Node == Holder && record.Message is Hit or Miss).Peer;
+
+    private bool IsWriteOfNewRow(Message message) =>
+        message is Write write && write.Key == Key && write.Value == New.Value;
+
+    private bool IsReplicationOfNewRow(Message message) =>
+        message is Replicate replicate && replicate.Changes.Any(change => change.Row == New);
+
+    private bool IsInvalidation(Message? message) =>
         (message is Delete delete && delete.Key == Key) || (message is Replace replace && replace.Row == New);
 
-    private bool CarriesOld(Message message) => message switch
+    private bool HasOldRow(Message message) => message switch
     {
         Fill fill => fill.Key == Key && fill.Row == Old,
         Replace replace => replace.Row == Old,

@@ -8,20 +8,21 @@ namespace Workbook.Memcache;
 /// <param name="answers">All judges of a site add to this ledger.</param>
 internal sealed class WebServerJudge(NodeId server, bool judgesOwnWrites, AnswerLedger answers) : IWebServerObserver
 {
-    private readonly Dictionary<string, Row> _own = [];
+    private readonly Dictionary<string, Row> _ownWriteByKey = [];
 
     /// <summary>The latest read that missed the server's own write.</summary>
-    public StaleValue? Missed { get; private set; }
+    public StaleValue? MissedWrite { get; private set; }
 
     public Action<Row> BeginRead(string key)
     {
         // Only a write that was over before the read began must show.
-        var own = _own.GetValueOrDefault(key);
+        var ownWrite = _ownWriteByKey.GetValueOrDefault(key);
         return row =>
         {
             answers.RecordRead(key, row);
-            if (row.Value == own?.Value) return;
-            if (judgesOwnWrites && row.Version < own?.Version) Missed = new(server, key, row, own);
+            if (row.Value == ownWrite?.Value) return;
+            if (judgesOwnWrites && row.Version < ownWrite?.Version)
+                MissedWrite = new(server, key, row, ownWrite);
         };
     }
 
@@ -29,6 +30,7 @@ internal sealed class WebServerJudge(NodeId server, bool judgesOwnWrites, Answer
 
     public void OnWritten(string key, Row row)
     {
-        if (row.Version > (_own.GetValueOrDefault(key)?.Version ?? 0)) _own[key] = row;
+        var latestVersion = _ownWriteByKey.GetValueOrDefault(key)?.Version ?? 0;
+        if (row.Version > latestVersion) _ownWriteByKey[key] = row;
     }
 }
