@@ -221,7 +221,8 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
 
     private void AddDependency(Dependency dependency)
     {
-        if (_dependenciesByKey.GetValueOrDefault(dependency.Key, Stamp.None).CompareTo(dependency.Version) < 0)
+        var knownVersion = _dependenciesByKey.GetValueOrDefault(dependency.Key, Stamp.None);
+        if (knownVersion.CompareTo(dependency.Version) < 0)
             _dependenciesByKey[dependency.Key] = dependency.Version;
     }
 

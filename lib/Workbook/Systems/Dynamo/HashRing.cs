@@ -18,7 +18,7 @@ public sealed class HashRing
     /// </summary>
     private const ulong HashSeed = 7665;
 
-    /// <summary>The tokens, sorted by position. <see cref="_positions"/> has that order.</summary>
+    /// <summary>The tokens, sorted by position.</summary>
     private readonly Token[] _tokens;
     private readonly double[] _positions;
     private readonly DynamoRules _rules;

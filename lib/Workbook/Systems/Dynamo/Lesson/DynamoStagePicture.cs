@@ -39,7 +39,8 @@ internal sealed class DynamoStagePicture(DynamoCluster dynamo)
             foreach (var version in VersionsAt(node))
             {
                 _versionsEverHeld.Add((node, version));
-                var generation = ParentsOf(version).Select(parent => _generations[parent] + 1).DefaultIfEmpty(0).Max();
+                var parents = ParentsOf(version);
+                var generation = parents.Count == 0 ? 0 : parents.Max(parent => _generations[parent]) + 1;
                 _generations.TryAdd(version, generation);
             }
         }

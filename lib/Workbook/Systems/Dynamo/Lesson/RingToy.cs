@@ -69,15 +69,20 @@ public sealed class RingToy : Toy
     }
 
     /// <inheritdoc/>
-    protected internal override StageView Controls => StackView.Column(
-        new TextView(FreePlayPrompt),
-        StackView.Row(
-            new SliderView("tokens", "Tokens", _tokenCountIndex, 0, [.. TokenCounts.Select(count => $"{count} each")]),
-            new SliderView("copies", "Copies", _replicaCount, 1, ["N = 1", "N = 2", "N = 3"])),
-        new ButtonView(_usesRing ? "Use the modulo rule instead" : "Use the ring")
+    protected internal override StageView Controls
+    {
+        get
         {
-            Sets = ("ring", _usesRing ? "0" : "1"),
-        });
+            var tokenChoices = TokenCounts.Select(count => $"{count} each");
+            var tokenSlider = new SliderView("tokens", "Tokens", _tokenCountIndex, 0, [.. tokenChoices]);
+            var copySlider = new SliderView("copies", "Copies", _replicaCount, 1, ["N = 1", "N = 2", "N = 3"]);
+            var ruleButton = new ButtonView(_usesRing ? "Use the modulo rule instead" : "Use the ring")
+            {
+                Sets = ("ring", _usesRing ? "0" : "1"),
+            };
+            return StackView.Column(new TextView(FreePlayPrompt), StackView.Row(tokenSlider, copySlider), ruleButton);
+        }
+    }
 
     /// <inheritdoc/>
     protected internal override IEnumerable<StageScenario> Scenarios =>
