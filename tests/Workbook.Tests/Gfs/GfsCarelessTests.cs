@@ -15,8 +15,8 @@ public sealed class GfsCarelessTests
         gfs.Append(Log, "a");
         gfs.Delete(Log);
         gfs.Append(Log, "b");
-        Assert.Equal(["b"], gfs.Records(Log));
-        Assert.Throws<FileNotFoundException>(() => gfs.Delete(Log).Records(Log));
+        Assert.Equal(["b"], gfs.ReadRecords(Log));
+        Assert.Throws<FileNotFoundException>(() => gfs.Delete(Log).ReadRecords(Log));
     }
 
     [Fact]
@@ -25,10 +25,10 @@ public sealed class GfsCarelessTests
         var gfs = new GfsCluster();
         gfs.Append(Log, "a");
         gfs.Run.Network.Hold(held => held is { To.Name: "c1", Message: Done } && gfs.Run.Network.Held.Count == 0);
-        gfs.Do("c1", client => client.Ask(new Delete(Log)));
+        gfs.Do("c1", client => client.SendOrder(new Delete(Log)));
         gfs.Run.RunUntil(() => gfs.Run.Network.Held.Count > 0, 1.Seconds());
         gfs.Append(Log, "b", "c2");
-        Assert.Equal(["b"], gfs.RunFor(5.Seconds()).Records(Log, "c2"));
+        Assert.Equal(["b"], gfs.RunFor(5.Seconds()).ReadRecords(Log, "c2"));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class GfsCarelessTests
     {
         var gfs = new GfsCluster(options: new GfsOptions { ChunkSize = 1 << 20 });
         gfs.Append(Log, new string('x', 70_000));
-        Assert.Equal(70_000, Assert.Single(gfs.Records(Log)).Length);
+        Assert.Equal(70_000, Assert.Single(gfs.ReadRecords(Log)).Length);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class GfsCarelessTests
     {
         var gfs = new GfsCluster(network: new NetworkOptions { Delay = Delay.Constant(400.Milliseconds()) });
         gfs.RunFor(5.Seconds()).Append(Log, "a");
-        Assert.Equal(["a"], gfs.Records(Log));
+        Assert.Equal(["a"], gfs.ReadRecords(Log));
         Assert.Equal("", gfs.Read(Log, 60_000, 10));
     }
 

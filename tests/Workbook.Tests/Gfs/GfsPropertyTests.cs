@@ -16,20 +16,20 @@ public sealed class GfsPropertyTests
 
     [Fact]
     public void A_later_record_in_a_snapshot_is_a_violation() => Assert.Equal(
-        GfsProperties.Frozen.Name,
+        GfsProperties.FrozenSnapshot.Name,
         new GfsCluster(1, options: new() { Replicas = 1 }).Play(gfs =>
         {
             gfs.Append("/a", "first");
             gfs.Snapshot("/a", "/copy").Append("/a", "later");
-            WriteByHand(gfs, gfs.Property.Acknowledged("/a")[^1].ToBytes(), 100);
-            gfs.Records("/copy");
+            WriteByHand(gfs, gfs.Properties.AcknowledgedRecordsOf("/a")[^1].ToBytes(), 100);
+            gfs.ReadRecords("/copy");
         }).Property);
 
     [Fact]
     public void A_record_that_a_client_overwrites_is_not_lost() => Assert.Null(new GfsCluster().Play(gfs =>
     {
         gfs.Append("/a", "first");
-        Assert.Empty(gfs.Write("/a", 0, "other").Records("/a"));
+        Assert.Empty(gfs.Write("/a", 0, "other").ReadRecords("/a"));
     }).Violation);
 
     [Fact]

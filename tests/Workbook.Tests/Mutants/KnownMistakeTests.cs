@@ -65,10 +65,10 @@ public sealed class KnownMistakeTests
             ("Aurora/AuroraDatabase.cs", "sentAt + options.Lease", "Now + options.Lease"),
         ["A GFS snapshot revokes only the last chunk's lease"] = (
             "Gfs/GfsMaster.cs",
-            "|| !await Quieten(file))",
-            "|| !await Quieten(file with { Chunks = [.. file.Chunks.TakeLast(1)] }))"),
+            "isQuiet = await TryStopMutations(file)",
+            "isQuiet = await TryStopMutations(file with { Chunks = [.. file.Chunks.TakeLast(1)] })"),
         ["A deleted GFS file does not count as a user of its chunks"] =
-            ("Gfs/MasterLog.cs", "_files.Values.Sum(", "_files.Values.Where(file => file.Deleted is null).Sum("),
+            ("Gfs/MasterLog.cs", "_files.Values.Sum(", "_files.Values.Where(file => file.DeletedAt is null).Sum("),
         ["The end of a session overlooks a pending ephemeral znode"] =
             ("ZooKeeper/ZooKeeperServer.Leader.cs", "Rules.CheckAgainstPending ?", "request is not CloseSession ?"),
         ["A Frangipani move keeps the file that it should replace"] =

@@ -15,12 +15,12 @@ public sealed class LectureSurprisesTests
     public void A_GFS_reader_goes_back_in_time_during_a_write_that_succeeds()
     {
         var gfs = new GfsCluster(chunkservers: 3).Write("/x", 0, "old");
-        var behind = gfs.Copies("/x").First(copy => copy.Role == "secondary").Server;
+        var behind = gfs.CopiesOf("/x").First(copy => copy.Role == "secondary").Server;
         Message? reply = null;
         gfs.Run.Network.Hold(held => held.Message is Apply && held.To == behind);
         gfs.Do("c2", async writer => reply = await writer.Write("/x", 0, [.. "new"u8])).RunFor(20.Milliseconds());
 
-        Assert.Equal(("new", "old"), (ReadAt(gfs.Primary("/x")), ReadAt(behind)));
+        Assert.Equal(("new", "old"), (ReadAt(gfs.PrimaryOf("/x")), ReadAt(behind)));
 
         gfs.Run.Network.ReleaseAll();
         gfs.RunFor(20.Milliseconds());
@@ -37,12 +37,12 @@ public sealed class LectureSurprisesTests
         gfs.Run.Network.Hold(held => held.Message is GrantLease);
         gfs.Do("c1", client => client.Append("/log", "a")).RunFor(0.9.Seconds());
         gfs.Run.Network.ReleaseAll();
-        var primary = gfs.RunFor(20.Milliseconds()).Primary("/log")!.Value;
+        var primary = gfs.RunFor(20.Milliseconds()).PrimaryOf("/log")!.Value;
 
         var master = gfs.Run.Process<GfsMaster>(GfsCluster.Master);
         var chunk = master.ChunksOf("/log")[0];
-        var ends = gfs.Run.Process<GfsChunkserver>(primary).LeaseEnds(chunk);
-        Assert.InRange(ends.SinceStart, 2.9.Seconds(), master.LeaseIsOver(chunk).SinceStart);
+        var ends = gfs.Run.Process<GfsChunkserver>(primary).LeaseEndOf(chunk);
+        Assert.InRange(ends.SinceStart, 2.9.Seconds(), master.LatestLeaseEndOf(chunk).SinceStart);
     }
 
     [Fact]

@@ -13,20 +13,33 @@ internal sealed class ChunkFile
 {
     // A block's header: its number, its length, the checksum of its bytes, and the checksum of
     // these three fields.
-    private const int Heading = 16;
+    private const int HeaderSize = 16;
+    private const int LengthOffset = 4;
+    private const int ChecksumOffset = 8;
+    private const int HeaderChecksumOffset = 12;
+
+    /// <summary>A block with this number holds the chunk's version instead of data.</summary>
     private const int VersionBlock = -1;
+    private const string NamePrefix = "chunk-";
 
     private readonly IDisk _disk;
     private readonly string _name;
     private readonly int _blockSize;
-    private readonly bool _isVerified;
+    private readonly bool _verifiesChecksums;
+
+    /// <summary>The newest copy of each block, by number. All but the last one are full.</summary>
     private readonly List<Block> _blocks = [];
-    private int _end;
+    private int _fileLength;
 
     private readonly record struct Block(int Position, int Length, uint Checksum);
 
-    private ChunkFile(IDisk disk, long handle, int blockSize, bool isVerified) =>
-        (_disk, _name, _blockSize, _isVerified) = (disk, NameOf(handle), blockSize, isVerified);
+    private ChunkFile(IDisk disk, long handle, int blockSize, bool verifiesChecksums)
+    {
+        _disk = disk;
+        _name = NameOf(handle);
+        _blockSize = blockSize;
+        _verifiesChecksums = verifiesChecksums;
+    }
 
     /// <summary>The newest version that the master has told this server of.</summary>
     public long Version { get; private set; }
@@ -35,19 +48,23 @@ internal sealed class ChunkFile
     public int Length => _blocks.Count == 0 ? 0 : ((_blocks.Count - 1) * _blockSize) + _blocks[^1].Length;
 
     /// <summary>The chunks on a disk.</summary>
-    public static IEnumerable<long> On(IDisk disk) =>
+    public static IEnumerable<long> ListHandles(IDisk disk) =>
         disk.Files()
-            .Where(file => file.StartsWith("chunk-", StringComparison.Ordinal))
-            .Select(file => long.Parse(file.AsSpan(6), provider: null));
+            .Where(file => file.StartsWith(NamePrefix, StringComparison.Ordinal))
+            .Select(file => long.Parse(file.AsSpan(NamePrefix.Length), provider: null));
 
     /// <summary>Creates a chunk, and replaces any old file with its handle.</summary>
-    public static ChunkFile Create(IDisk disk, long handle, long version, byte[] bytes, int blockSize, bool isVerified)
+    public static ChunkFile Create(
+        IDisk disk, long handle, long version, byte[] bytes, int blockSize, bool verifiesChecksums)
     {
         disk.Delete(NameOf(handle));
-        var file = new ChunkFile(disk, handle, blockSize, isVerified);
+        var file = new ChunkFile(disk, handle, blockSize, verifiesChecksums);
         using var blocks = new MemoryStream();
-        for (var at = 0; at < bytes.Length; at += blockSize)
-            file.Add(blocks, at / blockSize, bytes.AsSpan(at, Math.Min(blockSize, bytes.Length - at)));
+        for (var offset = 0; offset < bytes.Length; offset += blockSize)
+        {
+            var length = Math.Min(blockSize, bytes.Length - offset);
+            file.AddBlock(blocks, offset / blockSize, bytes.AsSpan(offset, length));
+        }
 
         // The version comes last, so a chunk that a crash tore during creation has none, and is
         // discarded.
@@ -60,10 +77,10 @@ internal sealed class ChunkFile
     /// Reads a chunk after a boot. If the file is not a valid chunk, this deletes it and returns
     /// null.
     /// </summary>
-    public static ChunkFile? Open(IDisk disk, long handle, int blockSize, bool isVerified)
+    public static ChunkFile? Open(IDisk disk, long handle, int blockSize, bool verifiesChecksums)
     {
-        var file = new ChunkFile(disk, handle, blockSize, isVerified);
-        if (file.TakeIn(disk.Read(file._name)!)) return file;
+        var file = new ChunkFile(disk, handle, blockSize, verifiesChecksums);
+        if (file.TryLoadBlocks(disk.Read(file._name)!)) return file;
         disk.Delete(file._name);
         return null;
     }
@@ -80,21 +97,25 @@ internal sealed class ChunkFile
     /// Writes at an offset, and fills any gap before it with zeros. Returns false if the write
     /// would hide damaged bytes.
     /// </summary>
-    public bool Write(int offset, ReadOnlySpan<byte> bytes)
+    public bool TryWrite(int offset, ReadOnlySpan<byte> bytes)
     {
-        var (from, to) = (Math.Min(offset, Length), offset + bytes.Length);
+        var firstBlock = Math.Min(offset, Length) / _blockSize;
+        var end = offset + bytes.Length;
         var file = _disk.Read(_name)!;
         using var blocks = new MemoryStream();
-        for (var number = from / _blockSize; number * _blockSize < to; number++)
+        for (var number = firstBlock; number * _blockSize < end; number++)
         {
-            var start = number * _blockSize;
-            var old = number < _blocks.Count ? BytesOf(file, _blocks[number]) : default;
-            if (number < _blocks.Count && !IsRight(old, _blocks[number])) return false;
-            var block = new byte[Math.Max(old.Length, Math.Min(_blockSize, to - start))];
-            old.CopyTo(block);
-            var (first, last) = (Math.Max(offset, start), Math.Min(to, start + block.Length));
-            if (first < last) bytes[(first - offset)..(last - offset)].CopyTo(block.AsSpan(first - start));
-            Add(blocks, number, block);
+            var blockExists = number < _blocks.Count;
+            var oldBytes = blockExists ? BytesOf(file, _blocks[number]) : default;
+            if (blockExists && !IsIntact(oldBytes, _blocks[number])) return false;
+
+            var blockStart = number * _blockSize;
+            var neededLength = Math.Min(_blockSize, end - blockStart);
+            var block = new byte[Math.Max(oldBytes.Length, neededLength)];
+            oldBytes.CopyTo(block);
+
+            CopyOverlap(bytes, offset, block, blockStart);
+            AddBlock(blocks, number, block);
         }
 
         _disk.Append(_name, blocks.ToArray());
@@ -106,17 +127,17 @@ internal sealed class ChunkFile
     /// </summary>
     public byte[]? Read(int offset, int length)
     {
-        var bytes = new byte[Math.Max(0, Math.Min(length, Length - offset))];
+        var availableLength = Math.Min(length, Length - offset);
+        var bytes = new byte[Math.Max(0, availableLength)];
         var file = _disk.Read(_name)!;
-        for (var number = offset / _blockSize;
-            bytes.Length > 0 && number * _blockSize < offset + bytes.Length;
-            number++)
+        if (bytes.Length == 0) return bytes;
+
+        var end = offset + bytes.Length;
+        for (var number = offset / _blockSize; number * _blockSize < end; number++)
         {
             var block = BytesOf(file, _blocks[number]);
-            if (!IsRight(block, _blocks[number])) return null;
-            var start = number * _blockSize;
-            var (first, last) = (Math.Max(offset, start), Math.Min(offset + bytes.Length, start + block.Length));
-            block[(first - start)..(last - start)].CopyTo(bytes.AsSpan(first - offset));
+            if (!IsIntact(block, _blocks[number])) return null;
+            CopyOverlap(block, number * _blockSize, bytes, offset);
         }
 
         return bytes;
@@ -125,30 +146,49 @@ internal sealed class ChunkFile
     /// <summary>Deletes the chunk from the disk.</summary>
     public void Delete() => _disk.Delete(_name);
 
-    private static string NameOf(long handle) => $"chunk-{handle}";
+    private static string NameOf(long handle) => $"{NamePrefix}{handle}";
 
-    private bool TakeIn(byte[] bytes)
+    /// <summary>
+    /// Copies the bytes that two ranges of the chunk share. Both offsets count from the chunk's
+    /// start.
+    /// </summary>
+    private static void CopyOverlap(ReadOnlySpan<byte> source, int sourceOffset, Span<byte> target, int targetOffset)
     {
-        while (_end + Heading <= bytes.Length)
+        var start = Math.Max(sourceOffset, targetOffset);
+        var end = Math.Min(sourceOffset + source.Length, targetOffset + target.Length);
+        if (start >= end) return;
+
+        var overlap = source.Slice(start - sourceOffset, end - start);
+        overlap.CopyTo(target[(start - targetOffset)..]);
+    }
+
+    /// <summary>Finds the blocks in a file. Returns false if it is not a valid chunk.</summary>
+    private bool TryLoadBlocks(byte[] bytes)
+    {
+        while (_fileLength + HeaderSize <= bytes.Length)
         {
-            var heading = bytes.AsSpan(_end, Heading);
-            if (Checksum(heading[..12]) != BinaryPrimitives.ReadUInt32LittleEndian(heading[12..])) return false;
-            var number = BinaryPrimitives.ReadInt32LittleEndian(heading);
+            var header = bytes.AsSpan(_fileLength, HeaderSize);
+            var headerChecksum = BinaryPrimitives.ReadUInt32LittleEndian(header[HeaderChecksumOffset..]);
+            if (ChecksumOf(header[..HeaderChecksumOffset]) != headerChecksum) return false;
+
+            var number = BinaryPrimitives.ReadInt32LittleEndian(header);
             var block = new Block(
-                _end + Heading,
-                BinaryPrimitives.ReadInt32LittleEndian(heading[4..]),
-                BinaryPrimitives.ReadUInt32LittleEndian(heading[8..]));
-            if (block.Position + block.Length > bytes.Length) break;
+                _fileLength + HeaderSize,
+                BinaryPrimitives.ReadInt32LittleEndian(header[LengthOffset..]),
+                BinaryPrimitives.ReadUInt32LittleEndian(header[ChecksumOffset..]));
+            var isTorn = block.Position + block.Length > bytes.Length;
+            if (isTorn) break;
+
             if (number == VersionBlock)
             {
-                if (Checksum(BytesOf(bytes, block)) != block.Checksum) return false;
+                if (ChecksumOf(BytesOf(bytes, block)) != block.Checksum) return false;
                 Version = BinaryPrimitives.ReadInt64LittleEndian(BytesOf(bytes, block));
             }
 
-            Know(number, block);
+            IndexBlock(number, block);
         }
 
-        if (_end < bytes.Length) CutTornEnd(bytes);
+        if (_fileLength < bytes.Length) CutTornEnd(bytes);
         return Version > 0;
     }
 
@@ -158,42 +198,45 @@ internal sealed class ChunkFile
     /// </summary>
     private void CutTornEnd(byte[] bytes)
     {
-        const string whole = "whole";
-        _disk.Write(whole, bytes.AsSpan(0, _end));
+        const string temporaryName = "whole";
+        _disk.Write(temporaryName, bytes.AsSpan(0, _fileLength));
         _disk.Flush();
-        _disk.Rename(whole, _name);
+        _disk.Rename(temporaryName, _name);
         _disk.Flush();
     }
 
     private static ReadOnlySpan<byte> BytesOf(byte[] file, Block block) => file.AsSpan(block.Position, block.Length);
 
-    private bool IsRight(ReadOnlySpan<byte> bytes, Block block) => !_isVerified || Checksum(bytes) == block.Checksum;
+    private bool IsIntact(ReadOnlySpan<byte> bytes, Block block) =>
+        !_verifiesChecksums || ChecksumOf(bytes) == block.Checksum;
 
-    private static uint Checksum(ReadOnlySpan<byte> bytes) => (uint)StableHash.Of(bytes);
+    private static uint ChecksumOf(ReadOnlySpan<byte> bytes) => (uint)StableHash.Of(bytes);
 
     private void AddVersion(MemoryStream blocks, long version)
     {
         Span<byte> bytes = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, version);
-        Add(blocks, VersionBlock, bytes);
+        AddBlock(blocks, VersionBlock, bytes);
         Version = version;
     }
 
-    private void Add(MemoryStream blocks, int number, ReadOnlySpan<byte> bytes)
+    private void AddBlock(MemoryStream blocks, int number, ReadOnlySpan<byte> bytes)
     {
-        Span<byte> heading = stackalloc byte[Heading];
-        BinaryPrimitives.WriteInt32LittleEndian(heading, number);
-        BinaryPrimitives.WriteInt32LittleEndian(heading[4..], bytes.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(heading[8..], Checksum(bytes));
-        BinaryPrimitives.WriteUInt32LittleEndian(heading[12..], Checksum(heading[..12]));
-        blocks.Write(heading);
+        Span<byte> header = stackalloc byte[HeaderSize];
+        BinaryPrimitives.WriteInt32LittleEndian(header, number);
+        BinaryPrimitives.WriteInt32LittleEndian(header[LengthOffset..], bytes.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[ChecksumOffset..], ChecksumOf(bytes));
+        var headerChecksum = ChecksumOf(header[..HeaderChecksumOffset]);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[HeaderChecksumOffset..], headerChecksum);
+
+        blocks.Write(header);
         blocks.Write(bytes);
-        Know(number, new Block(_end + Heading, bytes.Length, Checksum(bytes)));
+        IndexBlock(number, new Block(_fileLength + HeaderSize, bytes.Length, ChecksumOf(bytes)));
     }
 
-    private void Know(int number, Block block)
+    private void IndexBlock(int number, Block block)
     {
-        _end = block.Position + block.Length;
+        _fileLength = block.Position + block.Length;
         if (number == VersionBlock) return;
         if (number == _blocks.Count) _blocks.Add(block);
         else _blocks[number] = block;

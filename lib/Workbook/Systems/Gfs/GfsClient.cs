@@ -11,14 +11,16 @@ namespace Workbook.Gfs;
 /// <param name="options">Sizes and times.</param>
 public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options) : ScriptedProcess<GfsClient>
 {
-    private const int AttemptsAtOnePlace = 3;
+    private const int MaxAttemptsPerPrimary = 3;
 
-    private readonly Dictionary<(string File, int Index), (ChunkLocation Place, Instant Until)> _places = [];
-    private readonly Dictionary<string, ChunkLocation> _leaders = [];
-    private int _records;
-    private int _pushed;
-    private int _orders;
-    private int _opens;
+    private readonly Dictionary<(string File, int Index), CacheEntry> _locationCache = [];
+    private readonly Dictionary<string, ChunkLocation> _primaryByFile = [];
+    private int _recordCount;
+    private int _pushCount;
+    private int _orderCount;
+    private int _openCount;
+
+    private readonly record struct CacheEntry(ChunkLocation Location, Instant ExpiresAt);
 
     /// <summary>
     /// The server that this client reads from if it can; null picks one at random.
@@ -31,6 +33,10 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// <summary>Hears of this client's operations; null if nobody watches.</summary>
     internal IGfsObserver? Observer { get; init; }
 
+    private TimeSpan RetryPause => options.RpcTimeout / 10;
+
+    private TimeSpan ReadTimeout => 10 * options.RpcTimeout;
+
     /// <summary>
     /// Appends a record, at least once: <see cref="Written"/> with its place in the file.
     /// </summary>
@@ -38,20 +44,25 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     public async Task<Message> Append(string file, string? text = null)
     {
         // A client forgets its counter in a crash, so each boot has a new unique name.
-        var id = $"{UniqueName}.{++_records}";
+        _recordCount++;
+        var id = $"{UniqueName}.{_recordCount}";
         var record = new GfsRecord(id, text ?? id);
-        return await ReportOutcome(Observer?.BeginAppend(file, record), Append(file, record.ToBytes()));
+        var onOutcome = Observer?.BeginAppend(file, record);
+        return await ReportOutcome(onOutcome, Append(file, record.ToBytes()));
     }
 
     /// <summary>Appends bytes as they are, at least once and in one piece.</summary>
     public Task<Message> Append(string file, byte[] bytes) =>
-        ReportOutcome(Observer?.BeginMutation(file, null, bytes), AppendBytes(file, bytes));
+        ReportOutcome(Observer?.BeginMutation(file, offset: null, bytes), AppendBytes(file, bytes));
 
-    private Task<Message> AppendBytes(string file, byte[] bytes) => bytes.Length <= options.MaxRecordSize
-        ? Change(file, null, null, bytes)
-        : Task.FromResult<Message>(new Refused(
-            GfsError.Never, $"A record may fill a quarter of a chunk, {options.MaxRecordSize} bytes with its id "
-                + $"and checksum; this one has {bytes.Length}. Make several of it, or write it at an offset."));
+    private Task<Message> AppendBytes(string file, byte[] bytes)
+    {
+        if (bytes.Length <= options.MaxRecordSize) return MutateChunk(file, index: null, offset: null, bytes);
+
+        var reason = $"A record may fill a quarter of a chunk, {options.MaxRecordSize} bytes with its id "
+            + $"and checksum; this one has {bytes.Length}. Make several of it, or write it at an offset.";
+        return Task.FromResult<Message>(new Refused(GfsError.Never, reason));
+    }
 
     /// <summary>
     /// Writes at an offset in a file. A write that is long, or crosses the end of a chunk, becomes
@@ -62,17 +73,24 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
 
     private async Task<Message> WriteParts(string file, long offset, byte[] bytes)
     {
-        for (var at = 0; at < bytes.Length;)
+        var bytesWritten = 0;
+        while (bytesWritten < bytes.Length)
         {
-            var (index, place) = ((int)((offset + at) / options.ChunkSize), (int)((offset + at) % options.ChunkSize));
-            var length = Math.Min(Math.Min(options.MaxWriteSize, options.ChunkSize - place), bytes.Length - at);
-            if (await Change(file, index, place, bytes[at..(at + length)]) is not Written and var problem)
-                return problem;
-            at += length;
+            var (index, offsetInChunk) = SplitOffset(offset + bytesWritten);
+            var maxLength = Math.Min(options.MaxWriteSize, options.ChunkSize - offsetInChunk);
+            var length = Math.Min(maxLength, bytes.Length - bytesWritten);
+            var part = bytes[bytesWritten..(bytesWritten + length)];
+
+            var reply = await MutateChunk(file, index, offsetInChunk, part);
+            if (reply is not Written) return reply;
+            bytesWritten += length;
         }
 
         return new Written(offset);
     }
+
+    private (int ChunkIndex, int OffsetInChunk) SplitOffset(long offsetInFile) =>
+        ((int)(offsetInFile / options.ChunkSize), (int)(offsetInFile % options.ChunkSize));
 
     /// <summary>
     /// Forgets the cached locations of the file's chunks, so that the next access asks the master.
@@ -80,16 +98,18 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     public void Open(string file)
     {
         if (!rules.ForgetLocations) return;
-        _opens++;
-        _leaders.Remove(file);
-        foreach (var place in _places.Keys.Where(place => place.File == file).ToList()) _places.Remove(place);
+        _openCount++;
+        _primaryByFile.Remove(file);
+        var cachedChunks = _locationCache.Keys.Where(chunk => chunk.File == file).ToList();
+        foreach (var chunk in cachedChunks) _locationCache.Remove(chunk);
     }
 
     /// <summary>Reads a part of a file, as far as the file goes: <see cref="ChunkData"/>.</summary>
     public Task<Message> Read(string file, long offset, int length)
     {
-        var ends = _places.Keys.Any(cached => cached.File == file) ? null : Observer?.BeginRead(file, offset, length);
-        return ReportOutcome(ends, ReadParts(file, offset, length));
+        var hasCachedLocations = _locationCache.Keys.Any(chunk => chunk.File == file);
+        var onOutcome = hasCachedLocations ? null : Observer?.BeginRead(file, offset, length);
+        return ReportOutcome(onOutcome, ReadParts(file, offset, length));
     }
 
     private async Task<Message> ReadParts(string file, long offset, int length)
@@ -97,23 +117,22 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         var bytes = new List<byte>();
         while (bytes.Count < length)
         {
-            var (index, place) =
-                ((int)((offset + bytes.Count) / options.ChunkSize), (int)((offset + bytes.Count) % options.ChunkSize));
-            var wanted = Math.Min(length - bytes.Count, options.ChunkSize - place);
-            var reply = await ReadChunk(file, index, place, wanted);
+            var (index, offsetInChunk) = SplitOffset(offset + bytes.Count);
+            var wantedLength = Math.Min(length - bytes.Count, options.ChunkSize - offsetInChunk);
+            var reply = await ReadChunk(file, index, offsetInChunk, wantedLength);
             if (reply is Refused { Error: GfsError.EndOfFile }) break;
             if (reply is not ChunkData data) return reply;
             bytes.AddRange(data.Bytes);
-            if (data.Bytes.Length == wanted) continue;
+            if (data.Bytes.Length == wantedLength) continue;
 
             // A short chunk that has a successor only lacks padding.
-            var next = await Find(file, index + 1);
-            if (next is Refused { Error: GfsError.EndOfFile }) break;
-            if (next is Refused) return next;
-            bytes.AddRange(new byte[wanted - data.Bytes.Length]);
+            var nextChunkReply = await LocateChunk(file, index + 1);
+            if (nextChunkReply is Refused { Error: GfsError.EndOfFile }) break;
+            if (nextChunkReply is Refused) return nextChunkReply;
+            bytes.AddRange(new byte[wantedLength - data.Bytes.Length]);
         }
 
-        return new ChunkData([.. bytes], 0);
+        return new ChunkData([.. bytes], Version: 0);
     }
 
     /// <summary>Reads all records of a file.</summary>
@@ -122,27 +141,28 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// Whether to open the file first, and so ask the master where the chunks are.
     /// </param>
     /// <returns>The records, or null and a reason if a part cannot be read.</returns>
-    public async Task<(IReadOnlyList<GfsRecord>? Records, Refused? Why)> Records(
+    public async Task<(IReadOnlyList<GfsRecord>? Records, Refused? Why)> ReadRecords(
         string file, bool filter = true, bool open = true)
     {
         if (open) Open(file);
-        var ends = filter && open ? Observer?.BeginRead(Self, file) : null;
-        var (records, seen) = (new List<GfsRecord>(), new HashSet<string>());
+        var onOutcome = filter && open ? Observer?.BeginRead(Self, file) : null;
+        var records = new List<GfsRecord>();
+        var seenIds = new HashSet<string>();
         for (var index = 0; ; index++)
         {
-            var reply = await ReadChunk(file, index, 0, options.ChunkSize);
+            var reply = await ReadChunk(file, index, offset: 0, options.ChunkSize);
             if (reply is Refused { Error: GfsError.EndOfFile }) break;
-            if (reply is Refused { Error: GfsError.NoSuchFile }) ends?.Invoke(records);
+            if (reply is Refused { Error: GfsError.NoSuchFile }) onOutcome?.Invoke(records);
             if (reply is not ChunkData data) return (null, (Refused)reply);
             foreach (var record in GfsRecord.FindAll(data.Bytes))
             {
-                var isNew = seen.Add(record.Id);
+                var isNew = seenIds.Add(record.Id);
                 if (isNew || !filter || !rules.FilterRecords) records.Add(record);
                 if (!isNew) Duplicates++;
             }
         }
 
-        ends?.Invoke(records);
+        onOutcome?.Invoke(records);
         return (records, null);
     }
 
@@ -150,89 +170,116 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// Asks the master for an operation on metadata: <see cref="Snapshot"/>, <see cref="Delete"/>
     /// or <see cref="Undelete"/>.
     /// </summary>
-    public async Task<Message> Ask(FileOrder order)
+    public async Task<Message> SendOrder(FileOrder order)
     {
-        order = order with { Id = new DataId(UniqueName, ++_orders) };
-        return await ReportOutcome(Observer?.BeginOrder(order), AskMaster(order, options.MutationTimeout));
+        _orderCount++;
+        order = order with { Id = new DataId(UniqueName, _orderCount) };
+        var onOutcome = Observer?.BeginOrder(order);
+        return await ReportOutcome(onOutcome, AskMaster(order, options.MutationTimeout));
     }
 
-    private static async Task<Message> ReportOutcome(Action<Message>? ends, Task<Message> operation)
+    private static async Task<Message> ReportOutcome(Action<Message>? onOutcome, Task<Message> operation)
     {
         var reply = await operation;
-        ends?.Invoke(reply);
+        onOutcome?.Invoke(reply);
         return reply;
     }
 
     /// <summary>
     /// “Not now” and “not here” are not final, because an earlier attempt may still succeed.
     /// </summary>
-    private static bool Settles(Message answer) =>
+    private static bool IsFinalReply(Message answer) =>
         answer is not Refused { Error: GfsError.NotNow or GfsError.NotHere };
 
     /// <summary>
     /// Retries a request at the master until it gets a final answer or times out.
     /// </summary>
-    private async Task<Message> AskMaster(Message request, TimeSpan atMost)
+    private async Task<Message> AskMaster(Message request, TimeSpan timeout)
     {
-        var (why, attempts) = (new Refused(GfsError.NotNow, "The master does not answer."), new RetriedCall(Settles));
-        for (var end = Now + atMost; Now < end; await Sleep(options.RpcTimeout / 10))
+        var lastRefusal = new Refused(GfsError.NotNow, "The master does not answer.");
+        var attempts = new RetriedCall(IsFinalReply);
+        var deadline = Now + timeout;
+        while (Now < deadline)
         {
             var reply = await Call<Message>(master, request, options.RpcTimeout, attempts);
-            if (reply is not null && Settles(reply)) return reply;
-            why = reply as Refused ?? why;
+            if (reply is not null && IsFinalReply(reply)) return reply;
+            if (reply is Refused refusal) lastRefusal = refusal;
+            await Sleep(RetryPause);
         }
 
-        return why;
+        return lastRefusal;
     }
 
     /// <summary>
     /// Retries a mutation at the chunk's primary until it succeeds. Without an index, it uses the
     /// last chunk. The client asks the master whenever it knows no working primary.
     /// </summary>
-    private async Task<Message> Change(string file, int? index, int? offset, byte[] bytes)
+    private async Task<Message> MutateChunk(string file, int? index, int? offset, byte[] bytes)
     {
         Message? reply = null;
-        HeldChunk? doubted = null;
-        var (asked, attempts) = (0L, new RetriedCall(Settles));
-        for (var end = Now + options.MutationTimeout; Now < end;)
+        HeldChunk? failedVersion = null;
+        var lastHandle = 0L;
+        var attempts = new RetriedCall(IsFinalReply);
+        var deadline = Now + options.MutationTimeout;
+        while (Now < deadline)
         {
-            var isKnown = _leaders.TryGetValue(file, out var place) && (index ?? place.Index) == place.Index;
-            var found = isKnown ? place! : await AskMaster(new FindLeaseHolder(file, index, doubted), end - Now);
-            if (found is not ChunkLocation leader) return found;
-            _leaders[file] = leader;
+            var lookupReply = FindCachedPrimary(file, index)
+                ?? await AskMaster(new FindLeaseHolder(file, index, failedVersion), deadline - Now);
+            if (lookupReply is not ChunkLocation location) return lookupReply;
+            _primaryByFile[file] = location;
 
             // Replies about another chunk do not apply to this one.
-            if (leader.Handle != asked) (asked, attempts) = (leader.Handle, new RetriedCall(Settles));
-            reply = await Try(leader, offset, bytes, attempts);
-            if (reply is Written written) return new Written(((long)leader.Index * options.ChunkSize) + written.Offset);
+            if (location.Handle != lastHandle)
+            {
+                lastHandle = location.Handle;
+                attempts = new RetriedCall(IsFinalReply);
+            }
+
+            reply = await TryMutateAtPrimary(location, offset, bytes, attempts);
+            var chunkStart = (long)location.Index * options.ChunkSize;
+            if (reply is Written written) return new Written(chunkStart + written.Offset);
             if (reply is Refused { Error: GfsError.Never }) return reply;
-            _leaders.Remove(file);
+
+            _primaryByFile.Remove(file);
             if (reply is NextChunk)
             {
-                index = leader.Index + 1;
+                index = location.Index + 1;
                 continue;
             }
 
-            if (reply is null or Refused { Error: GfsError.NotHere }) doubted = new(leader.Handle, leader.Version);
-            await Sleep(options.RpcTimeout / 10);
+            if (reply is null or Refused { Error: GfsError.NotHere })
+                failedVersion = new(location.Handle, location.Version);
+            await Sleep(RetryPause);
         }
 
         return reply as Refused ?? new Refused(GfsError.NotNow, $"Nobody who leads on {file} answers.");
+    }
+
+    private ChunkLocation? FindCachedPrimary(string file, int? index)
+    {
+        if (!_primaryByFile.TryGetValue(file, out var location)) return null;
+        var isWantedChunk = index is null || index == location.Index;
+        return isWantedChunk ? location : null;
     }
 
     /// <summary>
     /// Pushes the data to all replicas, and then asks the primary to write it. The servers treat
     /// each attempt as new, so a record may be stored twice.
     /// </summary>
-    private async Task<Message?> Try(ChunkLocation place, int? offset, byte[] bytes, RetriedCall attempts)
+    private async Task<Message?> TryMutateAtPrimary(
+        ChunkLocation location, int? offset, byte[] bytes, RetriedCall attempts)
     {
         Message? reply = null;
-        for (var count = 0; count < AttemptsAtOnePlace && reply is null or Refused { Error: GfsError.NotNow }; count++)
+        for (var attempt = 0; attempt < MaxAttemptsPerPrimary; attempt++)
         {
-            var data = new DataId(UniqueName, ++_pushed);
-            await Push(data, bytes, place.Replicas);
-            var order = new Mutate(place.Handle, place.Version, data, offset);
-            reply = await Call<Message>(place.Primary!.Value, order, 2 * options.RpcTimeout, attempts);
+            _pushCount++;
+            var data = new DataId(UniqueName, _pushCount);
+            await PushToReplicas(data, bytes, location.Replicas);
+            var order = new Mutate(location.Handle, location.Version, data, offset);
+            reply = await Call<Message>(location.Primary!.Value, order, 2 * options.RpcTimeout, attempts);
+
+            var isWorthRetrying = reply is null or Refused { Error: GfsError.NotNow };
+            if (!isWorthRetrying) break;
         }
 
         return reply;
@@ -242,16 +289,14 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// Pushes data along the chain of replicas, or to each one if the chain is broken. The primary
     /// will notice any replica that lacks the data.
     /// </summary>
-    private async Task Push(DataId data, byte[] bytes, IReadOnlyList<NodeId> replicas)
+    private async Task PushToReplicas(DataId data, byte[] bytes, IReadOnlyList<NodeId> replicas)
     {
-        if (await Call<Done>(
-            replicas[0], new PushData(data, bytes, [.. replicas.Skip(1)]), options.RpcTimeout) is not null)
-        {
-            return;
-        }
+        var chainedPush = new PushData(data, bytes, Chain: [.. replicas.Skip(1)]);
+        var reply = await Call<Done>(replicas[0], chainedPush, options.RpcTimeout);
+        if (reply is not null) return;
 
         await Task.WhenAll(
-            replicas.Select(server => Call<Done>(server, new PushData(data, bytes, []), options.RpcTimeout)));
+            replicas.Select(server => Call<Done>(server, new PushData(data, bytes, Chain: []), options.RpcTimeout)));
     }
 
     /// <summary>
@@ -260,35 +305,43 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     private async Task<Message> ReadChunk(string file, int index, int offset, int length)
     {
         Message? reply = null;
-        for (var end = Now + (10 * options.RpcTimeout); Now < end; await Sleep(options.RpcTimeout / 10))
+        var deadline = Now + ReadTimeout;
+        while (Now < deadline)
         {
-            var found = await Find(file, index);
-            if (found is not ChunkLocation place) return found;
-            NodeId[] servers = [.. place.Replicas];
+            var lookupReply = await LocateChunk(file, index);
+            if (lookupReply is not ChunkLocation location) return lookupReply;
+
+            NodeId[] servers = [.. location.Replicas];
             Random.Shuffle<NodeId>(servers);
-            var part = new ReadChunk(place.Handle, place.Version, offset, length);
+            var request = new ReadChunk(location.Handle, location.Version, offset, length);
             var attempts = new RetriedCall(answer => answer is ChunkData);
             foreach (var server in servers.OrderBy(server => server == Nearest ? 0 : 1))
             {
-                reply = await Call<Message>(server, part, options.RpcTimeout, attempts);
+                reply = await Call<Message>(server, request, options.RpcTimeout, attempts);
                 if (reply is ChunkData) return reply;
             }
 
-            _places.Remove((file, index));
+            _locationCache.Remove((file, index));
+            await Sleep(RetryPause);
         }
 
         return reply as Refused ?? new Refused(GfsError.NotNow, $"Nobody who has chunk {index} of {file} answers.");
     }
 
-    private async Task<Message> Find(string file, int index)
+    private async Task<Message> LocateChunk(string file, int index)
     {
-        if (_places.TryGetValue((file, index), out var known) && (Now < known.Until || !rules.ForgetLocations))
-            return known.Place;
-        var opens = _opens;
-        var found = await AskMaster(new FindLocation(file, index), 10 * options.RpcTimeout);
+        if (_locationCache.TryGetValue((file, index), out var entry))
+        {
+            var hasExpired = Now >= entry.ExpiresAt && rules.ForgetLocations;
+            if (!hasExpired) return entry.Location;
+        }
+
+        var openCountBefore = _openCount;
+        var lookupReply = await AskMaster(new FindLocation(file, index), ReadTimeout);
 
         // Another program may have opened the file meanwhile, and must not use this older answer.
-        if (found is ChunkLocation place && opens == _opens) _places[(file, index)] = (place, Now + options.CacheFor);
-        return found;
+        if (lookupReply is ChunkLocation location && openCountBefore == _openCount)
+            _locationCache[(file, index)] = new(location, Now + options.CacheFor);
+        return lookupReply;
     }
 }

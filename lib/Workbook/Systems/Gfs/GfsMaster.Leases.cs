@@ -3,7 +3,7 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 // Leases (§3.1). A new lease, a snapshot and a clone all need a chunk that nobody is changing, so
-// each begins with Quieten.
+// each begins with StopMutations.
 public sealed partial class GfsMaster
 {
     /// <summary>
@@ -12,30 +12,35 @@ public sealed partial class GfsMaster
     public int LeasesOutwaited { get; private set; }
 
     /// <summary>When the latest lease on a chunk is certainly over.</summary>
-    internal Instant LeaseIsOver(long handle) => _chunks[handle].LeaseIsOver;
+    internal Instant LatestLeaseEndOf(long handle) => _chunks[handle].LatestLeaseEnd;
 
-    private async Task<Message> FindLeader(FindLeaseHolder ask)
+    private async Task<Message> FindPrimary(FindLeaseHolder request)
     {
-        if (!IsPath(ask.File)) return NoPath(ask.File);
-        var file = _log.Files.GetValueOrDefault(ask.File) ?? new GfsFile([]);
-        var index = ask.Index ?? Math.Max(0, file.Chunks.Count - 1);
+        if (!IsValidPath(request.File)) return RefuseInvalidPath(request.File);
+        var file = _log.Files.GetValueOrDefault(request.File) ?? new GfsFile([]);
+        var index = request.Index ?? Math.Max(0, file.Chunks.Count - 1);
         if (index > file.Chunks.Count)
-            return new Refused(
-                GfsError.EndOfFile, $"{ask.File} has {file.Chunks.Count} chunks, and the next one comes first.");
-        if (index == file.Chunks.Count) return await Create(ask.File, file, index, null);
-        var handle = file.Chunks[index];
-        if (_busyChunks.Contains(handle)) return Busy(ask.File);
-        if (_log.References(handle) > 1) return await Create(ask.File, file, index, handle);
-        if (_chunks[handle] is { Primary: { } primary } chunk
-            && Now < chunk.LeaseLasts
-            && ask.FailedVersion != new HeldChunk(handle, VersionOf(handle)))
         {
-            return new ChunkLocation(index, handle, VersionOf(handle), chunk.Replicas, primary);
+            var reason = $"{request.File} has {file.Chunks.Count} chunks, and the next one comes first.";
+            return new Refused(GfsError.EndOfFile, reason);
         }
 
+        if (index == file.Chunks.Count) return await AllocateChunk(request.File, file, index, copyOf: null);
+
+        var handle = file.Chunks[index];
+        if (_busyChunks.Contains(handle)) return RefuseBusyFile(request.File);
+        if (_log.CountReferences(handle) > 1) return await AllocateChunk(request.File, file, index, copyOf: handle);
+
+        var chunk = _chunks[handle];
+        var hasPrimaryFailed = request.FailedVersion == new HeldChunk(handle, VersionOf(handle));
+        if (chunk.Primary is { } primary && Now < chunk.LeaseEnd && !hasPrimaryFailed)
+            return new ChunkLocation(index, handle, VersionOf(handle), chunk.Replicas, primary);
+
         _busyChunks.Add(handle);
-        var replicas = await Quieten(handle);
-        var reply = replicas.Count > 0 ? await Grant(index, handle, replicas) : Unavailable(ask.File, index, handle);
+        var replicas = await StopMutations(handle);
+        var reply = replicas.Count > 0
+            ? await GrantNewLease(index, handle, replicas)
+            : RefuseUnavailable(request.File, index, handle);
         _busyChunks.Remove(handle);
         return reply;
     }
@@ -44,26 +49,35 @@ public sealed partial class GfsMaster
     /// Creates a chunk at the end of a file, or replaces a chunk that a snapshot shares. In that
     /// case, each server copies the old chunk on its own disk.
     /// </summary>
-    private async Task<Message> Create(string path, GfsFile file, int index, long? copyOf)
+    private async Task<Message> AllocateChunk(string path, GfsFile file, int index, long? copyOf)
     {
-        List<NodeId> servers = copyOf is { } old ? Current(old) : [.. Emptiest().Take(options.Replicas)];
-        if (servers.Count == 0 || (servers.Count < options.Replicas && Now - _booted < options.Silence))
+        List<NodeId> servers = copyOf is { } sourceHandle
+            ? CurrentReplicasOf(sourceHandle)
+            : [.. RankServersByLoad().Take(options.Replicas)];
+        var hasJustBooted = Now - _bootedAt < options.FailureTimeout;
+        if (servers.Count == 0 || (servers.Count < options.Replicas && hasJustBooted))
         {
-            return copyOf is { } gone
-                ? Unavailable(path, index, gone)
+            return copyOf is not null
+                ? RefuseUnavailable(path, index, copyOf.Value)
                 : new Refused(GfsError.NotNow, "Not enough servers have said yet that they are up.");
         }
 
         // The handle is logged before any server hears of it, so that it is never reused.
         var handle = _log.Versions.Count + 1L;
-        _log.Set(handle, 0, 0);
+        _log.SetVersions(handle, version: 0, promised: 0);
         _chunks[handle] = new ChunkState();
         _busyChunks.Add(handle);
-        var replicas = await Raise(handle, servers, version => new CreateChunk(handle, version, copyOf));
+
+        var replicas = await AssignNewVersion(handle, servers, version => new CreateChunk(handle, version, copyOf));
         if (replicas.Count > 0)
-            _log.Set(path, file with { Chunks = [.. file.Chunks.Take(index), handle, .. file.Chunks.Skip(index + 1)] });
+        {
+            var chunksBefore = file.Chunks.Take(index);
+            var chunksAfter = file.Chunks.Skip(index + 1);
+            _log.SetFile(path, file with { Chunks = [.. chunksBefore, handle, .. chunksAfter] });
+        }
+
         var reply = replicas.Count > 0
-            ? await Grant(index, handle, replicas)
+            ? await GrantNewLease(index, handle, replicas)
             : new Refused(GfsError.NotNow, "No server has answered.");
         _busyChunks.Remove(handle);
         return reply;
@@ -73,35 +87,41 @@ public sealed partial class GfsMaster
     /// Stops all mutations of a file's chunks. Returns false if one of them is busy, or has got no
     /// new version. A late copy of an old grant could then still make a primary for it.
     /// </summary>
-    private async Task<bool> Quieten(GfsFile file)
+    private async Task<bool> TryStopMutations(GfsFile file)
     {
         if (file.Chunks.Any(_busyChunks.Contains)) return false;
         _busyChunks.UnionWith(file.Chunks);
-        var quiet = await Task.WhenAll(file.Chunks.Select(handle => Quieten(handle)));
+        var replicasPerChunk = await Task.WhenAll(file.Chunks.Select(handle => StopMutations(handle)));
         _busyChunks.ExceptWith(file.Chunks);
-        return Array.TrueForAll(quiet, replicas => replicas.Count > 0);
+        return Array.TrueForAll(replicasPerChunk, replicas => replicas.Count > 0);
     }
 
     /// <summary>
     /// Stops all mutations of a chunk, and raises its version, so that a replica that does not
     /// answer becomes stale. Returns the up-to-date replicas.
     /// </summary>
-    private async Task<IReadOnlyList<NodeId>> Quieten(long handle, NodeId? without = null)
+    private async Task<IReadOnlyList<NodeId>> StopMutations(long handle, NodeId? excludedServer = null)
     {
         var chunk = _chunks[handle];
-        var isBack = chunk.Primary is { } primary
-            && await Call<Done>(
-                primary, new RevokeLease(handle, VersionOf(handle)), 2 * options.RpcTimeout) is not null;
-        if (!isBack && rules.OutwaitOldLease && chunk.LeaseIsOver > Now)
+        var isRevoked = false;
+        if (chunk.Primary is { } primary)
         {
-            LeasesOutwaited++;
-            await Sleep(chunk.LeaseIsOver - Now);
+            var revoke = new RevokeLease(handle, VersionOf(handle));
+            isRevoked = await Call<Done>(primary, revoke, 2 * options.RpcTimeout) is not null;
         }
 
-        (chunk.Primary, chunk.LeaseLasts, chunk.LeaseIsOver) = (null, default, default);
-        List<NodeId> replicas = [.. Current(handle).Where(server => server != without)];
+        if (!isRevoked && rules.OutwaitOldLease && chunk.LatestLeaseEnd > Now)
+        {
+            LeasesOutwaited++;
+            await Sleep(chunk.LatestLeaseEnd - Now);
+        }
+
+        chunk.Primary = null;
+        chunk.LeaseEnd = default;
+        chunk.LatestLeaseEnd = default;
+        List<NodeId> replicas = [.. CurrentReplicasOf(handle).Where(server => server != excludedServer)];
         return rules.NewVersionPerLease
-            ? await Raise(handle, replicas, version => new RaiseVersion(handle, version))
+            ? await AssignNewVersion(handle, replicas, version => new RaiseVersion(handle, version))
             : replicas;
     }
 
@@ -111,47 +131,53 @@ public sealed partial class GfsMaster
     /// message cannot make it look current. Each number is logged first, so that it is never
     /// reused.
     /// </summary>
-    private async Task<IReadOnlyList<NodeId>> Raise(
-        long handle, IReadOnlyList<NodeId> servers, Func<long, Message> order)
+    private async Task<IReadOnlyList<NodeId>> AssignNewVersion(
+        long handle, IReadOnlyList<NodeId> servers, Func<long, Message> createOrder)
     {
         Assert(_isRuleOff || _busyChunks.Contains(handle));
-        var (version, number) = _log.Versions[handle];
+        var (version, newVersion) = _log.Versions[handle];
         while (servers.Count > 0)
         {
-            number++;
-            if (rules.LogVersionFirst) _log.Set(handle, version, number);
-            var replies =
-                await Task.WhenAll(servers.Select(server => Call<Done>(server, order(number), options.RpcTimeout)));
-            NodeId[] have = [.. servers.Where((_, place) => replies[place] is not null)];
-            foreach (var server in have) _chunks[handle].Has[server.Name] = number;
-            if (have.Length == servers.Count || (have.Length > 0 && !rules.CompleteVersionRound))
+            newVersion++;
+            if (rules.LogVersionFirst) _log.SetVersions(handle, version, newVersion);
+
+            var calls = servers.Select(server => Call<Done>(server, createOrder(newVersion), options.RpcTimeout));
+            var replies = await Task.WhenAll(calls);
+            NodeId[] confirmedServers = [.. servers.Where((_, index) => replies[index] is not null)];
+            foreach (var server in confirmedServers) _chunks[handle].VersionByServer[server.Name] = newVersion;
+
+            var isRoundComplete = confirmedServers.Length == servers.Count;
+            if (isRoundComplete || (confirmedServers.Length > 0 && !rules.CompleteVersionRound))
             {
-                Assert(_isRuleOff || number > VersionOf(handle));
-                _log.Set(handle, number, number);
-                return have;
+                Assert(_isRuleOff || newVersion > VersionOf(handle));
+                _log.SetVersions(handle, newVersion, newVersion);
+                return confirmedServers;
             }
 
-            servers = have;
-            order = next => new RaiseVersion(handle, next);
+            servers = confirmedServers;
+            createOrder = nextVersion => new RaiseVersion(handle, nextVersion);
         }
 
         return [];
     }
 
-    private async Task<Message> Grant(int index, long handle, IReadOnlyList<NodeId> replicas)
+    private async Task<Message> GrantNewLease(int index, long handle, IReadOnlyList<NodeId> replicas)
     {
-        var (chunk, primary) = (_chunks[handle], Random.Pick(replicas));
+        var chunk = _chunks[handle];
+        var primary = Random.Pick(replicas);
 
         // A chunk has at most one primary, so the old lease must have ended (§3.1).
         Assert(_isRuleOff || chunk.Primary is null);
-        var lease = new GrantLease(
-            handle, VersionOf(handle), [.. replicas.Where(server => server != primary)], options.Lease);
+        IReadOnlyList<NodeId> secondaries = [.. replicas.Where(server => server != primary)];
+        var lease = new GrantLease(handle, VersionOf(handle), secondaries, options.Lease);
         var isGranted = await Call<Done>(primary, lease, options.RpcTimeout) is not null;
 
         // The master counts the lease from the reply, so the primary started counting earlier. A
         // grant without a reply may still arrive; then only the version stops that primary.
-        (chunk.Replicas, chunk.Primary) = (replicas, primary);
-        (chunk.LeaseLasts, chunk.LeaseIsOver) = (isGranted ? Now + options.Lease : default, Now + options.LongestLease);
+        chunk.Replicas = replicas;
+        chunk.Primary = primary;
+        chunk.LeaseEnd = isGranted ? Now + options.Lease : default;
+        chunk.LatestLeaseEnd = Now + options.LongestLease;
         return isGranted
             ? new ChunkLocation(index, handle, lease.Version, replicas, primary)
             : new Refused(GfsError.NotNow, $"{primary} was to lead, and does not answer.");
@@ -161,7 +187,7 @@ public sealed partial class GfsMaster
     /// Extends a busy primary's lease without a new version. The primary counts from its request,
     /// so its lease ends first.
     /// </summary>
-    private bool Extend(HeldChunk lease, NodeId server)
+    private bool TryExtendLease(HeldChunk lease, NodeId server)
     {
         if (!_chunks.TryGetValue(lease.Handle, out var chunk)
             || chunk.Primary != server
@@ -170,8 +196,10 @@ public sealed partial class GfsMaster
             return false;
         }
 
-        if (_busyChunks.Contains(lease.Handle) || Now >= chunk.LeaseLasts) return false;
-        (chunk.LeaseLasts, chunk.LeaseIsOver) = (Now + options.Lease, Now + options.LongestLease);
+        if (_busyChunks.Contains(lease.Handle) || Now >= chunk.LeaseEnd) return false;
+
+        chunk.LeaseEnd = Now + options.Lease;
+        chunk.LatestLeaseEnd = Now + options.LongestLease;
         return true;
     }
 }

@@ -11,25 +11,21 @@ public sealed partial class GfsMaster
     /// </summary>
     private const double ClonesPerServer = 0.4;
 
-    private int _clones;
+    private int _runningClones;
 
     /// <summary>The number of clones that have finished since the master booted.</summary>
     public int Clones { get; private set; }
 
-    private async Task Care()
+    private async Task MaintainPeriodically()
     {
         while (true)
         {
             await Sleep(options.HeartbeatInterval);
-            foreach (var file in _log.Files.Where(file => Now - file.Value.Deleted >= options.KeepDeleted)
-                .Select(file => file.Key)
-                .ToList())
-            {
-                _log.Remove(file);
-            }
+            var expiredFiles = _log.Files.Where(file => Now - file.Value.DeletedAt >= options.KeepDeleted).ToList();
+            foreach (var (path, _) in expiredFiles) _log.Remove(path);
 
             // Just after a boot, a server that has not reported yet may still be alive.
-            if (Now - _booted >= options.Silence) Repair();
+            if (Now - _bootedAt >= options.FailureTimeout) StartClones();
         }
     }
 
@@ -37,62 +33,68 @@ public sealed partial class GfsMaster
     /// Clones the chunks with the fewest copies first. Among equals, live files come before deleted
     /// ones.
     /// </summary>
-    private void Repair()
+    private void StartClones()
     {
-        var lacking = from file in _log.Files
-                      from handle in file.Value.Chunks.Distinct()
-                      let copies = Current(handle).Count
-                      where copies > 0 && copies < options.Replicas && !_busyChunks.Contains(handle)
-                      orderby copies, file.Value.Deleted is not null
-                      select handle;
-        foreach (var handle in lacking.Distinct().ToList())
+        var underReplicatedChunks =
+            from file in _log.Files.Values
+            from handle in file.Chunks.Distinct()
+            let copies = CurrentReplicasOf(handle).Count
+            where copies > 0 && copies < options.Replicas && !_busyChunks.Contains(handle)
+            let isDeleted = file.DeletedAt is not null
+            orderby copies, isDeleted
+            select handle;
+        var maxClones = Math.Max(1, ClonesPerServer * _lastHeartbeatByServer.Count);
+        foreach (var handle in underReplicatedChunks.Distinct().ToList())
         {
-            if (_clones >= Math.Max(1, ClonesPerServer * _heard.Count)) return;
-            var has = Current(handle);
-            if (Emptiest().Where(server => !has.Contains(server)).Take(1).ToList() is [var target])
-                Spawn(() => Clone(handle, target));
+            if (_runningClones >= maxClones) return;
+
+            var replicas = CurrentReplicasOf(handle);
+            var targets = RankServersByLoad().Where(server => !replicas.Contains(server)).ToList();
+            if (targets.Count > 0) Spawn(() => CloneReplica(handle, targets[0]));
         }
     }
 
     /// <summary>
     /// Copies a chunk to a server. Mutations stop meanwhile, or else the new copy would miss them.
     /// </summary>
-    private async Task Clone(long handle, NodeId target)
+    private async Task CloneReplica(long handle, NodeId target)
     {
-        _clones++;
+        _runningClones++;
         _busyChunks.Add(handle);
-        var replicas = rules.QuietWhileCloning ? await Quieten(handle) : Current(handle);
+        var replicas = rules.QuietWhileCloning ? await StopMutations(handle) : CurrentReplicasOf(handle);
         if (replicas.Count > 0 && !replicas.Contains(target))
         {
             var version = VersionOf(handle);
-            var isDone = await Call<Done>(
-                target, new CloneChunk(handle, version, Random.Pick(replicas)), 2 * options.RpcTimeout) is not null;
+            var order = new CloneChunk(handle, version, From: Random.Pick(replicas));
+            var isDone = await Call<Done>(target, order, 2 * options.RpcTimeout) is not null;
             if (isDone)
             {
-                _chunks[handle].Has[target.Name] = version;
+                _chunks[handle].VersionByServer[target.Name] = version;
                 Clones++;
             }
         }
 
         _busyChunks.Remove(handle);
-        _clones--;
+        _runningClones--;
     }
 
     /// <summary>
     /// Drops a replica that ignores its primary or has damaged bytes, unless it is the last one.
     /// </summary>
-    private async Task Exclude(Failing failing)
+    private async Task ExcludeReplica(Failing replica)
     {
-        if (!_chunks.TryGetValue(failing.Handle, out var chunk)
-            || chunk.Has.GetValueOrDefault(failing.Server.Name) < VersionOf(failing.Handle))
-        {
-            return;
-        }
+        var (handle, faultyServer) = replica;
+        if (!_chunks.TryGetValue(handle, out var chunk)) return;
 
-        if (Current(failing.Handle).TrueForAll(server => server == failing.Server) || !_busyChunks.Add(failing.Handle))
-            return;
-        await Quieten(failing.Handle, without: failing.Server);
-        _busyChunks.Remove(failing.Handle);
+        var isAlreadyStale = chunk.VersionByServer.GetValueOrDefault(faultyServer.Name) < VersionOf(handle);
+        if (isAlreadyStale) return;
+
+        var isLastReplica = CurrentReplicasOf(handle).TrueForAll(server => server == faultyServer);
+        if (isLastReplica || _busyChunks.Contains(handle)) return;
+
+        _busyChunks.Add(handle);
+        await StopMutations(handle, excludedServer: faultyServer);
+        _busyChunks.Remove(handle);
     }
 
     /// <summary>
@@ -102,10 +104,12 @@ public sealed partial class GfsMaster
     private bool IsGarbage(HeldChunk chunk)
     {
         if (!_chunks.ContainsKey(chunk.Handle) || _busyChunks.Contains(chunk.Handle)) return false;
-        return !IsInAFile(chunk.Handle)
-            || (chunk.Version < VersionOf(chunk.Handle) && Current(chunk.Handle).Count >= options.Replicas);
+        if (!IsInAFile(chunk.Handle)) return true;
+
+        var isStale = chunk.Version < VersionOf(chunk.Handle);
+        return isStale && CurrentReplicasOf(chunk.Handle).Count >= options.Replicas;
     }
 
     /// <summary>Whether a file names the chunk, even a deleted file that can be restored.</summary>
-    internal bool IsInAFile(long handle) => _log.References(handle) > 0;
+    internal bool IsInAFile(long handle) => _log.CountReferences(handle) > 0;
 }

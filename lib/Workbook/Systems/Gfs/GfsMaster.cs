@@ -11,13 +11,13 @@ namespace Workbook.Gfs;
 /// <param name="options">Sizes and times.</param>
 public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Process
 {
-    private readonly SortedDictionary<string, Instant> _heard = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, Instant> _lastHeartbeatByServer = new(StringComparer.Ordinal);
     private readonly Dictionary<long, ChunkState> _chunks = [];
     private readonly HashSet<string> _busyFiles = [];
     private readonly HashSet<long> _busyChunks = [];
     private readonly bool _isRuleOff = rules != GfsRules.All;
     private MasterLog _log = null!;
-    private Instant _booted;
+    private Instant _bootedAt;
 
     /// <summary>
     /// The master's state of a chunk that is only in memory, and lost in a crash.
@@ -25,7 +25,7 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     private sealed class ChunkState
     {
         /// <summary>The version that each server has.</summary>
-        public SortedDictionary<string, long> Has { get; } = new(StringComparer.Ordinal);
+        public SortedDictionary<string, long> VersionByServer { get; } = new(StringComparer.Ordinal);
 
         /// <summary>The current or last primary.</summary>
         public NodeId? Primary { get; set; }
@@ -34,14 +34,14 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         public IReadOnlyList<NodeId> Replicas { get; set; } = [];
 
         /// <summary>The time until which the master sends clients to the primary.</summary>
-        public Instant LeaseLasts { get; set; }
+        public Instant LeaseEnd { get; set; }
 
         /// <summary>The time by which the lease has ended, even on a slow clock.</summary>
-        public Instant LeaseIsOver { get; set; }
+        public Instant LatestLeaseEnd { get; set; }
     }
 
     /// <summary>The files' paths, without those that are deleted.</summary>
-    public IEnumerable<string> Files => _log.Files.Where(file => file.Value.Deleted is null).Select(file => file.Key);
+    public IEnumerable<string> Files => _log.Files.Where(file => file.Value.DeletedAt is null).Select(file => file.Key);
 
     /// <summary>The handles of a file's chunks; none where there is no such file.</summary>
     public IReadOnlyList<long> ChunksOf(string file) => _log.Files.GetValueOrDefault(file)?.Chunks ?? [];
@@ -52,12 +52,13 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     /// <inheritdoc/>
     protected override void Start()
     {
-        (_log, _booted) = (new MasterLog(Disk), Now);
+        _log = new MasterLog(Disk);
+        _bootedAt = Now;
 
         // The master has forgotten its leases, so it grants no new one until they must have ended.
         foreach (var handle in _log.Versions.Keys)
-            _chunks[handle] = new ChunkState { LeaseIsOver = Now + options.LongestLease };
-        Spawn(Care);
+            _chunks[handle] = new ChunkState { LatestLeaseEnd = Now + options.LongestLease };
+        Spawn(MaintainPeriodically);
     }
 
     /// <inheritdoc/>
@@ -66,59 +67,70 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         var caller = from.Caller;
         switch (message)
         {
-            case FindLocation ask:
-                from.Reply(Locate(ask.File, ask.Index));
+            case FindLocation request:
+                from.Reply(LocateChunk(request.File, request.Index));
                 break;
-            case FindLeaseHolder ask:
-                Spawn(async () => Reply(caller, await Alone(ask.File, () => FindLeader(ask))));
+            case FindLeaseHolder request:
+                SpawnChange(request.File, caller, () => FindPrimary(request));
                 break;
-            case HeartBeat beat:
-                from.Reply(Listen(beat, from.Node));
+            case HeartBeat heartbeat:
+                from.Reply(OnHeartBeat(heartbeat, from.Node));
                 break;
             case FileOrder order:
-                Spawn(async () => Reply(caller, await Alone(order.File, () => Do(order))));
+                SpawnChange(order.File, caller, () => ExecuteOrder(order));
                 break;
         }
     }
 
-    private Message Locate(string file, int index)
+    private void SpawnChange(string file, Caller caller, Func<Task<Message>> change) => Spawn(async () =>
     {
-        if (!_log.Files.TryGetValue(file, out var known)) return None(file);
-        if (index >= known.Chunks.Count) return new Refused(GfsError.EndOfFile, $"{file} ends before chunk {index}.");
-        var (handle, replicas) = (known.Chunks[index], Current(known.Chunks[index]));
+        var reply = await RunWithFileLock(file, change);
+        Reply(caller, reply);
+    });
+
+    private Message LocateChunk(string file, int index)
+    {
+        if (!_log.Files.TryGetValue(file, out var metadata)) return RefuseMissingFile(file);
+        if (index >= metadata.Chunks.Count)
+            return new Refused(GfsError.EndOfFile, $"{file} ends before chunk {index}.");
+
+        var handle = metadata.Chunks[index];
+        var replicas = CurrentReplicasOf(handle);
         return replicas.Count > 0
             ? new ChunkLocation(index, handle, VersionOf(handle), replicas)
-            : Unavailable(file, index, handle);
+            : RefuseUnavailable(file, index, handle);
     }
 
     /// <summary>
     /// Refuses instead of naming a stale replica, because a reader would assume that it is
     /// complete.
     /// </summary>
-    private Refused Unavailable(string file, int index, long handle)
+    private Refused RefuseUnavailable(string file, int index, long handle)
     {
-        var old = from copy in _chunks[handle].Has
-                  where copy.Value < VersionOf(handle) && IsUp(copy.Key)
-                  select $"; {copy.Key} has an old copy";
-        return new Refused(GfsError.NotNow,
-            $"Chunk {index} of {file} is unavailable: no up-to-date replica is running{string.Concat(old)}.");
+        var reason = $"Chunk {index} of {file} is unavailable: no up-to-date replica is running";
+        foreach (var (server, version) in _chunks[handle].VersionByServer)
+        {
+            if (version < VersionOf(handle) && IsUp(server)) reason += $"; {server} has an old copy";
+        }
+
+        return new Refused(GfsError.NotNow, $"{reason}.");
     }
 
     /// <summary>
     /// Executes a client's order at most once. A late copy might otherwise hit another file with
     /// the same name. For the same reason, an order that was refused stays refused.
     /// </summary>
-    private async Task<Message> Do(FileOrder order)
+    private async Task<Message> ExecuteOrder(FileOrder order)
     {
-        if (!IsPath(order.File)) return None(order.File);
-        if (_log.OutcomeOf(order.Id) is { } earlier) return earlier;
+        if (!IsValidPath(order.File)) return RefuseMissingFile(order.File);
+        if (_log.OutcomeOf(order.Id) is { } earlierReply) return earlierReply;
         var reply = order switch
         {
-            Snapshot snapshot => await Copy(snapshot),
-            Delete => await Hide(order),
-            _ => BringBack(order),
+            Snapshot snapshot => await TakeSnapshot(snapshot),
+            Delete => await HideFile(order),
+            _ => RestoreFile(order),
         };
-        if (reply is Refused { Error: GfsError.NoSuchFile } refused) _log.Refuse(order.Id, refused.Why);
+        if (reply is Refused { Error: GfsError.NoSuchFile } refused) _log.RecordRefusal(order.Id, refused.Why);
         return reply;
     }
 
@@ -126,22 +138,24 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     /// Deletes a file by giving it a hidden name that no client can choose (§4.4). The leases are
     /// revoked first, or else clients that know the primary would append to the hidden file.
     /// </summary>
-    private async Task<Message> Hide(FileOrder order)
+    private async Task<Message> HideFile(FileOrder order)
     {
-        if (!_log.Files.TryGetValue(order.File, out var file)) return None(order.File);
-        if (!await Quieten(file)) return Busy(order.File);
+        if (!_log.Files.TryGetValue(order.File, out var file)) return RefuseMissingFile(order.File);
+        if (!await TryStopMutations(file)) return RefuseBusyFile(order.File);
         _log.Rename(order.File, $"{order.File} deleted at {Now}", Now, order.Id);
         return new Done();
     }
 
-    private Message BringBack(FileOrder order)
+    private Message RestoreFile(FileOrder order)
     {
-        var deleted = _log.Files.Where(known => known.Key.StartsWith($"{order.File} ", StringComparison.Ordinal));
-        if (deleted.OrderBy(known => known.Value.Deleted?.Ticks).LastOrDefault().Key is not { } hidden)
-            return None($"{order.File} among the deleted ones");
+        var newestHiddenPath = _log.Files.Keys
+            .Where(path => path.StartsWith($"{order.File} ", StringComparison.Ordinal))
+            .OrderBy(path => _log.Files[path].DeletedAt?.Ticks)
+            .LastOrDefault();
+        if (newestHiddenPath is null) return RefuseMissingFile($"{order.File} among the deleted ones");
+        if (_log.Files.ContainsKey(order.File)) return RefuseExistingFile(order.File);
 
-        if (_log.Files.ContainsKey(order.File)) return Taken(order.File);
-        _log.Rename(hidden, order.File, null, order.Id);
+        _log.Rename(newestHiddenPath, order.File, deletedAt: null, order.Id);
         return new Done();
     }
 
@@ -149,69 +163,93 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     /// A snapshot revokes the leases, and then only logs that two files have the same chunks
     /// (§3.4).
     /// </summary>
-    private async Task<Message> Copy(Snapshot order)
+    private async Task<Message> TakeSnapshot(Snapshot order)
     {
-        if (!_log.Files.TryGetValue(order.From, out var file)) return None(order.From);
-        if (!IsPath(order.To)) return NoPath(order.To);
-        if (_log.Files.ContainsKey(order.To)) return Taken(order.To);
-        if (_busyFiles.Contains(order.To) || !await Quieten(file)) return Busy(order.From);
-        if (_busyFiles.Contains(order.To) || _log.Files.ContainsKey(order.To)) return Busy(order.To);
-        _log.Set(order.To, file, order.Id);
+        if (!_log.Files.TryGetValue(order.From, out var file)) return RefuseMissingFile(order.From);
+        if (!IsValidPath(order.To)) return RefuseInvalidPath(order.To);
+        if (_log.Files.ContainsKey(order.To)) return RefuseExistingFile(order.To);
+        if (_busyFiles.Contains(order.To)) return RefuseBusyFile(order.From);
+
+        var isQuiet = await TryStopMutations(file);
+        if (!isQuiet) return RefuseBusyFile(order.From);
+
+        // Another request may have taken the new name while the master waited.
+        if (_busyFiles.Contains(order.To) || _log.Files.ContainsKey(order.To)) return RefuseBusyFile(order.To);
+        _log.SetFile(order.To, file, order.Id);
         return new Done();
     }
 
     /// <summary>
     /// Notes a server's chunks from its heartbeat, and replies with extended leases and garbage.
     /// </summary>
-    private HeartBeatReply Listen(HeartBeat beat, NodeId server)
+    private HeartBeatReply OnHeartBeat(HeartBeat heartbeat, NodeId server)
     {
-        _heard[server.Name] = Now;
-        var has = beat.Chunks.ToDictionary(chunk => chunk.Handle, chunk => chunk.Version);
+        _lastHeartbeatByServer[server.Name] = Now;
+        var versionByHandle = heartbeat.Chunks.ToDictionary(chunk => chunk.Handle, chunk => chunk.Version);
         foreach (var (handle, chunk) in _chunks)
         {
-            if (!has.TryGetValue(handle, out var version)) chunk.Has.Remove(server.Name);
-            else if (version > chunk.Has.GetValueOrDefault(server.Name)) chunk.Has[server.Name] = version;
+            if (!versionByHandle.TryGetValue(handle, out var version))
+                chunk.VersionByServer.Remove(server.Name);
+            else if (version > chunk.VersionByServer.GetValueOrDefault(server.Name))
+                chunk.VersionByServer[server.Name] = version;
         }
 
-        foreach (var failing in beat.Failures) Spawn(() => Exclude(failing));
-        return new HeartBeatReply(
-            [.. beat.LeasesToExtend.Where(lease => Extend(lease, server))], [.. beat.Chunks.Where(IsGarbage)]);
+        foreach (var faultyReplica in heartbeat.Failures) Spawn(() => ExcludeReplica(faultyReplica));
+
+        var extendedLeases = new List<HeldChunk>();
+        foreach (var lease in heartbeat.LeasesToExtend)
+        {
+            if (TryExtendLease(lease, server)) extendedLeases.Add(lease);
+        }
+
+        return new HeartBeatReply([.. extendedLeases], [.. heartbeat.Chunks.Where(IsGarbage)]);
     }
 
     /// <summary>The servers that are up and have the current version of a chunk.</summary>
-    internal List<NodeId> Current(long handle) =>
-        [.. _chunks[handle].Has.Where(copy => copy.Value >= VersionOf(handle) && IsUp(copy.Key))
-            .Select(copy => new NodeId(copy.Key))];
+    internal List<NodeId> CurrentReplicasOf(long handle)
+    {
+        var replicas = new List<NodeId>();
+        foreach (var (server, version) in _chunks[handle].VersionByServer)
+        {
+            if (version >= VersionOf(handle) && IsUp(server)) replicas.Add(new NodeId(server));
+        }
 
-    private bool IsUp(string server) => _heard.TryGetValue(server, out var heard) && Now - heard < options.Silence;
+        return replicas;
+    }
+
+    private bool IsUp(string server) =>
+        _lastHeartbeatByServer.TryGetValue(server, out var lastHeartbeat)
+        && Now - lastHeartbeat < options.FailureTimeout;
 
     /// <summary>The servers that are up, the emptiest first.</summary>
-    private IEnumerable<NodeId> Emptiest() => from server in _heard.Keys
-                                              where IsUp(server)
-                                              orderby _chunks.Values.Count(chunk => chunk.Has.ContainsKey(server))
-                                              select new NodeId(server);
+    private IEnumerable<NodeId> RankServersByLoad() =>
+        from server in _lastHeartbeatByServer.Keys
+        where IsUp(server)
+        orderby _chunks.Values.Count(chunk => chunk.VersionByServer.ContainsKey(server))
+        select new NodeId(server);
 
     /// <summary>
     /// Runs one change to a file at a time. Other requests are refused, and their clients retry.
     /// </summary>
-    private async Task<Message> Alone(string file, Func<Task<Message>> change)
+    private async Task<Message> RunWithFileLock(string file, Func<Task<Message>> change)
     {
-        if (!_busyFiles.Add(file)) return Busy(file);
+        if (!_busyFiles.Add(file)) return RefuseBusyFile(file);
         var reply = await change();
         _busyFiles.Remove(file);
         return reply;
     }
 
-    private static bool IsPath(string file) =>
+    private static bool IsValidPath(string file) =>
         file.StartsWith('/') && !file.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter));
 
-    private static Refused None(string file) => new(GfsError.NoSuchFile, $"There is no file {file}.");
+    private static Refused RefuseMissingFile(string file) => new(GfsError.NoSuchFile, $"There is no file {file}.");
 
-    private static Refused Taken(string file) => new(GfsError.NoSuchFile, $"There is a file {file} already.");
+    private static Refused RefuseExistingFile(string file) =>
+        new(GfsError.NoSuchFile, $"There is a file {file} already.");
 
-    private static Refused NoPath(string file) =>
+    private static Refused RefuseInvalidPath(string file) =>
         new(GfsError.Never, $"“{file}” cannot be a file's name: it has to begin with / and to be without spaces.");
 
-    private static Refused Busy(string file) =>
+    private static Refused RefuseBusyFile(string file) =>
         new(GfsError.NotNow, $"Somebody else is changing {file}, or the servers that have it must answer first.");
 }

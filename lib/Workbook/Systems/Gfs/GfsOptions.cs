@@ -54,7 +54,7 @@ public sealed record GfsOptions
     public int MaxRecordSize => ChunkSize / 4;
 
     /// <summary>The time without heartbeats after which a server counts as down.</summary>
-    internal TimeSpan Silence => 3 * HeartbeatInterval;
+    internal TimeSpan FailureTimeout => 3 * HeartbeatInterval;
 
     /// <summary>
     /// The time that the master waits for a lease to end, because a clock may be 10 % slow.
@@ -62,12 +62,12 @@ public sealed record GfsOptions
     internal TimeSpan LongestLease => 1.1 * Lease;
 
     /// <summary>Rejects options that cannot work.</summary>
-    internal GfsOptions Checked()
+    internal GfsOptions Validate()
     {
-        AtLeast(4, ChunkSize, nameof(ChunkSize));
-        AtLeast(1, BlockSize, nameof(BlockSize));
-        AtLeast(1, Replicas, nameof(Replicas));
-        AtLeast(1, MaxWriteSize, nameof(MaxWriteSize));
+        RequireAtLeast(4, ChunkSize, nameof(ChunkSize));
+        RequireAtLeast(1, BlockSize, nameof(BlockSize));
+        RequireAtLeast(1, Replicas, nameof(Replicas));
+        RequireAtLeast(1, MaxWriteSize, nameof(MaxWriteSize));
         (string Name, TimeSpan Time)[] times =
         [
             (nameof(Lease), Lease), (nameof(HeartbeatInterval), HeartbeatInterval),
@@ -81,8 +81,8 @@ public sealed record GfsOptions
         return this;
     }
 
-    private static void AtLeast(int least, int value, string name)
+    private static void RequireAtLeast(int minimum, int value, string name)
     {
-        if (value < least) throw new ArgumentException($"{name} is {value}: give {least} or more.");
+        if (value < minimum) throw new ArgumentException($"{name} is {value}: give {minimum} or more.");
     }
 }

@@ -15,31 +15,40 @@ public sealed record GfsRecord(string Id, string Text)
 {
     // The header: a mark, the length of the id, the length of the text, and the checksum of the
     // rest.
-    private const int Heading = 10;
+    private const int HeaderSize = 10;
+    private const int IdLengthOffset = 1;
+    private const int TextLengthOffset = 2;
+    private const int ChecksumOffset = 6;
     private const byte Mark = 0xA5;
 
     /// <summary>The record's bytes in a file.</summary>
     /// <exception cref="ArgumentException">The id has more than 255 bytes.</exception>
     public byte[] ToBytes()
     {
-        var (id, text) = (Encoding.UTF8.GetBytes(Id), Encoding.UTF8.GetBytes(Text));
+        var id = Encoding.UTF8.GetBytes(Id);
+        var text = Encoding.UTF8.GetBytes(Text);
         if (id.Length > byte.MaxValue)
             throw new ArgumentException($"An id has at most {byte.MaxValue} bytes; this one has {id.Length}.");
-        byte[] bytes = [Mark, (byte)id.Length, .. new byte[Heading - 2], .. id, .. text];
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(2), text.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(6), (uint)StableHash.Of(bytes.AsSpan(Heading)));
-        return bytes;
+
+        byte[] body = [.. id, .. text];
+        var header = new byte[HeaderSize];
+        header[0] = Mark;
+        header[IdLengthOffset] = (byte)id.Length;
+        BinaryPrimitives.WriteInt32LittleEndian(header.AsSpan(TextLengthOffset), text.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(ChecksumOffset), (uint)StableHash.Of(body.AsSpan()));
+        return [.. header, .. body];
     }
 
     /// <summary>Finds the records in a chunk, and skips any junk between them.</summary>
     public static IEnumerable<GfsRecord> FindAll(byte[] chunk)
     {
-        for (var at = 0; at < chunk.Length;)
+        var offset = 0;
+        while (offset < chunk.Length)
         {
             // After junk the next record may begin at any byte: the length that junk gives cannot
             // be trusted.
-            var record = Read(chunk.AsSpan(at), out var length);
-            at += length;
+            var record = Read(chunk.AsSpan(offset), out var length);
+            offset += length;
             if (record is not null) yield return record;
         }
     }
@@ -48,12 +57,17 @@ public sealed record GfsRecord(string Id, string Text)
     internal static GfsRecord? Read(ReadOnlySpan<byte> bytes, out int length)
     {
         length = 1;
-        if (bytes.Length < Heading || bytes[0] != Mark) return null;
-        var (id, text) = (bytes[1], BinaryPrimitives.ReadInt32LittleEndian(bytes[2..]));
-        if (text < 0 || text > bytes.Length - Heading - id) return null;
-        var rest = bytes.Slice(Heading, id + text);
-        if ((uint)StableHash.Of(rest) != BinaryPrimitives.ReadUInt32LittleEndian(bytes[6..])) return null;
-        length = Heading + rest.Length;
-        return new GfsRecord(Encoding.UTF8.GetString(rest[..id]), Encoding.UTF8.GetString(rest[id..]));
+        if (bytes.Length < HeaderSize || bytes[0] != Mark) return null;
+
+        var idLength = bytes[IdLengthOffset];
+        var textLength = BinaryPrimitives.ReadInt32LittleEndian(bytes[TextLengthOffset..]);
+        if (textLength < 0 || textLength > bytes.Length - HeaderSize - idLength) return null;
+
+        var body = bytes.Slice(HeaderSize, idLength + textLength);
+        var checksum = BinaryPrimitives.ReadUInt32LittleEndian(bytes[ChecksumOffset..]);
+        if ((uint)StableHash.Of(body) != checksum) return null;
+
+        length = HeaderSize + body.Length;
+        return new GfsRecord(Encoding.UTF8.GetString(body[..idLength]), Encoding.UTF8.GetString(body[idLength..]));
     }
 }

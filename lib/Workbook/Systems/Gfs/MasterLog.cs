@@ -6,8 +6,8 @@ namespace Workbook.Gfs;
 
 /// <summary>A file's metadata: its chunks in order, and the time of its deletion.</summary>
 /// <param name="Chunks">The chunks' handles.</param>
-/// <param name="Deleted">The time of deletion, or null for a live file.</param>
-internal sealed record GfsFile(IReadOnlyList<long> Chunks, Instant? Deleted = null);
+/// <param name="DeletedAt">The time of deletion, or null for a live file.</param>
+internal sealed record GfsFile(IReadOnlyList<long> Chunks, Instant? DeletedAt = null);
 
 /// <summary>
 /// The master's persistent state (§2.6.3): the chunks of each file, and the versions that were
@@ -16,27 +16,29 @@ internal sealed record GfsFile(IReadOnlyList<long> Chunks, Instant? Deleted = nu
 /// </summary>
 internal sealed class MasterLog
 {
-    private const string Name = "log";
+    private const string FileName = "log";
 
     private readonly IDisk _disk;
     private readonly SortedDictionary<string, GfsFile> _files = new(StringComparer.Ordinal);
     private readonly SortedDictionary<long, (long Version, long Promised)> _versions = [];
 
     /// <summary>The orders of clients, each with its refusal; empty if it was executed.</summary>
-    private readonly Dictionary<DataId, string> _orders = [];
+    private readonly Dictionary<DataId, string> _refusalByOrder = [];
 
     /// <summary>Replays the log on the disk, and replaces it with a checkpoint.</summary>
     public MasterLog(IDisk disk)
     {
         _disk = disk;
-        var changes = Encoding.UTF8.GetString(disk.Read(Name) ?? []).Split("\n\n");
+        var changes = Encoding.UTF8.GetString(disk.Read(FileName) ?? []).Split("\n\n");
 
         // An empty line ends each change. Any text after the last one was torn by a crash.
         foreach (var change in changes[..^1]) Apply(change);
-        var files = _files.Select(file => Line(file.Key, file.Value));
-        var chunks = _versions.Select(chunk => Line(chunk.Key, chunk.Value));
-        var orders = _orders.Select(order => Line(order.Key, order.Value));
-        disk.WriteAtomically(Name, Encoding.UTF8.GetBytes(string.Concat([.. files, .. chunks, .. orders, "\n"])));
+
+        var files = _files.Select(file => FormatLine(file.Key, file.Value));
+        var chunks = _versions.Select(chunk => FormatLine(chunk.Key, chunk.Value));
+        var orders = _refusalByOrder.Select(order => FormatLine(order.Key, order.Value));
+        var checkpoint = string.Concat([.. files, .. chunks, .. orders, "\n"]);
+        disk.WriteAtomically(FileName, Encoding.UTF8.GetBytes(checkpoint));
         disk.Flush();
     }
 
@@ -49,7 +51,7 @@ internal sealed class MasterLog
     public IReadOnlyDictionary<long, (long Version, long Promised)> Versions => _versions;
 
     /// <summary>The reply that a client's order has got; null if the order is new.</summary>
-    public Message? OutcomeOf(DataId order) => _orders.GetValueOrDefault(order) switch
+    public Message? OutcomeOf(DataId order) => _refusalByOrder.GetValueOrDefault(order) switch
     {
         null => null,
         "" => new Done(),
@@ -57,79 +59,82 @@ internal sealed class MasterLog
     };
 
     /// <summary>Notes that an order was refused, because a file is missing or in the way.</summary>
-    public void Refuse(DataId order, string why) => Write(Line(order, why));
+    public void RecordRefusal(DataId order, string why) => Write(FormatLine(order, why));
 
     /// <summary>
     /// The number of references to a chunk. It is more than one after a snapshot.
     /// </summary>
-    public int References(long handle) => _files.Values.Sum(file => file.Chunks.Count(chunk => chunk == handle));
+    public int CountReferences(long handle) => _files.Values.Sum(file => file.Chunks.Count(chunk => chunk == handle));
 
     /// <summary>Makes a file, or changes it.</summary>
-    public void Set(string path, GfsFile file) => Write(Line(path, file));
+    public void SetFile(string path, GfsFile file) => Write(FormatLine(path, file));
 
     /// <summary>Makes a file, because a client has ordered it.</summary>
-    public void Set(string path, GfsFile file, DataId order) => Write(Line(path, file) + Line(order));
+    public void SetFile(string path, GfsFile file, DataId order) => Write(FormatLine(path, file) + FormatLine(order));
 
     /// <summary>
     /// Renames a file for a client's order, and sets or clears its time of deletion.
     /// </summary>
-    public void Rename(string path, string newPath, Instant? deleted, DataId order) =>
-        Write($"rename\t{path}\t{newPath}\t{Text(deleted)}\n" + Line(order));
+    public void Rename(string path, string newPath, Instant? deletedAt, DataId order) =>
+        Write($"rename\t{path}\t{newPath}\t{FormatTime(deletedAt)}\n" + FormatLine(order));
 
     /// <summary>Forgets a file.</summary>
     public void Remove(string path) => Write($"remove\t{path}\n");
 
     /// <summary>Notes a chunk's versions.</summary>
-    public void Set(long handle, long version, long promised) => Write(Line(handle, (version, promised)));
+    public void SetVersions(long handle, long version, long promised) => Write(FormatLine(handle, (version, promised)));
 
     private void Write(string lines)
     {
-        _disk.Append(Name, Encoding.UTF8.GetBytes(lines + "\n"));
+        _disk.Append(FileName, Encoding.UTF8.GetBytes(lines + "\n"));
         _disk.Flush();
         Apply(lines);
     }
 
     private void Apply(string change)
     {
-        foreach (var line in change.Split('\n', StringSplitOptions.RemoveEmptyEntries)) Do(line.Split('\t'));
+        foreach (var line in change.Split('\n', StringSplitOptions.RemoveEmptyEntries)) ApplyLine(line.Split('\t'));
     }
 
-    private void Do(string[] words)
+    private void ApplyLine(string[] fields)
     {
-        switch (words[0])
+        switch (fields)
         {
-            case "file":
-                _files[words[1]] = new GfsFile(
-                    [.. words[2].Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Number)], Time(words[3]));
+            case ["file", var path, var handles, var deletedAt, ..]:
+                var chunks = handles.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(ParseNumber);
+                _files[path] = new GfsFile([.. chunks], ParseTime(deletedAt));
                 break;
-            case "rename":
-                _files.Remove(words[1], out var file);
-                _files[words[2]] = file! with { Deleted = Time(words[3]) };
+            case ["rename", var path, var newPath, var deletedAt, ..]:
+                _files.Remove(path, out var file);
+                _files[newPath] = file! with { DeletedAt = ParseTime(deletedAt) };
                 break;
-            case "remove":
-                _files.Remove(words[1]);
+            case ["remove", var path, ..]:
+                _files.Remove(path);
                 break;
-            case "order":
-                _orders[new DataId(words[1], Number(words[2]))] = words[3];
+            case ["order", var client, var number, var refusal, ..]:
+                _refusalByOrder[new DataId(client, ParseNumber(number))] = refusal;
                 break;
             default:
-                _versions[Number(words[1])] = (Number(words[2]), Number(words[3]));
+                // The only other kind of line is "chunk".
+                var handle = ParseNumber(fields[1]);
+                _versions[handle] = (Version: ParseNumber(fields[2]), Promised: ParseNumber(fields[3]));
                 break;
         }
     }
 
-    private static string Line(string path, GfsFile file) =>
-        $"file\t{path}\t{string.Join(' ', file.Chunks)}\t{Text(file.Deleted)}\n";
+    private static string FormatLine(string path, GfsFile file) =>
+        $"file\t{path}\t{string.Join(' ', file.Chunks)}\t{FormatTime(file.DeletedAt)}\n";
 
-    private static string Line(long handle, (long Version, long Promised) chunk) =>
+    private static string FormatLine(long handle, (long Version, long Promised) chunk) =>
         $"chunk\t{handle}\t{chunk.Version}\t{chunk.Promised}\n";
 
-    private static string Line(DataId order, string why = "") => $"order\t{order.Client}\t{order.Number}\t{why}\n";
+    private static string FormatLine(DataId order, string why = "") =>
+        $"order\t{order.Client}\t{order.Number}\t{why}\n";
 
-    private static string Text(Instant? time) =>
-        time is { } some ? some.Ticks.ToString(CultureInfo.InvariantCulture) : "-";
+    private static string FormatTime(Instant? time) =>
+        time?.Ticks.ToString(CultureInfo.InvariantCulture) ?? "-";
 
-    private static Instant? Time(string text) => text == "-" ? null : new Instant(Number(text));
+    private static Instant? ParseTime(string text) => text == "-" ? null : new Instant(ParseNumber(text));
 
-    private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+    private static long ParseNumber(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 }

@@ -10,15 +10,15 @@ public sealed class GfsLessonTests
     [InlineData(3)]
     public void Two_appends_at_once_are_both_there_in_the_same_order_everywhere(ulong seed)
     {
-        var gfs = GfsExamples.TwoAppends(seed);
-        Assert.Equal(["a", "b"], gfs.Records("/log").TakeLast(2).Order(StringComparer.Ordinal));
-        Assert.Single(gfs.Copies("/log").Select(copy => copy.Content).Distinct());
+        var gfs = GfsExamples.RunTwoAppends(seed);
+        Assert.Equal(["a", "b"], gfs.ReadRecords("/log").TakeLast(2).Order(StringComparer.Ordinal));
+        Assert.Single(gfs.CopiesOf("/log").Select(copy => copy.Content).Distinct());
     }
 
     [Fact]
     public void Two_long_writes_leave_a_mixture_that_is_the_same_everywhere()
     {
-        var ends = Enumerable.Range(1, 20).Select(seed => GfsExamples.TwoLongWrites((ulong)seed).Copies("/data"))
+        var ends = Enumerable.Range(1, 20).Select(seed => GfsExamples.RunTwoLongWrites((ulong)seed).CopiesOf("/data"))
             .Select(copies => copies.Select(copy => copy.Content).Distinct().ToList()).ToList();
         Assert.All(ends, end => Assert.Single(end));
         Assert.Contains(ends, end => end[0].Contains('A') && end[0].Contains('B'));
@@ -49,17 +49,18 @@ public sealed class GfsLessonTests
     [Fact, Slow]
     public void Figure_3_comes_out_of_the_paper_s_parameters()
     {
-        var known = GfsFigures.Reads().Numbers
-            .Concat(GfsFigures.Writes().Numbers)
+        var known = GfsFigures.PlotReads().Numbers
+            .Concat(GfsFigures.PlotWrites().Numbers)
             .Where(number => number.Paper is not null);
         Assert.All(known, number => Assert.InRange(number.Ratio!.Value, 0.9, 1.11));
         Assert.All(
-            GfsFigures.Appends().Numbers.Where(number => number.Paper == 4.8),
+            GfsFigures.PlotAppends().Numbers.Where(number => number.Paper == 4.8),
             number => Assert.InRange(number.Ours, 10, 12.5));
-        Assert.Equal(["23 min", "25 s", "142"], GfsFigures.Repair().Rows.Select(row => row.Ours));
+        Assert.Equal(["23 min", "25 s", "142"], GfsFigures.CompareRepair().Rows.Select(row => row.Ours));
     }
 
     [Fact]
     public void A_missing_file_has_no_copies() =>
-        Assert.Contains("/none", Assert.Throws<FileNotFoundException>(() => new GfsCluster().Copies("/none")).Message);
+        Assert.Contains(
+            "/none", Assert.Throws<FileNotFoundException>(() => new GfsCluster().CopiesOf("/none")).Message);
 }

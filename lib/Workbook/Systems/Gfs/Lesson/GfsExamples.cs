@@ -9,7 +9,7 @@ public static class GfsExamples
 {
     /// <summary>Two clients append to <c>/log</c> at the same instant.</summary>
     /// <param name="seed">Decides the message delays, and so which client comes first.</param>
-    public static GfsCluster TwoAppends(ulong seed = 1)
+    public static GfsCluster RunTwoAppends(ulong seed = 1)
     {
         var gfs = new GfsCluster(chunkservers: 3, seed: seed);
         foreach (var client in gfs.Clients) gfs.Append("/log", $"hello from {client}", client);
@@ -24,12 +24,13 @@ public static class GfsExamples
     /// </summary>
     /// <param name="seed">Decides how long messages take, and so in which order the operations
     /// come.</param>
-    public static GfsCluster TwoLongWrites(ulong seed = 5)
+    public static GfsCluster RunTwoLongWrites(ulong seed = 5)
     {
         var gfs = new GfsCluster(chunkservers: 3, seed: seed, options: new GfsOptions { MaxWriteSize = 3 });
         gfs.Write("/data", 0, "---------", "c1").Write("/data", 0, "---------", "c2");
         gfs.Do("c1", client => client.Write("/data", 0, "AAAAAAAAA"u8.ToArray()));
-        return gfs.Do("c2", client => client.Write("/data", 0, "BBBBBBBBB"u8.ToArray())).RunFor(1.Seconds());
+        gfs.Do("c2", client => client.Write("/data", 0, "BBBBBBBBB"u8.ToArray()));
+        return gfs.RunFor(1.Seconds());
     }
 
     /// <summary>
@@ -38,7 +39,7 @@ public static class GfsExamples
     /// orders.
     /// </summary>
     /// <param name="runs">The number of seeds to try.</param>
-    public static Table Fences(int runs)
+    public static Table CompareFences(int runs)
     {
         (string Name, GfsRules Rules)[] fences =
         [
@@ -47,8 +48,13 @@ public static class GfsExamples
             ("the lease only", GfsRules.All with { OrdersCarryVersion = false }),
             ("neither", GfsRules.All with { OutwaitOldLease = false, OrdersCarryVersion = false }),
         ];
-        return Table.Of($"How many of {runs} runs lose a record?", fences, ("fences", fence => fence.Name),
-            ("runs",
-                fence => Explore.Seeds(runs, seed => GfsScenarios.WithoutMaster(seed, fence.Rules)).Violations.Count));
+        return Table.Of(
+            $"How many of {runs} runs lose a record?",
+            fences,
+            ("fences", fence => fence.Name),
+            ("runs", fence => CountFailedRuns(fence.Rules)));
+
+        int CountFailedRuns(GfsRules rules) =>
+            Explore.Seeds(runs, seed => GfsScenarios.WithoutMaster(seed, rules)).Violations.Count;
     }
 }

@@ -19,27 +19,33 @@ public static class GfsExercises
         // The exercise needs a seed in which s3 is not the primary.
         var gfs = new GfsCluster(chunkservers: 3, seed: 1);
         gfs.Append("/log", "a");
-        for (var more = 0; gfs.Primary("/log") == "s3"; more++)
+        for (var seed = 2UL; gfs.PrimaryOf("/log") == "s3"; seed++)
         {
-            gfs = new GfsCluster(chunkservers: 3, seed: 2UL + (ulong)more);
+            gfs = new GfsCluster(chunkservers: 3, seed: seed);
             gfs.Append("/log", "a");
         }
 
-        gfs.Invoke<GfsClient>("c1", reader => reader.Nearest = "s3").Records("/log");
+        gfs.Invoke<GfsClient>("c1", reader => reader.Nearest = "s3").ReadRecords("/log");
         steps(gfs);
-        var seen = gfs.Records("/log", "c1", open: false);
-        var isAlone = !gfs.Run.Network.Connects("c1", "s3");
+
+        var seenRecords = gfs.ReadRecords("/log", "c1", open: false);
+        var isReaderCutOff = !gfs.Run.Network.Connects("c1", "s3");
         gfs.Heal();
-        var all = gfs.Records("/log", "c2");
-        if (seen.Count < all.Count)
-            return ExerciseResult.Right(
-                $"c1 reads {string.Join(", ", seen)}; a client that opens the file reads {string.Join(", ", all)}.");
-        if (all.Count == 1) return ExerciseResult.NotYet("Nothing was appended, so there is nothing to miss.");
+        var allRecords = gfs.ReadRecords("/log", "c2");
+        if (seenRecords.Count < allRecords.Count)
+        {
+            var staleText = string.Join(", ", seenRecords);
+            var freshText = string.Join(", ", allRecords);
+            return ExerciseResult.Right($"c1 reads {staleText}; a client that opens the file reads {freshText}.");
+        }
+
+        if (allRecords.Count == 1) return ExerciseResult.NotYet("Nothing was appended, so there is nothing to miss.");
         if (!gfs.Run["s3"].IsUp)
             return ExerciseResult.NotYet("s3 is down: it does not answer, so c1 went on to another server.");
-        if (isAlone) return ExerciseResult.NotYet("c1 cannot reach s3 either, so it went on to another server.");
+        if (isReaderCutOff) return ExerciseResult.NotYet("c1 cannot reach s3 either, so it went on to another server.");
         return ExerciseResult.NotYet(
-            "c1 has read everything: s3 has missed nothing, or c1 has asked the master again, as it does when it opens a file.");
+            "c1 has read everything: s3 has missed nothing, or c1 has asked the master again, "
+            + "as it does when it opens a file.");
     }
 
     /// <summary>
@@ -70,10 +76,10 @@ public static class GfsExercises
     public static ExerciseResult CheckRepair(int clones, double rate)
     {
         if (clones < 1 || rate <= 0) return ExerciseResult.NotYet("Then nothing is ever repaired.");
-        var minutes = GfsFigures.RepairTime(15_000, clones, rate).TotalMinutes;
+        var minutes = GfsFigures.EstimateRepairTime(chunks: 15_000, clones, rate).TotalMinutes;
         var time = string.Create(CultureInfo.InvariantCulture, $"That takes {minutes:0.0} minutes");
-        if (rate > GfsFigures.Card) return ExerciseResult.NotYet("A link carries 12.5 MB/s.");
-        if (rate > GfsFigures.Card / 2)
+        if (rate > GfsFigures.NicBandwidth) return ExerciseResult.NotYet("A link carries 12.5 MB/s.");
+        if (rate > GfsFigures.NicBandwidth / 2)
             return ExerciseResult.NotYet(
                 $"{time}, but a server that copies a chunk has less than half of its link left for clients.");
         if (clones > 226)

@@ -8,10 +8,10 @@ namespace Workbook.Gfs;
 public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Table)
 {
     /// <summary>The stage's only file.</summary>
-    internal const string Log = "/log";
+    internal const string LogPath = "/log";
 
     /// <summary>The handle of that file's only chunk.</summary>
-    internal const long Chunk = 1;
+    internal const long ChunkHandle = 1;
 
     /// <summary>Each record is a photo, and has the name of its icon.</summary>
     internal static readonly string[] Photos = ["cat", "dog", "owl", "bee", "pig", "elk", "ram", "eel"];
@@ -25,10 +25,10 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         CacheFor = 1.Hours(),
     };
 
-    private GfsCaptions _explanation = null!;
+    private GfsCaptions _captions = null!;
     private GfsStagePicture _picture = null!;
-    private int _records;
-    private bool _hasAppendedAlone;
+    private int _appendCount;
+    private bool _hasAppendedWithoutMaster;
     private bool _hasReadStale;
 
     protected internal override string Title => "Is the photo saved?";
@@ -41,9 +41,9 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override IEnumerable<StageScenario> Scenarios => GfsStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
 
-    protected internal override StageView Picture => _picture.Current(Broken is not null);
+    protected internal override StageView Picture => _picture.GetPicture(Broken is not null);
 
     protected internal override string People => "c1 Alice, c2 Bob";
 
@@ -58,14 +58,14 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        new("c1", "append", process => Append((GfsClient)process)),
-        new("c2", "read", process => Read((GfsClient)process, open: false)),
-        new("c2", "open and read", process => Read((GfsClient)process, open: true)) { IsRead = true },
+        new("c1", "append", process => AppendPhoto((GfsClient)process)),
+        new("c2", "read", process => ReadPhotos((GfsClient)process, open: false)),
+        new("c2", "open and read", process => ReadPhotos((GfsClient)process, open: true)) { IsRead = true },
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("append a record while the master is dead", () => _hasAppendedAlone)
+        new("append a record while the master is dead", () => _hasAppendedWithoutMaster)
         {
             Hint = "Watch an append. Which of its messages involve the master?",
             Lesson = "The master only says where to go, and clients remember that. Data never passes through it. "
@@ -75,7 +75,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 1ms c1 append — c1 needs the master to find the primary.
                 85ms crash master — Does it need the master for anything else?
                 """,
-            Missed = () => _explanation.HasNamedPrimary && !Run[GfsCluster.Master].IsUp && !HasPrimary
+            Missed = () => _captions.HasNamedPrimary && !Run[GfsCluster.Master].IsUp && !HasPrimary
                 ? "No server has a lease any more, and only the master can grant a new one."
                 : null,
         },
@@ -91,7 +91,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 1200ms c2 read — c2 still remembers s3.
                 """,
         },
-        new("make the master replace a failed primary", () => _explanation.HasFailedOver)
+        new("make the master replace a failed primary", () => _captions.HasFailedOver)
         {
             Hint = "The master names a primary only while a client needs one. Be patient, and watch its ring.",
             Lesson = "The master can't tell a dead primary from one that is cut off and still at work. So it waits "
@@ -114,12 +114,12 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 2700ms restart s3 — s3 comes back without it.
                 2800ms c2 open and read — Can the master tell?
                 """,
-            Stopped = record => _explanation.StaleReport(record),
+            Stopped = record => _captions.ExplainStaleReport(record),
         },
     ];
 
     private bool HasPrimary =>
-        Cluster.Servers.Any(name => Run[name].Process is GfsChunkserver server && server.Leads(Chunk));
+        Cluster.Servers.Any(name => Run[name].Process is GfsChunkserver server && server.IsPrimaryOf(ChunkHandle));
 
     protected internal override string NameOfRule(string rule) => rule switch
     {
@@ -133,33 +133,29 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     {
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
         var cluster = new GfsCluster(chunkservers: 3, clients: 2, schedule, rules, Options, network);
-        _explanation = new GfsCaptions(cluster, rules, Once);
-        cluster.Append(Log, Photos[0], "c2");
-        cluster.Records(Log, "c2");
+        _captions = new GfsCaptions(cluster, rules, Once);
+        cluster.Append(LogPath, Photos[0], "c2");
+        cluster.ReadRecords(LogPath, "c2");
         _picture = new GfsStagePicture(cluster);
         return cluster.RunFor(Options.LongestLease + Options.HeartbeatInterval);
     }
 
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
-        GfsMaster master => new MachineAppearance($"v{master.VersionOf(Chunk)}")
-        {
-            Countdown = Until(master.LeaseIsOver(Chunk), Options.LongestLease),
-        }.With("lists", master.Current(Chunk).Select(server => new Chip(server.Name))),
-        GfsChunkserver server when server.Chunks.Any() => Role(server),
+        GfsMaster master => DescribeMaster(master),
+        GfsChunkserver server when server.Chunks.Any() => DescribeServer(server),
         GfsChunkserver => new("no copy"),
-        _ when Run.Requests.Any(request => request.IsOpen && request.Operation.Client == process.Self) =>
-            new("waiting…"),
+        _ when HasOpenRequest(process.Self) => new("waiting…"),
         _ => new(""),
     };
 
     protected internal override string? Label(Message message) => message switch
     {
-        FindLeaseHolder or FindLocation when _explanation.IsRepeated(message) => "",
+        FindLeaseHolder or FindLocation when _captions.IsRepeated(message) => "",
         FindLeaseHolder => "who is primary?",
-        FindLocation ask => ask.Index == 0 ? "where is the chunk?" : "more chunks?",
+        FindLocation request => request.Index == 0 ? "where is the chunk?" : "more chunks?",
         ChunkLocation { Primary: { } primary } => $"{primary} is primary",
-        ChunkLocation place => $"at {string.Join(", ", place.Replicas)}",
+        ChunkLocation location => $"at {string.Join(", ", location.Replicas)}",
         RaiseVersion raise => $"version {raise.Version}",
         GrantLease => "you are primary",
         PushData data => $"data: {ChunkSketch.Of(data.Bytes)}",
@@ -178,38 +174,63 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
-        return _explanation.Explain(record);
+        _picture.ObserveEvent(record);
+        return _captions.Explain(record);
     }
 
-    private MachineAppearance Role(GfsChunkserver server)
+    private bool HasOpenRequest(NodeId client) =>
+        Run.Requests.Any(request => request.IsOpen && request.Operation.Client == client);
+
+    private MachineAppearance DescribeMaster(GfsMaster master)
+    {
+        var appearance = new MachineAppearance($"v{master.VersionOf(ChunkHandle)}")
+        {
+            Countdown = CreateCountdown(master.LatestLeaseEndOf(ChunkHandle), Options.LongestLease),
+        };
+        var replicas = master.CurrentReplicasOf(ChunkHandle).Select(server => new Chip(server.Name));
+        return appearance.With("lists", replicas);
+    }
+
+    private MachineAppearance DescribeServer(GfsChunkserver server)
     {
         var version = $"v{server.Chunks.First().Version}";
-        return server.Leads(Chunk)
-            ? new($"primary, {version}", Emphasis.Leader) { Countdown = Until(server.LeaseEnds(Chunk), Options.Lease) }
-            : new(version);
+        if (!server.IsPrimaryOf(ChunkHandle)) return new(version);
+
+        return new($"primary, {version}", Emphasis.Leader)
+        {
+            Countdown = CreateCountdown(server.LeaseEndOf(ChunkHandle), Options.Lease),
+        };
     }
 
-    private (Instant, TimeSpan)? Until(Instant end, TimeSpan length) => end > Run.Now ? (end + -length, length) : null;
+    private (Instant Start, TimeSpan Length)? CreateCountdown(Instant end, TimeSpan length) =>
+        end > Run.Now ? (end - length, length) : null;
 
-    private async Task<string> Append(GfsClient client)
+    private async Task<string> AppendPhoto(GfsClient client)
     {
         // After the last photo come cat2, dog2 and so on, so that no two records share a name.
-        var round = Math.DivRem(++_records, Photos.Length, out var place) + 1;
-        var photo = $"{Photos[place]}{(round > 1 ? round : "")}";
-        if (await client.Append(Log, photo) is not Written written) return "failed";
-        _picture.Appended(photo, written.Offset);
-        _hasAppendedAlone |= !Run[GfsCluster.Master].IsUp;
+        _appendCount++;
+        var round = (_appendCount / Photos.Length) + 1;
+        var icon = Photos[_appendCount % Photos.Length];
+        var photo = round > 1 ? $"{icon}{round}" : icon;
+
+        var reply = await client.Append(LogPath, photo);
+        if (reply is not Written written) return "failed";
+
+        _picture.RecordAppend(photo, written.Offset);
+        _hasAppendedWithoutMaster |= !Run[GfsCluster.Master].IsUp;
         return $"{photo} is stored";
     }
 
-    private async Task<string> Read(GfsClient client, bool open)
+    private async Task<string> ReadPhotos(GfsClient client, bool open)
     {
         client.Nearest = new NodeId("s3");
-        var acknowledged = Cluster.Property.Acknowledged(Log).ToList();
-        if (await client.Records(Log, open: open) is not ({ } records, _)) return "failed";
-        _picture.Read(records, missed: acknowledged.Except(records));
-        _hasReadStale |= !open && acknowledged.Except(records).Any();
+        var acknowledgedRecords = Cluster.Properties.AcknowledgedRecordsOf(LogPath).ToList();
+        var (records, _) = await client.ReadRecords(LogPath, open: open);
+        if (records is null) return "failed";
+
+        var missedRecords = acknowledgedRecords.Except(records).ToList();
+        _picture.RecordRead(records, missedRecords);
+        if (!open && missedRecords.Count > 0) _hasReadStale = true;
         return string.Join(' ', records.Select(record => record.Text));
     }
 }

@@ -10,7 +10,13 @@ namespace Workbook.Gfs;
 /// </summary>
 internal sealed class GfsStagePicture
 {
-    private const int LargePlaces = 3, MaxPlaces = 6;
+    private const int SlotsPerDisk = 3;
+    private const int MaxTiles = 6;
+    private const int MaxEvidenceTiles = 2;
+    private const int ChunkHue = 3;
+
+    /// <summary>A photo's name begins with the name of its icon, as in <c>cat2</c>.</summary>
+    private const int IconNameLength = 3;
 
     private static readonly TileView Hole = new("hole") { Hue = Hue.Gray, IsHatched = true };
 
@@ -18,184 +24,227 @@ internal sealed class GfsStagePicture
 
     private static readonly StackView Space = StackView.Row();
 
-    private static readonly StackView File = StackView.Row(
+    private static readonly StackView FileRow = StackView.Row(
     [
         new TileView("file") { Hue = Hue.Gray, Weight = 0 },
-        .. Enumerable.Range(1, 3).Select(number => new TileView($"chunk {number}") { Hue = 3 }),
-        new TileView("chunk 4", Finality.Final) { Key = "last chunk", Hue = 3 },
+        .. Enumerable.Range(1, 3).Select(number => new TileView($"chunk {number}") { Hue = ChunkHue }),
+        new TileView("chunk 4", Finality.Final) { Key = "last chunk", Hue = ChunkHue },
     ]);
 
     private readonly GfsCluster _cluster;
 
     /// <summary>A crashed server keeps its disk, so its copy stays here.</summary>
     private readonly Dictionary<NodeId, Copy> _copies;
-    private readonly Dictionary<long, string> _acknowledged = new() { [0] = Photos[0] };
+    private readonly Dictionary<long, string> _savedPhotoByOffset = new() { [0] = Photos[0] };
     private readonly HashSet<(NodeId Server, long Offset)> _lostOrders = [];
-    private Copy? _received;
-    private Reading? _reading;
-    private StackView? _latest;
+    private Copy? _receivedCopy;
+    private ReadResult? _lastRead;
+    private StackView? _cachedPicture;
 
     /// <param name="cluster">The cluster, with all servers up and one record at offset 0.</param>
     public GfsStagePicture(GfsCluster cluster)
     {
         _cluster = cluster;
         _copies = cluster.Servers.ToDictionary(
-            server => server, server => new Copy(cluster.Run.Process<GfsChunkserver>(server).Content(Chunk)!));
+            server => server,
+            server => new Copy(cluster.Run.Process<GfsChunkserver>(server).ReadContent(ChunkHandle)!));
     }
 
     /// <summary>Notes a changed copy, a lost order, and the data that reaches the reader.</summary>
-    public void Follow(TraceRecord record)
+    public void ObserveEvent(TraceRecord record)
     {
-        if (record.Kind is TraceKind.Fault or TraceKind.Dropped) _latest = null;
+        if (record.Kind is TraceKind.Fault or TraceKind.Dropped) _cachedPicture = null;
         if (record is { Kind: TraceKind.Dropped, Message: Apply order }) _lostOrders.Add((record.Node, order.Offset));
         if (record is { Kind: TraceKind.Delivered, Node.Name: "c2", Message: ChunkData data })
-            _received = new(data.Bytes);
+            _receivedCopy = new(data.Bytes);
+
         if (record.Node.Name is null || _cluster.Run[record.Node].Process is not GfsChunkserver server) return;
-        var bytes = server.Content(Chunk) ?? [];
-        if (!bytes.SequenceEqual(_copies[record.Node].Bytes)) (_copies[record.Node], _latest) = (new(bytes), null);
+        var bytes = server.ReadContent(ChunkHandle) ?? [];
+        if (bytes.SequenceEqual(_copies[record.Node].Bytes)) return;
+
+        _copies[record.Node] = new(bytes);
+        _cachedPicture = null;
     }
 
     /// <summary>Notes that the writer has heard “done”.</summary>
-    public void Appended(string record, long offset) => (_acknowledged[offset], _latest) = (record, null);
+    public void RecordAppend(string record, long offset)
+    {
+        _savedPhotoByOffset[offset] = record;
+        _cachedPicture = null;
+    }
 
     /// <summary>Notes the result of a read.</summary>
     /// <param name="found">The records that the reader has counted.</param>
     /// <param name="missed">The records that were acknowledged before, and that it lacks.</param>
-    public void Read(IEnumerable<GfsRecord> found, IEnumerable<GfsRecord> missed)
+    public void RecordRead(IEnumerable<GfsRecord> found, IEnumerable<GfsRecord> missed)
     {
-        if (_received is not { } copy) return;
-        _reading = new(copy, [.. found.Select(record => record.Text)], [.. missed.Select(record => record.Text)]);
-        _latest = null;
+        if (_receivedCopy is not { } copy) return;
+        _lastRead = new(copy, [.. found.Select(record => record.Text)], [.. missed.Select(record => record.Text)]);
+        _cachedPicture = null;
     }
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public Scoreboard Score(Violation? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public Scoreboard DrawScoreboard(Violation? violation)
     {
-        var appended = ($"{_acknowledged.Count}", "saved");
-        if (broken?.Property == GfsProperties.CountedOnce)
-            return new("A reader counts each photo once.", false, appended, ($"{_reading!.Found.Count}", "counted"));
-        return broken is null || broken.Property == GfsProperties.AtLeastOnce
-            ? new("A new reader finds every photo.", broken is null, appended,
-                ($"{(broken is null ? 0 : _reading!.Missed.Count)}", "lost"))
-            : new(broken.Property.Definition, false);
+        const string findsEveryPhoto = "A new reader finds every photo.";
+        var savedFigure = ($"{_savedPhotoByOffset.Count}", "saved");
+        if (violation is null) return new(findsEveryPhoto, Holds: true, savedFigure, ("0", "lost"));
+
+        if (violation.Property == GfsProperties.AtLeastOnce)
+            return new(findsEveryPhoto, Holds: false, savedFigure, ($"{_lastRead!.MissedPhotos.Count}", "lost"));
+
+        if (violation.Property == GfsProperties.CountedOnce)
+        {
+            var countedFigure = ($"{_lastRead!.FoundPhotos.Count}", "counted");
+            return new("A reader counts each photo once.", Holds: false, savedFigure, countedFigure);
+        }
+
+        return new(violation.Property.Definition, Holds: false);
     }
 
     /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
     /// <param name="isBroken">Whether a property is broken.</param>
-    public StageView Current(bool isBroken) => isBroken ? Draw(true) : _latest ??= Draw(false);
-
-    private static TileView Tile(string record, Finality finality) => new(record, finality)
+    public StageView GetPicture(bool isBroken)
     {
-        Icon = finality == Finality.Lost ? null : record[..3],
-        Hue = Array.IndexOf(Photos, record[..3]),
-    };
+        if (isBroken) return Draw(isBroken: true);
+        _cachedPicture ??= Draw(isBroken: false);
+        return _cachedPicture;
+    }
 
-    private static MachineView Machine(string name) => new(name) { Size = 44, IsQuiet = true };
+    private static TileView DrawPhoto(string record, Finality finality)
+    {
+        var icon = record[..IconNameLength];
+        return new(record, finality)
+        {
+            Icon = finality == Finality.Lost ? null : icon,
+            Hue = Array.IndexOf(Photos, icon),
+        };
+    }
 
-    private static StackView Server(NodeId server) =>
-        StackView.Column(Machine(server.Name) with { Words = Side.Above, Size = 40 });
+    private static MachineView DrawMachine(string name) => new(name) { Size = 44, IsQuiet = true };
+
+    private static StackView DrawServer(NodeId server) =>
+        StackView.Column(DrawMachine(server.Name) with { Words = Side.Above, Size = 40 });
 
     /// <summary>Photos side by side. They lose their icons if there are more than fit.</summary>
-    private static StackView Shelf(IEnumerable<TileView?> places, int room)
+    private static StackView DrawPhotoRow(IEnumerable<TileView?> photos, int slotCount)
     {
-        List<TileView> tiles = [.. places.OfType<TileView>().Select(tile => tile with { IsSmall = true })];
-        return tiles.Count > room
-            ? StackView.Row(tiles.Select(tile => tile with { Icon = null, Note = null })) with { Wraps = true }
-            : StackView.Row([.. tiles, .. Enumerable.Repeat(Space, room - tiles.Count)]);
+        List<TileView> tiles = [.. photos.OfType<TileView>().Select(tile => tile with { IsSmall = true })];
+        var freeSlots = slotCount - tiles.Count;
+        if (freeSlots >= 0) return StackView.Row([.. tiles, .. Enumerable.Repeat(Space, freeSlots)]);
+
+        var plainTiles = tiles.Select(tile => tile with { Icon = null, Note = null });
+        return StackView.Row(plainTiles) with { Wraps = true };
     }
 
     private StackView Draw(bool isBroken)
     {
-        var offsets = Offsets(isBroken);
-        var disks = StackView.Row(_copies.Keys.Select(server => Disk(server, offsets)));
-        var (saved, seen) = (offsets.Select(at => Done(at, isBroken)), offsets.Select(at => Seen(at, isBroken)));
-        var verdict = _reading is null ? "“Photos?”"
-            : _reading.Missed is [var missed, ..] ? $"“No {missed}!”"
-            : "“I see…”";
-        var writer = StackView.Row(Card("“I saved…”", saved), Machine("c1"));
-        var reader = StackView.Row(Machine("c2"), Card(verdict, seen));
+        var offsets = ChooseVisibleOffsets(isBroken);
+        var disks = StackView.Row(_copies.Keys.Select(server => DrawDisk(server, offsets)));
         return StackView.Column(
-            File with { Weight = 0 },
-            new LinkView("last chunk", "copies", LinkStyle.Band) { Width = 60, Hue = 3, IsDirect = true },
+            FileRow with { Weight = 0 },
+            new LinkView("last chunk", "copies", LinkStyle.Band) { Width = 60, Hue = ChunkHue, IsDirect = true },
             new PanelView("The three copies of chunk 4", disks) { Key = "copies", IsZone = true, Weight = 0 },
-            StackView.Row(_copies.Keys.Select(Server)) with { Weight = 1 },
+            StackView.Row(_copies.Keys.Select(DrawServer)) with { Weight = 1 },
             new GapView(),
-            StackView.Row(
-                writer with { TurnsOnPhone = true, ReversesOnPhone = true },
-                Machine("master") with { Weight = 0.6 },
-                reader with { TurnsOnPhone = true }) with
-            {
-                Weight = 0,
-            });
+            DrawClientsAndMaster(offsets, isBroken) with { Weight = 0 });
     }
 
-    private static PanelView Card(string words, IEnumerable<TileView?> photos) =>
-        new(words, Shelf(photos, room: 2)) { Weight = 1.4 };
+    private StackView DrawClientsAndMaster(long[] offsets, bool isBroken)
+    {
+        var savedPhotos = offsets.Select(offset => DrawSavedPhoto(offset, isBroken));
+        var writer = StackView.Row(DrawSpeechPanel("“I saved…”", savedPhotos), DrawMachine("c1"));
 
-    private PanelView Disk(NodeId server, long[] offsets) =>
-        new("", Shelf(offsets.Select(offset => Stored(server, offset)), LargePlaces))
+        var seenPhotos = offsets.Select(offset => DrawSeenPhoto(offset, isBroken));
+        var reader = StackView.Row(DrawMachine("c2"), DrawSpeechPanel(DescribeLastRead(), seenPhotos));
+
+        return StackView.Row(
+            writer with { TurnsOnPhone = true, ReversesOnPhone = true },
+            DrawMachine("master") with { Weight = 0.6 },
+            reader with { TurnsOnPhone = true });
+    }
+
+    private string DescribeLastRead()
+    {
+        if (_lastRead is null) return "“Photos?”";
+        return _lastRead.MissedPhotos is [var missedPhoto, ..] ? $"“No {missedPhoto}!”" : "“I see…”";
+    }
+
+    private static PanelView DrawSpeechPanel(string words, IEnumerable<TileView?> photos) =>
+        new(words, DrawPhotoRow(photos, slotCount: 2)) { Weight = 1.4 };
+
+    private PanelView DrawDisk(NodeId server, long[] offsets) =>
+        new("", DrawPhotoRow(offsets.Select(offset => DrawStoredPhoto(server, offset)), SlotsPerDisk))
         {
             Furniture = PanelShape.Disk,
             Finality = _cluster.Run[server].IsUp ? Finality.Plain : Finality.Lost,
         };
 
     /// <summary>The last places at which a record begins.</summary>
-    private long[] Offsets(bool isBroken)
+    private long[] ChooseVisibleOffsets(bool isBroken)
     {
-        List<long> all =
-        [
-            .. _copies.Values.Append(_reading?.Copy).SelectMany(copy => copy?.Records.Keys ?? Enumerable.Empty<long>())
-                .Union(_acknowledged.Keys).Order(),
-        ];
+        var offsets = new SortedSet<long>(_savedPhotoByOffset.Keys);
+        foreach (var copy in _copies.Values) offsets.UnionWith(copy.Records.Keys);
+        if (_lastRead is not null) offsets.UnionWith(_lastRead.Copy.Records.Keys);
 
         // The evidence stays in sight, however old it is.
-        List<long> evidence = [.. all.Where(offset => IsMissed(offset) || (isBroken && IsCountedTwice(offset)))];
-        return [.. evidence.Take(2).Union(Enumerable.Reverse(all)).Take(MaxPlaces).Order()];
+        var evidence = offsets.Where(offset => IsMissed(offset) || (isBroken && IsCountedTwice(offset)));
+        var newestFirst = offsets.Reverse();
+        var mostImportantFirst = evidence.Take(MaxEvidenceTiles).Union(newestFirst);
+        return [.. mostImportantFirst.Take(MaxTiles).Order()];
     }
 
     private bool IsMissed(long offset) =>
-        _acknowledged.TryGetValue(offset, out var record) && _reading?.Missed.Contains(record) == true;
+        _savedPhotoByOffset.TryGetValue(offset, out var record) && _lastRead?.MissedPhotos.Contains(record) == true;
 
     private bool IsCountedTwice(long offset) =>
-        _reading?.Copy.Records.GetValueOrDefault(offset) is { } record
-        && _reading.Found.Count(other => other == record) > 1;
+        _lastRead?.Copy.Records.GetValueOrDefault(offset) is { } record
+        && _lastRead.FoundPhotos.Count(other => other == record) > 1;
 
-    private TileView? Done(long offset, bool isBroken) => _acknowledged.TryGetValue(offset, out var record)
-        ? Tile(record, Finality.Final) with { IsRinged = isBroken && IsMissed(offset) }
-        : null;
+    private TileView? DrawSavedPhoto(long offset, bool isBroken)
+    {
+        if (!_savedPhotoByOffset.TryGetValue(offset, out var record)) return null;
+        return DrawPhoto(record, Finality.Final) with { IsRinged = isBroken && IsMissed(offset) };
+    }
 
     /// <summary>A record is solid only at the place that its writer was told.</summary>
-    private TileView? Stored(NodeId server, long offset)
+    private TileView? DrawStoredPhoto(NodeId server, long offset)
     {
         if (!_copies[server].Records.TryGetValue(offset, out var record))
         {
-            return offset < _copies[server].Bytes.Length ? Hole
-                : _lostOrders.Contains((server, offset)) ? LostOrder
-                : null;
+            if (offset < _copies[server].Bytes.Length) return Hole;
+            return _lostOrders.Contains((server, offset)) ? LostOrder : null;
         }
 
-        var finality = _acknowledged.GetValueOrDefault(offset) == record ? Finality.Final : Finality.Plain;
-        return Tile(record, finality) with { Key = $"{record} at {offset} on {server}", From = server.Name };
+        var finality = _savedPhotoByOffset.GetValueOrDefault(offset) == record ? Finality.Final : Finality.Plain;
+        return DrawPhoto(record, finality) with { Key = $"{record} at {offset} on {server}", From = server.Name };
     }
 
-    private TileView? Seen(long offset, bool isBroken)
+    private TileView? DrawSeenPhoto(long offset, bool isBroken)
     {
         if (IsMissed(offset))
-            return Tile(_acknowledged[offset], Finality.Lost) with { IsRinged = isBroken, Description = "missed" };
-        if (_reading?.Copy.Records.GetValueOrDefault(offset) is not { } record) return null;
-        if (IsCountedTwice(offset)) return Tile(record, Finality.Final) with { IsRinged = isBroken };
-        return _reading.Copy.Records.Any(other => other.Value == record && other.Key < offset)
+        {
+            var missedPhoto = DrawPhoto(_savedPhotoByOffset[offset], Finality.Lost);
+            return missedPhoto with { IsRinged = isBroken, Description = "missed" };
+        }
+
+        if (_lastRead?.Copy.Records.GetValueOrDefault(offset) is not { } record) return null;
+        if (IsCountedTwice(offset)) return DrawPhoto(record, Finality.Final) with { IsRinged = isBroken };
+
+        var isDuplicate = _lastRead.Copy.Records.Any(other => other.Value == record && other.Key < offset);
+        return isDuplicate
             ? new(record) { Hue = Hue.Gray, Note = "skipped" }
-            : Tile(record, Finality.Final);
+            : DrawPhoto(record, Finality.Final);
     }
 
     /// <summary>The bytes of a chunk, and its records by their offsets.</summary>
     private sealed record Copy(byte[] Bytes)
     {
-        public Dictionary<long, string> Records { get; } = ChunkSketch.Pieces(Bytes)
-            .Where(piece => piece.Text is not null).ToDictionary(piece => (long)piece.From, piece => piece.Text!);
+        public Dictionary<long, string> Records { get; } = ChunkSketch.SplitIntoPieces(Bytes)
+            .Where(piece => !piece.IsHole)
+            .ToDictionary(piece => (long)piece.Start, piece => piece.Text!);
     }
 
-    /// <summary>The copy that a reader got, and what it made of it.</summary>
-    private sealed record Reading(Copy Copy, List<string> Found, List<string> Missed);
+    /// <summary>The copy that a reader got, and the photos that it found and missed.</summary>
+    private sealed record ReadResult(Copy Copy, List<string> FoundPhotos, List<string> MissedPhotos);
 }

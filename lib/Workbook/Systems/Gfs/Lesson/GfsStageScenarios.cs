@@ -6,7 +6,7 @@ namespace Workbook.Gfs;
 /// <summary>The scenarios of a <see cref="GfsStage"/>. A message takes 10 ms.</summary>
 internal static class GfsStageScenarios
 {
-    private const string Loss = "157ms lose message 1 from s1 to s3";
+    private const string LoseOrderScript = "157ms lose message 1 from s1 to s3";
 
     public static IReadOnlyList<StageScenario> All { get; } = [MissedOrder];
 
@@ -37,7 +37,7 @@ internal static class GfsStageScenarios
                 ["The cat and the dog", "An error", "Only the cat"],
                 "Only the cat"),
             Move = "lose message 1 from s1 to s3",
-            Script = $"{Loss}; 170ms c2 open and read",
+            Script = $"{LoseOrderScript}; 170ms c2 open and read",
             Until = 260.Milliseconds(),
         },
         new("s1 tells Alice to try again.",
@@ -45,7 +45,7 @@ internal static class GfsStageScenarios
             + "confirms it. Nobody removes the dog that s1 and s2 have written.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 20; 1ms c1 append; {Loss}",
+            Script = $"seed 20; 1ms c1 append; {LoseOrderScript}",
             Until = 456.Milliseconds(),
         },
         new("Bob finds it, but the copies differ.",

@@ -9,22 +9,43 @@ internal static class ChunkSketch
     /// A chunk in a few characters: records by their texts, plain text as it is, and <c>·</c> for
     /// holes and junk.
     /// </summary>
-    public static string Of(byte[] chunk) => string.Join(' ', Pieces(chunk).Select(piece => piece.Text ?? "·"));
+    public static string Of(byte[] chunk) =>
+        string.Join(' ', SplitIntoPieces(chunk).Select(piece => piece.Text ?? "·"));
 
     /// <summary>A chunk's records and plain text, by offset. A hole has no text.</summary>
-    public static List<(int From, int To, string? Text)> Pieces(byte[] chunk)
+    public static List<Piece> SplitIntoPieces(byte[] chunk)
     {
-        List<(int From, int To, string? Text)> pieces = [];
-        for (var at = 0; at < chunk.Length; at = pieces[^1].To)
+        List<Piece> pieces = [];
+        var offset = 0;
+        while (offset < chunk.Length)
         {
-            var record = GfsRecord.Read(chunk.AsSpan(at), out var length);
-            var plain = record is null ? chunk.AsSpan(at).IndexOfAnyExceptInRange((byte)' ', (byte)'~') : 0;
-            if (plain < 0) plain = chunk.Length - at;
-            var text = record?.Text ?? (plain > 0 ? Encoding.ASCII.GetString(chunk, at, plain) : null);
-            if (text is null && pieces is [.., (var from, _, null)]) pieces[^1] = (from, at + 1, null);
-            else pieces.Add((at, at + Math.Max(length, plain), text));
+            var piece = ReadPiece(chunk, offset);
+            var continuesHole = piece.IsHole && pieces.Count > 0 && pieces[^1].IsHole;
+            if (continuesHole) pieces[^1] = pieces[^1] with { End = piece.End };
+            else pieces.Add(piece);
+            offset = piece.End;
         }
 
         return pieces;
+    }
+
+    /// <summary>Reads a record, or else printable text, or else one byte of a hole.</summary>
+    private static Piece ReadPiece(byte[] chunk, int offset)
+    {
+        var rest = chunk.AsSpan(offset);
+        var record = GfsRecord.Read(rest, out var recordLength);
+        if (record is not null) return new(offset, offset + recordLength, record.Text);
+
+        var firstUnprintable = rest.IndexOfAnyExceptInRange((byte)' ', (byte)'~');
+        var textLength = firstUnprintable < 0 ? rest.Length : firstUnprintable;
+        if (textLength == 0) return new(offset, offset + 1, Text: null);
+
+        return new(offset, offset + textLength, Encoding.ASCII.GetString(chunk, offset, textLength));
+    }
+
+    /// <summary>A range of a chunk's bytes. The end is exclusive.</summary>
+    public readonly record struct Piece(int Start, int End, string? Text)
+    {
+        public bool IsHole => Text is null;
     }
 }

@@ -7,6 +7,9 @@ namespace Workbook.Gfs;
 /// <summary>Draws a run of GFS. A record has the same name on every arrow and replica.</summary>
 internal sealed class GfsDiagrams(Simulation run)
 {
+    private const int MaxNameLength = 14;
+    private const int MaxContentsLength = 16;
+
     private readonly Dictionary<DataId, string> _names = [];
 
     /// <summary>Words and colors for messages. Heartbeats are left out.</summary>
@@ -15,9 +18,7 @@ internal sealed class GfsDiagrams(Simulation run)
         Title = "A Google file system",
         Shows = message => message is not (HeartBeat or HeartBeatReply),
         Label = LabelOf,
-        Describes = record => Action(record.Message, record.Peer) is { } action
-            ? $"{(record.Node == GfsCluster.Master ? "the " : "")}{record.Node} {action}"
-            : null,
+        Describes = DescribeStep,
         Colors =
         [
             ("data", message => message is PushData),
@@ -28,64 +29,79 @@ internal sealed class GfsDiagrams(Simulation run)
     };
 
     /// <summary>An order carries only its data's id, so the text comes from the trace.</summary>
-    public string Name(DataId? data)
+    public string NameOf(DataId? data)
     {
         if (data is not { } id) return "padding";
         if (_names.TryGetValue(id, out var name)) return name;
+
         var pushes = run.Trace.Records.Select(record => record.Message).OfType<PushData>();
-        if (pushes.FirstOrDefault(push => push.Id == id) is not { Bytes: var bytes }) return $"{id.Client}'s data";
+        var bytes = pushes.FirstOrDefault(push => push.Id == id)?.Bytes;
+        if (bytes is null) return $"{id.Client}'s data";
+
         var text = GfsRecord.FindAll(bytes).FirstOrDefault()?.Text ?? Encoding.UTF8.GetString(bytes);
-        return _names[id] = $"“{Words.Cut(text, 14)}”";
+        _names[id] = $"“{Words.Cut(text, MaxNameLength)}”";
+        return _names[id];
     }
 
-    private static string Contents(ChunkData data) => ChunkSketch.Of(data.Bytes) switch
+    private static string DescribeContents(ChunkData data)
     {
-        "" => "nothing",
-        { Length: > 16 } text => $"“…{text[^15..]}”",
-        var text => $"“{text}”",
-    };
+        var text = ChunkSketch.Of(data.Bytes);
+        if (text == "") return "nothing";
+        if (text.Length <= MaxContentsLength) return $"“{text}”";
+
+        const int tailLength = MaxContentsLength - 1;
+        return $"“…{text[^tailLength..]}”";
+    }
+
+    private string? DescribeStep(TraceRecord record)
+    {
+        if (DescribeAction(record.Message, record.Peer) is not { } action) return null;
+        var article = record.Node == GfsCluster.Master ? "the " : "";
+        return $"{article}{record.Node} {action}";
+    }
 
     private string LabelOf(Message message) => message switch
     {
-        FindLocation ask => $"where is chunk {ask.Index}?",
+        FindLocation request => $"where is chunk {request.Index}?",
         FindLeaseHolder => "who is primary?",
         ChunkLocation { Primary: { } primary } => $"primary: {primary}",
-        ChunkLocation place => $"at {string.Join(" ", place.Replicas)}",
+        ChunkLocation location => $"at {string.Join(" ", location.Replicas)}",
         CreateChunk => "new chunk",
         RaiseVersion raise => $"version {raise.Version}",
         GrantLease grant => $"lease, v{grant.Version}",
         RevokeLease => "return the lease",
         CloneChunk clone => $"copy from {clone.From}",
-        PushData data => $"data {Name(data.Id)}",
-        Mutate { Offset: null } change => $"append {Name(change.Data)}",
-        Mutate change => $"write {Name(change.Data)}",
-        Apply order => $"{Name(order.Data)} at {order.Offset}",
+        PushData data => $"data {NameOf(data.Id)}",
+        Mutate { Offset: null } change => $"append {NameOf(change.Data)}",
+        Mutate change => $"write {NameOf(change.Data)}",
+        Apply order => $"{NameOf(order.Data)} at {order.Offset}",
         Written written => $"done, at {written.Offset}",
         NextChunk => "full: next chunk",
         Refused { Error: GfsError.EndOfFile } => "end of file",
         Refused => "no",
         ReadChunk => "read",
-        ChunkData data => $"I have {Contents(data)}",
+        ChunkData data => $"I have {DescribeContents(data)}",
         Done => "ok",
         _ => message.GetType().Name,
     };
 
-    private string? Action(Message? message, NodeId to) => message switch
+    private string? DescribeAction(Message? message, NodeId to) => message switch
     {
-        FindLocation ask => $"asks the master where chunk {ask.Index} is",
+        FindLocation request => $"asks the master where chunk {request.Index} is",
         FindLeaseHolder => "asks the master for the primary",
-        ChunkLocation place => $"sends {to} to {place.Primary?.Name ?? string.Join(" or ", place.Replicas)}",
+        ChunkLocation { Primary: { } primary } => $"sends {to} to {primary.Name}",
+        ChunkLocation location => $"sends {to} to {string.Join(" or ", location.Replicas)}",
         RaiseVersion raise => $"gives {to}'s replica version {raise.Version}",
         GrantLease grant => $"makes {to} the primary for version {grant.Version}",
         RevokeLease => $"asks {to} to return its lease",
         CloneChunk clone => $"tells {to} to copy the chunk from {clone.From}",
-        PushData data => $"pushes the data of {Name(data.Id)} to {to}",
+        PushData data => $"pushes the data of {NameOf(data.Id)} to {to}",
         Mutate => $"asks {to} to {LabelOf(message)}",
-        Apply order => $"sends {to} order {order.Serial}: write {Name(order.Data)} at offset {order.Offset}",
+        Apply order => $"sends {to} order {order.Serial}: write {NameOf(order.Data)} at offset {order.Offset}",
         Written => $"tells {to} “done”",
         Refused refused => $"turns {to} down: {refused.Why.TrimEnd('.')}",
         ReadChunk => $"asks {to} for the chunk",
-        ChunkData data => $"sends {to} its replica, which holds {Contents(data)}",
+        ChunkData data => $"sends {to} its replica, which holds {DescribeContents(data)}",
         Done => "obeys, and says “ok”",
         _ => null,
     };

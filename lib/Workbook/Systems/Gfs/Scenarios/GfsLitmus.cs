@@ -32,10 +32,10 @@ internal sealed class GfsLitmus : LitmusSystem
     internal override void Check(LitmusTest test)
     {
         base.Check(test);
-        var mixed = test.Keys.FirstOrDefault(key => test.WritesOf(key).DistinctBy(write => write.Verb).Count() > 1);
-        if (mixed is not null)
+        var mixedKey = test.Keys.FirstOrDefault(key => test.WritesOf(key).DistinctBy(write => write.Verb).Count() > 1);
+        if (mixedKey is not null)
             throw new FormatException(
-                $"A put would damage the records of “{mixed}” in GFS: use only put or only append.");
+                $"A put would damage the records of “{mixedKey}” in GFS: use only put or only append.");
     }
 
     internal override IEnumerable<string> Notes(LitmusQuestion question)
@@ -52,37 +52,44 @@ internal sealed class GfsLitmus : LitmusSystem
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
         var test = question.Test;
-        var gfs = new GfsCluster(3, test.Programs.Count, schedule, question.Rules<GfsRules>(), Options);
-        var logs = test.Steps.Where(step => step.Verb == LitmusVerb.Append).Select(step => step.Key).ToHashSet();
-        var width = test.HasFormulas ? Options.MaxWriteSize : LitmusParser.LongestWord;
+        var gfs = new GfsCluster(chunkservers: 3, test.Programs.Count, schedule, question.Rules<GfsRules>(), Options);
+        var appendKeys = test.Steps.Where(step => step.Verb == LitmusVerb.Append).Select(step => step.Key).ToHashSet();
+        var valueLength = test.HasFormulas ? Options.MaxWriteSize : LitmusParser.LongestWord;
         foreach (var key in test.Keys)
         {
-            if (logs.Contains(key)) gfs.Append($"/{key}", "");
-            else gfs.Write($"/{key}", 0, "".PadRight(width));
+            if (appendKeys.Contains(key)) gfs.Append($"/{key}", "");
+            else gfs.Write($"/{key}", 0, "".PadRight(valueLength));
         }
 
-        return new(gfs.Run, gfs.Clients, gfs.Servers, (client, step) => Do((GfsClient)client, step, logs, width))
-        {
-            HasCaches = true,
-        };
+        return new(gfs.Run, gfs.Clients, gfs.Servers, RunOnClient) { HasCaches = true };
+
+        Task<string?> RunOnClient(Process client, LitmusStep step) =>
+            RunStep((GfsClient)client, step, appendKeys, valueLength);
     }
 
-    private static async Task<string?> Do(GfsClient client, LitmusStep step, HashSet<string> logs, int width)
+    private static async Task<string?> RunStep(
+        GfsClient client, LitmusStep step, HashSet<string> appendKeys, int valueLength)
     {
         var file = $"/{step.Key}";
-        if (step.Verb == LitmusVerb.Get && logs.Contains(step.Key))
+        if (step.Verb == LitmusVerb.Get && appendKeys.Contains(step.Key))
         {
-            var (records, _) = await client.Records(file, filter: false, open: false);
+            var (records, _) = await client.ReadRecords(file, filter: false, open: false);
             return records is null ? null : string.Concat(records.Select(record => record.Text));
         }
 
-        var reply = await (step.Verb switch
+        var operation = step.Verb switch
         {
-            LitmusVerb.Put => client.Write(file, 0, Encoding.UTF8.GetBytes(step.Value.PadRight(width))),
+            LitmusVerb.Put => client.Write(file, 0, Encoding.UTF8.GetBytes(step.Value.PadRight(valueLength))),
             LitmusVerb.Append => client.Append(file, step.Value),
-            _ => client.Read(file, 0, width),
-        });
-        return reply is ChunkData data ? Encoding.UTF8.GetString(data.Bytes).TrimEnd() : reply is Written ? "" : null;
+            _ => client.Read(file, 0, valueLength),
+        };
+        var reply = await operation;
+        return reply switch
+        {
+            ChunkData data => Encoding.UTF8.GetString(data.Bytes).TrimEnd(),
+            Written => "",
+            _ => null,
+        };
     }
 
     /// <summary>
@@ -96,21 +103,56 @@ internal sealed class GfsLitmus : LitmusSystem
     {
         public override bool RepeatsAppends => true;
 
-        /// <summary>A record that looks like copies of others shows no order.</summary>
-        public override string? Objection(Execution execution) => execution.Gets.Any(get =>
-            execution.SeenBy(get) is [_, _, ..] seen && seen.Any(write => Regex.IsMatch(
-                execution.ValueOf(write), $"^({string.Join('|', seen.Except([write]).Select(execution.ValueOf))})+$")))
-            ? null
-            : OrderCheck.Of(execution, Ordering.AnyOldValue).Reason;
+        public override string? Objection(Execution execution)
+        {
+            if (execution.Gets.Any(get => IsAmbiguous(execution, get))) return null;
+            return OrderCheck.Of(execution, Ordering.AnyOldValue).Reason;
+        }
 
-        public override string? WhyForbidden(LitmusTest test, IReadOnlyList<string> results) => (
-            from get in test.Steps
-            where get.HasResult && results[get.Index] is not (LitmusTest.Initial or LitmusTest.Skipped)
-            let writes = test.WritesOf(get.Key).Where(write => !test.Precedes(get, write))
-                .Select(write => test.Resolve(write, step => results[step.Index])).OfType<LitmusStep>().ToList()
-            let anyValue = string.Join('|', writes.Select(write => write.Value).Distinct())
-            let repeated = writes.Exists(write => write.Verb == LitmusVerb.Append) ? "+" : ""
-            where !Regex.IsMatch(results[get.Index], $"^({anyValue}){repeated}$")
-            select $"{get.Named} returns {results[get.Index]}, which nobody has written.").FirstOrDefault();
+        public override string? WhyForbidden(LitmusTest test, IReadOnlyList<string> results)
+        {
+            foreach (var get in test.Steps.Where(step => step.HasResult))
+            {
+                var result = results[get.Index];
+                if (result is LitmusTest.Initial or LitmusTest.Skipped) continue;
+
+                var visibleWrites = test.WritesOf(get.Key)
+                    .Where(write => !test.Precedes(get, write))
+                    .Select(write => test.Resolve(write, step => results[step.Index]))
+                    .OfType<LitmusStep>()
+                    .ToList();
+                if (!CanProduce(visibleWrites, result))
+                    return $"{get.Named} returns {result}, which nobody has written.";
+            }
+
+            return null;
+        }
+
+        /// <summary>
+        /// Whether a get sees a record that looks like copies of its other records. Such a result
+        /// says nothing about their order.
+        /// </summary>
+        private static bool IsAmbiguous(Execution execution, LitmusStep get)
+        {
+            var seenWrites = execution.SeenBy(get);
+            if (seenWrites is not { Length: >= 2 }) return false;
+
+            foreach (var write in seenWrites)
+            {
+                var anyOtherValue = string.Join('|', seenWrites.Except([write]).Select(execution.ValueOf));
+                if (Regex.IsMatch(execution.ValueOf(write), $"^({anyOtherValue})+$")) return true;
+            }
+
+            return false;
+        }
+
+        /// <summary>Puts produce one of their values, and appends any sequence of theirs.</summary>
+        private static bool CanProduce(List<LitmusStep> writes, string result)
+        {
+            var anyValue = string.Join('|', writes.Select(write => write.Value).Distinct());
+            var hasAppends = writes.Exists(write => write.Verb == LitmusVerb.Append);
+            var pattern = hasAppends ? $"^({anyValue})+$" : $"^({anyValue})$";
+            return Regex.IsMatch(result, pattern);
+        }
     }
 }

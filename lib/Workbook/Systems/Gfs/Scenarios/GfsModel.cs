@@ -15,38 +15,49 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
 
     /// <summary>The bytes of each file. Holes and padding are null, and match anything.</summary>
     private readonly Dictionary<string, List<byte?>> _files = [];
-    private readonly List<(string File, List<byte?> Bytes, Instant At)> _deleted = [];
-    private int _open;
+    private readonly List<DeletedFile> _deletedFiles = [];
+    private int _openOperations;
+
+    /// <summary>Whether GFS no longer promises exact answers. Once true, it stays true.</summary>
     private bool _isUndefined;
 
-    /// <summary>The first wrong answer, or null.</summary>
-    public Violation? Broken { get; private set; }
+    private sealed record DeletedFile(string File, List<byte?> Bytes, Instant DeletedAt);
 
-    public Action<Message> BeginMutation(string file, long? offset, byte[] bytes) => offset is { } at
-        ? Begin($"A write at byte {at} of {file}", file, reply => CheckWrite(file, at, bytes, reply))
-        : Begin($"An append to {file}", file, reply => CheckAppend(file, bytes, reply));
+    /// <summary>The first wrong answer, or null.</summary>
+    public Violation? Violation { get; private set; }
+
+    public Action<Message> BeginMutation(string file, long? offset, byte[] bytes) => offset is { } start
+        ? BeginOperation($"A write at byte {start} of {file}", file, reply => CheckWrite(file, start, bytes, reply))
+        : BeginOperation($"An append to {file}", file, reply => CheckAppend(file, bytes, reply));
 
     public Action<Message> BeginRead(string file, long offset, int length) =>
-        Begin($"A read from byte {offset} of {file}", file, reply => CheckRead(file, offset, length, reply));
+        BeginOperation($"A read from byte {offset} of {file}", file, reply => CheckRead(file, offset, length, reply));
 
     public Action<Message> BeginOrder(FileOrder order) => order switch
     {
-        Snapshot(var from, var to) => Begin($"A snapshot of {from} as {to}", to, reply => CheckCopy(from, to, reply)),
-        Delete => Begin($"Deleting {order.File}", order.File, reply => CheckDelete(order.File, reply)),
-        _ => Begin($"Restoring {order.File}", order.File, reply => CheckUndelete(order.File, reply)),
+        Snapshot(var from, var to) =>
+            BeginOperation($"A snapshot of {from} as {to}", to, reply => CheckSnapshot(from, to, reply)),
+        Delete => BeginOperation($"Deleting {order.File}", order.File, reply => CheckDelete(order.File, reply)),
+        _ => BeginOperation($"Restoring {order.File}", order.File, reply => CheckUndelete(order.File, reply)),
     };
 
-    private Action<Message> Begin(string operation, string file, Func<Message, bool> check)
+    private Action<Message> BeginOperation(string operation, string file, Func<Message, bool> check)
     {
         var retryAt = run.Now + options.RpcTimeout;
-        _open++;
-        _isUndefined |= _open > 1 || !file.StartsWith('/') || file.Any(letter => letter is <= ' ' or > '~');
+        _openOperations++;
+        var hasUnusualName = !file.StartsWith('/') || file.Any(letter => letter is <= ' ' or > '~');
+        if (_openOperations > 1 || hasUnusualName) _isUndefined = true;
+
         return reply =>
         {
-            _open--;
-            _isUndefined |= run.Now >= retryAt || reply is Refused { Error: GfsError.NotNow or GfsError.NotHere };
-            _isUndefined |= run.Faults.Count > 0 || run.Network.Options.Duplication > 0;
-            if (!_isUndefined && !check(reply)) Broken ??= new(SerialSuccess, $"{operation} {DescribeMistake(reply)}");
+            _openOperations--;
+            var mayHaveRetried = run.Now >= retryAt || reply is Refused { Error: GfsError.NotNow or GfsError.NotHere };
+            var hasFaults = run.Faults.Count > 0 || run.Network.Options.Duplication > 0;
+            if (mayHaveRetried || hasFaults) _isUndefined = true;
+            if (_isUndefined) return;
+
+            var isCorrect = check(reply);
+            if (!isCorrect) Violation ??= new(SerialSuccess, $"{operation} {DescribeMistake(reply)}");
         };
     }
 
@@ -58,9 +69,11 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
         _ => "succeeds, although a file is missing or in the way.",
     };
 
+    // Each check applies its operation to the model, and returns whether GFS's reply was right.
     private bool CheckWrite(string file, long offset, byte[] bytes, Message reply)
     {
-        var leavesOutAChunk = offset - (offset % options.ChunkSize) >= BytesOf(file).Count + options.ChunkSize;
+        var chunkStart = offset - (offset % options.ChunkSize);
+        var leavesOutAChunk = chunkStart >= BytesOf(file).Count + options.ChunkSize;
         if (reply is not Written written) return leavesOutAChunk;
         if (bytes.Length > 0) StoreBytes(file, (int)offset, bytes);
         return written.Offset == offset;
@@ -69,9 +82,11 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
     /// <summary>GFS may choose any offset at which the record overwrites nothing (§3.3).</summary>
     private bool CheckAppend(string file, byte[] bytes, Message reply)
     {
-        if (reply is not Written { Offset: >= 0 and var offset }) return bytes.Length > options.MaxRecordSize;
-        var isFree = BytesOf(file).Skip((int)offset).Take(bytes.Length).All(old => old is null);
-        StoreBytes(file, (int)offset, bytes);
+        if (reply is not Written written || written.Offset < 0) return bytes.Length > options.MaxRecordSize;
+
+        var offset = (int)written.Offset;
+        var isFree = BytesOf(file).Skip(offset).Take(bytes.Length).All(oldByte => oldByte is null);
+        StoreBytes(file, offset, bytes);
         return isFree;
     }
 
@@ -83,24 +98,28 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
         return expected.Zip(read.Bytes).All(pair => pair.First is null || pair.First == pair.Second);
     }
 
-    private bool CheckCopy(string from, string to, Message reply) =>
-        _files.TryGetValue(from, out var bytes) && _files.TryAdd(to, [.. bytes]) ? reply is Done : reply is Refused;
+    private bool CheckSnapshot(string from, string to, Message reply)
+    {
+        if (!_files.TryGetValue(from, out var bytes) || _files.ContainsKey(to)) return reply is Refused;
+        _files[to] = [.. bytes];
+        return reply is Done;
+    }
 
     private bool CheckDelete(string file, Message reply)
     {
         if (!_files.Remove(file, out var bytes)) return IsNoSuchFile(reply);
         // The master has deleted the file at this time or later.
-        _deleted.Add((file, bytes, run.Now - options.RpcTimeout));
+        _deletedFiles.Add(new(file, bytes, run.Now - options.RpcTimeout));
         return reply is Done;
     }
 
     private bool CheckUndelete(string file, Message reply)
     {
-        var newest = _deleted.FindLastIndex(deleted => deleted.File == file);
-        if (newest < 0 || _files.ContainsKey(file)) return reply is Refused;
-        if (reply is not Done) return run.Now - _deleted[newest].At >= options.KeepDeleted;
-        _files[file] = _deleted[newest].Bytes;
-        _deleted.RemoveAt(newest);
+        var newestIndex = _deletedFiles.FindLastIndex(deleted => deleted.File == file);
+        if (newestIndex < 0 || _files.ContainsKey(file)) return reply is Refused;
+        if (reply is not Done) return run.Now - _deletedFiles[newestIndex].DeletedAt >= options.KeepDeleted;
+        _files[file] = _deletedFiles[newestIndex].Bytes;
+        _deletedFiles.RemoveAt(newestIndex);
         return true;
     }
 
@@ -110,8 +129,9 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
 
     private void StoreBytes(string file, int offset, byte[] bytes)
     {
-        var stored = _files[file] = BytesOf(file);
-        while (stored.Count < offset + bytes.Length) stored.Add(null);
-        for (var at = 0; at < bytes.Length; at++) stored[offset + at] = bytes[at];
+        var contents = BytesOf(file);
+        _files[file] = contents;
+        while (contents.Count < offset + bytes.Length) contents.Add(null);
+        for (var index = 0; index < bytes.Length; index++) contents[offset + index] = bytes[index];
     }
 }

@@ -20,10 +20,10 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
     public static readonly Property Consistent = new(
         "Consistency", "After successful writes, all replicas hold the same bytes.", "The replicas differ");
 
-    public static readonly Property Frozen = new(
+    public static readonly Property FrozenSnapshot = new(
         "Snapshot", "A snapshot has no record that was appended after it was taken.", "A snapshot changes");
 
-    public static readonly Property Defined = new(
+    public static readonly Property DefinedRegion = new(
         "Defined region", "A client reads what a successful write has put there alone.", "A write is lost");
 
     public static readonly Property Durable = new(
@@ -32,44 +32,45 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
     public static readonly Property OnePrimary = new(
         "One primary", "At most one server has the lease on a chunk.", "A chunk has two primaries");
 
-    public static readonly Property Repaired = new(
+    public static readonly Property ReReplication = new(
         "Re-replication", "Once the faults are over, every chunk has all its replicas.", "A replica stays missing",
         PropertyKind.Liveness);
 
-    public static readonly Property Collected = new(
+    public static readonly Property GarbageCollection = new(
         "Garbage collection",
         "Once the faults are over, every replica is current and belongs to a file.",
         "Garbage stays on a disk",
         PropertyKind.Cost);
 
-    private readonly Dictionary<string, List<GfsRecord>> _files = [];
-    private readonly List<string> _beingDeleted = [];
+    private readonly Dictionary<string, List<GfsRecord>> _acknowledgedByFile = [];
+    private readonly List<string> _filesBeingDeleted = [];
 
     /// <summary>The files whose records a write at an offset may have damaged.</summary>
-    private readonly HashSet<string> _overwritten = [];
+    private readonly HashSet<string> _overwrittenFiles = [];
 
     /// <summary>The file of each mutation and order so far.</summary>
-    private readonly List<string> _changed = [];
-    private readonly Dictionary<string, Instant> _appendedAt = [];
-    private readonly Dictionary<string, Instant> _copiedAt = [];
+    private readonly List<string> _changedFiles = [];
+    private readonly Dictionary<string, Instant> _appendTimeById = [];
+    private readonly Dictionary<string, Instant> _snapshotTimeByFile = [];
 
     /// <summary>The first violation, or null.</summary>
-    public Violation? Broken { get; private set; }
+    public Violation? Violation { get; private set; }
 
     /// <summary>
     /// The acknowledged records of a file. An operation keeps the list that the file had when it
     /// began. If the file was deleted meanwhile, that list no longer counts.
     /// </summary>
-    public List<GfsRecord> Acknowledged(string file)
+    public List<GfsRecord> AcknowledgedRecordsOf(string file)
     {
-        if (_beingDeleted.Contains(file) || _overwritten.Contains(file)) return [];
-        return _files.TryGetValue(file, out var records) ? records : _files[file] = [];
+        if (_filesBeingDeleted.Contains(file) || _overwrittenFiles.Contains(file)) return [];
+        if (!_acknowledgedByFile.ContainsKey(file)) _acknowledgedByFile[file] = [];
+        return _acknowledgedByFile[file];
     }
 
     public Action<Message> BeginAppend(string file, GfsRecord record)
     {
-        _appendedAt[record.Id] = run.Now;
-        var acknowledged = Acknowledged(file);
+        _appendTimeById[record.Id] = run.Now;
+        var acknowledged = AcknowledgedRecordsOf(file);
         return reply =>
         {
             if (reply is Written) acknowledged.Add(record);
@@ -78,15 +79,15 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
 
     public Action<IReadOnlyList<GfsRecord>> BeginRead(NodeId reader, string file)
     {
-        var acknowledged = Acknowledged(file);
+        var acknowledged = AcknowledgedRecordsOf(file);
         var count = acknowledged.Count;
-        return records => Check(reader, file, acknowledged, count, records);
+        return records => CheckRecords(reader, file, acknowledged, count, records);
     }
 
     public Action<Message> BeginMutation(string file, long? offset, byte[] bytes)
     {
-        _changed.Add(file);
-        if (offset is not null) _overwritten.Add(file);
+        _changedFiles.Add(file);
+        if (offset is not null) _overwrittenFiles.Add(file);
         return model.BeginMutation(file, offset, bytes);
     }
 
@@ -94,33 +95,38 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
 
     public Action<Message> BeginOrder(FileOrder order)
     {
-        _changed.Add((order as Snapshot)?.To ?? order.File);
-        var ends = model.BeginOrder(order);
-        if (order is Delete) ends += BeginDelete(order.File);
-        if (order is Snapshot snapshot) ends += BeginSnapshot(snapshot.From, snapshot.To);
-        return ends;
+        var changedFile = (order as Snapshot)?.To ?? order.File;
+        _changedFiles.Add(changedFile);
+
+        var onOutcome = model.BeginOrder(order);
+        if (order is Delete) onOutcome += BeginDelete(order.File);
+        if (order is Snapshot snapshot) onOutcome += BeginSnapshot(snapshot.From, snapshot.To);
+        return onOutcome;
     }
 
     /// <summary>The file may vanish at any time, until the client has a final answer.</summary>
     private Action<Message> BeginDelete(string file)
     {
-        _files.Remove(file);
-        _beingDeleted.Add(file);
+        _acknowledgedByFile.Remove(file);
+        _filesBeingDeleted.Add(file);
         return reply =>
         {
-            if (reply is not Refused { Error: GfsError.NotNow }) _beingDeleted.Remove(file);
+            if (reply is not Refused { Error: GfsError.NotNow }) _filesBeingDeleted.Remove(file);
         };
     }
 
     /// <summary>The new file must have every record that the old one had before.</summary>
     private Action<Message> BeginSnapshot(string from, string to)
     {
-        var (original, copy) = (Acknowledged(from), Acknowledged(to));
+        var original = AcknowledgedRecordsOf(from);
+        var copy = AcknowledgedRecordsOf(to);
         var count = original.Count;
         return reply =>
         {
-            if (reply is Done) _copiedAt[to] = run.Now;
-            if (reply is Done && ReferenceEquals(Acknowledged(from), original)) copy.AddRange(original[..count]);
+            if (reply is not Done) return;
+            _snapshotTimeByFile[to] = run.Now;
+            var isSameFile = ReferenceEquals(AcknowledgedRecordsOf(from), original);
+            if (isSameFile) copy.AddRange(original[..count]);
         };
     }
 
@@ -129,39 +135,50 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
     /// <param name="acknowledged">The file's list when the client opened it.</param>
     /// <param name="count">The number of records on the list at that time.</param>
     /// <param name="records">The records that the client found.</param>
-    private void Check(
+    private void CheckRecords(
         NodeId reader, string file, List<GfsRecord> acknowledged, int count, IReadOnlyList<GfsRecord> records)
     {
-        if (Broken is not null) return;
-        var found = records.ToHashSet();
-        var isSameFile = ReferenceEquals(Acknowledged(file), acknowledged);
-        if (isSameFile && acknowledged.Take(count).FirstOrDefault(record => !found.Contains(record)) is { } lost)
+        if (Violation is not null) return;
+        var distinctRecords = records.ToHashSet();
+        var isSameFile = ReferenceEquals(AcknowledgedRecordsOf(file), acknowledged);
+        var lostRecord = acknowledged.Take(count).FirstOrDefault(record => !distinctRecords.Contains(record));
+        if (isSameFile && lostRecord is not null)
         {
-            Break(AtLeastOnce, $"“{lost.Text}” was acknowledged before {reader} opened {file}, yet {reader} misses it.",
-                new GfsExplanation(run, lost).OfLoss(reader, rules));
+            ReportViolation(
+                AtLeastOnce,
+                $"“{lostRecord.Text}” was acknowledged before {reader} opened {file}, yet {reader} misses it.",
+                new GfsExplanation(run, lostRecord).ExplainLoss(reader, rules));
         }
-        else if (found.Count < records.Count)
+        else if (distinctRecords.Count < records.Count)
         {
-            var twice = records.GroupBy(record => record.Id).First(group => group.Count() > 1).First();
-            Break(CountedOnce, $"“{twice.Text}” was appended to {file} once, and {reader} counts it twice.",
-                new GfsExplanation(run, twice).OfDuplicate(reader));
+            var duplicate = records.GroupBy(record => record.Id).First(group => group.Count() > 1).First();
+            ReportViolation(
+                CountedOnce,
+                $"“{duplicate.Text}” was appended to {file} once, and {reader} counts it twice.",
+                new GfsExplanation(run, duplicate).ExplainDuplicate(reader));
         }
-        else if (FindLaterRecord(file, records) is { } later)
+        else if (FindLaterRecord(file, records) is { } laterRecord)
         {
-            Broken = new(Frozen, $"{reader} finds the later record “{later.Text}” in {file}.");
+            Violation = new(FrozenSnapshot, $"{reader} finds the later record “{laterRecord.Text}” in {file}.");
         }
     }
 
     /// <summary>Finds a record that is too new for a snapshot that nobody has changed.</summary>
     private GfsRecord? FindLaterRecord(string file, IReadOnlyList<GfsRecord> records)
     {
-        if (!_copiedAt.TryGetValue(file, out var copied) || _changed.Count(name => name == file) > 1) return null;
-        return records.FirstOrDefault(record => _appendedAt.GetValueOrDefault(record.Id) >= copied);
+        if (!_snapshotTimeByFile.TryGetValue(file, out var snapshotTime)) return null;
+
+        // The snapshot itself counts as one change.
+        var hasOtherChanges = _changedFiles.Count(name => name == file) > 1;
+        if (hasOtherChanges) return null;
+
+        return records.FirstOrDefault(record => _appendTimeById.GetValueOrDefault(record.Id) >= snapshotTime);
     }
 
-    private void Break(Property property, string sentence, GfsExplanation explanation)
+    private void ReportViolation(Property property, string sentence, GfsExplanation explanation)
     {
-        Broken = new(property, sentence) { Explains = explanation.Sentence };
-        if (explanation.Read is { } read) run.View = run.View with { IsFatal = step => step.Index == read.Index };
+        Violation = new(property, sentence) { Explains = explanation.CaptionOf };
+        if (explanation.WrongRead is { } read)
+            run.View = run.View with { IsFatal = step => step.Index == read.Index };
     }
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Sim;
@@ -11,11 +12,11 @@ namespace Workbook.Gfs;
 /// </summary>
 public static class GfsScenarios
 {
-    private const string Log = "/log";
-    private static readonly TimeSpan Until = 5.Seconds();
+    private const string LogPath = "/log";
+    private static readonly TimeSpan Duration = 5.Seconds();
     private static readonly NodeId[] Servers = ["s1", "s2", "s3", "s4"];
 
-    private static readonly GfsOptions Quick = new()
+    private static readonly GfsOptions QuickOptions = new()
     {
         ChunkSize = 512,
         Lease = 1.Seconds(),
@@ -28,7 +29,7 @@ public static class GfsScenarios
     /// <summary>
     /// A client's operation and its time. It appends a text, or reads the whole file.
     /// </summary>
-    private sealed record Deed(TimeSpan At, NodeId Client, string? Text);
+    private sealed record TimedOperation(TimeSpan At, NodeId Client, string? Text);
 
     /// <summary>
     /// Servers and the master crash, links are cut, and messages are lost, duplicated, or delayed
@@ -39,7 +40,7 @@ public static class GfsScenarios
     {
         var faults = new FaultProfile
         {
-            Until = Until,
+            Until = Duration,
             CrashEvery = 4.Seconds(),
             RestartAfter = 500.Milliseconds(),
             CutEvery = 500.Milliseconds(),
@@ -52,7 +53,7 @@ public static class GfsScenarios
             Reordering = 0.02,
             ReorderDelay = Delay.Uniform(0.Seconds(), 3.Seconds()),
         };
-        return Play(schedule, rules, faults.Draw(schedule.Seed, [.. Servers, GfsCluster.Master]), network);
+        return PlayWorkload(schedule, rules, faults.Draw(schedule.Seed, [.. Servers, GfsCluster.Master]), network);
     }
 
     /// <summary>
@@ -62,21 +63,20 @@ public static class GfsScenarios
     /// <inheritdoc cref="Chaos"/>
     public static ScenarioRun Reboots(Schedule schedule, GfsRules? rules = null)
     {
-        var faults = new FaultProfile { Until = Until, CrashEvery = 1.Seconds(), RestartAfter = 300.Milliseconds() };
+        var faults = new FaultProfile { Until = Duration, CrashEvery = 1.Seconds(), RestartAfter = 300.Milliseconds() };
         var network = new NetworkOptions { Delay = Delay.Uniform(1.Milliseconds(), 30.Milliseconds()) };
-        return Play(schedule, rules, faults.Draw(schedule.Seed, [.. Servers, GfsCluster.Master]), network);
+        return PlayWorkload(schedule, rules, faults.Draw(schedule.Seed, [.. Servers, GfsCluster.Master]), network);
     }
 
     /// <summary>
     /// Many messages are late by up to 2 s, and so by more than a lease; nothing else is wrong.
     /// </summary>
     /// <inheritdoc cref="Chaos"/>
-    public static ScenarioRun LateMessages(Schedule schedule, GfsRules? rules = null) =>
-        Play(
-            schedule,
-            rules,
-            [],
-            new NetworkOptions { Reordering = 0.1, ReorderDelay = Delay.Uniform(0.Seconds(), 2.Seconds()) });
+    public static ScenarioRun LateMessages(Schedule schedule, GfsRules? rules = null)
+    {
+        var network = new NetworkOptions { Reordering = 0.1, ReorderDelay = Delay.Uniform(0.Seconds(), 2.Seconds()) };
+        return PlayWorkload(schedule, rules, faults: [], network);
+    }
 
     /// <summary>
     /// The scenario <see cref="WithoutMaster"/> without versions in orders, so that only the lease
@@ -93,18 +93,25 @@ public static class GfsScenarios
     /// <inheritdoc cref="Chaos"/>
     public static ScenarioRun WithoutMaster(Schedule schedule, GfsRules? rules = null)
     {
-        var cuts = new FaultProfile { Until = Until, PartitionEvery = 1.5.Seconds(), PartitionFor = 1.5.Seconds() };
-        var faults = from server in Servers.Select((name, place) => (Name: name, Place: (ulong)place))
-                     from cut in cuts.Draw((schedule.Seed * 8) + server.Place, [server.Name, GfsCluster.Master])
-                         .Cast<LastingFault>()
-                     from way in new (NodeId From, NodeId To)[]
-                     {
-                         (server.Name, GfsCluster.Master),
-                         (GfsCluster.Master, server.Name),
-                     }
-                     orderby cut.At
-                     select new OneWayCutFault(cut.At, cut.Length, way.From, way.To);
-        return Play(schedule, rules, faults, options: Quick with { Lease = 3.Seconds() });
+        var profile = new FaultProfile
+        {
+            Until = Duration,
+            PartitionEvery = 1.5.Seconds(),
+            PartitionFor = 1.5.Seconds(),
+        };
+        var cuts = new List<OneWayCutFault>();
+        foreach (var (index, server) in Servers.Index())
+        {
+            var serverSeed = (schedule.Seed * 8) + (ulong)index;
+            foreach (var partition in profile.Draw(serverSeed, [server, GfsCluster.Master]).Cast<LastingFault>())
+            {
+                cuts.Add(new(partition.At, partition.Length, server, GfsCluster.Master));
+                cuts.Add(new(partition.At, partition.Length, GfsCluster.Master, server));
+            }
+        }
+
+        var longLeases = QuickOptions with { Lease = 3.Seconds() };
+        return PlayWorkload(schedule, rules, cuts.OrderBy(cut => cut.At), options: longLeases);
     }
 
     /// <summary>Bits flip on the disk of one server.</summary>
@@ -112,8 +119,9 @@ public static class GfsScenarios
     public static ScenarioRun FlippedBits(Schedule schedule, GfsRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("bits");
-        return Play(schedule, rules, Enumerable.Range(1, 8)
-            .Select(flip => new BitFlipFault(flip * 500.Milliseconds(), "s1", random.NextDouble())));
+        var flips = Enumerable.Range(1, 8)
+            .Select(flip => new BitFlipFault(flip * 500.Milliseconds(), "s1", random.NextDouble()));
+        return PlayWorkload(schedule, rules, flips);
     }
 
     /// <summary>
@@ -122,14 +130,14 @@ public static class GfsScenarios
     /// </summary>
     /// <inheritdoc cref="Chaos"/>
     public static ScenarioRun OldCopy(Schedule schedule, GfsRules? rules = null) =>
-        new GfsCluster(3, 2, schedule, rules, Quick).Play(gfs =>
+        new GfsCluster(chunkservers: 3, clients: 2, schedule, rules, QuickOptions).Play(gfs =>
         {
-            gfs.Append(Log, "a");
-            var cut = gfs.Servers[gfs.Run.Choose(3)];
-            gfs.Invoke<GfsClient>("c1", reader => reader.Nearest = cut).Records(Log);
-            gfs.Cut(cut, [GfsCluster.Master, .. gfs.Servers.Where(other => other != cut)]);
-            gfs.Append(Log, "b", "c2");
-            gfs.Records(Log);
+            gfs.Append(LogPath, "a");
+            var staleServer = gfs.Servers[gfs.Run.Choose(3)];
+            gfs.Invoke<GfsClient>("c1", reader => reader.Nearest = staleServer).ReadRecords(LogPath);
+            gfs.Cut(staleServer, [GfsCluster.Master, .. gfs.Servers.Where(other => other != staleServer)]);
+            gfs.Append(LogPath, "b", "c2");
+            gfs.ReadRecords(LogPath);
         });
 
     /// <summary>
@@ -141,35 +149,37 @@ public static class GfsScenarios
     {
         var network =
             new NetworkOptions { Reordering = 0.1, ReorderDelay = Delay.Uniform(0.Milliseconds(), 40.Milliseconds()) };
-        return new GfsCluster(3, 2, schedule, rules, Quick, network).Play(gfs =>
-        {
-            var written = 0;
-            foreach (var client in gfs.Clients)
-            {
-                gfs.Do(client, async writer =>
-                {
-                    for (var time = 0; time < 5; time++)
-                    {
-                        if (await writer.Write(
-                            "/data", 0, [.. $"{client} {time}".Select(letter => (byte)letter)]) is Written)
-                        {
-                            written++;
-                        }
-                    }
-                });
-            }
+        var gfs = new GfsCluster(chunkservers: 3, clients: 2, schedule, rules, QuickOptions, network);
+        return gfs.Play(WriteConcurrently);
+    }
 
-            gfs.Run.RunUntil(() => written == 10, 5.Seconds());
-            if (written < 10) return;
-            gfs.RunFor(100.Milliseconds());
-            var copies = gfs.Copies("/data")
-                .Where(copy => copy.Role != "old")
-                .DistinctBy(copy => copy.Content)
-                .ToList();
-            gfs.Run.Judge(GfsProperties.Consistent, copies is [var first, var other, ..]
-                ? $"No write failed, yet {first.Server} has “{first.Content}” and {other.Server} has “{other.Content}”."
-                : null);
-        });
+    private static void WriteConcurrently(GfsCluster gfs)
+    {
+        const int writesPerClient = 5;
+        var totalWrites = writesPerClient * gfs.Clients.Count;
+        var successfulWrites = 0;
+        foreach (var client in gfs.Clients) gfs.Do(client, WriteRepeatedly);
+        gfs.Run.RunUntil(() => successfulWrites == totalWrites, 5.Seconds());
+        if (successfulWrites < totalWrites) return;
+
+        gfs.RunFor(100.Milliseconds());
+        var distinctCopies = gfs.CopiesOf("/data")
+            .Where(copy => copy.Role != ChunkCopy.StaleRole)
+            .DistinctBy(copy => copy.Content)
+            .ToList();
+        var problem = distinctCopies is [var first, var other, ..]
+            ? $"No write failed, yet {first.Server} has “{first.Content}” and {other.Server} has “{other.Content}”."
+            : null;
+        gfs.Run.Judge(GfsProperties.Consistent, problem);
+
+        async Task WriteRepeatedly(GfsClient writer)
+        {
+            for (var round = 0; round < writesPerClient; round++)
+            {
+                var reply = await writer.Write("/data", offset: 0, Encoding.UTF8.GetBytes($"{writer.Self} {round}"));
+                if (reply is Written) successfulWrites++;
+            }
+        }
     }
 
     /// <summary>
@@ -182,105 +192,132 @@ public static class GfsScenarios
     public static ScenarioRun Hard(Schedule schedule, GfsRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var options = Quick with
+        var options = QuickOptions with
         {
             ChunkSize = random.Pick([256, 1024, 8192]),
             Replicas = random.Next(2, 4),
             MaxWriteSize = 16,
             KeepDeleted = 1.Seconds(),
         };
-        if (schedule.Seed % 8 == 2) return PlayInTurns(schedule, rules, options with { ChunkSize = 128 }, random);
-        var gfs = new GfsCluster(random.Next(2, 6), random.Next(1, 4), schedule, rules, options);
-        gfs.Run.Operations = [.. gfs.Clients.SelectMany(new GfsWorkload(gfs).All)];
-        gfs.Run.SometimesInTheEnd("a copy made again", () => Sum<GfsMaster>(gfs, master => master.Clones) > 0)
-            .SometimesInTheEnd("a refused order", () => Sum<GfsChunkserver>(gfs, server => server.OrdersRefused) > 0);
+        var isFaultFree = schedule.Seed % 8 == 2;
+        if (isFaultFree) return PlayInTurns(schedule, rules, options with { ChunkSize = 128 }, random);
+
+        var gfs = new GfsCluster(chunkservers: random.Next(2, 6), clients: random.Next(1, 4), schedule, rules, options);
+        gfs.Run.Operations = [.. gfs.Clients.SelectMany(new GfsWorkload(gfs).ListAllOperations)];
+        ExpectSometimes<GfsMaster>(gfs, "a copy made again", master => master.Clones);
+        ExpectSometimes<GfsChunkserver>(gfs, "a refused order", server => server.OrdersRefused);
 
         // The master waits 10 % longer than a lease, which covers one fast and one slow clock.
         var swarm = new Swarm(Request: 8.Milliseconds(), Timeout: options.Lease) { ClockDrift = 0.04 };
-        if (random.Next(3) > 0) return HardScenario.Play(gfs, swarm);
-        gfs.Run.Always(() => TwoPrimariesIn(gfs));
-        var punctual = FaultKinds.Crashes | FaultKinds.Partitions | FaultKinds.Cuts | FaultKinds.Losses;
-        return HardScenario.Play(gfs, swarm with { Kinds = punctual });
+        var allowsLateMessages = random.Next(3) > 0;
+        if (allowsLateMessages) return HardScenario.Play(gfs, swarm);
+
+        gfs.Run.Always(() => FindTwoPrimaries(gfs));
+        var faultsWithoutDelays = FaultKinds.Crashes | FaultKinds.Partitions | FaultKinds.Cuts | FaultKinds.Losses;
+        return HardScenario.Play(gfs, swarm with { Kinds = faultsWithoutDelays });
     }
 
     private static ScenarioRun PlayInTurns(Schedule schedule, GfsRules? rules, GfsOptions options, Rng random) =>
-        new GfsCluster(random.Next(2, 5), random.Next(1, 3), schedule, rules, options)
+        new GfsCluster(chunkservers: random.Next(2, 5), clients: random.Next(1, 3), schedule, rules, options)
             .Play(gfs => new GfsWorkload(gfs).TakeTurns(options, random));
 
-    private static Violation? TwoPrimariesIn(GfsCluster gfs) => gfs.Run.LastRan?.Process is GfsChunkserver server
-        ? (from chunk in server.Chunks
-           where server.Leads(chunk.Handle)
-           from other in gfs.Servers
-           where other != server.Self && gfs.Run[other].Process is GfsChunkserver rival && rival.Leads(chunk.Handle)
-           select new Violation(GfsProperties.OnePrimary, $"{server.Self} and {other} lead on chunk {chunk.Handle}."))
-            .FirstOrDefault()
-        : null;
+    private static Violation? FindTwoPrimaries(GfsCluster gfs)
+    {
+        if (gfs.Run.LastRan?.Process is not GfsChunkserver server) return null;
 
-    private static ScenarioRun Play(
+        foreach (var chunk in server.Chunks.Where(chunk => server.IsPrimaryOf(chunk.Handle)))
+        {
+            foreach (var other in gfs.Servers)
+            {
+                if (other == server.Self) continue;
+                if (gfs.Run[other].Process is GfsChunkserver rival && rival.IsPrimaryOf(chunk.Handle))
+                    return new(GfsProperties.OnePrimary, $"{server.Self} and {other} lead on chunk {chunk.Handle}.");
+            }
+        }
+
+        return null;
+    }
+
+    private static ScenarioRun PlayWorkload(
         Schedule schedule,
         GfsRules? rules,
         IEnumerable<PlannedFault> faults,
         NetworkOptions? network = null,
         GfsOptions? options = null)
     {
-        var gfs = new GfsCluster(Servers.Length, 3, schedule, rules, options ?? Quick, network);
+        var gfs = new GfsCluster(Servers.Length, clients: 3, schedule, rules, options ?? QuickOptions, network);
         gfs.Run.Plan(faults.Where(fault => fault.At > gfs.Run.Now.SinceStart));
-        foreach (var deed in gfs.Run.Script(Deeds(schedule.Seed, gfs.Clients)))
-            gfs.Run.At(deed.At, () => gfs.Do(deed.Client, client => Do(client, deed)));
-        gfs.Run.SometimesInTheEnd("a copy made again", () => Sum<GfsMaster>(gfs, master => master.Clones) > 0);
+        foreach (var operation in gfs.Run.Script(PlanOperations(schedule.Seed, gfs.Clients)))
+            gfs.Run.At(operation.At, () => gfs.Do(operation.Client, client => RunOperation(client, operation)));
+
+        ExpectSometimes<GfsMaster>(gfs, "a copy made again", master => master.Clones);
         if (network is { Reordering: > 0 })
         {
-            gfs.Run.SometimesInTheEnd(
-                "a record that is there twice", () => Sum<GfsClient>(gfs, client => client.Duplicates) > 0)
-                .SometimesInTheEnd(
-                    "a lease that had to run out", () => Sum<GfsMaster>(gfs, master => master.LeasesOutwaited) > 0)
-                .SometimesInTheEnd(
-                    "an order of an old primary", () => Sum<GfsChunkserver>(gfs, server => server.OrdersRefused) > 0);
+            ExpectSometimes<GfsClient>(gfs, "a record that is there twice", client => client.Duplicates);
+            ExpectSometimes<GfsMaster>(gfs, "a lease that had to run out", master => master.LeasesOutwaited);
+            ExpectSometimes<GfsChunkserver>(gfs, "an order of an old primary", server => server.OrdersRefused);
         }
 
-        return gfs.Play(_ => Quiesce(gfs));
+        return gfs.Play(_ => HealAndReadAgain(gfs));
     }
 
-    private static Task Do(GfsClient client, Deed deed) =>
-        deed.Text is { } text ? client.Append(Log, text) : client.Records(Log);
+    private static Task RunOperation(GfsClient client, TimedOperation operation) =>
+        operation.Text is { } text ? client.Append(LogPath, text) : client.ReadRecords(LogPath);
 
-    private static List<Deed> Deeds(ulong seed, IReadOnlyList<NodeId> clients)
+    private static List<TimedOperation> PlanOperations(ulong seed, IReadOnlyList<NodeId> clients)
     {
-        var deeds = new List<Deed>();
+        var operations = new List<TimedOperation>();
         var random = new Rng(seed).Fork("deeds");
-        for (var time = 20.Milliseconds();
-            time < Until;
-            time += new TimeSpan((long)random.NextExponential(60.Milliseconds().Ticks)))
+        var meanGap = 60.Milliseconds();
+        var time = 20.Milliseconds();
+        while (time < Duration)
         {
-            deeds.Add(new Deed(time, random.Pick(clients), random.Chance(0.2) ? null : $"r{deeds.Count + 1}"));
+            var client = random.Pick(clients);
+            var isRead = random.Chance(0.2);
+            var text = isRead ? null : $"r{operations.Count + 1}";
+            operations.Add(new TimedOperation(time, client, text));
+            time += new TimeSpan((long)random.NextExponential(meanGap.Ticks));
         }
 
-        return deeds;
+        return operations;
     }
 
     /// <summary>Repairs all faults, and lets every client read the file once more.</summary>
-    private static void Quiesce(GfsCluster gfs)
+    private static void HealAndReadAgain(GfsCluster gfs)
     {
-        if (Until > gfs.Run.Now.SinceStart) gfs.RunFor(Until - gfs.Run.Now.SinceStart);
-        gfs.Heal().Run.Network.Options = new NetworkOptions();
+        if (Duration > gfs.Run.Now.SinceStart) gfs.RunFor(Duration - gfs.Run.Now.SinceStart);
+        gfs.Heal();
+        gfs.Run.Network.Options = new NetworkOptions();
         foreach (var node in gfs.Run.Nodes) gfs.Restart(node.Id);
-        var reading = gfs.Clients.ToList();
+
+        var pendingReaders = gfs.Clients.ToList();
         foreach (var client in gfs.Clients)
         {
             gfs.Do(client, async reader =>
             {
-                while ((await reader.Records(Log)).Why is { Error: GfsError.NotNow })
+                while (true)
+                {
+                    var (_, refusal) = await reader.ReadRecords(LogPath);
+                    if (refusal?.Error != GfsError.NotNow) break;
                     await reader.Sleep(100.Milliseconds());
-                reading.Remove(client);
+                }
+
+                pendingReaders.Remove(client);
             });
         }
 
         gfs.Run.Eventually(
             Property.Answered,
-            () => reading is [var client, ..] ? $"{client} cannot read the file" : null,
+            () => pendingReaders is [var client, ..] ? $"{client} cannot read the file" : null,
             20.Seconds());
     }
 
-    private static int Sum<T>(GfsCluster gfs, Func<T, int> count)
-        where T : Process => gfs.Run.Nodes.Select(node => node.Process).OfType<T>().Sum(count);
+    /// <summary>Expects that some runs end with a process whose counter is above zero.</summary>
+    private static void ExpectSometimes<T>(GfsCluster gfs, string situation, Func<T, int> counterOf)
+        where T : Process
+    {
+        gfs.Run.SometimesInTheEnd(situation, () => SumCounters() > 0);
+
+        int SumCounters() => gfs.Run.Nodes.Select(node => node.Process).OfType<T>().Sum(counterOf);
+    }
 }

@@ -13,13 +13,20 @@ public static class GfsStories
         new GfsCluster(chunkservers: 3, seed: seed, rules: rules).Play(gfs =>
         {
             gfs.Append("/log", "old");
-            gfs.RunFor(5.Seconds()).DrawFromNow("c1", "s1", "s2", "s3", "c2").Append("/log", "new");
-            gfs.RunFor(1.Milliseconds()).Crash("s3").RunFor(5.Milliseconds()).Restart("s3").RunFor(5.Milliseconds());
-            gfs.Invoke<GfsClient>("c2", reader => reader.Nearest = "s3").Records("/log", "c2");
+            gfs.RunFor(5.Seconds());
+
+            gfs.DrawFromNow("c1", "s1", "s2", "s3", "c2");
+            gfs.Append("/log", "new");
+            gfs.RunFor(1.Milliseconds());
+            gfs.Crash("s3").RunFor(5.Milliseconds());
+            gfs.Restart("s3").RunFor(5.Milliseconds());
+
+            gfs.Invoke<GfsClient>("c2", reader => reader.Nearest = "s3");
+            gfs.ReadRecords("/log", "c2");
         });
 
     /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? Of(string rule) => rule == nameof(GfsRules.FlushBeforeReply)
-        ? GfsRules.Table.Tell(rule, rules => PowerCut(14, rules))
+        ? GfsRules.Table.Tell(rule, rules => PowerCut(seed: 14, rules))
         : null;
 }

@@ -9,65 +9,62 @@ namespace Workbook.Gfs;
 /// </summary>
 internal sealed class GfsWorkload(GfsCluster gfs)
 {
-    private const string Log = "/log", Copy = "/copy", Data = "/data";
+    private const string LogPath = "/log";
+    private const string CopyPath = "/copy";
+    private const string DataPath = "/data";
+    private const int TurnCount = 300;
     private const int RegionSize = 24;
 
     // Most changes go to one file, so that it grows, and most orders to the other. One name begins
-    // with the other, and the master must keep them apart.
+    // with the other, and the master must keep them apart. An item that a list repeats is picked
+    // more often.
     private static readonly string[] Files = ["/a", "/ab"];
-    private static readonly string[] Originals = ["/ab", "/ab", "/ab", "/a"];
-    private static readonly string[] Copies = ["/a", "/a", "/a", "/a", "/ab"];
+    private static readonly string[] MutationTargets = ["/ab", "/ab", "/ab", "/a"];
+    private static readonly string[] OrderTargets = ["/a", "/a", "/a", "/a", "/ab"];
 
-    private int _snapshots;
-    private int _regions;
+    private int _snapshotCount;
+    private int _regionCount;
 
     /// <summary>Appends once more, and reads the file from each server.</summary>
-    public ClientOperation LastCheck => Operation(gfs.Clients[0], "append, and read every replica", async client =>
-    {
-        var refused = await client.Append(Log) as Refused;
-        foreach (var server in gfs.Servers)
-        {
-            client.Nearest = server;
-            refused ??= (await client.Records(Log)).Why;
-        }
-
-        if (refused is not null)
-            gfs.Run.Break(new(Property.Answered, $"All faults are healed, and yet: {refused.Why}"));
-        return "done";
-    });
+    public ClientOperation LastCheck =>
+        CreateOperation(gfs.Clients[0], "append, and read every replica", AppendAndReadEveryReplica);
 
     /// <summary>The operations of every cluster.</summary>
-    public static IEnumerable<ClientOperation> Basic(NodeId name) =>
+    public static IEnumerable<ClientOperation> ListBasicOperations(NodeId name) =>
     [
-        Operation(name, $"append to {Log}", async client => Answer(await client.Append(Log))),
-        Operation(name, $"snapshot {Log} as {Copy}", async client =>
+        CreateOperation(name, $"append to {LogPath}", async client => DescribeReply(await client.Append(LogPath))),
+        CreateOperation(name, $"snapshot {LogPath} as {CopyPath}", async client =>
         {
             // An older snapshot may exist.
-            await client.Ask(new Delete(Copy));
-            return Answer(await client.Ask(new Snapshot(Log, Copy)));
+            await client.SendOrder(new Delete(CopyPath));
+            return DescribeReply(await client.SendOrder(new Snapshot(LogPath, CopyPath)));
         }),
-        Read(name, Log),
-        Read(name, Copy),
+        CreateRead(name, LogPath),
+        CreateRead(name, CopyPath),
     ];
 
     /// <summary>The operations of the hard scenario in a run with faults.</summary>
-    public IEnumerable<ClientOperation> All(NodeId name) =>
+    public IEnumerable<ClientOperation> ListAllOperations(NodeId name) =>
     [
-        .. Basic(name),
-        Operation(name, "append five records", async client =>
-            Answer((await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => client.Append(Log))))[^1])),
-        Operation(name, "append after a snapshot", AppendAfterSnapshot),
-        Operation(name, "write and read back", WriteAndReadBack),
-        .. OnRecords(name),
+        .. ListBasicOperations(name),
+        CreateOperation(name, "append five records", AppendFiveRecords),
+        CreateOperation(name, "append after a snapshot", AppendAfterSnapshot),
+        CreateOperation(name, "write and read back", WriteAndReadBack),
+        .. ListRecordOperations(name),
     ];
 
     /// <summary>Lets clients take turns with all verbs, so that each answer is defined.</summary>
     public void TakeTurns(GfsOptions options, Rng random)
     {
-        var operations = gfs.Clients.SelectMany(name => OnRecords(name).Concat(OnBytes(name, options))).ToList();
+        var operations = gfs.Clients
+            .SelectMany(name => ListRecordOperations(name).Concat(ListByteOperations(name, options)))
+            .ToList();
+
         // A new master waits for more servers to report.
-        gfs.RunFor(options.Silence);
-        foreach (var operation in gfs.Run.Script([.. Enumerable.Range(0, 300).Select(_ => random.Pick(operations))]))
+        gfs.RunFor(options.FailureTimeout);
+
+        var turns = Enumerable.Range(0, TurnCount).Select(_ => random.Pick(operations));
+        foreach (var operation in gfs.Run.Script([.. turns]))
         {
             if (gfs.Run.IsTruncated) return;
             gfs.Run.Ask(operation);
@@ -75,87 +72,128 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         }
     }
 
-    private static IEnumerable<ClientOperation> OnRecords(NodeId name) =>
+    private static IEnumerable<ClientOperation> ListRecordOperations(NodeId name) =>
     [
-        OnAnyFile(name, "append", Originals, (client, file) =>
-            client.Append(file, client.ScriptRandom.Pick([null, null, "é"]))),
-        OnAnyFile(name, "delete", Copies, (client, file) => client.Ask(new Delete(file))),
-        OnAnyFile(name, "undelete", Copies, (client, file) => client.Ask(new Undelete(file))),
-        OnAnyFile(name, "snapshot", Copies, async (client, file) =>
-        {
-            if (client.ScriptRandom.Chance(0.5)) await client.Ask(new Delete(file));
-            return await client.Ask(new Snapshot(client.ScriptRandom.Pick([Log, .. Originals, .. Originals]), file));
-        }),
-        .. Files.Select(file => Read(name, file)),
+        CreateFileOperation(name, "append", MutationTargets, AppendAnyText),
+        CreateFileOperation(name, "delete", OrderTargets, (client, file) => client.SendOrder(new Delete(file))),
+        CreateFileOperation(name, "undelete", OrderTargets, (client, file) => client.SendOrder(new Undelete(file))),
+        CreateFileOperation(name, "snapshot", OrderTargets, SnapshotAnyFile),
+        .. Files.Select(file => CreateRead(name, file)),
     ];
 
     /// <summary>The offsets and lengths meet or cross the ends of blocks and chunks.</summary>
-    private static IEnumerable<ClientOperation> OnBytes(NodeId name, GfsOptions options)
+    private static IEnumerable<ClientOperation> ListByteOperations(NodeId name, GfsOptions options)
     {
         int[] offsets = [0, options.BlockSize - 1, options.ChunkSize - 1, options.ChunkSize];
         int[] lengths = [0, 1, options.MaxRecordSize, options.MaxRecordSize + 1];
-        var write = OnAnyFile(name, "write", Originals, (client, file) =>
+        var write = CreateFileOperation(name, "write", MutationTargets, (client, file) =>
             client.Write(file, client.ScriptRandom.Pick(offsets), DrawBytes(client.ScriptRandom)));
-        var read = OnAnyFile(name, "read bytes", Files, (client, file) =>
+        var read = CreateFileOperation(name, "read bytes", Files, (client, file) =>
         {
             client.Open(file);
-            var dice = client.ScriptRandom;
-            return dice.Chance(0.7)
+            var random = client.ScriptRandom;
+            return random.Chance(0.7)
                 ? client.Read(file, 0, 10 * options.ChunkSize)
-                : client.Read(file, dice.Pick(offsets), dice.Pick(lengths));
+                : client.Read(file, random.Pick(offsets), random.Pick(lengths));
         });
-        var append = OnAnyFile(name, "append bytes", Originals, (client, file) =>
+        var append = CreateFileOperation(name, "append bytes", MutationTargets, (client, file) =>
             client.Append(file, DrawBytes(client.ScriptRandom)));
         return [write, write, write, read, read, read, append];
 
-        byte[] DrawBytes(Rng dice) =>
-            [.. Enumerable.Range(0, dice.Pick(lengths)).Select(_ => (byte)dice.Next('a', 'z'))];
+        byte[] DrawBytes(Rng random) =>
+            [.. Enumerable.Range(0, random.Pick(lengths)).Select(_ => (byte)random.Next('a', 'z'))];
     }
 
-    private static ClientOperation OnAnyFile(
-        NodeId name, string verb, string[] files, Func<GfsClient, string, Task<Message>> ask) =>
-        Operation(name, verb, async client => Answer(await ask(client, client.ScriptRandom.Pick(files))));
+    private static ClientOperation CreateFileOperation(
+        NodeId name, string verb, string[] files, Func<GfsClient, string, Task<Message>> sendRequest) =>
+        CreateOperation(name, verb, async client =>
+        {
+            var file = client.ScriptRandom.Pick(files);
+            return DescribeReply(await sendRequest(client, file));
+        });
+
+    /// <summary>Appends the default text, or sometimes a letter that takes two bytes.</summary>
+    private static Task<Message> AppendAnyText(GfsClient client, string file) =>
+        client.Append(file, client.ScriptRandom.Pick([null, null, "é"]));
+
+    private static async Task<Message> SnapshotAnyFile(GfsClient client, string target)
+    {
+        if (client.ScriptRandom.Chance(0.5)) await client.SendOrder(new Delete(target));
+        var source = client.ScriptRandom.Pick([LogPath, .. MutationTargets, .. MutationTargets]);
+        return await client.SendOrder(new Snapshot(source, target));
+    }
+
+    private static async Task<string> AppendFiveRecords(GfsClient client)
+    {
+        var appends = Enumerable.Range(0, 5).Select(_ => client.Append(LogPath));
+        var replies = await Task.WhenAll(appends);
+        return DescribeReply(replies[^1]);
+    }
+
+    private async Task<string> AppendAndReadEveryReplica(GfsClient client)
+    {
+        var refusal = await client.Append(LogPath) as Refused;
+        foreach (var server in gfs.Servers)
+        {
+            client.Nearest = server;
+            if (refusal is not null) continue;
+            var result = await client.ReadRecords(LogPath);
+            refusal = result.Why;
+        }
+
+        if (refusal is not null)
+            gfs.Run.Break(new(Property.Answered, $"All faults are healed, and yet: {refusal.Why}"));
+        return "done";
+    }
 
     private async Task<string> AppendAfterSnapshot(GfsClient client)
     {
-        var (snapshot, text) = ($"/snapshot{++_snapshots}", $"after{_snapshots}");
-        if (await client.Ask(new Snapshot(Log, snapshot)) is Refused refused) return refused.Why;
-        await client.Append(Log, text);
-        await client.Records(snapshot);
-        return Answer(await client.Ask(new Delete(snapshot)));
+        _snapshotCount++;
+        var snapshot = $"/snapshot{_snapshotCount}";
+        var text = $"after{_snapshotCount}";
+        if (await client.SendOrder(new Snapshot(LogPath, snapshot)) is Refused refused) return refused.Why;
+        await client.Append(LogPath, text);
+        await client.ReadRecords(snapshot);
+        return DescribeReply(await client.SendOrder(new Delete(snapshot)));
     }
 
     /// <summary>Each write has a region of its own, so its outcome is defined (§2.7.1).</summary>
     private async Task<string> WriteAndReadBack(GfsClient client)
     {
-        var offset = RegionSize * _regions++;
+        var offset = RegionSize * _regionCount;
+        _regionCount++;
         var bytes = Encoding.UTF8.GetBytes($"at {offset}".PadRight(RegionSize, '.'));
-        if (await client.Write(Data, offset, bytes) is Refused refused) return refused.Why;
-        client.Open(Data);
-        var reply = await client.Read(Data, 0, offset + 2 * RegionSize);
+        if (await client.Write(DataPath, offset, bytes) is Refused refused) return refused.Why;
+
+        client.Open(DataPath);
+        var reply = await client.Read(DataPath, 0, offset + 2 * RegionSize);
         if (reply is ChunkData read && !read.Bytes.Skip(offset).Take(RegionSize).SequenceEqual(bytes))
-            gfs.Run.Break(
-                new(GfsProperties.Defined, $"{client.Self} misses its own write at byte {offset} of {Data}."));
-        return Answer(reply);
+        {
+            var problem = $"{client.Self} misses its own write at byte {offset} of {DataPath}.";
+            gfs.Run.Break(new(GfsProperties.DefinedRegion, problem));
+        }
+        return DescribeReply(reply);
     }
 
     /// <summary>A read retries until every chunk of the file has a replica that is up.</summary>
-    private static ClientOperation Read(NodeId name, string file) => Operation(name, $"read {file}", async client =>
+    private static ClientOperation CreateRead(NodeId name, string file) =>
+        CreateOperation(name, $"read {file}", client => ReadWithRetries(client, file)) with { IsRead = true };
+
+    private static async Task<string> ReadWithRetries(GfsClient client, string file)
     {
         while (true)
         {
-            var (records, why) = await client.Records(file);
+            var (records, refusal) = await client.ReadRecords(file);
             if (records is { Count: 0 }) return "nothing yet";
             if (records is not null) return string.Join(", ", records.Select(record => record.Text));
-            if (why is not { Error: GfsError.NotNow }) return why!.Why;
+            if (refusal is not { Error: GfsError.NotNow }) return refusal!.Why;
         }
-    }) with
-    { IsRead = true };
+    }
 
-    private static ClientOperation Operation(NodeId client, string name, Func<GfsClient, Task<string>> program) =>
+    private static ClientOperation CreateOperation(NodeId client, string name, Func<GfsClient, Task<string>> program) =>
         new(client, name, process => program((GfsClient)process));
 
-    private static string Answer(Message reply) => reply switch
+    private static string DescribeReply(Message reply) => reply switch
     {
         Refused refused => refused.Why,
         Written written => $"done, at {written.Offset}",
