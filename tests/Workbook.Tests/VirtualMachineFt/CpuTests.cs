@@ -14,7 +14,7 @@ public sealed class CpuTests
 
         Assert.Equal(CpuStop.NeedsIo, cpu.Run(100));
         Assert.Equal(14, cpu.Executed);
-        Assert.Equal([2, 1, 11], cpu.Ask()!.Take(3));
+        Assert.Equal([2, 1, 11], cpu.ExecuteIo()!.Take(3));
         Assert.Equal(CpuStop.Waits, cpu.Run(100));
         Assert.Equal(18, cpu.Executed);
     }
@@ -53,13 +53,13 @@ public sealed class CpuTests
         var cpu = Waited(new Cpu(Programs.Ledger));
         cpu.Take(new LogEntry(EntryKind.Packet, 0, [1, 1]));
         cpu.Run(100);
-        Assert.Null(cpu.Ask());
+        Assert.Null(cpu.ExecuteIo());
         Assert.Null(cpu.Busy!.Words);
         Assert.False(cpu.CanTake(new LogEntry(EntryKind.Packet, 0, [])));
         Assert.Equal(CpuStop.Waits, cpu.Run(100));
         cpu.Take(new LogEntry(EntryKind.Disk, 0, [10]));
         cpu.Run(100);
-        cpu.Ask();
+        cpu.ExecuteIo();
         Assert.Equal(11, cpu.Busy!.Words![0]);
     }
 
@@ -93,8 +93,8 @@ public sealed class CpuTests
         cpu.Take(tick);
         cpu.Run(20);
 
-        Assert.Equal("11 instructions, next: return", $"{recording.Play().To(11)}");
-        Assert.Empty(recording.Play().To(20).DifferencesTo(cpu));
+        Assert.Equal("11 instructions, next: return", $"{recording.CreatePlayer().AdvanceTo(11)}");
+        Assert.Empty(recording.CreatePlayer().AdvanceTo(20).DifferencesTo(cpu));
     }
 
     private static Cpu Waited(Cpu cpu)

@@ -57,7 +57,7 @@ public sealed class FtClusterTests
         var pair = new FtCluster(Programs.Counter);
         pair.Run.Network.Hold(
             held => held.To.Name == "c1" && held.Message is Packet && pair.Run.Network.Held.Count == 0);
-        pair.Run.Invoke<FtClient>("c1", client => client.Ask());
+        pair.Run.Invoke<FtClient>("c1", client => client.StartRequest());
         pair.RunFor(450.Milliseconds());
         pair.Run.Network.Hold(null);
         pair.Run.Network.ReleaseAll();
@@ -75,13 +75,13 @@ public sealed class FtClusterTests
         var pair = new FtCluster(Programs.Counter);
         var isLost = false;
         pair.Run.Network.Hold(held => !isLost && held.Message is LogEntries { First: 1 } && (isLost = true));
-        pair.Run.Invoke<FtClient>("c1", client => client.Ask());
+        pair.Run.Invoke<FtClient>("c1", client => client.StartRequest());
         pair.Run.RunUntil(() => isLost, 1.Seconds());
         pair.RunFor(3.Milliseconds());
 
-        Assert.Equal((1, 0), (pair["s1"].Held, pair["s2"].Behind));
+        Assert.Equal((1, 0), (pair["s1"].HeldOutputs, pair["s2"].EntriesToReplay));
         pair.RunFor(20.Milliseconds());
-        Assert.Equal(0, pair["s1"].Held);
+        Assert.Equal(0, pair["s1"].HeldOutputs);
     }
 
     [Fact]
@@ -133,14 +133,14 @@ public sealed class FtClusterTests
         var pair = new FtCluster(Programs.Homework, 1, rules, network: network);
         pair.RunFor(49.2.Milliseconds()).Request("c1");
 
-        var red = from frame in pair.LockStep(first: 21).Frames
+        var red = from frame in pair.DrawLockStep(first: 21).Frames
                   from strip in ((StripDiagram)frame.Picture).Strips
                   where strip.Cells[1].Accent == Accent.Culprit
                   select strip.Name;
 
         if (isReplayedExactly) Assert.Empty(red);
         else Assert.Contains("grade", red);
-        Assert.Throws<ArgumentException>(() => pair.LockStep(first: 1000));
+        Assert.Throws<ArgumentException>(() => pair.DrawLockStep(first: 1000));
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class FtLateMessageTests
 
         pair.Run.Call("s1", "s2", old, 10.Milliseconds());
 
-        Assert.Equal(0, pair["s2"].Behind);
+        Assert.Equal(0, pair["s2"].EntriesToReplay);
         Assert.Empty(pair["s2"].Recordings[^1].Entries);
     }
 
@@ -30,7 +30,7 @@ public sealed class FtLateMessageTests
 
         pair.Ask("c2", "ask").RunFor(50.Milliseconds());
 
-        Assert.Equal((FtRole.Backup, 1), (pair["s2"].Role, pair["s1"].Held));
+        Assert.Equal((FtRole.Backup, 1), (pair["s2"].Role, pair["s1"].HeldOutputs));
     }
 
     [Fact]

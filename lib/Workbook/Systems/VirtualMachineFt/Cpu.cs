@@ -37,32 +37,49 @@ public sealed record DiskOperation(long At, int Block, IReadOnlyList<int>? Words
 /// </summary>
 public sealed class Cpu
 {
-    /// <summary>
-    /// The memory addresses of the incoming packet, the outgoing packet and the disk block. Each
-    /// has 8 words.
-    /// </summary>
-    public const int PacketIn = 16, PacketOut = 24, DiskBlock = 32;
+    /// <summary>The memory address of the incoming packet, which has 8 words.</summary>
+    public const int PacketIn = 16;
 
-    internal const int MemorySize = 64, RegisterCount = 8, PacketSize = 8;
+    /// <summary>The memory address of the outgoing packet, which has 8 words.</summary>
+    public const int PacketOut = 24;
+
+    /// <summary>The memory address of the disk block, which has 8 words.</summary>
+    public const int DiskBlock = 32;
+
+    internal const int MemorySize = 64;
+    internal const int RegisterCount = 8;
+    internal const int PacketSize = 8;
 
     private readonly Instruction[] _code;
 
     // One array holds the memory, then the registers, then the program's constants, so every
     // operand is an index into it.
     private readonly int[] _words;
-    private int _pc;
-    private int _back;
-    private bool _served;
+    private int _programCounter;
+    private int _returnAddress;
+
+    /// <summary>Whether a handler has returned since the main program's last <c>wait</c>.</summary>
+    private bool _hasHandledInterrupt;
 
     /// <summary>A machine that has executed nothing yet.</summary>
-    public Cpu(GuestProgram program) => (Program, _code, _words) = (program, program.Code, [.. program.Words]);
+    public Cpu(GuestProgram program)
+    {
+        Program = program;
+        _code = program.Code;
+        _words = [.. program.Words];
+    }
 
     private Cpu(Cpu other)
         : this(other.Program)
     {
         other._words.CopyTo(_words, 0);
-        (_pc, _back, _served, InHandler) = (other._pc, other._back, other._served, other.InHandler);
-        (Executed, Ticks, Busy) = (other.Executed, other.Ticks, other.Busy);
+        _programCounter = other._programCounter;
+        _returnAddress = other._returnAddress;
+        _hasHandledInterrupt = other._hasHandledInterrupt;
+        InHandler = other.InHandler;
+        Executed = other.Executed;
+        Ticks = other.Ticks;
+        Busy = other.Busy;
     }
 
     /// <summary>The program that the machine executes.</summary>
@@ -85,10 +102,10 @@ public sealed class Cpu
 
     /// <summary>Whether the machine is blocked until its disk operation ends.</summary>
     public bool WaitsForDisk =>
-        Busy is not null && (Next.Op is Op.Read or Op.Write || (Next.Op == Op.Wait && InHandler));
+        Busy is not null && (Next.UsesDisk || (Next.Op == Op.Wait && InHandler));
 
     /// <summary>The next instruction.</summary>
-    internal Instruction Next => _code[_pc];
+    internal Instruction Next => _code[_programCounter];
 
     /// <summary>Its memory and its registers.</summary>
     internal ReadOnlySpan<int> Words => _words.AsSpan(0, MemorySize + RegisterCount);
@@ -106,26 +123,51 @@ public sealed class Cpu
         var words = _words;
         while (Executed < until)
         {
-            ref readonly var next = ref _code[_pc];
-            var then = _pc + 1;
-            switch (next.Op)
+            ref readonly var instruction = ref _code[_programCounter];
+            var nextAddress = _programCounter + 1;
+            switch (instruction.Op)
             {
-                case Op.Set: words[next.A] = words[next.B]; break;
-                case Op.Add: words[next.A] += words[next.B]; break;
-                case Op.Sub: words[next.A] -= words[next.B]; break;
-                case Op.Load: words[next.A] = words[(next.B + words[next.Index]) & (MemorySize - 1)]; break;
-                case Op.Store: words[(next.B + words[next.Index]) & (MemorySize - 1)] = words[next.A]; break;
-                case Op.Jump: then = next.B; break;
-                case Op.JumpIfZero: if (words[next.A] == 0) then = next.B; break;
-                case Op.JumpIfNegative: if (words[next.A] < 0) then = next.B; break;
-                case Op.Wait when (InHandler ? Busy is not null : !_served): return CpuStop.Waits;
-                case Op.Wait: _served &= InHandler; break;
-                case Op.Return: (then, InHandler, _served) = (_back, false, true); break;
+                case Op.Set:
+                    words[instruction.A] = words[instruction.B];
+                    break;
+                case Op.Add:
+                    words[instruction.A] += words[instruction.B];
+                    break;
+                case Op.Sub:
+                    words[instruction.A] -= words[instruction.B];
+                    break;
+                case Op.Load:
+                    words[instruction.A] = words[AddressOf(instruction)];
+                    break;
+                case Op.Store:
+                    words[AddressOf(instruction)] = words[instruction.A];
+                    break;
+                case Op.Jump:
+                    nextAddress = instruction.B;
+                    break;
+                case Op.JumpIfZero:
+                    if (words[instruction.A] == 0) nextAddress = instruction.B;
+                    break;
+                case Op.JumpIfNegative:
+                    if (words[instruction.A] < 0) nextAddress = instruction.B;
+                    break;
+                case Op.Wait when InHandler:
+                    if (Busy is not null) return CpuStop.Waits;
+                    break;
+                case Op.Wait:
+                    if (!_hasHandledInterrupt) return CpuStop.Waits;
+                    _hasHandledInterrupt = false;
+                    break;
+                case Op.Return:
+                    nextAddress = _returnAddress;
+                    InHandler = false;
+                    _hasHandledInterrupt = true;
+                    break;
                 default:
-                    return (Busy is not null && next.Op is Op.Read or Op.Write) ? CpuStop.Waits : CpuStop.NeedsIo;
+                    return WaitsForDisk ? CpuStop.Waits : CpuStop.NeedsIo;
             }
 
-            _pc = then;
+            _programCounter = nextAddress;
             Executed++;
         }
 
@@ -138,9 +180,12 @@ public sealed class Cpu
     /// </summary>
     public CpuStop RunWithoutOutput(long until)
     {
-        CpuStop stop;
-        while ((stop = Run(until)) == CpuStop.NeedsIo && Next.Op != Op.Clock) Ask();
-        return stop;
+        while (true)
+        {
+            var stop = Run(until);
+            if (stop != CpuStop.NeedsIo || Next.Op == Op.Clock) return stop;
+            ExecuteIo();
+        }
     }
 
     /// <summary>
@@ -152,16 +197,21 @@ public sealed class Cpu
     /// <exception cref="InvalidOperationException">
     /// The next instruction is of another kind.
     /// </exception>
-    public IReadOnlyList<int>? Ask()
+    public IReadOnlyList<int>? ExecuteIo()
     {
-        var next = Next;
-        if (next.Op is not (Op.Send or Op.Read or Op.Write))
-            throw new InvalidOperationException($"“{next}” asks nothing of anybody; execute it by Run.");
-        if (next.Op != Op.Send)
-            Busy = new DiskOperation(Executed, _words[next.A], next.Op == Op.Write ? Eight(DiskBlock) : null);
-        _pc++;
+        var instruction = Next;
+        if (instruction.Op is not (Op.Send or Op.Read or Op.Write))
+            throw new InvalidOperationException($"“{instruction}” asks nothing of anybody; execute it by Run.");
+
+        if (instruction.UsesDisk)
+        {
+            var wordsToWrite = instruction.Op == Op.Write ? ReadBuffer(DiskBlock) : null;
+            Busy = new DiskOperation(Executed, _words[instruction.A], wordsToWrite);
+        }
+
+        _programCounter++;
         Executed++;
-        return next.Op == Op.Send ? Eight(PacketOut) : null;
+        return instruction.Op == Op.Send ? ReadBuffer(PacketOut) : null;
     }
 
     /// <summary>Whether the log entry's event can happen at the current instruction.</summary>
@@ -184,23 +234,24 @@ public sealed class Cpu
         {
             case EntryKind.Timer:
                 Ticks++;
-                Interrupt(Program.Timer);
+                EnterHandler(Program.Timer);
                 break;
             case EntryKind.Packet:
-                Put(PacketIn, entry.Data);
-                Interrupt(Program.Packet);
+                WriteBuffer(PacketIn, entry.Data);
+                EnterHandler(Program.Packet);
                 break;
             case EntryKind.Disk:
-                Put(DiskBlock, entry.Data);
+                WriteBuffer(DiskBlock, entry.Data);
                 Busy = null;
                 break;
             case EntryKind.Clock:
                 _words[Next.A] = entry.Data[0];
-                _pc++;
+                _programCounter++;
                 Executed++;
                 break;
             case EntryKind.Word:
-                _words[entry.Data[0]] = entry.Data[1];
+                var address = entry.Data[0];
+                _words[address] = entry.Data[1];
                 break;
         }
     }
@@ -209,32 +260,46 @@ public sealed class Cpu
     /// The differences between two machines, each with its name and both values. A difference in
     /// memory or a register also has the index of that word.
     /// </summary>
-    internal IEnumerable<(int? Word, string Name, string Here, string There)> DifferencesTo(Cpu other)
+    internal IEnumerable<Difference> DifferencesTo(Cpu other)
     {
-        for (var place = 0; place < MemorySize + RegisterCount; place++)
+        for (var address = 0; address < MemorySize + RegisterCount; address++)
         {
-            if (_words[place] != other._words[place])
-                yield return (place, Program.NameOf(place), $"{_words[place]}", $"{other._words[place]}");
+            if (_words[address] != other._words[address])
+                yield return new(Program.NameOf(address), $"{_words[address]}", $"{other._words[address]}", address);
         }
 
-        if (_pc != other._pc) yield return (null, "the next instruction", $"“{Next}”", $"“{other.Next}”");
-        if (_back != other._back && InHandler)
-            yield return (null, "the way back from the handler", $"“{_code[_back]}”", $"“{_code[other._back]}”");
-        if (Ticks != other.Ticks) yield return (null, "the number of ticks", $"{Ticks}", $"{other.Ticks}");
+        if (_programCounter != other._programCounter)
+            yield return new("the next instruction", $"“{Next}”", $"“{other.Next}”");
+        if (_returnAddress != other._returnAddress && InHandler)
+        {
+            yield return new(
+                "the way back from the handler", $"“{_code[_returnAddress]}”", $"“{_code[other._returnAddress]}”");
+        }
+
+        if (Ticks != other.Ticks) yield return new("the number of ticks", $"{Ticks}", $"{other.Ticks}");
     }
 
     /// <summary><c>68 instructions, next: wait</c></summary>
     public override string ToString() => FormattableString.Invariant($"{Executed:N0} instructions, next: {Next}");
 
-    private void Interrupt(int? handler)
+    private void EnterHandler(int? handler)
     {
-        if (handler is { } begin) (_back, _pc, InHandler) = (_pc, begin, true);
+        if (handler is null) return;
+        _returnAddress = _programCounter;
+        _programCounter = handler.Value;
+        InHandler = true;
     }
 
-    private void Put(int place, IReadOnlyList<int> data)
+    /// <summary>The address of a load or store. It wraps around at the memory's end.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int AddressOf(in Instruction access) => (access.B + _words[access.Index]) & (MemorySize - 1);
+
+    private void WriteBuffer(int address, IReadOnlyList<int> data)
     {
-        for (var word = 0; word < data.Count && word < PacketSize; word++) _words[place + word] = data[word];
+        for (var word = 0; word < data.Count && word < PacketSize; word++) _words[address + word] = data[word];
     }
 
-    private int[] Eight(int place) => _words[place..(place + PacketSize)];
+    private int[] ReadBuffer(int address) => _words[address..(address + PacketSize)];
+
+    internal sealed record Difference(string Name, string Value, string OtherValue, int? Address = null);
 }

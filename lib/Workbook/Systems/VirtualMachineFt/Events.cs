@@ -5,7 +5,7 @@ namespace Workbook.VirtualMachineFt;
 /// <summary>A computer becomes the primary or the backup of a pair.</summary>
 internal sealed record PairJoined(FtRole Role, int Pair) : TraceEvent
 {
-    public override string Text => $"{(Role == FtRole.Primary ? "primary" : "backup")} of pair {Pair}";
+    public override string Text => Role == FtRole.Primary ? $"primary of pair {Pair}" : $"backup of pair {Pair}";
 }
 
 /// <summary>The other side of the pair has been silent for the whole timeout (§2.3).</summary>

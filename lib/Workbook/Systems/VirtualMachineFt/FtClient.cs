@@ -14,13 +14,19 @@ namespace Workbook.VirtualMachineFt;
 public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryRecorder history, FtOptions options)
     : Process
 {
+    /// <summary>The name of a new request in the history.</summary>
+    internal const string IncrementFunction = "increment";
+
+    /// <summary>The name of a repeated request in the history.</summary>
+    internal const string RepeatFunction = "repeat";
+
     private const int RequestsPerBoot = 1_000_000;
 
     private NodeId _server = servers[0];
     private IReadOnlyList<int> _packet = [];
     private HistoryRecorder.Call _call;
-    private TaskCompletionSource _answered = new();
-    private TimerHandle? _retry;
+    private TaskCompletionSource _answerArrival = new();
+    private TimerHandle? _retryTimer;
 
     /// <summary>The number of requests since the client booted.</summary>
     public int Requests { get; private set; }
@@ -32,7 +38,7 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     public int Answer { get; private set; }
 
     /// <summary>The number of duplicate answers that the client has dropped.</summary>
-    public int Repeated { get; private set; }
+    public int DuplicateAnswers { get; private set; }
 
     /// <summary>
     /// Sends a request, and resends it until it is answered. The call does nothing while an earlier
@@ -41,13 +47,16 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     /// <param name="data">
     /// The words that follow the client's number and the request's number; at most 6.
     /// </param>
-    public void Ask(params IReadOnlyList<int> data)
+    public void StartRequest(params IReadOnlyList<int> data)
     {
         if (IsWaiting) return;
 
         // Programs remember the number of a client's last request. Numbers keep growing after a
         // reboot, or the next request would look like a duplicate.
-        Begin("increment", [number, ((int)(Incarnation - 1) * RequestsPerBoot) + ++Requests, .. data]);
+        Requests++;
+        var earlierBoots = (int)(Incarnation - 1);
+        var requestNumber = (earlierBoots * RequestsPerBoot) + Requests;
+        BeginCall(IncrementFunction, [number, requestNumber, .. data]);
     }
 
     /// <summary>
@@ -57,9 +66,9 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
 
     internal async Task<int> Request(IReadOnlyList<int> data)
     {
-        while (IsWaiting) await _answered.Task;
-        Ask(data);
-        await _answered.Task;
+        while (IsWaiting) await _answerArrival.Task;
+        StartRequest(data);
+        await _answerArrival.Task;
         return Answer;
     }
 
@@ -67,12 +76,12 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     /// Resends the last request, as if its answer had been lost. The answer must be the same.
     /// Returns null if the client has made no request since it booted.
     /// </summary>
-    public async Task<int?> Repeat()
+    public async Task<int?> RepeatRequest()
     {
-        while (IsWaiting) await _answered.Task;
+        while (IsWaiting) await _answerArrival.Task;
         if (Requests == 0) return null;
-        Begin("repeat", _packet);
-        await _answered.Task;
+        BeginCall(RepeatFunction, _packet);
+        await _answerArrival.Task;
         return Answer;
     }
 
@@ -81,36 +90,47 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     {
         if (message is Advertise) _server = from;
         if (message is not Packet { Words: [_, var request, var answer, ..] }) return;
-        if (Requests == 0 || request != _packet[1]) return;
+
+        var isForLastRequest = Requests > 0 && request == _packet[1];
+        if (!isForLastRequest) return;
         if (!IsWaiting)
         {
-            Repeated++;
+            DuplicateAnswers++;
             return;
         }
 
-        (IsWaiting, Answer) = (false, answer);
-        _retry?.Cancel();
+        IsWaiting = false;
+        Answer = answer;
+        _retryTimer?.Cancel();
         _call.Return(FormattableString.Invariant($"{answer}"));
-        _answered.SetResult();
+        _answerArrival.SetResult();
     }
 
-    private void Begin(string function, IReadOnlyList<int> packet)
+    private void BeginCall(string function, IReadOnlyList<int> packet)
     {
-        (IsWaiting, _packet, _answered) = (true, packet, new TaskCompletionSource());
+        IsWaiting = true;
+        _packet = packet;
+        _answerArrival = new TaskCompletionSource();
         _call = history.Invoke(Self.Name, function);
-        Try();
+        SendWithRetries();
     }
 
-    private void Try()
+    private void SendWithRetries()
     {
         Send(_server, new Packet(_packet));
-        var asked = _server;
-        _retry = After(options.RetryAfter, () =>
+        var askedServer = _server;
+        _retryTimer = After(options.RetryAfter, () =>
         {
             // No answer came. Try the next computer, unless another has advertised itself
             // meanwhile.
-            if (_server == asked) _server = servers[(servers.ToList().IndexOf(asked) + 1) % servers.Count];
-            Try();
+            if (_server == askedServer) _server = SuccessorOf(askedServer);
+            SendWithRetries();
         });
+    }
+
+    private NodeId SuccessorOf(NodeId server)
+    {
+        var index = servers.ToList().IndexOf(server);
+        return servers[(index + 1) % servers.Count];
     }
 }

@@ -44,7 +44,7 @@ public sealed record FtOptions
     public TimeSpan MaxLag { get; init; } = 1.Seconds();
 
     /// <summary>Rejects settings that cannot work, before a run can hang on them.</summary>
-    internal FtOptions Checked()
+    internal FtOptions Validate()
     {
         (string Name, TimeSpan Time)[] times =
         [

@@ -26,27 +26,43 @@ internal enum Op
 /// An instruction. Its operands are indexes into the machine's words, or into the program for a
 /// jump.
 /// </summary>
+/// <param name="A">The register that the instruction names first.</param>
+/// <param name="B">The source word, the base of a memory address, or a jump's target.</param>
+/// <param name="Index">The word whose value is added to a memory address.</param>
 internal readonly record struct Instruction(Op Op, int A, int B, int Index, int Line, string Text)
 {
+    public bool UsesDisk => Op is Op.Read or Op.Write;
+
     public override string ToString() => Text;
 }
+
+/// <summary>A named range of words in a program's memory.</summary>
+internal sealed record GuestVariable(string Name, int Address, int Length);
 
 /// <summary>A program for <see cref="Cpu"/>. A string converts to a program implicitly.</summary>
 [TypeFormatterSource]
 public sealed record GuestProgram : IDisplay
 {
-    private readonly SortedList<int, string> _names;
-    private readonly int _own;
+    private readonly SortedList<int, string> _nameByAddress;
+    private readonly int _dataSize;
 
     internal GuestProgram(
         string text,
         Instruction[] code,
         int[] words,
-        SortedList<int, string> names,
-        int own,
-        int? timer,
-        int? packet) =>
-        (Text, Code, Words, _names, _own, Timer, Packet) = (text, code, words, names, own, timer, packet);
+        SortedList<int, string> nameByAddress,
+        int dataSize,
+        int? timerHandler,
+        int? packetHandler)
+    {
+        Text = text;
+        Code = code;
+        Words = words;
+        _nameByAddress = nameByAddress;
+        _dataSize = dataSize;
+        Timer = timerHandler;
+        Packet = packetHandler;
+    }
 
     /// <summary>The program as it was written.</summary>
     public string Text { get; }
@@ -55,7 +71,8 @@ public sealed record GuestProgram : IDisplay
     /// Checks the clients' history against the program's property. Returns the violation or null,
     /// and whether the checker gave up.
     /// </summary>
-    internal Func<History, (Violation? Violation, bool GaveUp)> CheckProperty { get; init; } = _ => (null, false);
+    internal Func<History, (Violation? Violation, bool GaveUp)> CheckProperty { get; init; } =
+        _ => (Violation: null, GaveUp: false);
 
     internal Instruction[] Code { get; }
 
@@ -71,13 +88,13 @@ public sealed record GuestProgram : IDisplay
     /// <summary>
     /// The program's variables, each with its name, its address and its number of words.
     /// </summary>
-    internal IEnumerable<(string Name, int Place, int Count)> Own
+    internal IEnumerable<GuestVariable> Own
     {
         get
         {
-            int[] places = [.. _names.Keys.Where(place => place < _own), _own];
-            for (var index = 0; index + 1 < places.Length; index++)
-                yield return (_names[places[index]], places[index], places[index + 1] - places[index]);
+            var starts = _nameByAddress.Keys.Where(address => address < _dataSize).ToList();
+            var ends = starts.Skip(1).Append(_dataSize);
+            foreach (var (start, end) in starts.Zip(ends)) yield return new(_nameByAddress[start], start, end - start);
         }
     }
 
@@ -98,12 +115,20 @@ public sealed record GuestProgram : IDisplay
     /// The program's name for one of the machine's words: <c>value</c>, <c>packet+1</c>,
     /// <c>register a</c>.
     /// </summary>
-    internal string NameOf(int place)
+    internal string NameOf(int address)
     {
-        if (place >= Cpu.MemorySize) return $"register {(char)('a' + place - Cpu.MemorySize)}";
-        if (place >= _own && place is < Cpu.PacketIn or >= Cpu.DiskBlock + Cpu.PacketSize) return $"word {place}";
-        var known = _names.Keys.Last(begin => begin <= place);
-        return place == known ? _names[known] : $"{_names[known]}+{place - known}";
+        if (address >= Cpu.MemorySize)
+        {
+            var letter = (char)('a' + address - Cpu.MemorySize);
+            return $"register {letter}";
+        }
+
+        var isInVariable = address < _dataSize;
+        var isInIoBuffer = address >= Cpu.PacketIn && address < Cpu.DiskBlock + Cpu.PacketSize;
+        if (!isInVariable && !isInIoBuffer) return $"word {address}";
+
+        var (start, name) = _nameByAddress.Last(symbol => symbol.Key <= address);
+        return address == start ? name : $"{name}+{address - start}";
     }
 
     /// <inheritdoc/>

@@ -5,16 +5,16 @@ namespace Workbook.VirtualMachineFt;
 // The backup replays each logged event at the logged instruction, and never runs ahead of the log.
 public sealed partial class Hypervisor
 {
-    private const int Stretch = 1000;
+    private const int MaxInstructionsPerSlice = 1000;
 
     private readonly Queue<LogEntry> _log = [];
-    private long _received;
-    private bool _takesOver;
+    private long _lastReceived;
+    private bool _isTakingOver;
 
     /// <summary>
     /// The number of log entries that the backup has received but not yet replayed.
     /// </summary>
-    public int Behind => _log.Count;
+    public int EntriesToReplay => _log.Count;
 
     /// <summary>A final output entry may remain, because the backup repeats that output.</summary>
     private bool HasReplayedAllInput => _log.Count == 0 || (_log.Count == 1 && _log.Peek().Kind == EntryKind.Output);
@@ -23,55 +23,56 @@ public sealed partial class Hypervisor
     /// A spare ignores a clone that answers an offer from an earlier boot. The entries that
     /// followed that clone may have been acknowledged, and then lost in the crash.
     /// </summary>
-    internal bool Accepts(Clone clone) => Role == FtRole.Spare && clone.Offer == _offer;
+    internal bool CanAccept(Clone clone) => Role == FtRole.Spare && clone.Offer == _offerId;
 
-    private void Receive(Clone clone, NodeId from)
+    private void OnClone(Clone clone, NodeId from)
     {
-        if (Accepts(clone)) Join(FtRole.Backup, clone.Pair, from, clone.Machine.Copy());
-        if (Role == FtRole.Backup && clone.Pair == Pair) Acknowledge();
+        if (CanAccept(clone)) JoinPair(FtRole.Backup, clone.Pair, from, clone.Machine.Copy());
+        if (Role == FtRole.Backup && clone.Pair == Pair) SendAck();
     }
 
-    private void Receive(LogEntries entries)
+    private void OnLogEntries(LogEntries entries)
     {
-        if (_takesOver) return;
-        _heard = Now;
+        if (_isTakingOver) return;
+        _lastHeardAt = Now;
         for (var index = 0; index < entries.Entries.Count; index++)
         {
             // Accept entries only up to the first gap, so an acknowledgment covers all earlier
             // entries.
-            if (entries.First + index != _received + 1) continue;
-            _received++;
-            Enter(entries.Entries[index]);
+            if (entries.First + index != _lastReceived + 1) continue;
+            _lastReceived++;
+            EnqueueEntry(entries.Entries[index]);
         }
 
-        Acknowledge();
+        SendAck();
         RunGuest();
     }
 
-    private void Enter(LogEntry entry)
+    private void EnqueueEntry(LogEntry entry)
     {
         if (rules.ReplayAtInstruction) _log.Enqueue(entry);
         else if (entry.Kind == EntryKind.Packet) _packets.Enqueue(entry.Data);
-        else if (entry.Kind == EntryKind.Disk) _block = entry.Data;
+        else if (entry.Kind == EntryKind.Disk) _diskResult = entry.Data;
     }
 
-    private void Acknowledge() => Send(_peer, new LogAck(Pair, _received, Guest!.Executed));
+    private void SendAck() => Send(_peer, new LogAck(Pair, _lastReceived, Guest!.Executed));
 
     /// <summary>
     /// Gives the guest the entries for its current instruction. Returns the instruction count up to
     /// which the guest may run: as far as the next entry, and no further if there is none (§3.2).
     /// </summary>
-    private long Follow(Cpu guest)
+    private long ReplayLog(Cpu guest)
     {
         while (_log.TryPeek(out var entry))
         {
-            if (guest.Executed < entry.At) return Math.Min(entry.At, guest.Executed + Stretch);
+            if (guest.Executed < entry.At) return Math.Min(entry.At, guest.Executed + MaxInstructionsPerSlice);
             var isInLockStep = guest.Executed == entry.At && guest.CanTake(entry);
             Assert(_isRuleOff || isInLockStep);
             if (!isInLockStep)
             {
                 // The guest has diverged from the primary's, and continues as well as it can.
-                if (guest.InHandler && entry.Kind is EntryKind.Timer or EntryKind.Packet) return guest.Executed + 1;
+                var isInterrupt = entry.Kind is EntryKind.Timer or EntryKind.Packet;
+                if (guest.InHandler && isInterrupt) return guest.Executed + 1;
                 if (entry.Kind is EntryKind.Clock or EntryKind.Output)
                 {
                     _log.Dequeue();
@@ -83,14 +84,16 @@ public sealed partial class Hypervisor
             // before the send, and sends the packet again if it takes over. VMware's backup drops
             // it, and relies on the guest's TCP (§2.2).
             if (entry.Kind == EntryKind.Output && guest.Next.Op == Op.Send && _log.Count == 1) break;
+
             _log.Dequeue();
-            Take(entry.Kind == EntryKind.Clock && !rules.ReplayClock ? entry with { Data = [Clock] } : entry);
+            var readsOwnClock = entry.Kind == EntryKind.Clock && !rules.ReplayClock;
+            DeliverToGuest(readsOwnClock ? entry with { Data = [Clock] } : entry);
             if (entry.Kind == EntryKind.Output) return guest.Executed + 1;
         }
 
-        if (!_takesOver) return rules.StayBehindLog ? 0 : guest.Executed + Stretch;
+        if (!_isTakingOver) return rules.StayBehindLog ? 0 : guest.Executed + MaxInstructionsPerSlice;
         GoLive();
-        return Serve(guest);
+        return DeliverInput(guest);
     }
 
     /// <summary>
@@ -99,13 +102,13 @@ public sealed partial class Hypervisor
     /// </summary>
     private void TakeOver()
     {
-        _takesOver = true;
+        _isTakingOver = true;
         if (!rules.ReplayWholeLog)
         {
             Note(new LogSkipped());
             _log.Clear();
         }
 
-        if (!Follows) GoLive();
+        if (!IsReplaying) GoLive();
     }
 }

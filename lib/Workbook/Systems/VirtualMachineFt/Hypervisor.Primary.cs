@@ -6,162 +6,195 @@ namespace Workbook.VirtualMachineFt;
 // the log. A live server runs the same code, but logs and holds nothing.
 public sealed partial class Hypervisor
 {
-    private readonly List<LogEntry> _unacknowledged = [];
-    private readonly Queue<(long Entry, Action Output)> _held = [];
-    private long _acknowledged;
-    private Instant _progress;
-    private TimerHandle? _resend;
-    private TimeSpan _timeout;
-    private Clone? _clone;
+    private const double MinSpeed = 0.05;
+    private const double SlowdownFactor = 0.97;
+
+    /// <summary>All entries after number <see cref="_lastAcked"/>, in order.</summary>
+    private readonly List<LogEntry> _unackedEntries = [];
+
+    /// <summary>Each waiting output, oldest first, with the last entry that led to it.</summary>
+    private readonly Queue<(long LastEntry, Action Release)> _heldOutputs = [];
+    private long _lastAcked;
+    private Instant _lastProgressAt;
+    private TimerHandle? _resendTimer;
+    private TimeSpan _resendTimeout;
+    private Clone? _unackedClone;
     private double _speed = 1;
 
     /// <summary>
     /// The number of packets and disk writes that wait for the backup's acknowledgment.
     /// </summary>
-    public int Held => _held.Count;
+    public int HeldOutputs => _heldOutputs.Count;
 
     /// <summary>The value that the guest's <c>clock</c> reads, in microseconds.</summary>
     private int Clock => (int)Now.SinceStart.TotalMicroseconds;
 
-    private long Logged => _acknowledged + _unacknowledged.Count;
+    private long LastLogged => _lastAcked + _unackedEntries.Count;
 
     /// <summary>
     /// Whether the backup has acknowledged nothing for a whole timeout. Then all output is stuck,
     /// even if heartbeats still arrive.
     /// </summary>
-    private bool IsUnacknowledged => _unacknowledged.Count > 0 && Now - _progress >= options.FailureTimeout;
+    private bool IsAckOverdue =>
+        _unackedEntries.Count > 0 && Now - _lastProgressAt >= options.FailureTimeout;
 
     /// <summary>
     /// Gives the guest the input that is due between two instructions. Returns the instruction
     /// count up to which the guest may run.
     /// </summary>
-    private long Serve(Cpu guest)
+    private long DeliverInput(Cpu guest)
     {
-        if (_unacknowledged.Count >= options.LogBuffer) return 0;
-        if (Asks(guest)) Answer(guest);
-        if (Due(guest) is { } entry)
+        if (_unackedEntries.Count >= options.LogBuffer) return 0;
+        if (NeedsIo(guest)) EmulateIo(guest);
+        if (TakeDueInput(guest) is { } entry)
         {
-            Log(entry);
-            Take(entry);
+            AppendToLog(entry);
+            DeliverToGuest(entry);
         }
 
         // A waiting interrupt comes right after the current handler ends. Otherwise an interrupt
         // may fall on any instruction.
-        return guest.Executed + (guest.InHandler && (_packets.Count > 0 || HasTick(guest)) ? 1 : Random.Next(1, 100));
+        var isInterruptWaiting = guest.InHandler && (_packets.Count > 0 || IsTickDue(guest));
+        var instructionsToRun = isInterruptWaiting ? 1 : Random.Next(1, 100);
+        return guest.Executed + instructionsToRun;
     }
 
-    private static bool Asks(Cpu guest) =>
-        guest.Next.Op is Op.Clock or Op.Send || (guest.Next.Op is Op.Read or Op.Write && guest.Busy is null);
+    private static bool NeedsIo(Cpu guest) => guest.Next.Op switch
+    {
+        Op.Clock or Op.Send => true,
+        Op.Read or Op.Write => guest.Busy is null,
+        _ => false,
+    };
 
     /// <summary>
     /// Executes an instruction that needs the outside world. Only these instructions are
     /// non-deterministic, or visible to others.
     /// </summary>
-    private void Answer(Cpu guest)
+    private void EmulateIo(Cpu guest)
     {
-        var (asked, at) = (guest.Next.Op, guest.Executed);
-        if (asked == Op.Clock)
+        var opcode = guest.Next.Op;
+        var instructionCount = guest.Executed;
+        if (opcode == Op.Clock)
         {
-            var time = new LogEntry(EntryKind.Clock, at, [Clock]);
-            Log(time);
-            Take(time);
+            var time = new LogEntry(EntryKind.Clock, instructionCount, [Clock]);
+            AppendToLog(time);
+            DeliverToGuest(time);
             return;
         }
 
-        if (asked != Op.Read && rules.LogOutput)
+        if (opcode != Op.Read && rules.LogOutput)
         {
-            var output = new LogEntry(EntryKind.Output, at, []);
-            Log(output);
-            Take(output);
+            var output = new LogEntry(EntryKind.Output, instructionCount, []);
+            AppendToLog(output);
+            DeliverToGuest(output);
         }
 
-        var packet = guest.Ask();
+        var packet = guest.ExecuteIo();
         var operation = guest.Busy;
-        if (asked == Op.Read && Serves)
-            Do(operation!);
-        else if (asked == Op.Write)
-            Leave(() => Do(operation!));
-        else if (packet is not null && packet[0] > 0 && packet[0] <= clients.Count)
-            Leave(() => Send(clients[packet[0] - 1], new Packet(packet)));
+        if (opcode == Op.Read && IsServing)
+            StartDiskOperation(operation!);
+        else if (opcode == Op.Write)
+            HoldOrReleaseOutput(() => StartDiskOperation(operation!));
+        else if (packet is [var clientNumber, ..] && clientNumber > 0 && clientNumber <= clients.Count)
+            HoldOrReleaseOutput(() => Send(clients[clientNumber - 1], new Packet(packet)));
     }
 
     /// <summary>
     /// The next buffered input that the guest can take now; null if there is none.
     /// </summary>
-    private LogEntry? Due(Cpu guest)
+    private LogEntry? TakeDueInput(Cpu guest)
     {
-        if (_block is { } block && guest.WaitsForDisk)
+        if (_diskResult is { } block && guest.WaitsForDisk)
         {
-            _block = null;
+            _diskResult = null;
             return new LogEntry(EntryKind.Disk, guest.Executed, block);
         }
 
         if (guest.InHandler) return null;
-        if (HasTick(guest)) return new LogEntry(EntryKind.Timer, guest.Executed, []);
-        return _packets.TryDequeue(out var packet) ? new LogEntry(EntryKind.Packet, guest.Executed, packet) : null;
+        if (IsTickDue(guest)) return new LogEntry(EntryKind.Timer, guest.Executed, []);
+        if (!_packets.TryDequeue(out var packet)) return null;
+        return new LogEntry(EntryKind.Packet, guest.Executed, packet);
     }
 
     /// <summary>
     /// The guest counts its own ticks, so the ticks that fall due during a failover are not lost.
     /// </summary>
-    private bool HasTick(Cpu guest) => program.Timer is not null && guest.Ticks < Now.Ticks / options.Tick.Ticks;
+    private bool IsTickDue(Cpu guest)
+    {
+        if (program.Timer is null) return false;
+        var elapsedTimerPeriods = Now.Ticks / options.Tick.Ticks;
+        return guest.Ticks < elapsedTimerPeriods;
+    }
 
     /// <summary>Appends an entry to the log, and sends it to the backup.</summary>
-    private void Log(LogEntry entry)
+    private void AppendToLog(LogEntry entry)
     {
         if (Role != FtRole.Primary) return;
 
         // The backup replays the event at exactly this instruction (§2.1).
         Assert(_isRuleOff || entry.At == Guest!.Executed);
-        if (_unacknowledged.Count == 0) _progress = Now;
-        _unacknowledged.Add(entry);
-        Send(_peer, new LogEntries(Pair, Logged, [entry]));
-        if (_resend is null) SendAgainAfter(options.ResendAfter);
+        if (_unackedEntries.Count == 0) _lastProgressAt = Now;
+        _unackedEntries.Add(entry);
+        Send(_peer, new LogEntries(Pair, LastLogged, [entry]));
+        if (_resendTimer is null) ScheduleResend(options.ResendAfter);
     }
 
-    private void SendAgainAfter(TimeSpan timeout)
+    private void ScheduleResend(TimeSpan timeout)
     {
-        _timeout = timeout;
-        _resend = After(timeout, () =>
-        {
-            _resend = null;
-            if (Role != FtRole.Primary || (_unacknowledged.Count == 0 && _clone is null)) return;
-            if (_clone is not null) Send(_peer, _clone);
-            if (_unacknowledged.Count > 0) Send(_peer, new LogEntries(Pair, _acknowledged + 1, [.. _unacknowledged]));
-            SendAgainAfter(_timeout < options.FailureTimeout ? 2 * _timeout : _timeout);
-        });
+        _resendTimeout = timeout;
+        _resendTimer = After(timeout, ResendUnacknowledged);
+    }
+
+    private void ResendUnacknowledged()
+    {
+        _resendTimer = null;
+        var isAllAcknowledged = _unackedEntries.Count == 0 && _unackedClone is null;
+        if (Role != FtRole.Primary || isAllAcknowledged) return;
+
+        if (_unackedClone is not null) Send(_peer, _unackedClone);
+        if (_unackedEntries.Count > 0) Send(_peer, new LogEntries(Pair, _lastAcked + 1, [.. _unackedEntries]));
+
+        var nextTimeout = _resendTimeout < options.FailureTimeout ? 2 * _resendTimeout : _resendTimeout;
+        ScheduleResend(nextTimeout);
     }
 
     /// <summary>
     /// The Output Rule (§2.2): releases a packet or a disk write once the backup has all entries
     /// that led to it. The guest keeps running meanwhile.
     /// </summary>
-    private void Leave(Action output)
+    private void HoldOrReleaseOutput(Action output)
     {
         if (Role == FtRole.Backup) return;
-        var lastCause = Logged;
-        if (Role == FtRole.Live || !rules.HoldOutput || _acknowledged == lastCause) Release();
-        else _held.Enqueue((lastCause, Release));
+        var lastCause = LastLogged;
+        if (Role == FtRole.Live || !rules.HoldOutput || _lastAcked == lastCause) Release();
+        else _heldOutputs.Enqueue((lastCause, Release));
 
         void Release()
         {
-            Assert(_isRuleOff || lastCause <= _acknowledged || Role == FtRole.Live);
+            Assert(_isRuleOff || lastCause <= _lastAcked || Role == FtRole.Live);
             output();
         }
     }
 
-    private void Receive(LogAck ack)
+    private void OnLogAck(LogAck ack)
     {
-        _heard = Now;
-        _clone = null;
-        if (ack.UpTo > _acknowledged)
+        _lastHeardAt = Now;
+        _unackedClone = null;
+        if (ack.UpTo > _lastAcked)
         {
-            _unacknowledged.RemoveRange(0, (int)(ack.UpTo - _acknowledged));
-            (_acknowledged, _progress, _timeout) = (ack.UpTo, Now, options.ResendAfter);
+            _unackedEntries.RemoveRange(0, (int)(ack.UpTo - _lastAcked));
+            _lastAcked = ack.UpTo;
+            _lastProgressAt = Now;
+            _resendTimeout = options.ResendAfter;
         }
 
-        while (_held.TryPeek(out var held) && held.Entry <= _acknowledged) _held.Dequeue().Output();
-        Adapt(Guest!.Executed - ack.Executed);
+        while (_heldOutputs.TryPeek(out var output) && output.LastEntry <= _lastAcked)
+        {
+            _heldOutputs.Dequeue();
+            output.Release();
+        }
+
+        AdjustSpeed(Guest!.Executed - ack.Executed);
         RunGuest();
     }
 
@@ -169,22 +202,27 @@ public sealed partial class Hypervisor
     /// Slows the primary by 3% per acknowledgment while the backup is far behind, and speeds it up
     /// again afterwards (§3.2).
     /// </summary>
-    private void Adapt(long behind)
+    private void AdjustSpeed(long instructionsBehind)
     {
         if (!rules.SlowPrimary) return;
-        _speed =
-            behind > options.MaxLag.TotalMicroseconds ? Math.Max(0.05, _speed * 0.97) : Math.Min(1, _speed / 0.97);
+
+        // An instruction takes one microsecond at full speed.
+        var isFarBehind = instructionsBehind > options.MaxLag.TotalMicroseconds;
+        _speed = isFarBehind ? Math.Max(MinSpeed, _speed * SlowdownFactor) : Math.Min(1, _speed / SlowdownFactor);
     }
 
     /// <summary>
     /// Releases all held output and drops the log, because this computer now serves alone.
     /// </summary>
-    private void LetGo()
+    private void StopReplicating()
     {
-        while (_held.TryDequeue(out var held)) held.Output();
-        _resend?.Cancel();
-        _unacknowledged.Clear();
-        (_acknowledged, _resend, _clone, _speed) = (0, null, null, 1);
+        while (_heldOutputs.TryDequeue(out var output)) output.Release();
+        _resendTimer?.Cancel();
+        _unackedEntries.Clear();
+        _lastAcked = 0;
+        _resendTimer = null;
+        _unackedClone = null;
+        _speed = 1;
     }
 
     /// <summary>
@@ -194,11 +232,11 @@ public sealed partial class Hypervisor
     private void CloneTo(NodeId spare, int offer)
     {
         // The clone replaces all history, so the new pair starts with an empty log.
-        Assert(_isRuleOff || (Logged == 0 && Held == 0));
-        Join(FtRole.Primary, Pair + 1, spare, Guest!);
-        _progress = Now;
-        _clone = new Clone(Pair, offer, Guest!.Copy());
-        Send(spare, _clone);
-        if (_resend is null) SendAgainAfter(options.ResendAfter);
+        Assert(_isRuleOff || (LastLogged == 0 && HeldOutputs == 0));
+        JoinPair(FtRole.Primary, Pair + 1, spare, Guest!);
+        _lastProgressAt = Now;
+        _unackedClone = new Clone(Pair, offer, Guest!.Copy());
+        Send(spare, _unackedClone);
+        if (_resendTimer is null) ScheduleResend(options.ResendAfter);
     }
 }

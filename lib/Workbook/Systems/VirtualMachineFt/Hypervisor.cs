@@ -26,13 +26,13 @@ public enum FtRole
 /// primary and the backup each have their own file.
 /// </summary>
 /// <param name="program">The guest's program.</param>
-/// <param name="first">The role at boot: the first pair's primary or backup, or a spare.</param>
+/// <param name="bootRole">The role at boot: the first pair's primary or backup, or a spare.</param>
 /// <param name="servers">All computers; the first two are the first pair.</param>
 /// <param name="clients">The clients by their numbers, from 1.</param>
 /// <param name="options">The timeouts and speeds.</param>
 public sealed partial class Hypervisor(
     GuestProgram program,
-    FtRole first,
+    FtRole bootRole,
     IReadOnlyList<NodeId> servers,
     IReadOnlyList<NodeId> clients,
     FtRules rules,
@@ -43,17 +43,19 @@ public sealed partial class Hypervisor(
 
     // Bounce buffers (§3.4): input waits here until the guest takes its interrupt.
     private readonly Queue<IReadOnlyList<int>> _packets = [];
-    private IReadOnlyList<int>? _block;
+    private IReadOnlyList<int>? _diskResult;
 
     private NodeId _peer;
-    private Instant _heard;
+    private Instant _lastHeardAt;
     private bool _isExecuting;
-    private bool _isAsking;
-    private long _charged;
-    private int _offer;
+    private bool _isAskingToGoLive;
+
+    /// <summary>The instruction count up to which the guest has been charged its time.</summary>
+    private long _chargedInstructions;
+    private int _offerId;
 
     /// <summary>The current role.</summary>
-    public FtRole Role { get; private set; } = first;
+    public FtRole Role { get; private set; } = bootRole;
 
     /// <summary>The number of the computer's current or last pair.</summary>
     public int Pair { get; private set; }
@@ -65,43 +67,52 @@ public sealed partial class Hypervisor(
     public IReadOnlyList<InputRecording> Recordings => _recordings;
 
     /// <summary>Whether this computer answers clients.</summary>
-    public bool Serves => Role is FtRole.Primary or FtRole.Live;
+    public bool IsServing => Role is FtRole.Primary or FtRole.Live;
 
     /// <summary>When it last heard from the other side of its pair.</summary>
-    internal Instant Heard => _heard;
+    internal Instant LastHeardAt => _lastHeardAt;
 
     /// <summary>Whether it waits for the shared disk's permission to go live.</summary>
-    internal bool IsAsking => _isAsking;
+    internal bool IsAskingToGoLive => _isAskingToGoLive;
 
-    private bool Follows => Role == FtRole.Backup && rules.ReplayAtInstruction;
+    private bool IsReplaying => Role == FtRole.Backup && rules.ReplayAtInstruction;
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        _offer = Random.Next(int.MaxValue);
-        if (Role != FtRole.Spare) Join(Role, 1, servers[Role == FtRole.Primary ? 1 : 0], new Cpu(program));
+        _offerId = Random.Next(int.MaxValue);
+        if (Role != FtRole.Spare)
+        {
+            var peer = Role == FtRole.Primary ? servers[1] : servers[0];
+            JoinPair(Role, pair: 1, peer, new Cpu(program));
+        }
+
         After(TimeSpan.Zero, RunGuest);
-        After(options.HeartbeatInterval, Beat);
-        if (program.Timer is not null) AwaitTick();
+        After(options.HeartbeatInterval, OnHeartbeatTimer);
+        if (program.Timer is not null) ScheduleTick();
     }
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is Heartbeat { Pair: var pair } && pair == Pair) _heard = Now;
+        if (message is Heartbeat heartbeat && heartbeat.Pair == Pair) _lastHeardAt = Now;
         if (message is Spare spare && Role == FtRole.Live) CloneTo(from, spare.Offer);
-        if (message is Clone clone) Receive(clone, from);
-        if (message is LogEntries entries && entries.Pair == Pair && Role == FtRole.Backup) Receive(entries);
-        if (message is LogAck ack && ack.Pair == Pair && Role == FtRole.Primary) Receive(ack);
-        if (message is Packet packet && Serves) Receive(packet);
+        if (message is Clone clone) OnClone(clone, from);
+        if (message is LogEntries entries && entries.Pair == Pair && Role == FtRole.Backup) OnLogEntries(entries);
+        if (message is LogAck ack && ack.Pair == Pair && Role == FtRole.Primary) OnLogAck(ack);
+        if (message is Packet packet && IsServing) OnPacket(packet);
     }
 
-    private void Join(FtRole role, int pair, NodeId peer, Cpu guest)
+    private void JoinPair(FtRole role, int pair, NodeId peer, Cpu guest)
     {
         // Each pair has its own flag on the disk, so a pair's number is never used again.
         Assert(_isRuleOff || pair > Pair);
-        (Role, Pair, _peer, Guest, _heard) = (role, pair, peer, guest, Now);
-        _charged = guest.Executed;
+        Role = role;
+        Pair = pair;
+        _peer = peer;
+        Guest = guest;
+        _lastHeardAt = Now;
+        _chargedInstructions = guest.Executed;
         _recordings.Add(new InputRecording(pair, Self, guest));
         RecordEvent(new PairJoined(role, pair));
     }
@@ -114,14 +125,16 @@ public sealed partial class Hypervisor(
     private void RunGuest()
     {
         if (_isExecuting || Guest is not { } guest) return;
-        var until = Follows ? Follow(guest) : Serve(guest);
-        if (Follows) guest.RunWithoutOutput(until);
+
+        var until = IsReplaying ? ReplayLog(guest) : DeliverInput(guest);
+        if (IsReplaying) guest.RunWithoutOutput(until);
         else guest.Run(until);
-        var spent = guest.Executed - _charged;
-        if (spent == 0) return;
-        _charged = guest.Executed;
+
+        var newInstructions = guest.Executed - _chargedInstructions;
+        if (newInstructions == 0) return;
+        _chargedInstructions = guest.Executed;
         _isExecuting = true;
-        After((spent / Speed).Microseconds(), () =>
+        After((newInstructions / Speed).Microseconds(), () =>
         {
             _isExecuting = false;
             RunGuest();
@@ -131,73 +144,80 @@ public sealed partial class Hypervisor(
     private double Speed => Role == FtRole.Backup ? options.BackupSpeed : _speed;
 
     /// <summary>Gives the guest an entry's input at its current instruction.</summary>
-    private void Take(LogEntry entry)
+    private void DeliverToGuest(LogEntry entry)
     {
-        var taken = entry with { At = Guest!.Executed };
-        if (Role != FtRole.Live) _recordings[^1].Add(taken);
-        Guest.Take(taken);
+        var deliveredEntry = entry with { At = Guest!.Executed };
+        if (Role != FtRole.Live) _recordings[^1].Add(deliveredEntry);
+        Guest.Take(deliveredEntry);
     }
 
-    private void Receive(Packet packet)
+    private void OnPacket(Packet packet)
     {
         if (program.Packet is null) return;
-        if (rules.UseBounceBuffer) Arrive();
-        else Spawn(WordByWord);
+        if (rules.UseBounceBuffer) EnqueuePacket();
+        else Spawn(CopyWordByWord);
 
-        void Arrive()
+        void EnqueuePacket()
         {
             _packets.Enqueue(packet.Words);
             RunGuest();
         }
 
-        async Task WordByWord()
+        async Task CopyWordByWord()
         {
             for (var word = 0; word < packet.Words.Count; word++)
             {
-                Take(new LogEntry(EntryKind.Word, 0, [Cpu.PacketIn + word, packet.Words[word]]));
+                DeliverToGuest(new LogEntry(EntryKind.Word, At: 0, [Cpu.PacketIn + word, packet.Words[word]]));
                 await Sleep(20.Microseconds());
             }
 
-            Arrive();
+            EnqueuePacket();
         }
     }
 
     /// <summary>Carries out a disk operation, and retries until the disk answers.</summary>
-    private void Do(DiskOperation operation) => Spawn(async () =>
+    private void StartDiskOperation(DiskOperation operation) => Spawn(async () =>
     {
-        var reply = await AskDisk(operation.Words is { } words
+        Message request = operation.Words is { } words
             ? new WriteBlock(operation.At, operation.Block, words)
-            : new ReadBlock(operation.Block));
+            : new ReadBlock(operation.Block);
+        var reply = await AskDisk(request);
         if (reply is TooOld) Halt("the disk has newer data: somebody else serves");
-        _block = ((DiskReply)reply).Words;
+        _diskResult = ((DiskReply)reply).Words;
         RunGuest();
     });
 
     private async Task<Message> AskDisk(Message request)
     {
-        var (timeout, attempts) = (options.ResendAfter, new RetriedCall());
+        var timeout = options.ResendAfter;
+        var attempts = new RetriedCall();
         while (true)
         {
-            if (await Call<Message>(SharedDisk.Id, request, timeout, attempts) is { } reply) return reply;
+            var reply = await Call<Message>(SharedDisk.Id, request, timeout, attempts);
+            if (reply is not null) return reply;
             if (timeout < options.FailureTimeout) timeout *= 2;
         }
     }
 
-    private void AwaitTick() => After(new TimeSpan(options.Tick.Ticks - (Now.Ticks % options.Tick.Ticks)), () =>
+    private void ScheduleTick()
     {
-        if (!Follows) RunGuest();
-        AwaitTick();
-    });
+        var sinceLastTick = new TimeSpan(Now.Ticks % options.Tick.Ticks);
+        After(options.Tick - sinceLastTick, () =>
+        {
+            if (!IsReplaying) RunGuest();
+            ScheduleTick();
+        });
+    }
 
     /// <summary>
     /// Sends a heartbeat, and checks whether the other side has timed out. A spare offers itself
     /// instead.
     /// </summary>
-    private void Beat()
+    private void OnHeartbeatTimer()
     {
         if (Role == FtRole.Spare)
         {
-            foreach (var server in servers.Where(server => server != Self)) Send(server, new Spare(_offer));
+            foreach (var server in servers.Where(server => server != Self)) Send(server, new Spare(_offerId));
         }
         else if (Role != FtRole.Live)
         {
@@ -205,11 +225,11 @@ public sealed partial class Hypervisor(
 
             // A backup that has won must not ask again while it replays its log. The late reply
             // could arrive when it is the primary of a new pair, and cause split brain.
-            var hasTimedOut = Now - _heard >= options.FailureTimeout || IsUnacknowledged;
-            if (hasTimedOut && !_isAsking && !_takesOver) Spawn(AskToGoLive);
+            var hasTimedOut = Now - _lastHeardAt >= options.FailureTimeout || IsAckOverdue;
+            if (hasTimedOut && !_isAskingToGoLive && !_isTakingOver) Spawn(AskToGoLive);
         }
 
-        After(options.HeartbeatInterval, Beat);
+        After(options.HeartbeatInterval, OnHeartbeatTimer);
     }
 
     /// <summary>
@@ -218,11 +238,11 @@ public sealed partial class Hypervisor(
     /// </summary>
     private async Task AskToGoLive()
     {
-        _isAsking = true;
+        _isAskingToGoLive = true;
         Note(new PeerFellSilent(_peer));
         if (rules.TestAndSet && await AskDisk(new TestAndSet(Pair)) is TestAndSetReply { Won: false })
             Halt($"{_peer} was first");
-        _isAsking = false;
+        _isAskingToGoLive = false;
         if (Role == FtRole.Backup) TakeOver();
         else GoLive();
         RunGuest();
@@ -235,16 +255,20 @@ public sealed partial class Hypervisor(
         {
             Assert(_isRuleOff || HasReplayedAllInput);
             foreach (var client in clients) Send(client, new Advertise());
-            if (Guest!.Busy is { } operation && rules.ReissueDisk) Do(operation);
+            if (Guest!.Busy is { } operation && rules.ReissueDisk) StartDiskOperation(operation);
         }
 
-        (Role, _takesOver) = (FtRole.Live, false);
+        Role = FtRole.Live;
+        _isTakingOver = false;
         _recordings[^1].End();
         RecordEvent(new WentLive());
-        LetGo();
+        StopReplicating();
     }
 
     /// <summary><c>s1, primary: 68 instructions, next: wait</c></summary>
-    public override string ToString() =>
-        $"{Self}, {Role.ToString().ToLowerInvariant()}{(Guest is null ? "" : $": {Guest}")}";
+    public override string ToString()
+    {
+        var role = Role.ToString().ToLowerInvariant();
+        return Guest is null ? $"{Self}, {role}" : $"{Self}, {role}: {Guest}";
+    }
 }

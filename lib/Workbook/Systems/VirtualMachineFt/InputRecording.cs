@@ -8,12 +8,12 @@ namespace Workbook.VirtualMachineFt;
 /// does from the log.
 /// </summary>
 /// <param name="node">The computer.</param>
-/// <param name="begin">The machine, as it is now.</param>
-public sealed class InputRecording(int pair, NodeId node, Cpu begin)
+/// <param name="machine">The running machine. The recording begins at its current state.</param>
+public sealed class InputRecording(int pair, NodeId node, Cpu machine)
 {
-    private readonly Cpu _begin = begin.Copy();
+    private readonly Cpu _initialState = machine.Copy();
     private readonly List<LogEntry> _entries = [];
-    private long? _end;
+    private long? _finalInstruction;
 
     /// <summary>The pair.</summary>
     public int Pair => pair;
@@ -25,39 +25,40 @@ public sealed class InputRecording(int pair, NodeId node, Cpu begin)
     public IReadOnlyList<LogEntry> Entries => _entries;
 
     /// <summary>The instruction count at which the recording begins.</summary>
-    public long First => _begin.Executed;
+    public long First => _initialState.Executed;
 
     /// <summary>The machine's instruction count now, or when it left the pair.</summary>
-    public long Last => _end ?? begin.Executed;
+    public long Last => _finalInstruction ?? machine.Executed;
 
     /// <summary>Replays the recording from the beginning.</summary>
-    internal Player Play() => new(this);
+    internal Player CreatePlayer() => new(this);
 
     internal void Add(LogEntry entry) => _entries.Add(entry);
 
-    internal void End() => _end = begin.Executed;
+    internal void End() => _finalInstruction = machine.Executed;
 
     /// <summary>A machine that replays a recording.</summary>
     internal sealed class Player(InputRecording recording)
     {
-        private readonly Cpu _cpu = recording._begin.Copy();
-        private int _next;
+        private readonly Cpu _cpu = recording._initialState.Copy();
+        private int _nextEntry;
 
         /// <summary>
         /// The machine after that many instructions, with every input that came before the next
         /// instruction.
         /// </summary>
-        public Cpu To(long instruction)
+        public Cpu AdvanceTo(long instruction)
         {
-            while (_next < recording._entries.Count
-                && recording._entries[_next] is var entry && entry.At <= instruction)
+            while (_nextEntry < recording._entries.Count)
             {
+                var entry = recording._entries[_nextEntry];
+                if (entry.At > instruction) break;
                 _cpu.RunWithoutOutput(entry.At);
 
                 // A clock reading belongs to the next instruction, which must not run yet.
                 if (entry.Kind == EntryKind.Clock && entry.At == instruction) return _cpu;
                 _cpu.Take(entry);
-                _next++;
+                _nextEntry++;
             }
 
             _cpu.RunWithoutOutput(instruction);

@@ -45,8 +45,11 @@ public sealed record LogEntry(EntryKind Kind, long At, IReadOnlyList<int> Data)
     public int Bytes => 4 + 8 + (4 * Data.Count);
 
     /// <summary><c>Packet at 14: 1 1</c></summary>
-    public override string ToString() =>
-        FormattableString.Invariant($"{Kind} at {At:N0}{(Data.Count > 0 ? ": " : "")}{string.Join(' ', Data)}");
+    public override string ToString()
+    {
+        var heading = FormattableString.Invariant($"{Kind} at {At:N0}");
+        return Data.Count == 0 ? heading : $"{heading}: {string.Join(' ', Data)}";
+    }
 }
 
 /// <summary>

@@ -12,15 +12,16 @@ public sealed class SharedDisk(FtRules rules) : Process
     /// <summary>Its name in a run.</summary>
     public static readonly NodeId Id = "disk";
 
+    /// <summary>The blocks by number. Block 0 holds a counter that starts at 10.</summary>
     private readonly Dictionary<int, IReadOnlyList<int>> _blocks = new() { [0] = [10, 0, 0, 0, 0, 0, 0, 0] };
-    private readonly Dictionary<int, NodeId> _flags = [];
-    private long _lastWrite;
+    private readonly Dictionary<int, NodeId> _winnerByPair = [];
+    private long _lastWriteInstruction;
 
     /// <summary>The journal's record of the first computer that asked for a pair's flag.</summary>
     private sealed record Winner(int Pair, NodeId Node) : Message;
 
     /// <summary>The winner of each pair's test-and-set.</summary>
-    public IReadOnlyDictionary<int, NodeId> Flags => _flags;
+    public IReadOnlyDictionary<int, NodeId> Flags => _winnerByPair;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -36,23 +37,23 @@ public sealed class SharedDisk(FtRules rules) : Process
             case ReadBlock read:
                 from.Reply(new DiskReply(_blocks.GetValueOrDefault(read.Block, new int[Cpu.PacketSize])));
                 break;
-            case WriteBlock write when rules.NumberWrites && write.Executed < _lastWrite:
+            case WriteBlock write when rules.NumberWrites && write.Executed < _lastWriteInstruction:
                 from.Reply(new TooOld());
                 break;
             case WriteBlock write:
-                Keep(write);
+                PersistAndApply(write);
                 from.Reply(new DiskReply([]));
                 break;
             case TestAndSet flag:
                 // The disk remembers the winner, because the winner asks again if the reply is
                 // lost.
-                if (!_flags.ContainsKey(flag.Pair)) Keep(new Winner(flag.Pair, from));
-                from.Reply(new TestAndSetReply(_flags[flag.Pair] == from.Node));
+                if (!_winnerByPair.ContainsKey(flag.Pair)) PersistAndApply(new Winner(flag.Pair, from));
+                from.Reply(new TestAndSetReply(_winnerByPair[flag.Pair] == from.Node));
                 break;
         }
     }
 
-    private void Keep(Message change)
+    private void PersistAndApply(Message change)
     {
         new Journal<Message>(Disk).Append([change]);
         Apply(change);
@@ -60,7 +61,11 @@ public sealed class SharedDisk(FtRules rules) : Process
 
     private void Apply(Message change)
     {
-        if (change is Winner flag) _flags[flag.Pair] = flag.Node;
-        if (change is WriteBlock write) (_lastWrite, _blocks[write.Block]) = (write.Executed, write.Words);
+        if (change is Winner flag) _winnerByPair[flag.Pair] = flag.Node;
+        if (change is WriteBlock write)
+        {
+            _lastWriteInstruction = write.Executed;
+            _blocks[write.Block] = write.Words;
+        }
     }
 }

@@ -9,7 +9,11 @@ namespace Workbook.VirtualMachineFt;
 /// </summary>
 public static class FtExercises
 {
-    private static readonly Dictionary<string, string?> Things = new()
+    private const double LossRate = 0.05;
+    private const double MaxFalseAlarmsPerHour = 0.01;
+
+    /// <summary>Why the log must hold each thing's data; null if it need not.</summary>
+    private static readonly Dictionary<string, string?> LogReasonByThing = new()
     {
         ["timer"] = "A tick comes from outside: without it the backup counts no time, or its own.",
         ["packet in"] = "No instruction makes a packet that comes in; only the primary is told what clients say.",
@@ -28,21 +32,25 @@ public static class FtExercises
     /// </summary>
     public static ExerciseResult CheckLogged(params IReadOnlyList<string> things)
     {
-        if (things.FirstOrDefault(thing => !Things.ContainsKey(thing)) is { } unknown)
+        if (things.FirstOrDefault(thing => !LogReasonByThing.ContainsKey(thing)) is { } unknown)
             return ExerciseResult.NotYet(
-                $"There is no “{unknown}” among the eight; they are {string.Join(", ", Things.Keys)}.");
+                $"There is no “{unknown}” among the eight; they are {string.Join(", ", LogReasonByThing.Keys)}.");
 
-        if (things.FirstOrDefault(thing => Things[thing] is null) is { } computed)
+        if (things.FirstOrDefault(thing => LogReasonByThing[thing] is null) is { } computed)
         {
             return ExerciseResult.NotYet(computed is "packet out" or "disk write"
-                ? $"“{computed}”: the backup computes that itself. For the Output Rule, the log records only when it is sent."
+                ? $"“{computed}”: the backup computes that itself. "
+                    + "For the Output Rule, the log records only when it is sent."
                 : $"“{computed}”: that follows from the state, and the backup has the same.");
         }
 
-        return Things.FirstOrDefault(
-            thing => thing.Value is not null && !things.Contains(thing.Key)) is { Value: { } missing }
-            ? ExerciseResult.NotYet($"Something is missing. {missing}")
-            : ExerciseResult.Right("The log holds every input, and nothing that the backup can compute.");
+        foreach (var (thing, reason) in LogReasonByThing)
+        {
+            if (reason is not null && !things.Contains(thing))
+                return ExerciseResult.NotYet($"Something is missing. {reason}");
+        }
+
+        return ExerciseResult.Right("The log holds every input, and nothing that the backup can compute.");
     }
 
     /// <summary>
@@ -58,13 +66,13 @@ public static class FtExercises
         {
             program = GuestProgram.Parse(text);
         }
-        catch (FormatException wrong)
+        catch (FormatException error)
         {
-            return ExerciseResult.NotYet(wrong.Message);
+            return ExerciseResult.NotYet(error.Message);
         }
 
-        if (program.Own.FirstOrDefault(own => own is { Name: "book", Count: >= 5 }) is not { Name: not null } book)
-            return ExerciseResult.NotYet("The book is missing: book: word 0 0 0 0 0.");
+        var book = program.Own.FirstOrDefault(variable => variable is { Name: "book", Length: >= 5 });
+        if (book is null) return ExerciseResult.NotYet("The book is missing: book: word 0 0 0 0 0.");
 
         if (program.Packet is null)
             return ExerciseResult.NotYet("Nobody takes the clients' packets: give an instruction the label “packet”.");
@@ -72,8 +80,8 @@ public static class FtExercises
         {
             for (var client = 1; client <= 4; client++)
             {
-                if (Draw(program, book.Place, client, new Rng(seed).Fork(client)) is { } wrong)
-                    return ExerciseResult.NotYet(wrong);
+                var mistake = CheckTicket(program, book.Address, client, new Rng(seed).Fork(client));
+                if (mistake is not null) return ExerciseResult.NotYet(mistake);
             }
         }
 
@@ -93,24 +101,29 @@ public static class FtExercises
                 "More than a thousand heartbeats a second are traffic of their own; take at least 1 ms.");
         if (silence + heartbeat > 1.Seconds())
             return ExerciseResult.NotYet(
-                "The last heartbeat may have been just before the death, and is looked at once a heartbeat: that is more than a second.");
-        var inARow = (int)(silence / heartbeat);
-        var alarms = 2 * (1.Hours() / heartbeat) * Math.Pow(0.05, inARow);
-        return alarms <= 0.01
-            ? ExerciseResult.Right($"{inARow} heartbeats would have to be lost in a row.")
-            : ExerciseResult.NotYet(FormattableString.Invariant(
-                $"{inARow} lost heartbeats in a row cause a false alarm, which happens {alarms:0.##} times an hour."));
+                "The last heartbeat may have been just before the death, and is looked at once a heartbeat: "
+                + "that is more than a second.");
+
+        var lossesInARow = (int)(silence / heartbeat);
+        var heartbeatsPerHour = 2 * (1.Hours() / heartbeat);
+        var alarmsPerHour = heartbeatsPerHour * Math.Pow(LossRate, lossesInARow);
+        if (alarmsPerHour <= MaxFalseAlarmsPerHour)
+            return ExerciseResult.Right($"{lossesInARow} heartbeats would have to be lost in a row.");
+
+        var frequency = FormattableString.Invariant($"{alarmsPerHour:0.##} times an hour");
+        return ExerciseResult.NotYet(
+            $"{lossesInARow} lost heartbeats in a row cause a false alarm, which happens {frequency}.");
     }
 
     /// <summary>Lets one client draw a ticket. Returns the mistake, or null.</summary>
-    private static string? Draw(GuestProgram program, int book, int client, Rng random)
+    private static string? CheckTicket(GuestProgram program, int bookAddress, int client, Rng random)
     {
         var cpu = new Cpu(program);
-        cpu.Run(100);
+        cpu.Run(until: 100);
         cpu.Take(new LogEntry(EntryKind.Packet, cpu.Executed, [client, 1]));
-        IReadOnlyList<int>? told = null;
+        IReadOnlyList<int>? answer = null;
         var isEven = false;
-        while (cpu.Run(10_000) == CpuStop.NeedsIo)
+        while (cpu.Run(until: 10_000) == CpuStop.NeedsIo)
         {
             if (cpu.Next.Op == Op.Clock)
             {
@@ -120,16 +133,29 @@ public static class FtExercises
             }
             else
             {
-                told = cpu.Ask() ?? told;
+                answer = cpu.ExecuteIo() ?? answer;
             }
         }
 
-        if (told is null) return $"Client {client} gets no answer: does the program come to a “send”?";
-        if (told[0] != client || told[1] != 1)
-            return $"The answer is for client {told[0]} and request {told[1]}, and client {client} had asked, with request 1.";
-        if (told[2] != cpu.Words[book + client])
-            return $"Client {client}'s ticket says {told[2]}, and the book says {cpu.Words[book + client]}. Is the clock read twice?";
-        return told[2] == (isEven ? 1 : 0) ? null
-            : $"The clock was {(isEven ? "even" : "odd")}, and client {client} was told {told[2]}.";
+        if (answer is null) return $"Client {client} gets no answer: does the program come to a “send”?";
+
+        var recipient = answer[0];
+        var request = answer[1];
+        if (recipient != client || request != 1)
+        {
+            return $"The answer is for client {recipient} and request {request}, "
+                + $"and client {client} had asked, with request 1.";
+        }
+
+        var ticket = answer[2];
+        var bookEntry = cpu.Words[bookAddress + client];
+        if (ticket != bookEntry)
+            return $"Client {client}'s ticket says {ticket}, and the book says {bookEntry}. Is the clock read twice?";
+
+        var expectedTicket = isEven ? 1 : 0;
+        if (ticket == expectedTicket) return null;
+
+        var parity = isEven ? "even" : "odd";
+        return $"The clock was {parity}, and client {client} was told {ticket}.";
     }
 }

@@ -5,6 +5,11 @@ namespace Workbook.VirtualMachineFt;
 /// <summary>Tables of a virtual machine's instructions and of its log.</summary>
 public static class FtPictures
 {
+    private const int MaxInstructions = 100;
+
+    /// <summary>An answer has the client's number, the request's number and one value.</summary>
+    private const int AnswerLength = 3;
+
     /// <summary>
     /// Gives a machine a packet, and shows each instruction that it executes until it waits. The
     /// table lists at most 100 instructions, each with the changes it made.
@@ -13,20 +18,19 @@ public static class FtPictures
     /// <param name="packet">
     /// The packet's words: the client's number, the request's number, and any data.
     /// </param>
-    public static Table Steps(this Cpu cpu, params IReadOnlyList<int> packet)
+    public static Table ShowSteps(this Cpu cpu, params IReadOnlyList<int> packet)
     {
         var rows = new List<(long Number, string Instruction, string Changed)>();
-        cpu.Run(cpu.Executed + 100);
+        cpu.Run(cpu.Executed + MaxInstructions);
         var entry = new LogEntry(EntryKind.Packet, cpu.Executed, packet);
         if (cpu.CanTake(entry)) cpu.Take(entry);
-        while (rows.Count < 100)
+
+        while (rows.Count < MaxInstructions)
         {
-            var (before, next) = (cpu.Copy(), cpu.Next);
-            if (cpu.RunWithoutOutput(cpu.Executed + 1) != CpuStop.Reached) break;
-            var changes = before.DifferencesTo(cpu).Where(change => change.Word is not null);
-            var leaves = string.Join(' ', cpu.Words.Slice(Cpu.PacketOut, 3).ToArray());
-            var changed = string.Join(", ", changes.Select(change => $"{change.Name}: {change.Here} → {change.There}"));
-            rows.Add((cpu.Executed, next.Text, next.Op == Op.Send ? $"a packet leaves: {leaves}" : changed));
+            var before = cpu.Copy();
+            var stop = cpu.RunWithoutOutput(cpu.Executed + 1);
+            if (stop != CpuStop.Reached) break;
+            rows.Add((cpu.Executed, before.Next.Text, DescribeEffect(before, cpu)));
         }
 
         return Table.Of(
@@ -38,10 +42,27 @@ public static class FtPictures
     }
 
     /// <summary>The last entries that the primary has sent to its backup.</summary>
-    public static Table Log(this FtCluster pair, int last = 12) => Table.Of(
-        "The log",
-        pair.Recordings.OrderBy(side => side.Pair).ThenBy(side => side.Entries.Count).Last().Entries.TakeLast(last),
-        ("after instruction", entry => entry.At),
-        ("event", entry => $"{entry.Kind}"),
-        ("data", entry => string.Join(' ', entry.Data)));
+    public static Table ShowLog(this FtCluster pair, int last = 12)
+    {
+        // The primary has the longer recording of the newest pair.
+        var primaryRecording = pair.Recordings.OrderBy(side => side.Pair).ThenBy(side => side.Entries.Count).Last();
+        return Table.Of(
+            "The log",
+            primaryRecording.Entries.TakeLast(last),
+            ("after instruction", entry => entry.At),
+            ("event", entry => $"{entry.Kind}"),
+            ("data", entry => string.Join(' ', entry.Data)));
+    }
+
+    private static string DescribeEffect(Cpu before, Cpu after)
+    {
+        if (before.Next.Op == Op.Send)
+        {
+            var answer = after.Words.Slice(Cpu.PacketOut, AnswerLength).ToArray();
+            return $"a packet leaves: {string.Join(' ', answer)}";
+        }
+
+        var changes = before.DifferencesTo(after).Where(change => change.Address is not null);
+        return string.Join(", ", changes.Select(change => $"{change.Name}: {change.Value} → {change.OtherValue}"));
+    }
 }

@@ -18,10 +18,10 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         RetryAfter = 1.3.Seconds(),
     };
 
-    private readonly HashSet<NodeId> _crashed = [];
-    private readonly Dictionary<Process, int> _repeated = [];
+    private readonly HashSet<NodeId> _crashedNodes = [];
+    private readonly Dictionary<Process, int> _duplicatesByClient = [];
     private VirtualMachineStagePicture _picture = null!;
-    private bool _hasPrimaryLost;
+    private bool _hasPrimaryShutDown;
 
     protected internal override string Title => "Can the backup take over?";
 
@@ -33,7 +33,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => [VirtualMachineStageScenarios.Failover];
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
 
     protected internal override StageView Picture => _picture.Draw();
 
@@ -49,12 +49,12 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         Only(nameof(FtRules.HoldOutput), nameof(FtRules.TestAndSet));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
-        [new("c1", "add 1", _picture.Add), new("c2", "add 1", _picture.Add)];
+        [new("c1", "add 1", _picture.RequestTicket), new("c2", "add 1", _picture.RequestTicket)];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
         new("keep a healthy backup from replacing a dead primary",
-            () => Up.Any(IsStuck) && !Up.Any(server => server.Serves))
+            () => RunningServers.Any(IsStuck) && !RunningServers.Any(server => server.IsServing))
         {
             Hint = "Crash s1, and watch closely what s2 does before it takes over.",
             Lesson = "The backup can't tell a dead primary from a broken link, so it must wait for the disk. "
@@ -66,7 +66,8 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
                 """,
         },
         new("crash each computer once, and keep the counter alive",
-            () => Cluster.Servers.All(_crashed.Contains) && Up.Any(server => server.Role == FtRole.Live))
+            () => Cluster.Servers.All(_crashedNodes.Contains)
+                && RunningServers.Any(server => server.Role == FtRole.Live))
         {
             Hint = "A computer that restarts is empty. Where can it get the counter from?",
             Lesson = "The survivor copies its whole virtual machine to a new backup. "
@@ -79,7 +80,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
                 1600ms crash s2 — Now there are two copies again.
                 """,
         },
-        new("make both computers go live at once", () => _picture.IsSplit)
+        new("make both computers go live at once", () => _picture.IsSplitBrain)
         {
             Hint = "How does a computer decide that its partner is dead? Could both be wrong?",
             Lesson = "That is split brain: two counters that can drift apart. The real system lets a computer go live "
@@ -88,11 +89,11 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
                 seed 1 until 1.5s; without TestAndSet
                 50ms cut s1 s2 — To each of them, a cut link looks like the other's crash.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: TestAndSetReply { Won: false } }
+            Stopped = record => IsLostTestAndSet(record)
                 ? $"The disk says yes only to the first computer that asks. {record.Node} was second, so it shuts down."
                 : null,
         },
-        new("make a healthy primary shut itself down", () => _hasPrimaryLost)
+        new("make a healthy primary shut itself down", () => _hasPrimaryShutDown)
         {
             Hint = "The disk says yes to the first computer that asks. Make sure that the primary is second.",
             Lesson = "The disk doesn't care who was the primary. The loser can't know what the winner has told the "
@@ -105,7 +106,8 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         },
     ];
 
-    private IEnumerable<Hypervisor> Up => Cluster.Servers.Select(server => Run[server].Process).OfType<Hypervisor>();
+    private IEnumerable<Hypervisor> RunningServers =>
+        Cluster.Servers.Select(server => Run[server].Process).OfType<Hypervisor>();
 
     protected internal override string NameOfRule(string rule) =>
         rule == nameof(FtRules.HoldOutput) ? "The Output Rule" : "Ask the disk before going live";
@@ -124,8 +126,8 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
         Hypervisor { Guest: null } => new("empty spare"),
-        Hypervisor server => Role(server),
-        SharedDisk { Flags.Count: > 0 } disk => new($"flag: {disk.Flags.MaxBy(flag => flag.Key).Value}"),
+        Hypervisor server => DescribeServer(server),
+        SharedDisk { Flags.Count: > 0 } disk => new($"flag: {LatestWinnerOf(disk)}"),
         _ => new(""),
     };
 
@@ -134,8 +136,8 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         Packet { Words: [_, _, var answer, ..] } => $"{answer}",
         Packet => "add 1",
         LogEntries { Entries: [{ Kind: EntryKind.Output }] } => null,
-        LogEntries log => $"log: input {(log.First + log.Entries.Count) / EntriesPerInput}",
-        LogAck { UpTo: > 0 } ack => ack.UpTo % EntriesPerInput == 0 ? $"got input {ack.UpTo / EntriesPerInput}" : null,
+        LogEntries log => $"log: input {CountInputs(log.First + log.Entries.Count)}",
+        LogAck { UpTo: > 0 } ack => IsLastEntryOfInput(ack.UpTo) ? $"got input {CountInputs(ack.UpTo)}" : null,
         TestAndSet => "may I go live?",
         TestAndSetReply reply => reply.Won ? "yes" : "no",
         Advertise => "talk to me now",
@@ -146,70 +148,82 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
     protected internal override string? Explain(TraceRecord record)
     {
         if (record.Node.Name is null) return null;
-        if (record.Event is NodeCrashed) _crashed.Add(record.Node);
-        _hasPrimaryLost |= record is { Kind: TraceKind.Delivered, Message: TestAndSetReply { Won: false } }
-            && !Run[record.Node].IsUp && _picture.WasPrimary(record.Node);
+        if (record.Event is NodeCrashed) _crashedNodes.Add(record.Node);
+
+        var hasShutDown = IsLostTestAndSet(record) && !Run[record.Node].IsUp;
+        if (hasShutDown && _picture.WasPrimary(record.Node)) _hasPrimaryShutDown = true;
+
         return Run[record.Node].Process switch
         {
-            Hypervisor server => OnServer(server, record),
-            FtClient client => Duplicate(client),
+            Hypervisor server => ExplainServerEvent(server, record),
+            FtClient client => ExplainDuplicate(client),
             null when record is { Kind: TraceKind.Delivered, Message: TestAndSetReply } =>
                 $"The other computer has set the disk's flag first. {record.Node} shuts down, so that only one serves.",
             _ => null,
         };
     }
 
-    private static MachineAppearance Role(Hypervisor server) => server switch
+    private static bool IsLostTestAndSet(TraceRecord record) =>
+        record is { Kind: TraceKind.Delivered, Message: TestAndSetReply { Won: false } };
+
+    private static NodeId LatestWinnerOf(SharedDisk disk) => disk.Flags.MaxBy(flag => flag.Key).Value;
+
+    private static long CountInputs(long entryCount) => entryCount / EntriesPerInput;
+
+    private static bool IsLastEntryOfInput(long entryNumber) => entryNumber % EntriesPerInput == 0;
+
+    private static MachineAppearance DescribeServer(Hypervisor server) => server switch
     {
-        { IsAsking: true } => new("waits for the disk", Emphasis.Alarm),
+        { IsAskingToGoLive: true } => new("waits for the disk", Emphasis.Alarm),
         { Role: FtRole.Live } => new("live, no backup", Emphasis.Leader),
         { Role: FtRole.Primary } =>
-            new("primary", Emphasis.Leader) { Countdown = (server.Heard, Options.FailureTimeout) },
-        _ => new("backup") { Countdown = (server.Heard, Options.FailureTimeout) },
+            new("primary", Emphasis.Leader) { Countdown = (server.LastHeardAt, Options.FailureTimeout) },
+        _ => new("backup") { Countdown = (server.LastHeardAt, Options.FailureTimeout) },
     };
 
-    private string? OnServer(Hypervisor server, TraceRecord record)
+    private string? ExplainServerEvent(Hypervisor server, TraceRecord record)
     {
         var name = server.Self;
-        _picture.Follow(server);
+        _picture.ObserveServer(server);
         return record switch
         {
-            { Kind: TraceKind.Sent, Message: LogEntries } when server.Held > 0 =>
+            { Kind: TraceKind.Sent, Message: LogEntries } when server.HeldOutputs > 0 =>
                 Once($"{name} counts, and sends the input to its backup as a log entry. It holds its answer for now."),
-            { Kind: TraceKind.Delivered, Message: LogEntries } when server.Behind > 0 =>
+            { Kind: TraceKind.Delivered, Message: LogEntries } when server.EntriesToReplay > 0 =>
                 Once($"{name} feeds the same input to the same program, so it reaches the same state."),
             { Kind: TraceKind.Sent, Message: Packet } when server.Role == FtRole.Primary =>
                 Once(Without == nameof(FtRules.HoldOutput)
                     ? $"{name} answers at once, without knowing whether its backup has the input."
                     : $"The backup has the input, so {name} may answer. Waiting for that is the Output Rule."),
-            { Event: PeerFellSilent } when server.IsAsking =>
+            { Event: PeerFellSilent } when server.IsAskingToGoLive =>
                 $"{name} has waited a second for its partner. Is it dead, or only cut off? "
                 + $"{name} can't tell, so it asks the shared disk.",
-            { Kind: TraceKind.State } => NewRole(server),
+            { Kind: TraceKind.State } => ExplainNewRole(server),
             _ => null,
         };
     }
 
-    private string NewRole(Hypervisor server) => server.Role switch
+    private string ExplainNewRole(Hypervisor server) => server.Role switch
     {
         FtRole.Primary => $"{server.Self} finds a spare computer, and sends it a copy of the whole virtual machine.",
-        FtRole.Backup => $"{server.Self} is the new backup. It starts from the copy, at {Count(server)}.",
-        _ when _picture.IsSplit =>
+        FtRole.Backup => $"{server.Self} is the new backup. It starts from the copy, at {CounterOf(server)}.",
+        _ when _picture.IsSplitBrain =>
             $"{server.Self} goes live, too. Now each computer believes that it is the only server.",
         _ when Without == nameof(FtRules.TestAndSet) =>
             $"{server.Self} assumes that its partner is dead, and goes live without asking anybody.",
         _ => $"{server.Self} was the first to set the disk's flag, so it goes live: "
-            + $"it serves alone, and counts on from {Count(server)}.",
+            + $"it serves alone, and counts on from {CounterOf(server)}.",
     };
 
-    private string? Duplicate(FtClient client)
+    private string? ExplainDuplicate(FtClient client)
     {
-        if (_repeated.GetValueOrDefault(client) == client.Repeated) return null;
-        _repeated[client] = client.Repeated;
+        if (_duplicatesByClient.GetValueOrDefault(client) == client.DuplicateAnswers) return null;
+        _duplicatesByClient[client] = client.DuplicateAnswers;
         return $"The server can't know that {client.Self} already has its answer, so it has sent {client.Answer} "
             + $"again. {client.Self} drops the duplicate.";
     }
 
-    private bool IsStuck(Hypervisor server) =>
-        server.IsAsking && !(Run[SharedDisk.Id].IsUp && Run.Network.Connects(server.Self, SharedDisk.Id));
+    private bool IsStuck(Hypervisor server) => server.IsAskingToGoLive && !CanReachDisk(server.Self);
+
+    private bool CanReachDisk(NodeId server) => Run[SharedDisk.Id].IsUp && Run.Network.Connects(server, SharedDisk.Id);
 }

@@ -5,155 +5,202 @@ namespace Workbook.VirtualMachineFt;
 
 /// <summary>
 /// The picture of a <see cref="VirtualMachineStage"/>: the same virtual machine twice, step beside
-/// step. Log entries join the steps like rungs. The clients stand beside their tickets.
+/// step. Each log entry is an arrow between them. The clients stand beside their tickets.
 /// </summary>
 /// <param name="cluster">The pair, while both computers are still up.</param>
 internal sealed class VirtualMachineStagePicture(FtCluster cluster)
 {
-    private const int StepsShown = 3, MaxTickets = 2, FirstTicket = 11;
+    private const int StepsShown = 3;
+    private const int MaxTickets = 2;
+    private const int FirstTicket = 11;
+    private const int ClientCount = 2;
+    private const int AliceHue = 2;
+    private const int BobHue = 1;
 
     /// <summary>The address of the counter's table of replies, with a word per client.</summary>
-    private const int Replies = 6;
+    private const int ReplyTableAddress = 6;
 
     private static readonly StackView Space = StackView.Row() with { Weight = 1 };
 
     /// <summary>Each computer's latest process. After a crash, it shows what was lost.</summary>
     private readonly Dictionary<NodeId, Hypervisor> _servers =
         cluster.Servers.ToDictionary(name => name, name => cluster[name]);
-    private readonly List<(NodeId Client, int Number)> _told = [];
+    private readonly List<(NodeId Client, int Number)> _tickets = [];
     private readonly Dictionary<(Hypervisor Server, int Number), Step> _steps = [];
+
+    /// <summary>Whether a computer has asked to go live while both were up.</summary>
     private bool _isContested;
 
     /// <summary>Whether each computer believes that it is the only server.</summary>
-    public bool IsSplit => _servers.Values.Count(server => IsUp(server) && server.Role == FtRole.Live) > 1;
+    public bool IsSplitBrain => _servers.Values.Count(server => IsUp(server) && server.Role == FtRole.Live) > 1;
 
     /// <summary>The number that was given out twice, if any. That ends the run.</summary>
-    private int? Twice =>
-        _told is [.., var last] && _told.Count(told => told.Number == last.Number) > 1 ? last.Number : null;
+    private int? DuplicateNumber
+    {
+        get
+        {
+            if (_tickets.Count == 0) return null;
+            var lastNumber = _tickets[^1].Number;
+            var isDuplicate = _tickets.Count(ticket => ticket.Number == lastNumber) > 1;
+            return isDuplicate ? lastNumber : null;
+        }
+    }
 
     /// <summary>The counter in a computer's virtual machine.</summary>
-    public static int Count(Hypervisor server) => server.Guest!.Words[0];
+    public static int CounterOf(Hypervisor server) => server.Guest!.Words[0];
 
     /// <summary>Notes a computer's new process, and the steps of its counter.</summary>
-    public void Follow(Hypervisor server)
+    public void ObserveServer(Hypervisor server)
     {
         _servers[server.Self] = server;
-        _isContested |= server.IsAsking && _servers.Values.All(IsUp);
-        foreach (var (number, step) in LatestSteps(server)) _steps.TryAdd((server, number), step);
+        _isContested |= server.IsAskingToGoLive && _servers.Values.All(IsUp);
+        foreach (var (number, step) in ReadLatestSteps(server)) _steps.TryAdd((server, number), step);
     }
 
     /// <summary>Whether a computer is the primary, or was when it stopped.</summary>
     public bool WasPrimary(NodeId computer) => _servers[computer].Role == FtRole.Primary;
 
     /// <summary>Asks for the next number, and notes the answer.</summary>
-    public async Task<string> Add(Process client)
+    public async Task<string> RequestTicket(Process client)
     {
         var number = await ((FtClient)client).Request();
-        _told.Add((client.Self, number));
+        _tickets.Add((client.Self, number));
         return $"{number}";
     }
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public Scoreboard Score(Violation? broken) => broken is not null && Twice is null
-        ? new(broken.Property.Definition, false)
-        : new("No number is given out twice.", broken is null,
-            ($"{_told.Count}", _told.Count == 1 ? "ticket" : "tickets"), (broken is null ? "0" : "1", "repeated"));
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public Scoreboard DrawScoreboard(Violation? violation)
+    {
+        var holds = violation is null;
+        if (violation is not null && DuplicateNumber is null) return new(violation.Property.Definition, holds);
+
+        var ticketFigure = ($"{_tickets.Count}", _tickets.Count == 1 ? "ticket" : "tickets");
+        var repeatFigure = (holds ? "0" : "1", "repeated");
+        return new("No number is given out twice.", holds, ticketFigure, repeatFigure);
+    }
 
     public StageView Draw()
     {
-        var (left, right) = (_servers["s1"], _servers["s2"]);
-        var highest = _servers.Values.Max(server => server.Guest is null ? 0 : Count(server));
-        int[] numbers = [.. Enumerable.Range(Math.Max(FirstTicket, highest - StepsShown + 1), StepsShown)];
-        var middle = new[] { "c1", "disk", "c2" }.Select(
-            name => Machine(name) with { Weight = 0.7, WaitsForFreePlay = name == "disk" && !_isContested });
+        var left = _servers["s1"];
+        var right = _servers["s2"];
+        var highestNumber = _servers.Values.Max(server => server.Guest is null ? 0 : CounterOf(server));
+        var firstNumber = Math.Max(FirstTicket, highestNumber - StepsShown + 1);
+        int[] numbers = [.. Enumerable.Range(firstNumber, StepsShown)];
+
+        var computers = StackView.Row(DrawMachine("s1"), Space with { Weight = 0.5 }, DrawMachine("s2"));
+        var guests = StackView.Row(DrawGuest(left, numbers), DrawComparison(left, right), DrawGuest(right, numbers));
+        var arrows = numbers.Select(number => DrawLogArrow(left, right, number) ?? DrawLogArrow(right, left, number));
         return StackView.Column(
         [
-            StackView.Row([Tickets("c1"), .. middle, Tickets("c2")]) with { Weight = 1 },
+            DrawClientsAndDisk() with { Weight = 1 },
             new GapView(),
-            StackView.Row(Machine("s1"), Space with { Weight = 0.5 }, Machine("s2")) with { Weight = 0 },
-            StackView.Row(Twin(left, numbers), Between(left, right), Twin(right, numbers)) with { Weight = 0 },
-            .. numbers.Select(number => Rung(left, right, number) ?? Rung(right, left, number)),
+            computers with { Weight = 0 },
+            guests with { Weight = 0 },
+            .. arrows,
         ]);
     }
 
-    private static MachineView Machine(string name) => new(name) { Size = 46, IsQuiet = true };
+    private StackView DrawClientsAndDisk() => StackView.Row(
+        DrawTickets("c1"),
+        DrawMachine("c1") with { Weight = 0.7 },
+        DrawMachine("disk") with { Weight = 0.7, WaitsForFreePlay = !_isContested },
+        DrawMachine("c2") with { Weight = 0.7 },
+        DrawTickets("c2"));
+
+    private static MachineView DrawMachine(string name) => new(name) { Size = 46, IsQuiet = true };
 
     private static string KeyOf(Hypervisor server, int number) => $"{number} on {server.Self}";
 
     /// <summary>The counter itself remembers only the last number of each client.</summary>
-    private static IEnumerable<(int Number, Step Step)> LatestSteps(Hypervisor server) =>
-        from client in Enumerable.Range(1, 2)
-        where server.Guest is not null
-        select (server.Guest!.Words[Replies + client], new Step(client, server.Role));
+    private static IEnumerable<(int Number, Step Step)> ReadLatestSteps(Hypervisor server)
+    {
+        if (server.Guest is not { } guest) yield break;
+        for (var client = 1; client <= ClientCount; client++)
+            yield return (guest.Words[ReplyTableAddress + client], new Step(client, server.Role));
+    }
 
     private Step? StepOf(Hypervisor server, int number) => _steps.GetValueOrDefault((server, number))
-        ?? LatestSteps(server).FirstOrDefault(latest => latest.Number == number).Step;
+        ?? ReadLatestSteps(server).FirstOrDefault(latest => latest.Number == number).Step;
 
     private bool IsUp(Hypervisor server) => cluster.Run[server.Self].Process == server;
 
-    private StackView Tickets(NodeId client)
+    private bool HasRunningGuest(Hypervisor server) => IsUp(server) && server.Guest is not null;
+
+    private StackView DrawTickets(NodeId client)
     {
-        var twice = Twice;
-        var tickets = _told.Where(told => told.Client == client)
-            .Select(told => new TicketView($"{told.Number}") { IsRinged = told.Number == twice })
-            .OrderBy(ticket => ticket.IsRinged).TakeLast(MaxTickets);
-        var pile = StackView.Row(tickets) with { Wraps = true, TurnsOnPhone = true, Weight = 0 };
+        var duplicateNumber = DuplicateNumber;
+        var tickets = _tickets.Where(ticket => ticket.Client == client)
+            .Select(ticket => new TicketView($"{ticket.Number}") { IsRinged = ticket.Number == duplicateNumber })
+            .ToList();
+
+        // A ringed ticket comes last, so that it stays in sight.
+        var visibleTickets = tickets.OrderBy(ticket => ticket.IsRinged).TakeLast(MaxTickets);
+        var pile = StackView.Row(visibleTickets) with { Wraps = true, TurnsOnPhone = true, Weight = 0 };
         return client == "c1" ? StackView.Row(Space, pile) : StackView.Row(pile, Space);
     }
 
-    private PanelView Twin(Hypervisor server, int[] numbers)
+    private PanelView DrawGuest(Hypervisor server, int[] numbers)
     {
-        var runs = IsUp(server) && server.Guest is not null;
-        var counter = new TileView(server.Guest is null ? "empty" : $"{Count(server)}")
+        var isRunning = HasRunningGuest(server);
+        var counter = new TileView(server.Guest is null ? "empty" : $"{CounterOf(server)}")
         {
-            Finality = runs ? Finality.Final : Finality.Plain,
+            Finality = isRunning ? Finality.Final : Finality.Plain,
             Note = IsUp(server) ? "counter" : "counter is lost",
             Hue = Hue.Gray,
             IsLarge = true,
         };
-        return new("", StackView.Column([counter, .. numbers.Select(number => Tile(server, number))]))
+        var steps = numbers.Select(number => DrawStep(server, number));
+        return new("", StackView.Column([counter, .. steps]))
         {
             Hue = Hue.Gray,
-            Finality = runs ? Finality.Final : Finality.Lost,
-            IsRinged = IsSplit,
+            Finality = isRunning ? Finality.Final : Finality.Lost,
+            IsRinged = IsSplitBrain,
         };
     }
 
-    private TileView Tile(Hypervisor server, int number)
+    private TileView DrawStep(Hypervisor server, int number)
     {
         if (StepOf(server, number) is not { } step)
         {
-            var isCopied = server.Guest is not null && number < Count(server);
+            var isCopied = server.Guest is not null && number < CounterOf(server);
             return new(isCopied ? $"{number}" : "") { Key = KeyOf(server, number), Hue = Hue.Gray, IsHatched = true };
         }
 
-        var isHeld = number > Count(server) - server.Held && !_told.Contains(($"c{step.Client}", number));
-        var text = !isHeld ? $"{number} for c{step.Client}"
-            : IsUp(server) ? $"{number} is held back"
-            : $"{number} never left";
+        var lastReleasedNumber = CounterOf(server) - server.HeldOutputs;
+        var isHeld = number > lastReleasedNumber && !_tickets.Contains(($"c{step.Client}", number));
+        var heldText = IsUp(server) ? $"{number} is held back" : $"{number} never left";
+        var text = isHeld ? heldText : $"{number} for c{step.Client}";
+        var clientHue = step.Client == 1 ? AliceHue : BobHue;
         return new(text, isHeld ? Finality.Tentative : Finality.Plain)
         {
             Key = KeyOf(server, number),
-            Hue = !IsUp(server) ? Hue.Gray : step.Client == 1 ? 2 : 1,
+            Hue = IsUp(server) ? clientHue : Hue.Gray,
         };
     }
 
-    private StackView Between(Hypervisor left, Hypervisor right)
+    private StackView DrawComparison(Hypervisor left, Hypervisor right) =>
+        StackView.Column(DrawEqualitySign(left, right)) with { Weight = 0.5 };
+
+    private TileView? DrawEqualitySign(Hypervisor left, Hypervisor right)
     {
-        var sign = !_servers.Values.All(server => IsUp(server) && server.Guest is not null) ? null
-            : Count(left) == Count(right) && !IsSplit ? new TileView("=") { Note = "in step", Hue = Hue.Good }
-            : new TileView("≠") { Note = "apart", Hue = Hue.Gray };
-        return StackView.Column(sign is null ? null : sign with { IsLarge = true }) with { Weight = 0.5 };
+        if (!_servers.Values.All(HasRunningGuest)) return null;
+
+        var areInStep = CounterOf(left) == CounterOf(right) && !IsSplitBrain;
+        return areInStep
+            ? new TileView("=") { Note = "in step", Hue = Hue.Good, IsLarge = true }
+            : new TileView("≠") { Note = "apart", Hue = Hue.Gray, IsLarge = true };
     }
 
     /// <summary>A log entry is dashed until the backup has taken the same step.</summary>
-    private LinkView? Rung(Hypervisor primary, Hypervisor backup, int number)
+    private LinkView? DrawLogArrow(Hypervisor primary, Hypervisor backup, int number)
     {
         if (StepOf(primary, number) is not { Role: FtRole.Primary } step) return null;
-        var rung = new LinkView(KeyOf(primary, number), KeyOf(backup, number), LinkStyle.Arrow) { Width = 3 };
-        if (StepOf(backup, number) == step with { Role = FtRole.Backup }) return rung with { Hue = Hue.Gray };
+        var arrow = new LinkView(KeyOf(primary, number), KeyOf(backup, number), LinkStyle.Arrow) { Width = 3 };
+        var isReplayed = StepOf(backup, number) == new Step(step.Client, FtRole.Backup);
+        if (isReplayed) return arrow with { Hue = Hue.Gray };
+
         var canArrive = IsUp(primary) && IsUp(backup) && cluster.Run.Network.Connects(primary.Self, backup.Self);
-        return rung with { Style = LinkStyle.Dashed, Hue = canArrive ? Hue.Gray : Hue.Bad };
+        return arrow with { Style = LinkStyle.Dashed, Hue = canArrive ? Hue.Gray : Hue.Bad };
     }
 
     /// <summary>The client for which a computer has counted, and its role then.</summary>

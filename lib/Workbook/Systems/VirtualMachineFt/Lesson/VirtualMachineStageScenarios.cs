@@ -6,9 +6,10 @@ namespace Workbook.VirtualMachineFt;
 /// <summary>The opening of a <see cref="VirtualMachineStage"/>. A message takes 10 ms.</summary>
 internal static class VirtualMachineStageScenarios
 {
-    private const string FirstRequest = "1ms c1 add 1", SecondRequest = "61ms c2 add 1";
-    private const string Cut = "130ms cut s1 s2; 140ms c1 add 1";
-    private const string Crash = "190ms crash s1; 1340ms c2 add 1";
+    private const string FirstRequest = "1ms c1 add 1";
+    private const string SecondRequest = "61ms c2 add 1";
+    private const string CutAndRequest = "130ms cut s1 s2; 140ms c1 add 1";
+    private const string CrashAndRequest = "190ms crash s1; 1340ms c2 add 1";
 
     public static StageScenario Failover { get; } = new("A failover",
     [
@@ -34,7 +35,7 @@ internal static class VirtualMachineStageScenarios
         {
             Button = "Cut the link, serve Alice",
             Move = "cut s1 s2",
-            Script = Cut,
+            Script = CutAndRequest,
             Until = 180.Milliseconds(),
         },
         new("Bob gets ticket 13, too.",
@@ -47,7 +48,7 @@ internal static class VirtualMachineStageScenarios
                 ["13", "14", "None"],
                 "13"),
             Move = "crash s1",
-            Script = Crash,
+            Script = CrashAndRequest,
             Until = 1.38.Seconds(),
             Seconds = 7,
         },
@@ -56,7 +57,7 @@ internal static class VirtualMachineStageScenarios
             + "entry. The primary has counted to 13, but Alice doesn't know that.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {FirstRequest}; {SecondRequest}; {Cut}",
+            Script = $"seed 1; {FirstRequest}; {SecondRequest}; {CutAndRequest}",
             Since = 120.Milliseconds(),
             Until = 180.Milliseconds(),
         },
@@ -66,7 +67,7 @@ internal static class VirtualMachineStageScenarios
         {
             Button = "Crash the primary",
             Move = "crash s1",
-            Script = Crash,
+            Script = CrashAndRequest,
             Until = 1.48.Seconds(),
             Seconds = 7,
         },

@@ -6,20 +6,25 @@ namespace Workbook.VirtualMachineFt;
 internal static class FtCosts
 {
     /// <summary>A sentence on the cost of never slowing the primary down.</summary>
-    public static string CostOfFallingBehind()
+    public static string DescribeCostOfLag()
     {
-        var without = FtRules.All with { SlowPrimary = false };
-        double[] off = [Outage(40, without).TotalMilliseconds, Outage(160, without).TotalMilliseconds];
-        double[] on = [Outage(40, FtRules.All).TotalMilliseconds, Outage(160, FtRules.All).TotalMilliseconds];
-        return FormattableString.Invariant(
-            $"After 40 and 160 ms, a failover takes {off[0]:0} and {off[1]:0} ms instead of {on[0]:0} and {on[1]:0}.");
+        var withoutRule = DescribeOutages(FtRules.All with { SlowPrimary = false });
+        var withRule = DescribeOutages(FtRules.All);
+        return $"After 40 and 160 ms, a failover takes {withoutRule} ms instead of {withRule}.";
+
+        static string DescribeOutages(FtRules rules)
+        {
+            var earlyOutage = MeasureOutage(crashAtMs: 40, rules).TotalMilliseconds;
+            var lateOutage = MeasureOutage(crashAtMs: 160, rules).TotalMilliseconds;
+            return FormattableString.Invariant($"{earlyOutage:0} and {lateOutage:0}");
+        }
     }
 
     /// <summary>
     /// The time from the primary's crash until the backup serves. The backup must both detect the
     /// crash and catch up, and the slower of the two decides.
     /// </summary>
-    public static TimeSpan Outage(int after, FtRules rules)
+    public static TimeSpan MeasureOutage(int crashAtMs, FtRules rules)
     {
         var options = new FtOptions
         {
@@ -30,8 +35,10 @@ internal static class FtCosts
             MaxLag = 10.Milliseconds(),
         };
         var pair = new FtCluster(Programs.Spin, Schedule.FromSeed(1) with { Trace = TraceLimit.Off }, rules, options);
-        var died = pair.RunFor(after.Milliseconds()).Crash("s1").Run.Now;
+        pair.RunFor(crashAtMs.Milliseconds()).Crash("s1");
+
+        var crashedAt = pair.Run.Now;
         pair.Run.RunUntil(() => pair["s2"].Role == FtRole.Live, 10.Seconds());
-        return pair.Run.Now - died;
+        return pair.Run.Now - crashedAt;
     }
 }

@@ -11,8 +11,8 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
         Title = "A virtual machine on two computers",
         Shows = message => message is not (Heartbeat or Spare),
         Label = LabelOf,
-        Describes = record => Action(record) is { } action ? $"{record.Node} {action}" : null,
-        IsFatal = record => record.Kind == TraceKind.Delivered && Answer(record.Message) is not null,
+        Describes = record => DescribeAction(record) is { } action ? $"{record.Node} {action}" : null,
+        IsFatal = record => record.Kind == TraceKind.Delivered && ReadAnswer(record.Message) is not null,
         Colors =
         [
             ("log", message => message is LogEntries or Clone),
@@ -32,22 +32,19 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
     };
 
     /// <summary>The events that decide what clients see around a failover.</summary>
-    public string? Caption(TraceRecord record) => record switch
+    public string? CaptionOf(TraceRecord record) => record switch
     {
-        { Kind: TraceKind.Dropped, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } } =>
+        { Kind: TraceKind.Dropped } when IsLoggedRequest(record.Message) =>
             $"The log entry with the request never reaches {record.Node}.",
-        { Kind: TraceKind.Delivered, Message: Packet packet } when Answer(packet) is { } answer =>
-            $"{record.Peer} answers {record.Node}'s request {packet.Words[1]} with “{answer}”."
-            + (IsAnswered(record, packet) ? $" {record.Node} already has an answer, and ignores this one." : "")
-            + (IsUnlogged(record) ? $" But {record.Peer} logs no “Output” entry, so its backup still waits." : ""),
+        { Kind: TraceKind.Delivered, Message: Packet packet } when ReadAnswer(packet) is { } answer =>
+            ExplainAnswer(record, packet, answer),
         { Kind: TraceKind.Delivered, Message: WriteBlock write } when !run[record.Peer].IsUp =>
             $"{record.Peer}'s write of {write.Words[0]} reaches the disk.",
         { Event: WentLive } when IsUngraded(record) =>
             $"{record.Node} goes live, but midnight (at 50 ms) has passed. "
             + "It takes the overdue tick first, and only then grades.",
         { Event: WentLive } => $"{record.Node} assumes that its partner is dead, and goes live.",
-        { Kind: TraceKind.Delivered, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } }
-            when program == Programs.Homework =>
+        { Kind: TraceKind.Delivered } when IsLoggedRequest(record.Message) && program == Programs.Homework =>
             $"{record.Node} gets the homework, but can't grade it yet: a backup never runs past the end of its log.",
         { Event: LogSkipped } => $"{record.Node} {record.Text}.",
         { Kind: TraceKind.Sent, Message: ReadBlock } when run.Failure is { IsLiveness: true } =>
@@ -57,7 +54,7 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
     };
 
     /// <summary>An event's name in a sentence: <c>a tick</c>.</summary>
-    public static string Name(LogEntry entry) => entry.Kind switch
+    public static string NameOf(LogEntry entry) => entry.Kind switch
     {
         EntryKind.Timer => "a tick",
         EntryKind.Packet => "a packet",
@@ -67,51 +64,87 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
         _ => "part of a packet",
     };
 
-    private bool IsAnswered(TraceRecord arrival, Packet answer) => Arrivals(arrival)
-        .Any(message => message is Packet earlier && earlier.Words[1] == answer.Words[1]);
+    private string ExplainAnswer(TraceRecord arrival, Packet packet, string answer)
+    {
+        var server = arrival.Peer;
+        var client = arrival.Node;
+        var caption = $"{server} answers {client}'s request {RequestNumberOf(packet)} with “{answer}”.";
+        if (IsAnswered(arrival, packet)) caption += $" {client} already has an answer, and ignores this one.";
+        if (IsOutputUnlogged(arrival)) caption += $" But {server} logs no “Output” entry, so its backup still waits.";
+        return caption;
+    }
+
+    private static bool IsLoggedRequest(Message? message) =>
+        message is LogEntries { Entries: [var entry] } && entry.Kind == EntryKind.Packet;
+
+    private static int RequestNumberOf(Packet packet) => packet.Words[1];
+
+    private bool IsAnswered(TraceRecord arrival, Packet answer) => FindEarlierArrivals(arrival)
+        .OfType<Packet>()
+        .Any(packet => RequestNumberOf(packet) == RequestNumberOf(answer));
 
     /// <summary>The grade comes from a primary that has logged inputs, but no output.</summary>
-    private bool IsUnlogged(TraceRecord answer) => program == Programs.Homework
-        && run.Trace.Records.Where(record => record.Kind == TraceKind.Sent && record.Node == answer.Peer)
-            .SelectMany(record => (record.Message as LogEntries)?.Entries ?? [])
-            .ToList() is [_, ..] entries
-        && entries.TrueForAll(entry => entry.Kind != EntryKind.Output);
+    private bool IsOutputUnlogged(TraceRecord answer)
+    {
+        if (program != Programs.Homework) return false;
+
+        var loggedEntries = run.Trace.Records
+            .Where(record => record.Kind == TraceKind.Sent && record.Node == answer.Peer)
+            .Select(record => record.Message)
+            .OfType<LogEntries>()
+            .SelectMany(message => message.Entries)
+            .ToList();
+        return loggedEntries.Count > 0 && loggedEntries.TrueForAll(entry => entry.Kind != EntryKind.Output);
+    }
 
     /// <summary>Midnight has passed, and the node's log still ends with the homework.</summary>
-    private bool IsUngraded(TraceRecord record) => program == Programs.Homework
-        && record.Time.SinceStart > 50.Milliseconds()
-        && Arrivals(record).OfType<LogEntries>().LastOrDefault() is { Entries: [.., { Kind: EntryKind.Packet }] };
+    private bool IsUngraded(TraceRecord record)
+    {
+        var midnight = 50.Milliseconds();
+        if (program != Programs.Homework || record.Time.SinceStart <= midnight) return false;
 
-    private IEnumerable<Message?> Arrivals(TraceRecord before) => run.Trace.Records
+        var lastLogMessage = FindEarlierArrivals(record).OfType<LogEntries>().LastOrDefault();
+        return lastLogMessage?.Entries is [.., var lastEntry] && lastEntry.Kind == EntryKind.Packet;
+    }
+
+    private IEnumerable<Message?> FindEarlierArrivals(TraceRecord before) => run.Trace.Records
         .TakeWhile(record => record.Index < before.Index)
         .Where(record => record.Kind == TraceKind.Delivered && record.Node == before.Node)
         .Select(record => record.Message);
 
     /// <summary>Programs send all 8 words of a packet, and clients send fewer.</summary>
-    private string? Answer(Message? message) => message is not Packet { Words: { Count: Cpu.PacketSize } words } ? null
-        : program != Programs.Homework ? $"{words[2]}"
-        : words[2] == 1 ? "on time" : "late";
-
-    private string? Action(TraceRecord record) => record.Message switch
+    private string? ReadAnswer(Message? message)
     {
-        Packet when Answer(record.Message) is { } answer => $"tells {record.Peer} “{answer}”",
-        Packet packet => $"sends request {packet.Words[1]} to {record.Peer}",
-        LogEntries { Entries: [var only] } => $"logs {Name(only)} after instruction {only.At}",
+        if (message is not Packet packet || packet.Words.Count != Cpu.PacketSize) return null;
+
+        var value = packet.Words[2];
+        if (program != Programs.Homework) return $"{value}";
+        return value == 1 ? "on time" : "late";
+    }
+
+    private string? DescribeAction(TraceRecord record) => record.Message switch
+    {
+        Packet when ReadAnswer(record.Message) is { } answer => $"tells {record.Peer} “{answer}”",
+        Packet packet => $"sends request {RequestNumberOf(packet)} to {record.Peer}",
+        LogEntries { Entries: [var entry] } => $"logs {NameOf(entry)} after instruction {entry.At}",
         LogAck ack => $"acknowledges log entry {ack.UpTo}",
         TestAndSet => "asks the disk whether it may go live",
-        TestAndSetReply reply => $"tells {record.Peer} that it {(reply.Won ? "may" : "may not")} go live",
+        TestAndSetReply { Won: true } => $"tells {record.Peer} that it may go live",
+        TestAndSetReply => $"tells {record.Peer} that it may not go live",
         Advertise => $"tells {record.Peer} that it is the server now",
         ReadBlock => "asks the disk for the counter",
         WriteBlock write => $"writes {write.Words[0]} to the disk",
         DiskReply => $"carries out {record.Peer}'s request",
         TooOld => $"refuses {record.Peer}'s outdated write",
-        _ => record.Kind == TraceKind.Note ? record.Text : record.Event is WentLive ? "goes live" : null,
+        _ when record.Kind == TraceKind.Note => record.Text,
+        _ when record.Event is WentLive => "goes live",
+        _ => null,
     };
 
     private string LabelOf(Message message) => message switch
     {
-        Packet packet => Answer(packet) ?? $"request {packet.Words[1]}",
-        LogEntries { Entries: [var only] } => $"{only.Kind} at {only.At}",
+        Packet packet => ReadAnswer(packet) ?? $"request {RequestNumberOf(packet)}",
+        LogEntries { Entries: [var entry] } => $"{entry.Kind} at {entry.At}",
         LogEntries entries => $"{entries.Entries.Count} entries, again",
         LogAck ack => $"ack {ack.UpTo}",
         TestAndSet => "may I go live?",

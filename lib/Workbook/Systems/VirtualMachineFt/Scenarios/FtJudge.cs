@@ -26,55 +26,61 @@ public static class FtJudge
     /// <summary>
     /// Each request is counted once, from 10 on, and a repeated request gets the same answer.
     /// </summary>
-    internal static (Violation? Violation, bool GaveUp) Counts(History history)
+    internal static (Violation? Violation, bool GaveUp) CheckCounter(History history)
     {
-        var (repeats, requests) = (Named("repeat"), Named("increment"));
+        var repeats = FindCallsOf(FtClient.RepeatFunction);
+        var requests = FindCallsOf(FtClient.IncrementFunction);
         foreach (var repeat in repeats.Where(repeat => repeat.Outcome == Outcome.Ok))
         {
-            var first = requests.Last(request => request.Client == repeat.Client && request.Invoked < repeat.Invoked);
-            if (first.Result == repeat.Result) continue;
-            var told = $"{first.Client} was told {first.Result}, and {repeat.Result} when it asked again.";
-            return (new(OutputRequirement, told), false);
+            var original = requests.Last(
+                request => request.Client == repeat.Client && request.Invoked < repeat.Invoked);
+            if (original.Result == repeat.Result) continue;
+
+            var message = $"{original.Client} was told {original.Result}, and {repeat.Result} when it asked again.";
+            return (new(OutputRequirement, message), GaveUp: false);
         }
 
-        var answered = requests.Where(operation => operation.Outcome == Outcome.Ok).ToList();
-        if (answered.GroupBy(operation => operation.Result).FirstOrDefault(same => same.Count() > 1) is { } twice)
+        var duplicates = requests.Where(request => request.Outcome == Outcome.Ok)
+            .GroupBy(request => request.Result)
+            .FirstOrDefault(group => group.Count() > 1);
+        if (duplicates is not null)
         {
-            string[] clients = [.. twice.Select(operation => operation.Client).Distinct()];
-            var told = $"{(clients.Length > 1 ? "were both" : "was twice")} told {twice.Key}";
-            return (new(OneCounter, $"{string.Join(" and ", clients)} {told}."), false);
+            string[] clients = [.. duplicates.Select(request => request.Client).Distinct()];
+            var subject = string.Join(" and ", clients);
+            var verb = clients.Length > 1 ? "were both told" : "was twice told";
+            return (new(OneCounter, $"{subject} {verb} {duplicates.Key}."), GaveUp: false);
         }
 
         var limits = new SearchLimits { Steps = 200_000, Time = TimeSpan.FromHours(1), Workers = 1 };
         var verdict = new History(requests).IsLinearizable(Model.Counter.StartingAt("10"), limits);
         return (verdict.ToViolation(), verdict.GaveUp);
 
-        List<Operation> Named(string function) =>
+        List<Operation> FindCallsOf(string function) =>
             [.. history.Operations.Where(operation => operation.Function == function)];
     }
 
     /// <summary>Homework is graded once, so a student who asks again gets the same grade.</summary>
-    public static Violation? SameGradeOnRetry(History history)
+    public static Violation? CheckSameGradeOnRetry(History history)
     {
-        foreach (var client in history.Operations.Where(operation => operation.Outcome == Outcome.Ok)
-            .GroupBy(operation => operation.Client))
+        var answeredRequests = history.Operations.Where(operation => operation.Outcome == Outcome.Ok);
+        foreach (var requests in answeredRequests.GroupBy(request => request.Client))
         {
-            string[] told = [.. client.Select(operation => operation.Result == "1" ? "on time" : "late").Distinct()];
-            if (told.Length > 1)
-                return new(
-                    OutputRequirement, $"{client.Key} was told “{told[0]}”, and “{told[1]}” when it asked again.");
+            var client = requests.Key;
+            string[] grades = [.. requests.Select(request => request.Result == "1" ? "on time" : "late").Distinct()];
+            if (grades.Length == 1) continue;
+            return new(OutputRequirement, $"{client} was told “{grades[0]}”, and “{grades[1]}” when it asked again.");
         }
 
         return null;
     }
 
     /// <summary>Primary and backup are in the same state after the same instruction.</summary>
-    public static Violation? LockStep(IEnumerable<InputRecording> recordings)
+    public static Violation? CheckLockStep(IEnumerable<InputRecording> recordings)
     {
         foreach (var pair in recordings.GroupBy(recording => recording.Pair))
         {
-            if (pair.ToList() is [var first, var other] && Divergence(first, other) is { } parts)
-                return new(Replay, parts);
+            if (pair.ToList() is not [var left, var right]) continue;
+            if (DescribeDivergence(left, right) is { } message) return new(Replay, message);
         }
 
         return null;
@@ -84,36 +90,42 @@ public static class FtJudge
     /// A sentence that says where the two machines diverge; null if they never do. They are
     /// compared after the same instruction, not at the same time.
     /// </summary>
-    private static string? Divergence(InputRecording recording, InputRecording other)
+    private static string? DescribeDivergence(InputRecording left, InputRecording right)
     {
-        var upTo = Math.Min(recording.Last, other.Last);
-        var (mine, theirs) = (recording.Play(), other.Play());
-        var (left, right) = (recording.Node, other.Node);
+        var commonEnd = Math.Min(left.Last, right.Last);
+        var leftPlayer = left.CreatePlayer();
+        var rightPlayer = right.CreatePlayer();
 
         // A machine is deterministic between two events. So machines that agree after one event
         // agree until the next.
-        var moments = recording.Entries.Concat(other.Entries)
+        var checkpoints = left.Entries.Concat(right.Entries)
             .SelectMany(entry => new[] { entry.At, entry.At + 1 })
-            .Where(at => at < upTo)
+            .Where(instruction => instruction < commonEnd)
             .Distinct()
             .Order();
-        foreach (var moment in moments)
+        foreach (var instruction in checkpoints)
         {
-            var (here, there) = (mine.To(moment), theirs.To(moment));
-            if (here.DifferencesTo(there).FirstOrDefault() is not { Name: { } name } first) continue;
+            var leftCpu = leftPlayer.AdvanceTo(instruction);
+            var firstDifference = leftCpu.DifferencesTo(rightPlayer.AdvanceTo(instruction)).FirstOrDefault();
+            if (firstDifference is null) continue;
+
             var sentence = FormattableString.Invariant(
-                $"After instruction {moment:N0}, “{name}” is {first.Here} on {left} and {first.There} on {right}");
-            var kept = mine.To(upTo - 1).DifferencesTo(theirs.To(upTo - 1))
-                .LastOrDefault(difference => IsOwn(here.Program, difference.Word));
-            return kept.Name is null || kept.Name == name
-                ? $"{sentence}."
-                : $"{sentence}. In the end, “{kept.Name}” is {kept.Here} on {left} and {kept.There} on {right}.";
+                $"After instruction {instruction:N0}, {DescribeDifference(firstDifference)}.");
+            var finalDifferences =
+                leftPlayer.AdvanceTo(commonEnd - 1).DifferencesTo(rightPlayer.AdvanceTo(commonEnd - 1));
+            var lastingDifference = finalDifferences
+                .LastOrDefault(difference => IsInVariable(leftCpu.Program, difference.Address));
+            if (lastingDifference is null || lastingDifference.Name == firstDifference.Name) return sentence;
+            return $"{sentence} In the end, {DescribeDifference(lastingDifference)}.";
         }
 
         return null;
+
+        string DescribeDifference(Cpu.Difference difference) =>
+            $"“{difference.Name}” is {difference.Value} on {left.Node} and {difference.OtherValue} on {right.Node}";
     }
 
     /// <summary>Whether a word belongs to one of the program's variables.</summary>
-    private static bool IsOwn(GuestProgram program, int? word) =>
-        program.Own.Any(own => word >= own.Place && word < own.Place + own.Count);
+    private static bool IsInVariable(GuestProgram program, int? word) =>
+        program.Own.Any(variable => word >= variable.Address && word < variable.Address + variable.Length);
 }

@@ -21,7 +21,7 @@ public static class FtRaces
         pair.RunFor(50.Milliseconds());
         network.Hold(held => held.Message is LogEntries && network.Held.Count == 0);
         pair.Request("c2");
-        pair.Crash("s1").Ask("c1", "ask").EndAsItIs();
+        pair.Crash("s1").Ask("c1", "ask").FinishWithoutRestarts();
     });
 
     /// <summary>
@@ -31,8 +31,11 @@ public static class FtRaces
     /// <inheritdoc cref="LostEntryThenCrash"/>
     public static ScenarioRun SlowAck(Schedule schedule) => new FtCluster(Programs.Ledger, schedule).Play(pair =>
     {
-        pair.RunFor(1.2.Seconds()).Run.Network.Hold(held => held.Message is LogAck or DiskReply);
-        pair.Ask("c1", "ask").RunFor(100.Milliseconds()).Run.Network.ReleaseAll();
-        pair.RunFor(50.Milliseconds()).Crash("s1").Ask("c2", "ask").EndAsItIs();
+        pair.RunFor(1.2.Seconds());
+        pair.Run.Network.Hold(held => held.Message is LogAck or DiskReply);
+        pair.Ask("c1", "ask").RunFor(100.Milliseconds());
+        pair.Run.Network.ReleaseAll();
+        pair.RunFor(50.Milliseconds());
+        pair.Crash("s1").Ask("c2", "ask").FinishWithoutRestarts();
     });
 }

@@ -32,7 +32,7 @@ public sealed partial record FtRules
         { nameof(NumberWrites), "ours", "a dead primary's late write overwrites newer data", FtScenarios.OldWrite },
         { nameof(SlowPrimary), "§3.2",
             "a slow backup falls further and further behind",
-            FtCosts.CostOfFallingBehind },
+            FtCosts.DescribeCostOfLag },
         new RuleExplanation(nameof(LogOutput), "the answer waits for a log entry that takes s2 past the grading")
         {
             When = record => record is { Kind: TraceKind.Delivered, Peer.Name: "s1", Message: Packet },

@@ -11,14 +11,17 @@ namespace Workbook.VirtualMachineFt;
 /// </summary>
 public static class FtScenarios
 {
-    private static readonly FtOptions Quick = new()
-    { FailureTimeout = 100.Milliseconds(), HeartbeatInterval = 20.Milliseconds(), RetryAfter = 60.Milliseconds() };
+    private static readonly FtOptions QuickOptions = new()
+    {
+        FailureTimeout = 100.Milliseconds(),
+        HeartbeatInterval = 20.Milliseconds(),
+        RetryAfter = 60.Milliseconds(),
+    };
 
     /// <summary>This ledger keeps each client's reply at the end of that client's block.</summary>
-    private static readonly GuestProgram LedgerWithRepliesOnDisk = GuestProgram.Parse(Programs.Ledger.Text
+    private static readonly GuestProgram LedgerWithRepliesOnDisk = Programs.ParseCounter(Programs.Ledger.Text
         .Replace("store g reply+e", "store h block\nstore g block+7\nwrite e\nwait", StringComparison.Ordinal)
-        .Replace("load g reply+e", "read e\nwait\nload g block+7", StringComparison.Ordinal)) with
-    { CheckProperty = FtJudge.Counts };
+        .Replace("load g reply+e", "read e\nwait\nload g block+7", StringComparison.Ordinal));
 
     /// <summary>
     /// The logging channel is cut, a client sends a request, the primary dies, and then another
@@ -26,32 +29,42 @@ public static class FtScenarios
     /// </summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static ScenarioRun ElevenTwice(Schedule schedule, FtRules? rules = null) =>
-        Play(Programs.Counter, schedule, rules,
+        PlayPlan(Programs.Counter, schedule, rules,
             new OneWayCutFault(4.9.Milliseconds(), 20.Milliseconds(), "s1", "s2"),
             new PlannedPacket(5.Milliseconds(), "c1"),
-            new CrashFault(Draw(schedule, 5.2, 8), "s1"), new PlannedPacket(200.Milliseconds(), "c2"));
+            new CrashFault(PickTime(schedule, 5.2, 8), "s1"),
+            new PlannedPacket(200.Milliseconds(), "c2"));
 
     /// <summary>
     /// A student submits homework before midnight, the primary dies, and the student asks again.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
-    public static ScenarioRun ShortcutToMidnight(Schedule schedule, FtRules? rules = null) =>
-        Pair(Programs.Homework, schedule, rules, null,
+    public static ScenarioRun ShortcutToMidnight(Schedule schedule, FtRules? rules = null)
+    {
+        var pair = CreatePair(Programs.Homework, schedule, rules, QuickOptions,
         [
-            new PlannedPacket(45.Milliseconds(), "c1"), new CrashFault(Draw(schedule, 45.5, 47.5), "s1"),
+            new PlannedPacket(45.Milliseconds(), "c1"),
+            new CrashFault(PickTime(schedule, 45.5, 47.5), "s1"),
             new PlannedPacket(300.Milliseconds(), "c1"),
-        ]).Play(pair => pair.RunFor(44.Milliseconds()).DrawFromNow("c1", "s1", "s2", SharedDisk.Id).EndAsItIs());
+        ]);
+        return pair.Play(cluster =>
+        {
+            cluster.RunFor(44.Milliseconds());
+            cluster.DrawFromNow("c1", "s1", "s2", SharedDisk.Id);
+            cluster.FinishWithoutRestarts();
+        });
+    }
 
     /// <summary>Homework is handed in right before midnight. Nothing fails.</summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static ScenarioRun Midnight(Schedule schedule, FtRules? rules = null) =>
-        Play(Programs.Homework, schedule, rules,
-            new PlannedPacket(Draw(schedule, 49, 49.5), "c1"));
+        PlayPlan(Programs.Homework, schedule, rules,
+            new PlannedPacket(PickTime(schedule, 49, 49.5), "c1"));
 
     /// <summary>A client asks what time it is. Nothing fails.</summary>
     /// <inheritdoc cref="ElevenTwice"/>
-    public static ScenarioRun Stamp(Schedule schedule, FtRules? rules = null) => Play(Programs.Stamp, schedule, rules,
-        new PlannedPacket(Draw(schedule, 1, 9), "c1"));
+    public static ScenarioRun Stamp(Schedule schedule, FtRules? rules = null) =>
+        PlayPlan(Programs.Stamp, schedule, rules, new PlannedPacket(PickTime(schedule, 1, 9), "c1"));
 
     /// <summary>
     /// A packet arrives while the program is reading the packet buffer. Nothing fails.
@@ -59,21 +72,23 @@ public static class FtScenarios
     /// <inheritdoc cref="ElevenTwice"/>
     public static ScenarioRun HalfAPacket(Schedule schedule, FtRules? rules = null)
     {
-        var pair = Pair(Programs.Peek, schedule, rules, null, [new PlannedPacket(Draw(schedule, 1, 3), "c1", 42)]);
+        var packet = new PlannedPacket(PickTime(schedule, 1, 3), "c1", Data: [42]);
+        var pair = CreatePair(Programs.Peek, schedule, rules, QuickOptions, [packet]);
         return pair.Play(cluster => cluster.RunFor(6.Milliseconds()));
     }
 
     /// <summary>A program that never waits is interrupted by ticks. Nothing fails.</summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static ScenarioRun AheadOfTheLog(Schedule schedule, FtRules? rules = null) =>
-        Pair(Programs.Spin, schedule, rules, null, []).Play(cluster => cluster.RunFor(35.Milliseconds()));
+        CreatePair(Programs.Spin, schedule, rules, QuickOptions, plan: [])
+            .Play(cluster => cluster.RunFor(35.Milliseconds()));
 
     /// <summary>
     /// The backup runs at half the primary's speed. The primary dies after it has answered a
     /// request that the backup has not yet replayed.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
-    public static ScenarioRun FarBehind(Schedule schedule, FtRules? rules = null) => Play(
+    public static ScenarioRun FarBehind(Schedule schedule, FtRules? rules = null) => PlayPlan(
         Programs.BusyCounter,
         schedule,
         rules,
@@ -85,14 +100,16 @@ public static class FtScenarios
             RetryAfter = 10.Milliseconds(),
         },
         new PlannedPacket(10.Milliseconds(), "c1"),
-        new CrashFault(Draw(schedule, 10.6, 13), "s1"),
+        new CrashFault(PickTime(schedule, 10.6, 13), "s1"),
         new PlannedPacket(40.Milliseconds(), "c2"));
 
     /// <summary>The primary dies during a disk operation.</summary>
     /// <inheritdoc cref="ElevenTwice"/>
-    public static ScenarioRun LostCompletion(Schedule schedule, FtRules? rules = null) => Play(
-        Programs.Ledger, schedule, rules, new PlannedPacket(5.Milliseconds(), "c1"),
-        new CrashFault(Draw(schedule, 5, 11), "s1"), new PlannedPacket(250.Milliseconds(), "c2"));
+    public static ScenarioRun LostCompletion(Schedule schedule, FtRules? rules = null) =>
+        PlayPlan(Programs.Ledger, schedule, rules,
+            new PlannedPacket(5.Milliseconds(), "c1"),
+            new CrashFault(PickTime(schedule, 5, 11), "s1"),
+            new PlannedPacket(250.Milliseconds(), "c2"));
 
     /// <summary>
     /// The two computers are cut off from each other, each with a client on its side. Both can
@@ -101,11 +118,14 @@ public static class FtScenarios
     /// <inheritdoc cref="ElevenTwice"/>
     public static ScenarioRun Partition(Schedule schedule, FtRules? rules = null)
     {
-        var at = Draw(schedule, 1, 30);
+        var cutTime = PickTime(schedule, 1, 30);
         (NodeId From, NodeId To)[] cuts = [("s1", "s2"), ("s2", "s1"), ("c1", "s2"), ("c2", "s1")];
-        return Play(Programs.Counter, schedule, rules,
-            [.. cuts.Select(cut => new OneWayCutFault(at, 400.Milliseconds(), cut.From, cut.To)),
-                new PlannedPacket(200.Milliseconds(), "c1"), new PlannedPacket(210.Milliseconds(), "c2")]);
+        return PlayPlan(Programs.Counter, schedule, rules,
+        [
+            .. cuts.Select(cut => new OneWayCutFault(cutTime, 400.Milliseconds(), cut.From, cut.To)),
+            new PlannedPacket(200.Milliseconds(), "c1"),
+            new PlannedPacket(210.Milliseconds(), "c2"),
+        ]);
     }
 
     /// <summary>
@@ -113,13 +133,13 @@ public static class FtScenarios
     /// takes over.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
-    public static ScenarioRun OldWrite(Schedule schedule, FtRules? rules = null) => Play(
+    public static ScenarioRun OldWrite(Schedule schedule, FtRules? rules = null) => PlayPlan(
         Programs.Ledger,
         schedule,
         rules,
         new PlannedPacket(5.Milliseconds(), "c1"),
         new SlowLinkFault(7.Milliseconds(), 3.Milliseconds(), "s1", SharedDisk.Id, 400.Milliseconds()),
-        new CrashFault(Draw(schedule, 7.6, 9), "s1"),
+        new CrashFault(PickTime(schedule, 7.6, 9), "s1"),
         new PlannedPacket(250.Milliseconds(), "c2"),
         new PlannedPacket(500.Milliseconds(), "c1"));
 
@@ -127,9 +147,11 @@ public static class FtScenarios
     /// The primary dies at some moment of a request; another client asks afterwards.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
-    public static ScenarioRun Failover(Schedule schedule, FtRules? rules = null) => Play(
-        Programs.Counter, schedule, rules, new PlannedPacket(5.Milliseconds(), "c1"),
-        new CrashFault(Draw(schedule, 5, 8), "s1"), new PlannedPacket(200.Milliseconds(), "c2"));
+    public static ScenarioRun Failover(Schedule schedule, FtRules? rules = null) =>
+        PlayPlan(Programs.Counter, schedule, rules,
+            new PlannedPacket(5.Milliseconds(), "c1"),
+            new CrashFault(PickTime(schedule, 5, 8), "s1"),
+            new PlannedPacket(200.Milliseconds(), "c2"));
 
     /// <summary>
     /// Three computers suffer one fault after another: crashes, cuts, and lost, duplicated or late
@@ -141,12 +163,13 @@ public static class FtScenarios
         var random = new Rng(schedule.Seed).Fork("chaos");
         var program = random.Pick<GuestProgram>([Programs.Counter, Programs.Ledger]);
         var network = new NetworkOptions { Loss = 0.02, Duplication = 0.05, Reordering = 0.05 };
-        var pair = new FtCluster(program, schedule, rules, Quick, servers: 3, clients: 3, network);
-        pair.Run.Plan(Troubles(random).OrderBy(fault => fault.At));
-        pair.Run.SometimesInTheEnd("an answer given twice", () => Clients(pair).Any(client => client.Repeated > 0));
+        var pair = new FtCluster(program, schedule, rules, QuickOptions, servers: 3, clients: 3, network);
+        pair.Run.Plan(PlanFaults(random).OrderBy(fault => fault.At));
+        pair.Run.SometimesInTheEnd(
+            "an answer given twice", () => ClientsOf(pair).Any(client => client.DuplicateAnswers > 0));
         pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.Pair >= 3));
         pair.Run.Sometimes("a loser that halts", () => pair.Servers.Any(server => pair.Run[server].Halted is not null));
-        return pair.Play(cluster => cluster.EndAsItIs());
+        return pair.Play(cluster => cluster.FinishWithoutRestarts());
     }
 
     /// <summary>
@@ -159,34 +182,44 @@ public static class FtScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var program = random.Pick<GuestProgram>([Programs.Counter, Programs.Ledger]);
-        if (schedule.Seed % 8 == 2) program = LedgerWithRepliesOnDisk;
-        var options = Quick with
+        var keepsRepliesOnDisk = schedule.Seed % 8 == 2;
+        if (keepsRepliesOnDisk) program = LedgerWithRepliesOnDisk;
+
+        var options = QuickOptions with
         {
             Tick = 30.Milliseconds(),
             LogBuffer = random.Pick([1, 4, 1000]),
             BackupSpeed = random.Pick([1, 0.01]),
             MaxLag = random.Pick([20.Microseconds(), 1.Seconds()]),
         };
-        var pair = new FtCluster(
-            random.Chance(0.5) ? program : WithTimer(program), schedule, rules, options,
-            random.Next(2, 5), random.Next(1, 5), new NetworkOptions { InOrder = random.Chance(0.3) });
+        var ignoresTicks = random.Chance(0.5);
+        if (!ignoresTicks) program = WithTimer(program);
+        var servers = random.Next(2, 5);
+        var clients = random.Next(1, 5);
+        var network = new NetworkOptions { InOrder = random.Chance(0.3) };
+
+        var pair = new FtCluster(program, schedule, rules, options, servers, clients, network);
         pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.Pair >= 3));
-        pair.Run.Operations = [.. pair.Run.Operations.Select(known => known.IsRead ? known : known with { Do = Ask })];
-        RestartSoon();
+        pair.Run.Operations = [.. pair.Run.Operations.Select(WithRandomData)];
+        ScheduleRestarts();
         return HardScenario.Play(pair, new Swarm(Request: 4.Milliseconds(), Timeout: options.FailureTimeout));
 
+        ClientOperation WithRandomData(ClientOperation operation) =>
+            operation.IsRead ? operation : operation with { Do = RequestWithRandomData };
+
         // The counter ignores these words, but they must reach the backup's memory, too.
-        async Task<string> Ask(Process client)
+        async Task<string> RequestWithRandomData(Process client)
         {
-            var count = await ((FtClient)client).Request(random.Pick<int[]>([[], [0], [-1, 2, 3, 4, 5, 6]]));
+            var data = random.Pick<int[]>([[], [0], [-1, 2, 3, 4, 5, 6]]);
+            var count = await ((FtClient)client).Request(data);
             return $"{count}";
         }
 
-        void RestartSoon() => pair.Run.At(pair.Run.Now.SinceStart + options.FailureTimeout, () =>
+        void ScheduleRestarts() => pair.Run.At(pair.Run.Now.SinceStart + options.FailureTimeout, () =>
         {
             foreach (var server in pair.Servers.Where(server => pair.Run[server].Halted is not null))
                 pair.Restart(server);
-            RestartSoon();
+            ScheduleRestarts();
         });
     }
 
@@ -198,46 +231,54 @@ public static class FtScenarios
                 return
         """) with { CheckProperty = program.CheckProperty };
 
-    private static IEnumerable<FtClient> Clients(FtCluster pair) =>
+    private static IEnumerable<FtClient> ClientsOf(FtCluster pair) =>
         pair.Run.Nodes.Select(node => node.Process).OfType<FtClient>();
 
-    private static IEnumerable<PlannedFault> Troubles(Rng random)
+    private static IEnumerable<PlannedFault> PlanFaults(Rng random)
     {
+        const int roundMilliseconds = 600;
         NodeId[] servers = ["s1", "s2", "s3"];
         for (var round = 0; round < 4; round++)
         {
-            var (at, begin) = ((600 * round).Milliseconds(), (600 * round + random.Next(5, 100)).Milliseconds());
-            var (victim, other) = (random.Pick(servers), random.Pick(servers));
+            var roundStart = (roundMilliseconds * round).Milliseconds();
+            var faultTime = (roundMilliseconds * round + random.Next(5, 100)).Milliseconds();
+            var victim = random.Pick(servers);
+            var other = random.Pick(servers);
             if (random.Chance(0.5))
-                yield return new CrashFault(begin, victim);
+                yield return new CrashFault(faultTime, victim);
             else if (random.Chance(0.5) && victim != other)
-                yield return new OneWayCutFault(begin, 250.Milliseconds(), victim, other);
+                yield return new OneWayCutFault(faultTime, 250.Milliseconds(), victim, other);
             else
-                yield return new PartitionFault(begin, 250.Milliseconds(), [victim]);
-            foreach (var server in servers) yield return new RestartFault(at + 450.Milliseconds(), server);
+                yield return new PartitionFault(faultTime, 250.Milliseconds(), [victim]);
+
+            foreach (var server in servers) yield return new RestartFault(roundStart + 450.Milliseconds(), server);
             for (var request = 0; request < 12; request++)
-                yield return new PlannedPacket(at + random.Next(0, 600).Milliseconds(), $"c{random.Next(1, 4)}");
+            {
+                var requestTime = roundStart + random.Next(0, roundMilliseconds).Milliseconds();
+                var clientNumber = random.Next(1, 4);
+                yield return new PlannedPacket(requestTime, $"c{clientNumber}");
+            }
         }
     }
 
     /// <summary>A random time between two bounds, which are given in milliseconds.</summary>
-    private static TimeSpan Draw(Schedule schedule, double from, double to) =>
-        new Rng(schedule.Seed).Fork("moment").Next(from.Milliseconds(), to.Milliseconds());
+    private static TimeSpan PickTime(Schedule schedule, double minMs, double maxMs) =>
+        new Rng(schedule.Seed).Fork("moment").Next(minMs.Milliseconds(), maxMs.Milliseconds());
 
-    private static ScenarioRun Play(
-        GuestProgram program, Schedule schedule, FtRules? rules, params PlannedFault[] planned) =>
-        Play(program, schedule, rules, Quick, planned);
+    private static ScenarioRun PlayPlan(
+        GuestProgram program, Schedule schedule, FtRules? rules, params PlannedFault[] plan) =>
+        PlayPlan(program, schedule, rules, QuickOptions, plan);
 
-    private static ScenarioRun Play(
-        GuestProgram program, Schedule schedule, FtRules? rules, FtOptions options, params PlannedFault[] planned) =>
-        Pair(program, schedule, rules, options, planned).Play(cluster => cluster.EndAsItIs());
+    private static ScenarioRun PlayPlan(
+        GuestProgram program, Schedule schedule, FtRules? rules, FtOptions options, params PlannedFault[] plan) =>
+        CreatePair(program, schedule, rules, options, plan).Play(cluster => cluster.FinishWithoutRestarts());
 
-    private static FtCluster Pair(
-        GuestProgram program, Schedule schedule, FtRules? rules, FtOptions? options, IEnumerable<PlannedFault> planned)
+    private static FtCluster CreatePair(
+        GuestProgram program, Schedule schedule, FtRules? rules, FtOptions options, IEnumerable<PlannedFault> plan)
     {
-        var pair = new FtCluster(program, schedule, rules, options ?? Quick, network: new NetworkOptions
-        { Delay = Delay.Constant(0.5.Milliseconds()) });
-        pair.Run.Plan(planned.OrderBy(fault => fault.At));
+        var network = new NetworkOptions { Delay = Delay.Constant(0.5.Milliseconds()) };
+        var pair = new FtCluster(program, schedule, rules, options, network: network);
+        pair.Run.Plan(plan.OrderBy(fault => fault.At));
         return pair;
     }
 }

@@ -11,7 +11,7 @@ namespace Workbook.VirtualMachineFt;
 /// <param name="Data">The request's further words.</param>
 public sealed record PlannedPacket(TimeSpan At, NodeId Client, params IReadOnlyList<int> Data) : PlannedFault(At)
 {
-    internal override void Apply(Simulation run) => run.Invoke<FtClient>(Client, client => client.Ask(Data));
+    internal override void Apply(Simulation run) => run.Invoke<FtClient>(Client, client => client.StartRequest(Data));
 
     /// <summary><c>0.005s c1 asks</c></summary>
     public override string ToString() => Line($"{Client} asks");

@@ -9,7 +9,7 @@ public static class Programs
     /// Counts requests, starting from 10. It remembers each client's last request, so a duplicate
     /// is answered again but not counted again.
     /// </summary>
-    public static GuestProgram Counter { get; } = Counts("""
+    public static GuestProgram Counter { get; } = ParseCounter("""
         value:  word 10
         last:   word 0 0 0 0 0        ; of each client: its last request, and what it was told
         reply:  word 0 0 0 0 0
@@ -35,7 +35,7 @@ public static class Programs
         """);
 
     /// <summary>The same, while the main program always has something to do.</summary>
-    public static GuestProgram BusyCounter { get; } = Counts(Counter.Text.Replace(
+    public static GuestProgram BusyCounter { get; } = ParseCounter(Counter.Text.Replace(
         "wait                  ; until an interrupt has been handled",
         "add a 1               ; never waits",
         StringComparison.Ordinal));
@@ -79,13 +79,13 @@ public static class Programs
                 store f number
                 store e todo
                 return
-        """) with { CheckProperty = history => (FtJudge.SameGradeOnRetry(history), false) };
+        """) with { CheckProperty = history => (FtJudge.CheckSameGradeOnRetry(history), GaveUp: false) };
 
     /// <summary>
     /// Counts like <see cref="Counter"/>, but keeps the number in block 0 of the shared disk, which
     /// starts at 10.
     /// </summary>
-    public static GuestProgram Ledger { get; } = Counts("""
+    public static GuestProgram Ledger { get; } = ParseCounter("""
         last:   word 0 0 0 0 0
         reply:  word 0 0 0 0 0
         main:   wait
@@ -154,5 +154,7 @@ public static class Programs
                 return
         """;
 
-    private static GuestProgram Counts(string text) => GuestProgram.Parse(text) with { CheckProperty = FtJudge.Counts };
+    /// <summary>Parses a program whose answers must be those of a single counter.</summary>
+    internal static GuestProgram ParseCounter(string text) =>
+        GuestProgram.Parse(text) with { CheckProperty = FtJudge.CheckCounter };
 }
