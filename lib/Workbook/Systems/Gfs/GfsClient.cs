@@ -52,8 +52,11 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     }
 
     /// <summary>Appends bytes as they are, at least once and in one piece.</summary>
-    public Task<Message> Append(string file, byte[] bytes) =>
-        ReportOutcome(Observer?.BeginMutation(file, offset: null, bytes), AppendBytes(file, bytes));
+    public Task<Message> Append(string file, byte[] bytes)
+    {
+        var onOutcome = Observer?.BeginMutation(file, offset: null, bytes);
+        return ReportOutcome(onOutcome, AppendBytes(file, bytes));
+    }
 
     private Task<Message> AppendBytes(string file, byte[] bytes)
     {
@@ -68,8 +71,11 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// Writes at an offset in a file. A write that is long, or crosses the end of a chunk, becomes
     /// several operations, and other writes may come between them.
     /// </summary>
-    public Task<Message> Write(string file, long offset, byte[] bytes) =>
-        ReportOutcome(Observer?.BeginMutation(file, offset, bytes), WriteParts(file, offset, bytes));
+    public Task<Message> Write(string file, long offset, byte[] bytes)
+    {
+        var onOutcome = Observer?.BeginMutation(file, offset, bytes);
+        return ReportOutcome(onOutcome, WriteParts(file, offset, bytes));
+    }
 
     private async Task<Message> WriteParts(string file, long offset, byte[] bytes)
     {
@@ -315,7 +321,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             Random.Shuffle<NodeId>(servers);
             var request = new ReadChunk(location.Handle, location.Version, offset, length);
             var attempts = new RetriedCall(answer => answer is ChunkData);
-            foreach (var server in servers.OrderBy(server => server == Nearest ? 0 : 1))
+            var nearestFirst = servers.OrderBy(server => server == Nearest ? 0 : 1);
+            foreach (var server in nearestFirst)
             {
                 reply = await Call<Message>(server, request, options.RpcTimeout, attempts);
                 if (reply is ChunkData) return reply;

@@ -233,7 +233,8 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     /// </summary>
     private async Task<Message> RunWithFileLock(string file, Func<Task<Message>> change)
     {
-        if (!_busyFiles.Add(file)) return RefuseBusyFile(file);
+        var hasLock = _busyFiles.Add(file);
+        if (!hasLock) return RefuseBusyFile(file);
         var reply = await change();
         _busyFiles.Remove(file);
         return reply;

@@ -25,7 +25,8 @@ public static class GfsExercises
             gfs.Append("/log", "a");
         }
 
-        gfs.Invoke<GfsClient>("c1", reader => reader.Nearest = "s3").ReadRecords("/log");
+        gfs.Invoke<GfsClient>("c1", reader => reader.Nearest = "s3");
+        gfs.ReadRecords("/log");
         steps(gfs);
 
         var seenRecords = gfs.ReadRecords("/log", "c1", open: false);

@@ -93,9 +93,17 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
     private bool CheckRead(string file, long offset, int length, Message reply)
     {
         if (!_files.TryGetValue(file, out var bytes)) return length == 0 || IsNoSuchFile(reply);
-        var expected = bytes.Skip((int)Math.Min(offset, bytes.Count)).Take(length).ToList();
-        if (reply is not ChunkData read || read.Bytes.Length != expected.Count) return false;
-        return expected.Zip(read.Bytes).All(pair => pair.First is null || pair.First == pair.Second);
+
+        var start = (int)Math.Min(offset, bytes.Count);
+        var expectedBytes = bytes.Skip(start).Take(length).ToList();
+        if (reply is not ChunkData read || read.Bytes.Length != expectedBytes.Count) return false;
+
+        foreach (var (expected, actual) in expectedBytes.Zip(read.Bytes))
+        {
+            if (expected is not null && expected != actual) return false;
+        }
+
+        return true;
     }
 
     private bool CheckSnapshot(string from, string to, Message reply)

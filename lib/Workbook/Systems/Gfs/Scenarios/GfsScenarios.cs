@@ -134,7 +134,9 @@ public static class GfsScenarios
         {
             gfs.Append(LogPath, "a");
             var staleServer = gfs.Servers[gfs.Run.Choose(3)];
-            gfs.Invoke<GfsClient>("c1", reader => reader.Nearest = staleServer).ReadRecords(LogPath);
+            gfs.Invoke<GfsClient>("c1", reader => reader.Nearest = staleServer);
+            gfs.ReadRecords(LogPath);
+
             gfs.Cut(staleServer, [GfsCluster.Master, .. gfs.Servers.Where(other => other != staleServer)]);
             gfs.Append(LogPath, "b", "c2");
             gfs.ReadRecords(LogPath);

@@ -151,7 +151,9 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         _snapshotCount++;
         var snapshot = $"/snapshot{_snapshotCount}";
         var text = $"after{_snapshotCount}";
-        if (await client.SendOrder(new Snapshot(LogPath, snapshot)) is Refused refused) return refused.Why;
+        var snapshotReply = await client.SendOrder(new Snapshot(LogPath, snapshot));
+        if (snapshotReply is Refused refused) return refused.Why;
+
         await client.Append(LogPath, text);
         await client.ReadRecords(snapshot);
         return DescribeReply(await client.SendOrder(new Delete(snapshot)));
@@ -163,7 +165,8 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         var offset = RegionSize * _regionCount;
         _regionCount++;
         var bytes = Encoding.UTF8.GetBytes($"at {offset}".PadRight(RegionSize, '.'));
-        if (await client.Write(DataPath, offset, bytes) is Refused refused) return refused.Why;
+        var writeReply = await client.Write(DataPath, offset, bytes);
+        if (writeReply is Refused refused) return refused.Why;
 
         client.Open(DataPath);
         var reply = await client.Read(DataPath, 0, offset + 2 * RegionSize);
