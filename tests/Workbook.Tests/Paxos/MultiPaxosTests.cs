@@ -32,7 +32,7 @@ public sealed class MultiPaxosTests
 
         Assert.Equal(
             ["x=1", "x=2", "no-op", "no-op", "x=5", "x=6", "x=7", "x=8"],
-            store["s2"].Chosen.Values.Select(chosen => PaxosDiagrams.Text(chosen.Command)));
+            store["s2"].Chosen.Values.Select(chosen => PaxosDiagrams.FormatCommand(chosen.Command)));
     }
 
     [Fact]

@@ -57,7 +57,7 @@ public sealed class PaxosTests
     [InlineData(2, 7, 8)]
     [InlineData(3, 6, 9)]
     public void Each_of_three_proposers_has_its_own_numbers(int first, long seen, long next) =>
-        Assert.Equal(next, new ProposalNumbers(first, 3).Above(seen));
+        Assert.Equal(next, new ProposalNumbers(first, 3).NextAbove(seen));
 
     [Theory]
     [InlineData(nameof(PaxosRules.AdoptAcceptedValue), "Agreement", "Alice under number 1, and a2 and a3 chose Bob")]
@@ -101,7 +101,7 @@ public sealed class PaxosTests
             .Prepare("p1", "a1", "a2").Accept(1, "a1", "a2").Prepare("p2", "a2", "a3");
 
         Assert.Null(script.Cluster.Observer.Violation);
-        Assert.Contains("p2 proposes Bob under number 2", script.Cluster.Observer.Contradiction()!.Message);
+        Assert.Contains("p2 proposes Bob under number 2", script.Cluster.Observer.FindContradiction()!.Message);
     }
 
     [Fact]

@@ -9,17 +9,20 @@ namespace Workbook.Paxos;
 internal sealed class MultiPaxosClient(NodeId[] servers, MultiPaxosOptions options)
     : StoreClient(new() { RetryAfter = options.RetryAfter })
 {
-    private int _server;
-    private int _failures;
+    private int _serverIndex;
+    private int _failureCount;
 
     protected override async Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
     {
-        var reply = await Ask(servers[_server], request, atMost);
+        var reply = await Ask(servers[_serverIndex], request, atMost);
         if (reply is { Err: not Err.WrongLeader }) return reply;
-        _server = reply?.Leader is { } leader ? Array.IndexOf(servers, leader) : (_server + 1) % servers.Length;
+
+        if (reply?.Leader is { } leader) _serverIndex = Array.IndexOf(servers, leader);
+        else _serverIndex = (_serverIndex + 1) % servers.Length;
 
         // Perhaps nobody leads, so the client rests after each round.
-        if (++_failures % servers.Length == 0) await Sleep(options.HeartbeatInterval / 2);
+        _failureCount++;
+        if (_failureCount % servers.Length == 0) await Sleep(options.HeartbeatInterval / 2);
         return null;
     }
 }

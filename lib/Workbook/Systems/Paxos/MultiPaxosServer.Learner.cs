@@ -7,14 +7,17 @@ namespace Workbook.Paxos;
 // server that restarts learns the log again, from the leader or by leading.
 public sealed partial class MultiPaxosServer
 {
-    private readonly SortedDictionary<long, SlotProposal> _chosen = [];
+    private readonly SortedDictionary<long, SlotProposal> _chosenBySlot = [];
     private readonly SortedDictionary<string, string> _data = new(StringComparer.Ordinal);
+
+    /// <summary>By client: its latest request that was applied, and the reply.</summary>
     private readonly Dictionary<string, (long Sequence, KeyValueReply Reply)> _duplicateTable = [];
-    private readonly Dictionary<(string Client, long Sequence), Caller> _waiting = [];
-    private long _highestChosen;
+
+    private readonly Dictionary<(string Client, long Sequence), Caller> _callerByRequest = [];
+    private long _highestChosenSlot;
 
     /// <summary>The proposals that it knows to be chosen, by slot. There may be gaps.</summary>
-    public IReadOnlyDictionary<long, SlotProposal> Chosen => _chosen;
+    public IReadOnlyDictionary<long, SlotProposal> Chosen => _chosenBySlot;
 
     /// <summary>It knows and has applied every slot up to this one; 0 at first.</summary>
     public long Complete { get; private set; }
@@ -24,11 +27,15 @@ public sealed partial class MultiPaxosServer
 
     private void OnHeartbeat(Heartbeat heartbeat, NodeId from)
     {
-        if (Admits(heartbeat.Number, from) && heartbeat.HighestChosen > Complete) Send(from, new CatchUp(Complete + 1));
+        if (!TryPromise(heartbeat.Number, from)) return;
+        if (heartbeat.HighestChosen > Complete) Send(from, new CatchUp(Complete + 1));
     }
 
-    private void OnCatchUp(CatchUp catchUp, NodeId from) =>
-        Send(from, new SlotsChosen([.. _chosen.Values.Where(chosen => chosen.Slot >= catchUp.From)]));
+    private void OnCatchUp(CatchUp catchUp, NodeId from)
+    {
+        var missedProposals = _chosenBySlot.Values.Where(chosen => chosen.Slot >= catchUp.From);
+        Send(from, new SlotsChosen([.. missedProposals]));
+    }
 
     /// <summary>
     /// Slots may be chosen in any order, but they are applied in the order of the log.
@@ -37,12 +44,13 @@ public sealed partial class MultiPaxosServer
     {
         foreach (var proposal in proposals)
         {
-            if (_chosen.TryAdd(proposal.Slot, proposal) && !_rules.ApplyInOrder) Apply(proposal.Command);
-            Assert(_chosen[proposal.Slot].Command == proposal.Command);
-            _highestChosen = Math.Max(_highestChosen, proposal.Slot);
+            var isNew = _chosenBySlot.TryAdd(proposal.Slot, proposal);
+            if (isNew && !_rules.ApplyInOrder) Apply(proposal.Command);
+            Assert(_chosenBySlot[proposal.Slot].Command == proposal.Command);
+            _highestChosenSlot = Math.Max(_highestChosenSlot, proposal.Slot);
         }
 
-        while (_chosen.TryGetValue(Complete + 1, out var next))
+        while (_chosenBySlot.TryGetValue(Complete + 1, out var next))
         {
             Complete++;
             if (_rules.ApplyInOrder) Apply(next.Command);
@@ -55,15 +63,17 @@ public sealed partial class MultiPaxosServer
     private void Apply(KeyValueRequest? command)
     {
         if (command is null) return;
-        var latest = _duplicateTable.GetValueOrDefault(command.ClientId);
-        if (command.Sequence > latest.Sequence || !_rules.FilterDuplicates)
+
+        var lastApplied = _duplicateTable.GetValueOrDefault(command.ClientId);
+        if (command.Sequence > lastApplied.Sequence || !_rules.FilterDuplicates)
         {
             var (value, reply) = command.On(_data.GetValueOrDefault(command.Key));
             if (value is not null) _data[command.Key] = value;
-            latest = _duplicateTable[command.ClientId] = (command.Sequence, reply);
+            lastApplied = (command.Sequence, reply);
+            _duplicateTable[command.ClientId] = lastApplied;
         }
 
-        if (!_waiting.Remove((command.ClientId, command.Sequence), out var client)) return;
-        if (latest.Sequence == command.Sequence) Reply(client, latest.Reply);
+        if (!_callerByRequest.Remove((command.ClientId, command.Sequence), out var client)) return;
+        if (lastApplied.Sequence == command.Sequence) Reply(client, lastApplied.Reply);
     }
 }

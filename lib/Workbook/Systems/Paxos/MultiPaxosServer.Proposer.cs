@@ -7,9 +7,9 @@ namespace Workbook.Paxos;
 // each command needs only phase 2. Two leaders can stop progress, but they can't break safety.
 public sealed partial class MultiPaxosServer
 {
-    private readonly Dictionary<NodeId, PromiseSlots> _promises = [];
-    private readonly SortedDictionary<long, OpenSlot> _open = [];
-    private TimerHandle? _alarm;
+    private readonly Dictionary<NodeId, PromiseSlots> _promiseByServer = [];
+    private readonly SortedDictionary<long, OpenSlot> _openSlots = [];
+    private TimerHandle? _timer;
     private NodeId? _leader;
     private long _lastSlot;
 
@@ -23,7 +23,7 @@ public sealed partial class MultiPaxosServer
 
     private int Majority => (_servers.Count / 2) + 1;
 
-    private IEnumerable<NodeId> Others => _servers.Where(server => server != Self);
+    private IEnumerable<NodeId> OtherServers => _servers.Where(server => server != Self);
 
     /// <summary>
     /// Phase 1a: tries to become the leader. Any server may, however little it knows.
@@ -31,7 +31,7 @@ public sealed partial class MultiPaxosServer
     public void Campaign()
     {
         // Its own promise is on the disk first, so it never uses this number again.
-        RaisePromise(_numbers.Above(Promised));
+        RaisePromise(_numbers.NextAbove(Promised));
         Number = Promised;
         foreach (var server in _servers) Send(server, new PrepareSlots(Number, Complete + 1));
     }
@@ -39,8 +39,8 @@ public sealed partial class MultiPaxosServer
     private void OnPromise(PromiseSlots promise, NodeId from)
     {
         if (promise.Number != Number || IsLeader) return;
-        _promises[from] = promise;
-        if (_promises.Count >= Majority) BecomeLeader();
+        _promiseByServer[from] = promise;
+        if (_promiseByServer.Count >= Majority) BecomeLeader();
     }
 
     /// <summary>Finishes every slot that an earlier leader may have begun.</summary>
@@ -48,13 +48,18 @@ public sealed partial class MultiPaxosServer
     {
         _leader = Self;
         RecordEvent(new BecameLeader(Number));
-        var reported = _promises.Values.SelectMany(promise => promise.Accepted).ToLookup(old => old.Slot);
-        _lastSlot = reported.Select(slot => slot.Key).Append(_highestChosen).Max();
+
+        var reports = _promiseByServer.Values.SelectMany(promise => promise.Accepted);
+        var reportsBySlot = reports.ToLookup(proposal => proposal.Slot);
+        var reportedSlots = reportsBySlot.Select(group => group.Key);
+        _lastSlot = reportedSlots.Append(_highestChosenSlot).Max();
         SendHeartbeats();
+
         for (var slot = Complete + 1; slot <= _lastSlot; slot++)
         {
-            if (_chosen.ContainsKey(slot)) continue;
-            if (reported[slot].MaxBy(old => old.Number) is { } highest) Propose(slot, highest.Command);
+            if (_chosenBySlot.ContainsKey(slot)) continue;
+            var highestReport = reportsBySlot[slot].MaxBy(proposal => proposal.Number);
+            if (highestReport is not null) Propose(slot, highestReport.Command);
             else if (_rules.FillGaps) Propose(slot, command: null);
         }
     }
@@ -67,31 +72,34 @@ public sealed partial class MultiPaxosServer
         }
         else if (request is Get && !_rules.ReadThroughLog)
         {
-            from.Reply(request.On(_data.GetValueOrDefault(request.Key)).Reply);
+            var localValue = _data.GetValueOrDefault(request.Key);
+            from.Reply(request.On(localValue).Reply);
         }
         else
         {
-            _waiting[(request.ClientId, request.Sequence)] = from.Caller;
-            Propose(++_lastSlot, request);
+            _callerByRequest[(request.ClientId, request.Sequence)] = from.Caller;
+            _lastSlot++;
+            Propose(_lastSlot, request);
         }
     }
 
     /// <summary>Phase 2a. The leader does not wait for earlier slots.</summary>
     private void Propose(long slot, KeyValueRequest? command)
     {
-        Assert(IsLeader && Number == Promised && !_open.ContainsKey(slot));
+        Assert(IsLeader && Number == Promised && !_openSlots.ContainsKey(slot));
         var proposal = new SlotProposal(slot, Number, command);
-        _open[slot] = new(proposal, Now);
+        _openSlots[slot] = new(proposal, Now);
         foreach (var server in _servers) Send(server, new AcceptSlot(proposal));
     }
 
     private void OnAccepted(SlotProposal proposal, NodeId from)
     {
-        if (proposal.Number != Number || !_open.TryGetValue(proposal.Slot, out var open)) return;
-        open.Acceptors.Add(from);
-        if (open.Acceptors.Count < Majority) return;
-        _open.Remove(proposal.Slot);
-        foreach (var server in Others) Send(server, new SlotsChosen([proposal]));
+        if (proposal.Number != Number || !_openSlots.TryGetValue(proposal.Slot, out var openSlot)) return;
+        openSlot.Acceptors.Add(from);
+        if (openSlot.Acceptors.Count < Majority) return;
+
+        _openSlots.Remove(proposal.Slot);
+        foreach (var server in OtherServers) Send(server, new SlotsChosen([proposal]));
         Learn([proposal]);
     }
 
@@ -100,22 +108,26 @@ public sealed partial class MultiPaxosServer
     /// </summary>
     private void SendHeartbeats()
     {
-        foreach (var server in Others) Send(server, new Heartbeat(Number, _highestChosen));
-        foreach (var open in _open.Values.Where(open => Now - open.Since >= _options.HeartbeatInterval))
+        foreach (var server in OtherServers) Send(server, new Heartbeat(Number, _highestChosenSlot));
+
+        var overdueSlots = _openSlots.Values.Where(slot => Now - slot.ProposedAt >= _options.HeartbeatInterval);
+        foreach (var openSlot in overdueSlots)
         {
-            foreach (var server in Others.Except(open.Acceptors)) Send(server, new AcceptSlot(open.Proposal));
+            foreach (var server in OtherServers.Except(openSlot.Acceptors))
+                Send(server, new AcceptSlot(openSlot.Proposal));
         }
 
-        SetAlarm(_options.HeartbeatInterval, SendHeartbeats);
+        SetTimer(_options.HeartbeatInterval, SendHeartbeats);
     }
 
     /// <summary>Gives up its number. The next leader finishes the open slots.</summary>
     private void StepDown()
     {
         if (IsLeader) RecordEvent(new SteppedDown());
-        (Number, _leader) = (0, null);
-        _promises.Clear();
-        _open.Clear();
+        Number = 0;
+        _leader = null;
+        _promiseByServer.Clear();
+        _openSlots.Clear();
         AwaitLeader();
     }
 
@@ -127,16 +139,16 @@ public sealed partial class MultiPaxosServer
     }
 
     /// <summary>The random timeout makes a duel between two servers unlikely (§2.4).</summary>
-    private void AwaitLeader() => SetAlarm(Random.Next(_options.LeaderTimeout, 2 * _options.LeaderTimeout), Campaign);
+    private void AwaitLeader() => SetTimer(Random.Next(_options.LeaderTimeout, 2 * _options.LeaderTimeout), Campaign);
 
-    private void SetAlarm(TimeSpan delay, Action action)
+    private void SetTimer(TimeSpan delay, Action action)
     {
-        _alarm?.Cancel();
-        _alarm = After(delay, action);
+        _timer?.Cancel();
+        _timer = After(delay, action);
     }
 
     /// <summary>A slot in phase 2, with the servers that have accepted its proposal.</summary>
-    private sealed record OpenSlot(SlotProposal Proposal, Instant Since)
+    private sealed record OpenSlot(SlotProposal Proposal, Instant ProposedAt)
     {
         public HashSet<NodeId> Acceptors { get; } = [];
     }

@@ -17,24 +17,29 @@ public sealed partial class MultiPaxosServer : Process
     private readonly ProposalNumbers _numbers;
     private readonly MultiPaxosRules _rules;
     private readonly MultiPaxosOptions _options;
-    private readonly SortedDictionary<long, SlotProposal> _accepted = [];
+    private readonly SortedDictionary<long, SlotProposal> _acceptedBySlot = [];
     private Journal<SlotState> _journal = null!;
 
     internal MultiPaxosServer(
-        IReadOnlyList<NodeId> servers, ProposalNumbers numbers, MultiPaxosRules rules, MultiPaxosOptions options) =>
-        (_servers, _numbers, _rules, _options) = (servers, numbers, rules, options);
+        IReadOnlyList<NodeId> servers, ProposalNumbers numbers, MultiPaxosRules rules, MultiPaxosOptions options)
+    {
+        _servers = servers;
+        _numbers = numbers;
+        _rules = rules;
+        _options = options;
+    }
 
     /// <summary>It accepts no lower number. One promise covers all slots.</summary>
     public long Promised { get; private set; }
 
     /// <summary>The proposal that it accepted last in each slot. There may be gaps.</summary>
-    public IReadOnlyDictionary<long, SlotProposal> Accepted => _accepted;
+    public IReadOnlyDictionary<long, SlotProposal> Accepted => _acceptedBySlot;
 
     /// <inheritdoc/>
     protected override void Start()
     {
         _journal = new(Disk);
-        foreach (var state in _journal.Read()) Adopt(state);
+        foreach (var state in _journal.Read()) ApplyState(state);
         AwaitLeader();
     }
 
@@ -60,24 +65,26 @@ public sealed partial class MultiPaxosServer : Process
     /// </summary>
     private void OnPrepare(PrepareSlots prepare, NodeId from)
     {
-        if (!Admits(prepare.Number, from)) return;
-        Send(from, new PromiseSlots(prepare.Number, [.. _accepted.Values.Where(old => old.Slot >= prepare.From)]));
+        if (!TryPromise(prepare.Number, from)) return;
+        var reports = _acceptedBySlot.Values.Where(proposal => proposal.Slot >= prepare.From);
+        Send(from, new PromiseSlots(prepare.Number, [.. reports]));
     }
 
     /// <summary>Phase 2b. Unlike a Raft follower, it does not look at the slots before.</summary>
     private void OnAccept(SlotProposal proposal, NodeId from)
     {
-        if (!Admits(proposal.Number, from)) return;
-        var before = _accepted.GetValueOrDefault(proposal.Slot);
-        Assert(before is null || before.Number < proposal.Number || before == proposal);
-        if (before != proposal) Persist(new(Promised, proposal));
+        if (!TryPromise(proposal.Number, from)) return;
+        var previous = _acceptedBySlot.GetValueOrDefault(proposal.Slot);
+        Assert(previous is null || previous.Number < proposal.Number || previous == proposal);
+        if (previous != proposal) Persist(new(Promised, proposal));
         Send(from, new AcceptedSlot(proposal));
     }
 
     /// <summary>
-    /// Refuses a number below the promise. It promises any other, and follows its owner.
+    /// Promises a number, and follows its sender. If it has promised a higher number, it sends a
+    /// refusal instead, and returns false.
     /// </summary>
-    private bool Admits(long number, NodeId from)
+    private bool TryPromise(long number, NodeId from)
     {
         if (number < Promised)
         {
@@ -96,7 +103,7 @@ public sealed partial class MultiPaxosServer : Process
     private void RaisePromise(long number)
     {
         if (number <= Promised) return;
-        Persist(new(number, null));
+        Persist(new(number, Accepted: null));
         StepDown();
     }
 
@@ -104,12 +111,12 @@ public sealed partial class MultiPaxosServer : Process
     {
         Assert(state.Promised >= Promised);
         _journal.Append([state]);
-        Adopt(state);
+        ApplyState(state);
     }
 
-    private void Adopt(SlotState state)
+    private void ApplyState(SlotState state)
     {
         Promised = state.Promised;
-        if (state.Accepted is { } proposal) _accepted[proposal.Slot] = proposal;
+        if (state.Accepted is { } proposal) _acceptedBySlot[proposal.Slot] = proposal;
     }
 }

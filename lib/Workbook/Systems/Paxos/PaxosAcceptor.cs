@@ -13,10 +13,14 @@ internal sealed record AcceptorState(long Promised, Proposal? Accepted);
 public sealed class PaxosAcceptor : Process
 {
     private readonly PaxosRules _rules;
-    private readonly bool _isRuleOff;
+    private readonly bool _isAnyRuleOff;
     private Journal<AcceptorState> _journal = null!;
 
-    internal PaxosAcceptor(PaxosRules rules) => (_rules, _isRuleOff) = (rules, rules != PaxosRules.All);
+    internal PaxosAcceptor(PaxosRules rules)
+    {
+        _rules = rules;
+        _isAnyRuleOff = rules != PaxosRules.All;
+    }
 
     /// <summary>It accepts no proposal with a lower number. It is 0 at first.</summary>
     public long Promised { get; private set; }
@@ -25,14 +29,18 @@ public sealed class PaxosAcceptor : Process
     public Proposal? Accepted { get; private set; }
 
     /// <summary><c>a1: promised 2, accepted 1: Alice</c></summary>
-    public override string ToString() =>
-        $"{Self}: promised {(Promised == 0 ? "nothing" : Promised)}, accepted {Accepted?.ToString() ?? "nothing"}";
+    public override string ToString()
+    {
+        var promised = Promised == 0 ? "nothing" : $"{Promised}";
+        var accepted = Accepted?.ToString() ?? "nothing";
+        return $"{Self}: promised {promised}, accepted {accepted}";
+    }
 
     /// <inheritdoc/>
     protected override void Start()
     {
         _journal = new(Disk);
-        if (_journal.Read() is [.., var latest]) (Promised, Accepted) = latest;
+        if (_journal.Read() is [.., var savedState]) (Promised, Accepted) = savedState;
     }
 
     /// <inheritdoc/>
@@ -42,7 +50,7 @@ public sealed class PaxosAcceptor : Process
         if (message is Accept accept) Send(from, OnAccept(accept.Proposal));
     }
 
-    /// <summary>Phase 1b. The promise fixes the past: no lower number can be added to it.</summary>
+    /// <summary>Phase 1b. After its promise, the acceptor accepts no lower number.</summary>
     private Message OnPrepare(long number)
     {
         if (number <= Promised) return new Refused(number, Promised);
@@ -57,7 +65,7 @@ public sealed class PaxosAcceptor : Process
     private Message OnAccept(Proposal proposal)
     {
         if (_rules.KeepPromise && proposal.Number < Promised) return new Refused(proposal.Number, Promised);
-        Assert(_isRuleOff || Accepted is null || Accepted.Number < proposal.Number || Accepted == proposal);
+        Assert(_isAnyRuleOff || Accepted is null || Accepted.Number < proposal.Number || Accepted == proposal);
 
         // The Prepare may have been lost. This line keeps the last proposal the highest one.
         if (_rules.RaisePromiseOnAccept) Promised = Math.Max(Promised, proposal.Number);
@@ -67,6 +75,10 @@ public sealed class PaxosAcceptor : Process
     }
 
     /// <summary>Writes the state to the disk, before the answer leaves (§2.5).</summary>
-    private void Persist() =>
-        _journal.Append([new(_rules.PersistPromise ? Promised : 0, _rules.PersistAccepted ? Accepted : null)]);
+    private void Persist()
+    {
+        var promised = _rules.PersistPromise ? Promised : 0;
+        var accepted = _rules.PersistAccepted ? Accepted : null;
+        _journal.Append([new AcceptorState(promised, accepted)]);
+    }
 }

@@ -10,14 +10,19 @@ internal sealed class PaxosLearner(PaxosRules rules, int majority)
 {
     private readonly HashSet<(NodeId Acceptor, Proposal Proposal)> _acceptances = [];
 
-    /// <summary>Counts one acceptance, and says whether its proposal is chosen.</summary>
-    public bool IsChosenAfter(NodeId acceptor, Proposal proposal)
-    {
-        _acceptances.Add((acceptor, proposal));
+    public void RecordAcceptance(NodeId acceptor, Proposal proposal) => _acceptances.Add((acceptor, proposal));
 
-        // A majority that holds one value under different numbers can still be overruled.
-        var alike = _acceptances.Where(heard =>
-            rules.CountOneNumber ? heard.Proposal == proposal : heard.Proposal.Value == proposal.Value);
-        return alike.DistinctBy(heard => heard.Acceptor).Count() >= majority;
+    /// <summary>Whether the acceptances so far show that a proposal is chosen.</summary>
+    public bool IsChosen(Proposal proposal)
+    {
+        var votes = _acceptances.Where(acceptance => IsSameProposal(acceptance.Proposal, proposal));
+        return votes.DistinctBy(vote => vote.Acceptor).Count() >= majority;
     }
+
+    /// <summary>
+    /// The numbers must match, too. A majority that holds one value under different numbers can
+    /// still be overruled.
+    /// </summary>
+    private bool IsSameProposal(Proposal first, Proposal second) =>
+        rules.CountOneNumber ? first == second : first.Value == second.Value;
 }

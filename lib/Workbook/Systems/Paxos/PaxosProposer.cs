@@ -8,8 +8,14 @@ internal sealed record UsedNumber(long Number);
 
 /// <summary>
 /// A proposer of single-decree Paxos (§2.2). It tries higher and higher numbers until it learns the
-/// chosen value, which need not be the one that it wished for.
+/// chosen value, which need not be its own.
 /// </summary>
+/// <remarks>
+/// An attempt has two phases (Lamport, "Paxos Made Simple"). First the proposer collects promises
+/// from a majority, which also reports what it has accepted. Then it proposes the value of the
+/// highest report, or its own if there is none. Any two majorities share an acceptor, so a chosen
+/// value is always reported.
+/// </remarks>
 public sealed class PaxosProposer : Process
 {
     private readonly IReadOnlyList<NodeId> _acceptors;
@@ -20,15 +26,21 @@ public sealed class PaxosProposer : Process
     private readonly List<(NodeId Acceptor, Proposal? Accepted)> _promises = [];
     private readonly TaskCompletionSource<string> _outcome = new();
     private Journal<UsedNumber> _journal = null!;
-    private TimerHandle? _alarm;
-    private TimeSpan _backOff;
+    private TimerHandle? _timer;
+    private TimeSpan _backOffRange;
+
+    /// <summary>The highest number that it has used, or has seen in a refusal.</summary>
     private long _highestSeen;
 
     internal PaxosProposer(
         IReadOnlyList<NodeId> acceptors, ProposalNumbers numbers, PaxosRules rules, PaxosOptions options)
     {
-        (_acceptors, _numbers, _rules, _options) = (acceptors, numbers, rules, options);
-        (_learner, _backOff) = (new(rules, Majority), options.BackOff);
+        _acceptors = acceptors;
+        _numbers = numbers;
+        _rules = rules;
+        _options = options;
+        _learner = new(rules, Majority);
+        _backOffRange = options.BackOff;
     }
 
     /// <summary>The value that it would like; null until somebody asks it to propose.</summary>
@@ -63,17 +75,19 @@ public sealed class PaxosProposer : Process
     }
 
     /// <summary><c>p1: knows that Alice is chosen</c></summary>
-    public override string ToString() =>
-        Learned is not null ? $"{Self}: knows that {Learned} is chosen"
-        : Proposal is not null ? $"{Self}: proposes {Proposal}"
-        : Number > 0 ? $"{Self}: prepares {Number}"
-        : $"{Self}: idle";
+    public override string ToString()
+    {
+        if (Learned is not null) return $"{Self}: knows that {Learned} is chosen";
+        if (Proposal is not null) return $"{Self}: proposes {Proposal}";
+        if (Number > 0) return $"{Self}: prepares {Number}";
+        return $"{Self}: idle";
+    }
 
     /// <inheritdoc/>
     protected override void Start()
     {
         _journal = new(Disk);
-        if (_journal.Read() is [.., var used]) _highestSeen = used.Number;
+        if (_journal.Read() is [.., var lastUsed]) _highestSeen = lastUsed.Number;
     }
 
     /// <inheritdoc/>
@@ -90,12 +104,15 @@ public sealed class PaxosProposer : Process
     /// </summary>
     private void SendPrepare()
     {
-        Number = _highestSeen = _numbers.Above(_highestSeen);
-        if (_rules.NeverReuseNumber) _journal.Append([new(Number)]);
-        (Proposal, IsBackingOff) = (null, false);
+        _highestSeen = _numbers.NextAbove(_highestSeen);
+        Number = _highestSeen;
+        if (_rules.NeverReuseNumber) _journal.Append([new UsedNumber(Number)]);
+
+        Proposal = null;
+        IsBackingOff = false;
         _promises.Clear();
         foreach (var acceptor in _acceptors) Send(acceptor, new Prepare(Number));
-        SetAlarm(_options.Timeout, BackOff);
+        SetTimer(_options.Timeout, BackOff);
     }
 
     /// <summary>Phase 2a: a majority of promises decides the value of this number, once.</summary>
@@ -103,10 +120,10 @@ public sealed class PaxosProposer : Process
     {
         if (Proposal is not null) return;
         if (_rules.MatchReplies && promise.Number != Number) return;
-        if (_rules.CountAcceptorsOnce && _promises.Exists(known => known.Acceptor == acceptor)) return;
+        if (_rules.CountAcceptorsOnce && _promises.Exists(entry => entry.Acceptor == acceptor)) return;
         _promises.Add((acceptor, promise.Accepted));
         if (_promises.Count < Majority) return;
-        Proposal = new Proposal(Number, SafeValue());
+        Proposal = new Proposal(Number, PickSafeValue());
         foreach (var receiver in _acceptors) Send(receiver, new Accept(Proposal));
     }
 
@@ -114,18 +131,24 @@ public sealed class PaxosProposer : Process
     /// If a lower number has chosen a value, or ever will, then the highest reported proposal has
     /// that value (P2c in §2.2). If nobody reports a proposal, no lower number can choose anything.
     /// </summary>
-    private string SafeValue()
+    private string PickSafeValue()
     {
-        var reported = _promises.Select(known => known.Accepted).OfType<Proposal>().OrderBy(old => old.Number);
-        var adopted = _rules.AdoptHighest ? reported.LastOrDefault() : reported.FirstOrDefault();
-        return _rules.AdoptAcceptedValue && adopted is not null ? adopted.Value : OwnValue!;
+        var reports = _promises
+            .Select(promise => promise.Accepted)
+            .OfType<Proposal>()
+            .OrderBy(proposal => proposal.Number);
+        var adoptedReport = _rules.AdoptHighest ? reports.LastOrDefault() : reports.FirstOrDefault();
+        return _rules.AdoptAcceptedValue && adoptedReport is not null ? adoptedReport.Value : OwnValue!;
     }
 
     private void OnAccepted(Proposal proposal, NodeId acceptor)
     {
-        if (!_learner.IsChosenAfter(acceptor, proposal)) return;
-        (Learned, IsBackingOff) = (proposal.Value, false);
-        _alarm!.Cancel();
+        _learner.RecordAcceptance(acceptor, proposal);
+        if (!_learner.IsChosen(proposal)) return;
+
+        Learned = proposal.Value;
+        IsBackingOff = false;
+        _timer!.Cancel();
         RecordEvent(new ValueLearned(Learned));
         _outcome.SetResult(Learned);
     }
@@ -144,13 +167,16 @@ public sealed class PaxosProposer : Process
     private void BackOff()
     {
         IsBackingOff = true;
-        SetAlarm(_rules.BackOff ? Random.Next(TimeSpan.Zero, _backOff) : TimeSpan.Zero, SendPrepare);
-        _backOff = 2 * _backOff < _options.MaxBackoff ? 2 * _backOff : _options.MaxBackoff;
+        var delay = _rules.BackOff ? Random.Next(TimeSpan.Zero, _backOffRange) : TimeSpan.Zero;
+        SetTimer(delay, SendPrepare);
+
+        var doubledRange = 2 * _backOffRange;
+        _backOffRange = doubledRange < _options.MaxBackoff ? doubledRange : _options.MaxBackoff;
     }
 
-    private void SetAlarm(TimeSpan delay, Action action)
+    private void SetTimer(TimeSpan delay, Action action)
     {
-        _alarm?.Cancel();
-        _alarm = After(delay, action);
+        _timer?.Cancel();
+        _timer = After(delay, action);
     }
 }

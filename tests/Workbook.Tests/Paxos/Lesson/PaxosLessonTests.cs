@@ -53,7 +53,7 @@ public sealed class PaxosLessonTests
     [Fact]
     public void A_correct_Paxos_passes_all_orders_and_hears_the_bounds() => Assert.StartsWith(
         "✓ Nothing goes wrong in the 40 possible orders.\nBounds: 3 acceptors, 2 proposers",
-        $"{Edited("").EveryOrder(Rivals)}");
+        $"{Edited("").TryEveryOrder(Rivals)}");
 
     [Theory]
     [InlineData("takes its wish", "Two values are chosen")]
@@ -64,7 +64,7 @@ public sealed class PaxosLessonTests
     [InlineData("throws", "p1 stops with an error")]
     public void A_readers_mistake_is_found_and_told(string edit, string headline)
     {
-        var verdict = Edited(edit).EveryOrder(Rivals);
+        var verdict = Edited(edit).TryEveryOrder(Rivals);
 
         Assert.StartsWith("✗", $"{verdict}");
         Assert.Contains($"\n{headline}\n", $"{verdict}");
@@ -75,24 +75,24 @@ public sealed class PaxosLessonTests
     {
         var misread = Edited("keeps its promise low");
 
-        Assert.Equal(Verdict.Yes, misread.EveryOrder(Rivals).Exploration.Verdict);
-        Assert.Equal("Agreement", misread.EveryOrder(MissedPrepare).Exploration.Counterexample!.Property);
+        Assert.Equal(Verdict.Yes, misread.TryEveryOrder(Rivals).Exploration.Verdict);
+        Assert.Equal("Agreement", misread.TryEveryOrder(MissedPrepare).Exploration.Counterexample!.Property);
     }
 
     [Theory, Slow]
     [InlineData("")]
     [InlineData(Lamport)]
     public void Either_fix_passes_the_run_that_the_misreading_fails(string edit) =>
-        Assert.StartsWith("✓", $"{Edited(edit).EveryOrder(MissedPrepare)}");
+        Assert.StartsWith("✓", $"{Edited(edit).TryEveryOrder(MissedPrepare)}");
 
     [Fact]
     public void A_Paxos_that_never_stops_talking_gets_no_yes() =>
-        Assert.DoesNotContain("✓", $"{Edited("prepares forever").EveryOrder(new Attempt("Alice", "a1", "a1"))}");
+        Assert.DoesNotContain("✓", $"{Edited("prepares forever").TryEveryOrder(new Attempt("Alice", "a1", "a1"))}");
 
     [Fact]
     public void An_attempt_at_a_stranger_is_refused() => Assert.Contains(
         "name some of a1, a2 and a3",
-        Assert.Throws<ArgumentException>(() => Edited("").EveryOrder(new Attempt("Alice", "a1 b", "a1"))).Message);
+        Assert.Throws<ArgumentException>(() => Edited("").TryEveryOrder(new Attempt("Alice", "a1 b", "a1"))).Message);
 
     [Theory, Slow]
     [InlineData("", "✓")]
@@ -139,7 +139,8 @@ public sealed class PaxosLessonTests
     [Fact]
     public void Short_waits_and_long_waits_are_both_slow()
     {
-        var times = Array.ConvertAll([2, 20, 200], range => PaxosFigures.TimeToDecide(range.Milliseconds()));
+        var times = Array.ConvertAll(
+            [2, 20, 200], range => PaxosFigures.MeasureMedianDecisionTime(range.Milliseconds()));
 
         Assert.True(times[0] == 500 && 2 * times[1] < times[2], string.Join(", ", times));
     }
@@ -147,11 +148,12 @@ public sealed class PaxosLessonTests
     [Fact]
     public void A_put_takes_as_long_as_with_Raft_but_any_server_may_take_over()
     {
-        var (paxos, raft) = (PaxosFigures.CostOfPaxos(), PaxosFigures.CostOfRaft());
+        var (paxos, raft) = (PaxosFigures.MeasurePaxos(), PaxosFigures.MeasureRaft());
 
         Assert.Equal((4, 4), (paxos.PutMilliseconds, raft.PutMilliseconds));
         Assert.Equal((8, 6), (Math.Round(paxos.MessagesPerPut), Math.Round(raft.MessagesPerPut)));
-        Assert.True(paxos.LaggardLeads > 5 && raft.LaggardLeads == 0 && paxos.Outage < raft.Outage, $"{paxos} {raft}");
+        Assert.True(paxos.StaleLeaderCount > 5 && raft.StaleLeaderCount == 0, $"{paxos} {raft}");
+        Assert.True(paxos.OutageMilliseconds < raft.OutageMilliseconds, $"{paxos} {raft}");
     }
 
     private static string WithoutClosedCells(string sketch) =>

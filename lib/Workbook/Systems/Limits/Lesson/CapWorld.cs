@@ -131,7 +131,8 @@ internal sealed class CapWorld
 
     private async Task<string> Read(Process client)
     {
-        var (least, since) = (X.Written, Run.Now);
+        var least = X.Written;
+        var since = Run.Now;
         var value = await X.Get(client);
         LastRead = new(RisingValue.Number(value), least, Run.Now - since);
         return value;

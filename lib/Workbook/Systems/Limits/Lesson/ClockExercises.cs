@@ -15,7 +15,9 @@ public static class ClockExercises
     public static ExerciseResult CheckStamps(long lamport, string vector)
     {
         var events = Events();
-        var (e, f, g) = (events["e"], events["f"], events["g"]);
+        var e = events["e"];
+        var f = events["f"];
+        var g = events["g"];
         if (lamport != g.Lamport)
         {
             return ExerciseResult.NotYet(lamport == f.Lamport + 1

@@ -43,7 +43,8 @@ public static class LimitsExercises
         if (moves.Except(Moves).FirstOrDefault() is { } unknown)
             return ExerciseResult.NotYet($"There is no move “{unknown}”: choose from {Words.List(Moves)}.");
         if (moves.Count > MaxMoves) return ExerciseResult.NotYet("Three moves are enough: take some away.");
-        var (store, writes) = (TestedStore.Dynamo("The store", 1, quorum: 1), 0);
+        var store = TestedStore.Dynamo("The store", 1, quorum: 1);
+        var writes = 0;
         foreach (var move in moves)
         {
             if (move == "split") store.Split();

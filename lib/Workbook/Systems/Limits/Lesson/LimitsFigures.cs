@@ -55,7 +55,9 @@ public static class LimitsFigures
         List<(int Ping, double Timeout, double RoundTrip, bool IsMistake)> seen = [];
         for (var ping = 1; ping <= pings; ping++)
         {
-            var (timeout, mistakes, sent) = (detector.Timeout, detector.Mistakes, run.Now);
+            var timeout = detector.Timeout;
+            var mistakes = detector.Mistakes;
+            var sent = run.Now;
             run.RunUntil(() => detector.Answered == ping, interval);
             var roundTrip = run.Now - sent;
             seen.Add((ping, timeout.TotalMilliseconds, roundTrip.TotalMilliseconds, detector.Mistakes > mistakes));
@@ -88,7 +90,8 @@ public static class LimitsFigures
 
     internal static double MistakeRate(TimeSpan timeout)
     {
-        var (interval, delay) = (1.Seconds(), Delay.Exponential(TimeSpan.Zero, MeanRoundTrip.Milliseconds()));
+        var interval = 1.Seconds();
+        var delay = Delay.Exponential(TimeSpan.Zero, MeanRoundTrip.Milliseconds());
         var run = Watching(1, delay, interval, timeout, LimitsRules.All with { GrowTimeout = false });
         var detector = run.RunFor((5 * Samples - 0.5) * interval).Process<FailureDetector>(LimitsScenarios.Watcher);
         return (double)detector.Mistakes / detector.Pings;

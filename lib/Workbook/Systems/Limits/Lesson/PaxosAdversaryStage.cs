@@ -146,9 +146,9 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         Strategies.AgainstPaxos(Cluster),
         "The script holds each “accept” until its acceptor has promised a higher number.");
 
-    private static string Alice => PaxosCluster.Wishes[0];
+    private static string Alice => PaxosCluster.DefaultValues[0];
 
-    private static string Bob => PaxosCluster.Wishes[1];
+    private static string Bob => PaxosCluster.DefaultValues[1];
 
     private PaxosObserver Observer => Cluster.Observer;
 
@@ -201,7 +201,8 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
 
     private protected override Hue HueOf(HeldMessage sent)
     {
-        var (number, receiver) = (NumberOf(sent.Message), Run[sent.To].Process);
+        var number = NumberOf(sent.Message);
+        var receiver = Run[sent.To].Process;
         var isOutOfDate = receiver is PaxosAcceptor acceptor ? acceptor.Promised > number
             : receiver is not PaxosProposer proposer || proposer.Number > number;
         return isOutOfDate || sent.Message is Refused ? Hue.Gray : HueOf(number);

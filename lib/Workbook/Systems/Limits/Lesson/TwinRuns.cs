@@ -59,7 +59,8 @@ public sealed class TwinRuns : IDisplay
     /// </summary>
     public static TwinRuns OfDetector()
     {
-        var (watcher, server) = (LimitsScenarios.Watcher, LimitsScenarios.Server);
+        var watcher = LimitsScenarios.Watcher;
+        var server = LimitsScenarios.Server;
         return new(
             watcher, [watcher, server],
             Watch("The server crashes", run => run.At(45.Milliseconds(), () => run.Crash(server))),

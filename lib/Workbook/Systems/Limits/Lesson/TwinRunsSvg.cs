@@ -24,7 +24,8 @@ internal sealed class TwinRunsSvg
 
     public TwinRunsSvg(TwinRuns runs, double width)
     {
-        (_runs, _width) = (runs, width);
+        _runs = runs;
+        _width = width;
         _instants = [.. runs.Twins.SelectMany(twin => Shown(twin.Run)).Select(Rounded).Distinct().Order()];
     }
 
@@ -69,7 +70,9 @@ internal sealed class TwinRunsSvg
     private XElement Panel(Twin twin, int place)
     {
         var (left, top) = IsStacked ? (Margin, Top + place * PanelHeight) : (Margin + place * (PanelWidth + Gap), Top);
-        var (records, witness, bottom) = (Shown(twin.Run).ToList(), X(_runs.Witness), Heading + FogHeight);
+        var records = Shown(twin.Run).ToList();
+        var witness = X(_runs.Witness);
+        var bottom = Heading + FogHeight;
         var verdict = twin.IsRight ? "wb-tw-right" : "wb-tw-wrong";
         return Svg.Element("g",
             Transform($"translate({left} {top})"),
@@ -94,7 +97,9 @@ internal sealed class TwinRunsSvg
     private XElement Mark(Simulation run, TraceRecord record)
     {
         var text = MarkOf(run, record)!;
-        var (x, y, width) = (X(record.Node), Y(record), text.Length * Svg.Character + 12);
+        var x = X(record.Node);
+        var y = Y(record);
+        var width = text.Length * Svg.Character + 12;
         return Svg.Group(
             LocalView.Sees(_runs.Witness, record) ? "wb-tw-seen" : "wb-tw-hidden",
             Svg.Rect("wb-tw-mark", x - width / 2, y - 11, width, 22),
@@ -110,7 +115,8 @@ internal sealed class TwinRunsSvg
         var arrives = fate.Kind == TraceKind.Delivered || (fate.Kind == TraceKind.Dropped && !run[sent.Peer].IsUp);
         var start = new Point(X(sent.Node), Y(sent));
         var goal = new Point(X(sent.Peer), arrives ? Y(fate) : start.Y + Step);
-        var (end, inStrip) = (At(arrives ? 1 : Halfway), StripWidth / 2 / Math.Abs(goal.X - start.X));
+        var end = At(arrives ? 1 : Halfway);
+        var inStrip = StripWidth / 2 / Math.Abs(goal.X - start.X);
         var isSeenArriving = arrives && sent.Peer == _runs.Witness;
         var label = At(arrives ? 0.5 : Halfway / 2 + 0.1);
         var angle = Math.Round(double.RadiansToDegrees(Math.Atan((goal.Y - start.Y) / (goal.X - start.X))));

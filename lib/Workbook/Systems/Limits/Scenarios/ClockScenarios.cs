@@ -17,7 +17,8 @@ public static class ClockScenarios
         var run = Script(schedule, 1.Milliseconds(), (1, "p", "works", null), (2, "p", "works", null),
             (3, "p", "hello", "q"));
         var events = LogicalClocks.Stamp(run.Trace.Records, rules);
-        var (send, receipt) = (events[^2], events[^1]);
+        var send = events[^2];
+        var receipt = events[^1];
         var stamps = events.ToDictionary(stamped => stamped.Record.Index, stamped => stamped.Lamport);
         return new ScenarioRun(null, run).WithViolation(send.Lamport < receipt.Lamport ? null
             : new(ClockCondition, $"The send has the stamp {send.Lamport}, and its receipt has {receipt.Lamport}.")

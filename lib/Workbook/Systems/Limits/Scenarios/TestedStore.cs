@@ -136,7 +136,8 @@ internal sealed class TestedStore
     private TestedRequest Begin(
         NodeId client, string verb, string key, string? value, Func<Process, Task<string?>> send)
     {
-        var (request, since) = (new TestedRequest(), Run.Now);
+        var request = new TestedRequest();
+        var since = Run.Now;
         var call = _history.Invoke(_history.UnusedClientName(client.Name), verb, key, value);
         Run.Ask(new ClientOperation(client, $"{verb} {key}", async process =>
         {

@@ -92,7 +92,8 @@ public static class TradeOffs
         store.Run.RunFor(1.Milliseconds());
         TestedRequest[] requests = [store.Get("c2", "x"), store.Put("c2", "y", TestedStore.New)];
         store.Run.RunFor(PartitionLength);
-        var (read, couldWrite) = (requests[0].Answer, requests[1].Answer is not null);
+        var read = requests[0].Answer;
+        var couldWrite = requests[1].Answer is not null;
         store.Run.Heal();
         foreach (var request in requests) store.Await(request);
         return new(store.Name, read, couldWrite, store.IsLinearizable);

@@ -87,7 +87,8 @@ public static class TwoGenerals
             Title = "Two generals",
             Label = message => message is Messenger { Number: > 1 and var number } ? $"got {number - 1}" : "the plan",
         };
-        var (dawn, rule) = ((messengers + 1) * Walk, attacks ?? AttackIfAllArrived);
+        var dawn = (messengers + 1) * Walk;
+        var rule = attacks ?? AttackIfAllArrived;
         run.Add("A", () => new General("B", isFirst: true, messengers, dawn, rule));
 
         // B decides a tick later. Otherwise an exploration would play each night in two orders.

@@ -12,11 +12,17 @@ namespace Workbook.Paxos;
 /// <param name="Accept">The acceptors that get its Accept. All its other messages are lost.</param>
 public sealed record Attempt(string OwnValue, string Prepare, string Accept)
 {
-    internal bool Reaches(NodeId acceptor, Message message) =>
-        (message is Prepare ? Prepare : Accept).Contains(acceptor.Name, StringComparison.Ordinal);
+    internal string[] PrepareReceivers => SplitNames(Prepare);
 
-    internal string[] Receivers(bool ofPrepare) =>
-        (ofPrepare ? Prepare : Accept).Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+    internal string[] AcceptReceivers => SplitNames(Accept);
+
+    internal bool CanReach(NodeId acceptor, Message message)
+    {
+        var receivers = message is Prepare ? Prepare : Accept;
+        return receivers.Contains(acceptor.Name, StringComparison.Ordinal);
+    }
+
+    private static string[] SplitNames(string names) => names.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
 }
 
 /// <summary>
@@ -25,12 +31,15 @@ public sealed record Attempt(string OwnValue, string Prepare, string Accept)
 /// </summary>
 /// <param name="acceptor">Builds an acceptor. The run has three: a1, a2 and a3.</param>
 /// <param name="proposer">
-/// Builds a proposer from its number, its wish, and an action to call with the value that it
+/// Builds a proposer from its number, its own value, and an action to call with the value that it
 /// learns.
 /// </param>
 public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Action<string>, Process> proposer)
 {
-    private const int MaxAttempts = 4, MaxOrders = 2_500, MaxEvents = 200;
+    private const int MaxAttempts = 4;
+    private const int MaxOrders = 2_500;
+    private const int MaxEvents = 200;
+    private const int Majority = 2;
 
     /// <summary>The names of the acceptors.</summary>
     public static IReadOnlyList<NodeId> Acceptors { get; } = ["a1", "a2", "a3"];
@@ -46,61 +55,83 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
     /// The attempts of p1, p2 and so on, which have the numbers 1, 2 and so on.
     /// </param>
     /// <exception cref="ArgumentException">
-    /// There are not 1 to 4 attempts, or one names a stranger.
+    /// There are not 1 to 4 attempts, or one names an unknown acceptor.
     /// </exception>
-    public CustomPaxosVerdict EveryOrder(params IReadOnlyList<Attempt> attempts)
+    public CustomPaxosVerdict TryEveryOrder(params IReadOnlyList<Attempt> attempts)
+    {
+        ValidateAttempts(attempts);
+
+        NodeId[] proposers = [.. Enumerable.Range(1, attempts.Count).Select(number => (NodeId)$"p{number}")];
+        var bounds = new Bounds { Independent = [.. Acceptors, .. proposers], Steps = MaxEvents };
+        var exploration = Explore.Everything(schedule => PlayOrder(schedule, proposers, attempts), bounds, MaxOrders);
+        return new(exploration, attempts.Count);
+    }
+
+    private static void ValidateAttempts(IReadOnlyList<Attempt> attempts)
     {
         if (attempts.Count is < 1 or > MaxAttempts)
             throw new ArgumentException($"Give 1 to {MaxAttempts} attempts, because more have too many orders.");
         if (attempts.Any(attempt => attempt is not { OwnValue: not null, Prepare: not null, Accept: not null }))
             throw new ArgumentException("Give each attempt a wish and two lists of acceptors; \"\" names none.");
-        var named = attempts.SelectMany(attempt => attempt.Receivers(true).Concat(attempt.Receivers(false)));
-        if (named.FirstOrDefault(name => !Acceptors.Contains(name)) is { } stranger)
-            throw new ArgumentException($"There is no acceptor “{stranger}”: name some of a1, a2 and a3.");
-        NodeId[] proposers = [.. Enumerable.Range(1, attempts.Count).Select(number => (NodeId)$"p{number}")];
-        var bounds = new Bounds { Independent = [.. Acceptors, .. proposers], Steps = MaxEvents };
-        var orders = Explore.Everything(schedule => Play(schedule, proposers, attempts), bounds, MaxOrders);
-        return new(orders, attempts.Count);
+
+        foreach (var name in attempts.SelectMany(attempt => attempt.PrepareReceivers.Concat(attempt.AcceptReceivers)))
+        {
+            if (!Acceptors.Contains(name))
+                throw new ArgumentException($"There is no acceptor “{name}”: name some of a1, a2 and a3.");
+        }
     }
 
-    private ScenarioRun Play(Schedule schedule, NodeId[] proposers, IReadOnlyList<Attempt> attempts)
+    private ScenarioRun PlayOrder(Schedule schedule, NodeId[] proposers, IReadOnlyList<Attempt> attempts)
     {
         var run = new Simulation(schedule) { View = PaxosDiagrams.View };
         var observer = new PaxosObserver(run, Acceptors);
         var explanation = new PaxosExplanation(run, observer);
-        var informed = new HashSet<NodeId>();
+        var informedProposers = new HashSet<NodeId>();
         run.Always(() => observer.Violation);
-        run.Network.Hold(held => Array.IndexOf(proposers, held.From) is >= 0 and var place
-            && !attempts[place].Reaches(held.To, held.Message));
+        run.Network.Hold(IsLost);
+
         var played = ScenarioRun.Play(run, _ =>
         {
             foreach (var name in Acceptors) run.Add(name, acceptor);
-            foreach (var (place, name) in proposers.Index())
-            {
-                observer.Wished(attempts[place].OwnValue);
-                run.Add(name, () => proposer(place + 1, attempts[place].OwnValue, value =>
-                {
-                    informed.Add(name);
-                    observer.Learned(name, value);
-                }));
-            }
-
+            foreach (var (index, name) in proposers.Index())
+                AddProposer(name, number: index + 1, attempts[index].OwnValue);
             if (RestartsAcceptors) RestartAfterEachMessage(run);
             run.RunFor(1.Seconds());
         });
-        if (played.Violation is null) played = played.WithViolation(observer.HastyLearner ?? Stuck());
+        if (played.Violation is null) played = played.WithViolation(observer.HastyLearner ?? CheckProgress());
         return played with { Frames = explanation.Frames };
 
-        Violation? Stuck() => informed.Contains(proposers[^1]) || !HasMajorities(attempts[^1]) ? null : new(
-            PaxosProperties.Progress,
-            $"{proposers[^1]} has the highest number and reaches a majority, but learns nothing.")
+        bool IsLost(HeldMessage sent)
         {
-            IsLiveness = true,
-        };
+            var proposerIndex = Array.IndexOf(proposers, sent.From);
+            return proposerIndex >= 0 && !attempts[proposerIndex].CanReach(sent.To, sent.Message);
+        }
+
+        void AddProposer(NodeId name, long number, string ownValue)
+        {
+            observer.RecordOwnValue(ownValue);
+            run.Add(name, () => proposer(number, ownValue, OnLearned));
+
+            void OnLearned(string value)
+            {
+                informedProposers.Add(name);
+                observer.RecordLearnedValue(name, value);
+            }
+        }
+
+        Violation? CheckProgress()
+        {
+            var lastProposer = proposers[^1];
+            if (informedProposers.Contains(lastProposer) || !CanReachMajorities(attempts[^1])) return null;
+
+            var message = $"{lastProposer} has the highest number and reaches a majority, but learns nothing.";
+            return new(PaxosProperties.Progress, message) { IsLiveness = true };
+        }
     }
 
-    private static bool HasMajorities(Attempt attempt) =>
-        attempt.Receivers(true).Distinct().Count() > 1 && attempt.Receivers(false).Distinct().Count() > 1;
+    private static bool CanReachMajorities(Attempt attempt) =>
+        attempt.PrepareReceivers.Distinct().Count() >= Majority
+        && attempt.AcceptReceivers.Distinct().Count() >= Majority;
 
     private static void RestartAfterEachMessage(Simulation run)
     {
@@ -122,24 +153,28 @@ public sealed record CustomPaxosVerdict(Exploration Exploration, int Proposers) 
 {
     private string Summary => (Exploration.Verdict, Exploration.IsComplete) switch
     {
-        (Verdict.No, _) => $"✗ Something goes wrong in {Words.Number(Exploration.Violations.Count)} of {Orders}. "
+        (Verdict.No, _) => $"✗ Something goes wrong in {Words.Number(Exploration.Violations.Count)} of {OrdersText}. "
             + "This is the shortest of them.",
-        (Verdict.Yes, true) => $"✓ Nothing goes wrong in {Orders}.\nBounds: 3 acceptors, "
+        (Verdict.Yes, true) => $"✓ Nothing goes wrong in {OrdersText}.\nBounds: 3 acceptors, "
             + $"{Words.Count(Proposers, "proposer")} with one attempt each, the losses that you gave, "
             + "and no crash or duplicate.",
-        (Verdict.Yes, false) => $"? Nothing goes wrong in {Orders}, but there are more, or some never end. "
+        (Verdict.Yes, false) => $"? Nothing goes wrong in {OrdersText}, but there are more, or some never end. "
             + "Let fewer messages arrive.",
         _ => Exploration.ToString(),
     };
 
-    private string Orders => Exploration.IsComplete
+    private string OrdersText => Exploration.IsComplete
         ? $"the {Words.Count(Exploration.Runs, "possible order")}"
         : Words.Count(Exploration.Runs, "order");
 
     /// <summary>The verdict, and the story of the shortest order that goes wrong.</summary>
-    public MimeBundle ToMimeBundle() => Exploration.Counterexample?.Story() is { } story
-        ? new(MimeBundle.Text(Summary).Html + story.ToMimeBundle().Html, $"{Summary}\n{story}")
-        : MimeBundle.Text(Summary);
+    public MimeBundle ToMimeBundle()
+    {
+        var story = Exploration.Counterexample?.Story();
+        var summary = MimeBundle.Text(Summary);
+        if (story is null) return summary;
+        return new(summary.Html + story.ToMimeBundle().Html, $"{Summary}\n{story}");
+    }
 
     /// <summary>The same as text.</summary>
     public override string ToString() => ToMimeBundle().Plain;

@@ -10,14 +10,18 @@ namespace Workbook.Paxos;
 /// </summary>
 public static class PaxosExercises
 {
+    /// <summary>In the example of §3, the first slot above all that are in use.</summary>
+    private const int FirstFreeSlot = 141;
+
     /// <summary>
-    /// Two majorities that share a2. Both kinds of forgetting show in their orders.
+    /// Two attempts whose majorities share a2. Some order of their messages goes wrong if a2
+    /// forgets its promise, or its accepted proposal.
     /// </summary>
-    private static readonly Attempt[] Rivals = [new("Alice", "a1 a2", "a1 a2"), new("Bob", "a2 a3", "a2 a3")];
+    private static readonly Attempt[] RivalAttempts = [new("Alice", "a1 a2", "a1 a2"), new("Bob", "a2 a3", "a2 a3")];
 
     /// <summary>
     /// Requests for one acceptor. Some mistakes need a third number, so the small run can't show
-    /// them: an older proposal that replaces a newer one, a promise that sinks, and a second vote
+    /// them: an older proposal that replaces a newer one, a promise that drops, and a second vote
     /// that is refused or forgotten.
     /// </summary>
     private static readonly Message[][] LongerRuns =
@@ -36,7 +40,9 @@ public static class PaxosExercises
     public static ExerciseResult CheckMajorityLoses(PaxosScript script)
     {
         if (script.Rules != PaxosRules.All) return ExerciseResult.NotYet("Leave all rules on: Paxos allows this run.");
-        return (script.HeldByMajority.Contains("Alice"), script.Cluster.Chosen) switch
+
+        var hasMajorityHeldAlice = script.ValuesHeldByMajority.Contains("Alice");
+        return (hasMajorityHeldAlice, script.Cluster.Chosen) switch
         {
             (true, "Bob") => ExerciseResult.Right(
                 "Two acceptors held Alice, but under different numbers, so Alice was never chosen."),
@@ -56,11 +62,11 @@ public static class PaxosExercises
     /// </summary>
     public static ExerciseResult CheckAcceptor(Func<Process> acceptor)
     {
-        var steady = new CustomPaxos(acceptor, Proposer);
-        var restarting = new CustomPaxos(acceptor, Proposer) { RestartsAcceptors = true };
-        return Failure(steady, "Even without a crash, a run goes wrong.")
-            ?? Failure(restarting, "A run goes wrong when the acceptors restart after each message.")
-            ?? LongerRuns.Select(requests => Mistake(acceptor, requests)).FirstOrDefault(wrong => wrong is not null)
+        var withoutRestarts = new CustomPaxos(acceptor, CreateProposer);
+        var withRestarts = new CustomPaxos(acceptor, CreateProposer) { RestartsAcceptors = true };
+        return FindFailingOrder(withoutRestarts, "Even without a crash, a run goes wrong.")
+            ?? FindFailingOrder(withRestarts, "A run goes wrong when the acceptors restart after each message.")
+            ?? FindMistakeInLongerRuns(acceptor)
             ?? ExerciseResult.Right("Your acceptor restarted after every message, and kept its word in every order.");
     }
 
@@ -74,64 +80,97 @@ public static class PaxosExercises
     /// </param>
     public static ExerciseResult CheckNewLeader(string proposals)
     {
-        var given = new Dictionary<int, string>();
+        var commandBySlot = new Dictionary<int, string>();
         foreach (var part in proposals.Split(',', StringSplitOptions.TrimEntries).Where(part => part != ""))
         {
-            if (part.Split([' ', ':'], StringSplitOptions.RemoveEmptyEntries) is not [var slot, var command]
-                || !int.TryParse(slot, out var number)
-                || !given.TryAdd(number, command.Replace("-", "").ToUpperInvariant()))
+            if (!TryParseProposal(part, out var slot, out var command) || commandBySlot.ContainsKey(slot))
             {
                 return ExerciseResult.NotYet(
                     $"Write “{part}” as a slot and a command, such as “135 A”, and name each slot once.");
             }
+
+            commandBySlot[slot] = command;
         }
 
         // The paper fills both gaps with no-ops, but it says that a waiting command would do, too.
-        var slotOfD = Enumerable.Range(136, 2).FirstOrDefault(gap => given.GetValueOrDefault(gap) == "D", 141);
-        List<(int Slot, string Command, string Hint)> wanted =
+        int[] gaps = [136, 137];
+        var slotOfD = gaps.FirstOrDefault(gap => commandBySlot.GetValueOrDefault(gap) == "D", FirstFreeSlot);
+        List<(int Slot, string Command, string Hint)> expectedProposals =
         [
             (135, "A", "Slot 135 is an ordinary instance of Paxos. Which of its two reports may be chosen already?"),
             (140, "C", "One promise reports a proposal for slot 140, so that command may be chosen already."),
             (136, "NOOP", "Slot 138 has to wait for slot 136. Which command can fill that gap, and changes nothing?"),
             (137, "NOOP", "Slot 137 is a gap, too."),
         ];
-        wanted.RemoveAll(slot => slot.Slot == slotOfD);
-        wanted.Add((slotOfD, "D", "The paper gives a new command the first slot above all that are in use."));
-        if (wanted.FirstOrDefault(slot => given.GetValueOrDefault(slot.Slot) != slot.Command).Hint is { } hint)
-            return ExerciseResult.NotYet(hint);
-        return given.Keys.Except(wanted.Select(slot => slot.Slot)).ToList() is [var extra, ..]
-            ? ExerciseResult.NotYet(
-                $"Slot {extra} needs no proposal: its command is known, or there is none for it yet.")
-            : ExerciseResult.Right(slotOfD == 141
-                ? "The leader finishes 135 and 140, fills the two gaps, and goes on at 141."
-                : "A waiting command may fill a gap. The paper takes no-ops for both gaps, and gives D slot 141.");
+        expectedProposals.RemoveAll(proposal => proposal.Slot == slotOfD);
+        expectedProposals.Add(
+            (slotOfD, "D", "The paper gives a new command the first slot above all that are in use."));
+
+        foreach (var (slot, command, hint) in expectedProposals)
+        {
+            if (commandBySlot.GetValueOrDefault(slot) != command) return ExerciseResult.NotYet(hint);
+        }
+
+        var extraSlots = commandBySlot.Keys.Except(expectedProposals.Select(proposal => proposal.Slot)).ToList();
+        if (extraSlots.Count > 0)
+        {
+            return ExerciseResult.NotYet(
+                $"Slot {extraSlots[0]} needs no proposal: its command is known, or there is none for it yet.");
+        }
+
+        return ExerciseResult.Right(slotOfD == FirstFreeSlot
+            ? "The leader finishes 135 and 140, fills the two gaps, and goes on at 141."
+            : "A waiting command may fill a gap. The paper takes no-ops for both gaps, and gives D slot 141.");
     }
 
-    private static Process Proposer(long number, string wish, Action<string> learn) =>
-        new OneAttempt(number, wish, learn);
+    /// <summary>Reads <c>136 no-op</c> as the slot 136 and the command <c>NOOP</c>.</summary>
+    private static bool TryParseProposal(string text, out int slot, out string command)
+    {
+        slot = 0;
+        command = "";
+        var words = text.Split([' ', ':'], StringSplitOptions.RemoveEmptyEntries);
+        if (words.Length != 2) return false;
 
-    private static ExerciseResult? Failure(CustomPaxos paxos, string setting) =>
-        paxos.EveryOrder(Rivals).Exploration switch
+        command = words[1].Replace("-", "").ToUpperInvariant();
+        return int.TryParse(words[0], out slot);
+    }
+
+    private static Process CreateProposer(long number, string ownValue, Action<string> learn) =>
+        new SingleAttemptProposer(number, ownValue, learn);
+
+    private static ExerciseResult? FindFailingOrder(CustomPaxos paxos, string preamble) =>
+        paxos.TryEveryOrder(RivalAttempts).Exploration switch
         {
-            { Counterexample: { } run } => ExerciseResult.NotYet($"{setting} {run.Violation}"),
+            { Counterexample: { } run } => ExerciseResult.NotYet($"{preamble} {run.Violation}"),
             { Verdict: Verdict.Yes, IsComplete: true } => null,
             _ => ExerciseResult.NotYet(
                 "Some runs can't be followed to their end. Send one answer per message, and no more."),
         };
 
+    private static ExerciseResult? FindMistakeInLongerRuns(Func<Process> acceptor)
+    {
+        foreach (var requests in LongerRuns)
+        {
+            if (FindMistake(acceptor, requests) is { } mistake) return ExerciseResult.NotYet(mistake);
+        }
+
+        return null;
+    }
+
     /// <summary>Sends requests to one acceptor, and restarts it after each.</summary>
-    private static ExerciseResult? Mistake(Func<Process> acceptor, Message[] requests)
+    private static string? FindMistake(Func<Process> acceptor, Message[] requests)
     {
         var run = new Simulation(seed: 1);
         List<(Message Request, List<Message> Answers)> steps = [];
         run.Network.Sending += delivery =>
         {
-            if (delivery.From.Id == "a1" && steps is [.., var current]) current.Answers.Add(delivery.Message);
+            if (delivery.From.Id == "a1" && steps.Count > 0) steps[^1].Answers.Add(delivery.Message);
         };
+
         var played = ScenarioRun.Play(run, _ =>
         {
             run.Add("a1", acceptor);
-            run.Add("p1", () => new Bystander());
+            run.Add("p1", () => new ManualSender());
             foreach (var request in requests)
             {
                 steps.Add((request, []));
@@ -139,23 +178,26 @@ public static class PaxosExercises
                 run.Crash("a1").Restart("a1");
             }
         });
-        return (played.Violation ?? BrokenWord(steps)) is { } problem ? ExerciseResult.NotYet(problem) : null;
+        return played.Violation ?? FindWrongAnswer(steps);
     }
 
-    /// <summary>The first answer that an acceptor must not give, or owes; null if none.</summary>
-    private static string? BrokenWord(List<(Message Request, List<Message> Answers)> steps)
+    /// <summary>Describes an acceptor's first wrong or missing answer; null if none.</summary>
+    private static string? FindWrongAnswer(List<(Message Request, List<Message> Answers)> steps)
     {
-        var (promised, accepted) = (0L, default(Proposal));
+        var promised = 0L;
+        Proposal? accepted = null;
         foreach (var (request, answers) in steps)
         {
-            var (promise, isAccepted) = (answers.OfType<Promise>().FirstOrDefault(), answers.OfType<Accepted>().Any());
+            var promise = answers.OfType<Promise>().FirstOrDefault();
+            var isAccepted = answers.OfType<Accepted>().Any();
             switch (request)
             {
                 case Prepare(var number) when number > promised && promise?.Number != number:
                     return $"Your acceptor does not promise number {number}, although it has seen no higher one.";
                 case Prepare(var number) when promise is not null && promise.Accepted != accepted:
-                    return $"Your acceptor has accepted {Named(accepted)}, but its promise for number {number} "
-                        + $"reports {Named(promise.Accepted)}. It must report its highest proposal.";
+                    return $"Your acceptor has accepted {DescribeProposal(accepted)}, "
+                        + $"but its promise for number {number} reports {DescribeProposal(promise.Accepted)}. "
+                        + "It must report its highest proposal.";
                 case Prepare(var number):
                     promised = Math.Max(promised, number);
                     break;
@@ -173,30 +215,41 @@ public static class PaxosExercises
 
         return null;
 
-        static string Named(Proposal? proposal) => proposal is null ? "nothing" : $"“{proposal}”";
+        static string DescribeProposal(Proposal? proposal) => proposal is null ? "nothing" : $"“{proposal}”";
     }
 
     /// <summary>A machine from which messages are sent by hand.</summary>
-    private sealed class Bystander : ScriptedProcess<Bystander>;
+    private sealed class ManualSender : ScriptedProcess<ManualSender>;
 
     /// <summary>A proposer without timers, so that its runs have few orders.</summary>
-    private sealed class OneAttempt(long number, string wish, Action<string> learn) : Process
+    private sealed class SingleAttemptProposer(long number, string ownValue, Action<string> learn) : Process
     {
         private const int Majority = 2;
 
-        private readonly Dictionary<NodeId, Proposal?> _reports = [];
+        private readonly Dictionary<NodeId, Proposal?> _reportByAcceptor = [];
         private readonly HashSet<NodeId> _acceptances = [];
 
-        private string SafeValue => _reports.Values.MaxBy(old => old?.Number)?.Value ?? wish;
+        private string SafeValue => _reportByAcceptor.Values.MaxBy(report => report?.Number)?.Value ?? ownValue;
 
         protected override void Start() => Send(CustomPaxos.Acceptors, new Prepare(number));
 
         protected override void Receive(Message message, Sender from)
         {
-            if (message is Promise promise && _reports.TryAdd(from, promise.Accepted) && _reports.Count == Majority)
+            if (message is Promise promise) OnPromise(promise, from);
+            if (message is Accepted accepted) OnAccepted(accepted, from);
+        }
+
+        private void OnPromise(Promise promise, NodeId acceptor)
+        {
+            var isNew = _reportByAcceptor.TryAdd(acceptor, promise.Accepted);
+            if (isNew && _reportByAcceptor.Count == Majority)
                 Send(CustomPaxos.Acceptors, new Accept(new(number, SafeValue)));
-            if (message is Accepted accepted && _acceptances.Add(from) && _acceptances.Count == Majority)
-                learn(accepted.Proposal.Value);
+        }
+
+        private void OnAccepted(Accepted accepted, NodeId acceptor)
+        {
+            var isNew = _acceptances.Add(acceptor);
+            if (isNew && _acceptances.Count == Majority) learn(accepted.Proposal.Value);
         }
     }
 }

@@ -9,10 +9,11 @@ namespace Workbook.Paxos;
 /// <summary>Our own measurements. The paper has none.</summary>
 public static class PaxosFigures
 {
-    private const int Seeds = 21, Puts = 20;
+    private const int SeedCount = 21;
+    private const int PutCount = 20;
 
-    private static readonly TimeSpan Longest = 500.Milliseconds();
-    private static readonly NetworkOptions Steady = new() { Delay = Delay.Constant(1.Milliseconds()) };
+    private static readonly TimeSpan MaxRunTime = 500.Milliseconds();
+    private static readonly NetworkOptions SteadyNetwork = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
     /// <summary>
     /// The time until five rivals all know the chosen value, against the range of their random
@@ -21,8 +22,9 @@ public static class PaxosFigures
     public static Figure BackOff()
     {
         int[] ranges = [2, 5, 10, 20, 50, 100, 200];
+        var medians = ranges.Select(backOffRange => MeasureMedianDecisionTime(backOffRange.Milliseconds()));
         return new Figure("Five proposers do best with a moderate wait")
-            .Line(ranges, ranges.Select(range => TimeToDecide(range.Milliseconds())), $"median of {Seeds} runs")
+            .Line(ranges, medians, $"median of {SeedCount} runs")
             .XAxis("longest random wait", "ms", log: true)
             .YAxis("median time until all know the value", "ms");
     }
@@ -31,15 +33,18 @@ public static class PaxosFigures
     /// The store on Multi-Paxos beside the store on Raft. Both have three servers, the same
     /// timeouts, and links of 1 ms.
     /// </summary>
-    public static Table BesideRaft()
+    public static Table CompareWithRaft()
     {
-        var (paxos, raft) = (CostOfPaxos(), CostOfRaft());
+        var paxos = MeasurePaxos();
+        var raft = MeasureRaft();
         (string Name, Func<StoreCost, string> Value)[] rows =
         [
             ("Time for a put, as its client sees it", cost => Words.Number(cost.PutMilliseconds, "ms")),
             ("Messages per put", cost => Words.Number(Math.Round(cost.MessagesPerPut))),
-            ($"Runs in which the next leader must fetch {Puts} puts", cost => $"{cost.LaggardLeads} of {Seeds}"),
-            ("Median time from the crash to the next leader", cost => Words.Number(Math.Round(cost.Outage), "ms")),
+            ($"Runs in which the next leader must fetch {PutCount} puts",
+                cost => $"{cost.StaleLeaderCount} of {SeedCount}"),
+            ("Median time from the crash to the next leader",
+                cost => Words.Number(Math.Round(cost.OutageMilliseconds), "ms")),
         ];
         return Table.Of(
             "Three servers, links of 1 ms, the same timeouts",
@@ -50,62 +55,85 @@ public static class PaxosFigures
     }
 
     /// <summary>The median in milliseconds. A run is given up after 500 ms.</summary>
-    internal static double TimeToDecide(TimeSpan range) => Median(Explore.Measure(Seeds, seed =>
+    internal static double MeasureMedianDecisionTime(TimeSpan backOffRange) =>
+        MedianOf(Explore.Measure(SeedCount, seed => MeasureDecisionTime(backOffRange, seed)));
+
+    private static double MeasureDecisionTime(TimeSpan backOffRange, int seed)
     {
-        var options = new PaxosOptions { BackOff = range, MaxBackoff = range };
-        var paxos = new PaxosCluster(3, 5, Untraced(seed), options: options);
+        var options = new PaxosOptions { BackOff = backOffRange, MaxBackoff = backOffRange };
+        var paxos = new PaxosCluster(acceptors: 3, proposers: 5, CreateUntracedSchedule(seed), options: options);
         PaxosScenarios.SlowDownAccepts(paxos.Run);
         foreach (var proposer in paxos.Proposers) paxos.Propose(proposer);
-        paxos.Run.RunUntil(() => paxos.Run.Requests.All(request => !request.IsOpen), Longest);
+        paxos.Run.RunUntil(() => paxos.Run.Requests.All(request => !request.IsOpen), MaxRunTime);
         return paxos.Run.Now.SinceStart.TotalMilliseconds;
-    }));
+    }
 
-    internal static StoreCost CostOfPaxos() =>
-        Measure(seed => new MultiPaxosCluster(3, 1, seed, network: Steady), store => store.Leader?.Self);
+    internal static StoreCost MeasurePaxos() => MeasureStore(
+        boot: seed => new MultiPaxosCluster(servers: 3, clients: 1, seed, network: SteadyNetwork),
+        leaderOf: store => store.Leader?.Self);
 
-    internal static StoreCost CostOfRaft() =>
-        Measure(seed => new KeyValueCluster(3, 1, seed, network: Steady), store => store.Leader?.Self);
+    internal static StoreCost MeasureRaft() => MeasureStore(
+        boot: seed => new KeyValueCluster(servers: 3, clients: 1, seed, network: SteadyNetwork),
+        leaderOf: store => store.Leader?.Self);
 
-    private static StoreCost Measure<TStore>(Func<Schedule, TStore> boot, Func<TStore, NodeId?> leaderOf)
+    private static StoreCost MeasureStore<TStore>(Func<Schedule, TStore> boot, Func<TStore, NodeId?> leaderOf)
         where TStore : StoreCluster<TStore>
     {
-        var runs = Explore.Measure(Seeds, seed =>
-        {
-            var store = boot(Untraced(seed)).Put("x", "0");
-            var (run, leader) = (store.Run, leaderOf(store)!.Value);
-            var (began, messages) = (run.Now, 0);
-            run.Network.Sending += delivery => messages += delivery.From == delivery.To ? 0 : 1;
-            PutMany(store);
-            var (time, sent) = ((run.Now - began).TotalMilliseconds / Puts, (double)messages / Puts);
-
-            // One follower misses some puts, and comes back just as the leader crashes.
-            var laggard = store.Servers.First(server => server != leader);
-            PutMany(store.Crash(laggard));
-            var crashed = store.Restart(laggard).Crash(leader).Run.Now;
-            run.RunUntil(() => leaderOf(store) is not null, 10.Seconds());
-            return new StoreCost(time, sent, (run.Now - crashed).TotalMilliseconds, leaderOf(store) == laggard ? 1 : 0);
-        });
+        var runs = Explore.Measure(SeedCount, seed => MeasureRun(boot(CreateUntracedSchedule(seed)), leaderOf));
         return new(
-            Median(runs.Select(run => run.PutMilliseconds)),
-            Median(runs.Select(run => run.MessagesPerPut)),
-            Median(runs.Select(run => run.Outage)),
-            runs.Sum(run => run.LaggardLeads));
+            MedianOf(runs.Select(run => run.PutMilliseconds)),
+            MedianOf(runs.Select(run => run.MessagesPerPut)),
+            MedianOf(runs.Select(run => run.OutageMilliseconds)),
+            runs.Sum(run => run.StaleLeaderCount));
+    }
 
-        static void PutMany(TStore store)
+    private static StoreCost MeasureRun<TStore>(TStore store, Func<TStore, NodeId?> leaderOf)
+        where TStore : StoreCluster<TStore>
+    {
+        // The first put has to wait for a leader, so it is not measured.
+        store.Put("x", "0");
+        var run = store.Run;
+        var leader = leaderOf(store)!.Value;
+
+        var startTime = run.Now;
+        var messageCount = 0;
+        run.Network.Sending += delivery =>
         {
-            for (var put = 1; put <= Puts; put++) store.Put("x", $"{put}");
+            if (delivery.From != delivery.To) messageCount++;
+        };
+        RunPuts();
+        var putMilliseconds = (run.Now - startTime).TotalMilliseconds / PutCount;
+        var messagesPerPut = (double)messageCount / PutCount;
+
+        // One follower misses some puts, and comes back just as the leader crashes.
+        var staleFollower = store.Servers.First(server => server != leader);
+        store.Crash(staleFollower);
+        RunPuts();
+        store.Restart(staleFollower).Crash(leader);
+
+        var crashTime = run.Now;
+        run.RunUntil(() => leaderOf(store) is not null, 10.Seconds());
+        var outageMilliseconds = (run.Now - crashTime).TotalMilliseconds;
+        var staleLeaderCount = leaderOf(store) == staleFollower ? 1 : 0;
+        return new StoreCost(putMilliseconds, messagesPerPut, outageMilliseconds, staleLeaderCount);
+
+        void RunPuts()
+        {
+            for (var put = 1; put <= PutCount; put++) store.Put("x", $"{put}");
         }
     }
 
-    private static Schedule Untraced(int seed) => Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off };
+    private static Schedule CreateUntracedSchedule(int seed) =>
+        Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off };
 
-    private static double Median(IEnumerable<double> values) => values.Order().ElementAt(Seeds / 2);
+    private static double MedianOf(IEnumerable<double> values) => values.Order().ElementAt(SeedCount / 2);
 
     /// <param name="PutMilliseconds">The time for one put.</param>
     /// <param name="MessagesPerPut">The messages between machines, including the client's.</param>
-    /// <param name="Outage">
+    /// <param name="OutageMilliseconds">
     /// The milliseconds from the leader's crash until another server leads.
     /// </param>
-    /// <param name="LaggardLeads">The runs in which the new leader had missed many puts.</param>
-    internal sealed record StoreCost(double PutMilliseconds, double MessagesPerPut, double Outage, int LaggardLeads);
+    /// <param name="StaleLeaderCount">The runs whose new leader had missed many puts.</param>
+    internal sealed record StoreCost(
+        double PutMilliseconds, double MessagesPerPut, double OutageMilliseconds, int StaleLeaderCount);
 }

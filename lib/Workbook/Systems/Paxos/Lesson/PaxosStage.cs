@@ -9,11 +9,12 @@ namespace Workbook.Paxos;
 /// </summary>
 public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRules.Table)
 {
-    private const int LongDuel = 4;
+    private const int RequiredRefusalCount = 4;
+    private const int Majority = 2;
 
     private readonly HashSet<(long Number, NodeId Acceptor)> _refusals = [];
     private readonly Dictionary<NodeId, long> _promisedAtRestart = [];
-    private readonly HashSet<Proposal> _announced = [];
+    private readonly HashSet<Proposal> _announcedChoices = [];
     private PaxosGrid _grid = null!;
 
     protected internal override string Title => "Who gets the last seat?";
@@ -26,18 +27,10 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => PaxosStageScenarios.All;
 
-    protected internal override Scoreboard Score => new(
-        "The seat is sold only once.",
-        Broken is null,
-        Informed.ToList() switch
-        {
-            [] => ("nobody", "knows"),
-            [var only] => (only.Self.Name, "knows"),
-            _ => ("both", "know"),
-        },
-        ($"{Values}", "chosen"));
+    protected internal override Scoreboard Score =>
+        new("The seat is sold only once.", Broken is null, DescribeWhoKnows(), ($"{ChosenValueCount}", "chosen"));
 
-    protected internal override StageView Picture => StackView.Row(Proposers, Grid);
+    protected internal override StageView Picture => StackView.Row(ProposerColumn, Grid);
 
     protected internal override string VisibleMachines => "p1 p2 a1 a2 a3";
 
@@ -53,7 +46,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
         nameof(PaxosRules.PersistAccepted));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
-        Cluster.Proposers.Select(name => new ClientOperation(name, "book", Book) { IsRead = true });
+        Cluster.Proposers.Select(name => new ClientOperation(name, "book", BookSeat) { IsRead = true });
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
@@ -67,7 +60,8 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
                 1ms p1 book — p1 collects promises, and then sends its proposal.
                 25ms crash p1 — The proposal is on its way, and no longer needs p1.
                 """,
-            Missed = () => Informed.Any() ? "A proposer has heard from a majority, and knows the value." : null,
+            Missed = () =>
+                InformedProposers.Any() ? "A proposer has heard from a majority, and knows the value." : null,
         },
         new("let an acceptor accept Alice, and Bob still win", () => Cluster.Chosen == "Bob" && WasAccepted("Alice"))
         {
@@ -84,7 +78,8 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
                 """,
             Missed = () => Cluster.Chosen is { } value ? $"{value} is chosen, and that is final." : null,
         },
-        new($"keep a duel going until {LongDuel} proposals have failed", () => Values == 0 && Defeats >= LongDuel)
+        new($"keep a duel going until {RequiredRefusalCount} proposals have failed",
+            () => ChosenValueCount == 0 && RefusedProposalCount >= RequiredRefusalCount)
         {
             Hint = "Let each proposer book again just before the other's proposal leaves. Pause to get the time right.",
             Lesson = "This is a livelock: nothing fails, everybody works, and nothing is decided. Paxos stays safe, "
@@ -111,14 +106,11 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
                 25ms crash a2 — a2 has promised number 2, but only in its memory.
                 27ms restart a2 — It is back before proposal 1 arrives.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Sent, Message: Refused refused }
-                && refused.Promised == _promisedAtRestart.GetValueOrDefault(record.Node)
-                    ? $"{record.Node} has read its promise from the disk, and refuses number {refused.Number}."
-                    : null,
+            Stopped = ExplainRefusalAfterRestart,
         },
     ];
 
-    private static StackView Proposers => StackView.Column(
+    private static StackView ProposerColumn => StackView.Column(
         new TextView(""),
         new MachineView("p1", Side.Above) { IsQuiet = true },
         new MachineView("p2") { IsQuiet = true },
@@ -128,16 +120,15 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
 
     private PaxosObserver Observer => Cluster.Observer;
 
-    private int Values => Observer.Chosen.DistinctBy(chosen => chosen.Value).Count();
+    private int ChosenValueCount => Observer.Chosen.DistinctBy(chosen => chosen.Value).Count();
 
-    private IEnumerable<PaxosProposer> Informed =>
+    private IEnumerable<PaxosProposer> InformedProposers =>
         Run.Nodes.Select(node => node.Process).OfType<PaxosProposer>().Where(proposer => proposer.Learned is not null);
 
-    /// <summary>The number of proposals that a majority has refused.</summary>
-    private int Defeats => Observer.Proposed.Count(
-        proposal => Cluster.Acceptors.Count(acceptor => _refusals.Contains((proposal.Number, acceptor))) > 1);
+    private int RefusedProposalCount => Observer.Proposed.Count(IsRefusedByMajority);
 
-    protected internal override Shape ShapeOf(NodeId machine) => machine.Name[0] == 'p' ? Shape.Person : Shape.Server;
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name.StartsWith('p') ? Shape.Person : Shape.Server;
 
     protected internal override string NameOfRule(string rule) => rule switch
     {
@@ -152,7 +143,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
     {
         var options = new PaxosOptions { Timeout = 5 * Pace, BackOff = 4 * Pace, MaxBackoff = 8 * Pace };
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
-        var paxos = new PaxosCluster(3, 2, schedule, rules, options, network);
+        var paxos = new PaxosCluster(acceptors: 3, proposers: 2, schedule, rules, options, network);
         _grid = new(paxos);
         return paxos;
     }
@@ -163,16 +154,16 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
         PaxosAcceptor acceptor => new($"promise {acceptor.Promised}"),
         PaxosProposer { Learned: { } value } => new($"sold to {value}"),
         PaxosProposer { IsBackingOff: true } => new("will try again"),
-        PaxosProposer { Proposal: { Value: var value } } =>
+        PaxosProposer { Proposal.Value: var value } =>
             new($"proposes {value}", Emphasis.Active, PaxosGrid.HueOf(value)),
-        PaxosProposer { Number: > 0 and var number, OwnValue: { } wish } =>
-            new($"prepares {number}", Emphasis.Active, PaxosGrid.HueOf(wish)),
-        _ => new($"wants {WishOf(process.Self)}"),
+        PaxosProposer { Number: > 0, OwnValue: { } ownValue } proposer =>
+            new($"prepares {proposer.Number}", Emphasis.Active, PaxosGrid.HueOf(ownValue)),
+        _ => new($"wants {OwnValueOf(process.Self)}"),
     };
 
     protected internal override string? Label(Message message) => message switch
     {
-        Promise { Accepted: { } old } => $"yes; has {old.Value}",
+        Promise { Accepted: { } report } => $"yes; has {report.Value}",
         Accept accept => $"{accept.Proposal}?",
         Promise or Accepted => "yes",
         Refused => "no",
@@ -184,42 +175,74 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
         if (record is { Kind: TraceKind.Sent, Message: Refused refusal }) _refusals.Add((refusal.Number, record.Node));
         if (record.Event is NodeRestarted && Run[record.Node].Process is PaxosAcceptor restarted)
             _promisedAtRestart[record.Node] = restarted.Promised;
+
         if (record.Event is ValueLearned learned)
             return $"{record.Node} has heard from a majority, so it knows that the seat goes to {learned.Value}.";
-        return record.Kind != TraceKind.Sent ? null : record.Message switch
+        if (record.Kind != TraceKind.Sent) return null;
+
+        // A request goes to all acceptors, but it needs only one sentence.
+        var isFirstCopy = record.Peer == "a1";
+        return record.Message switch
         {
-            Prepare prepare when record.Peer == "a1" =>
-                $"{record.Node} prepares number {prepare.Number}: “Refuse lower numbers, and report what you have accepted.”",
-            Promise { Accepted: { } old } promise =>
-                $"{record.Node} promises number {promise.Number}, and reports {old.Value} from number {old.Number}.",
+            Prepare prepare when isFirstCopy =>
+                $"{record.Node} prepares number {prepare.Number}: "
+                + "“Refuse lower numbers, and report what you have accepted.”",
+            Promise { Accepted: { } report } promise =>
+                $"{record.Node} promises number {promise.Number}, "
+                + $"and reports {report.Value} from number {report.Number}.",
             Promise promise => $"{record.Node} promises number {promise.Number}, and has nothing to report.",
-            Accept accept when record.Peer == "a1" => Proposing(record.Node, accept.Proposal),
-            Accepted accepted => Accepting(record.Node, accepted.Proposal),
+            Accept accept when isFirstCopy => ExplainProposal(record.Node, accept.Proposal),
+            Accepted accepted => ExplainAcceptance(record.Node, accepted.Proposal),
             Refused refused =>
                 $"{record.Node} refuses number {refused.Number}, because it has promised number {refused.Promised}.",
             _ => null,
         };
     }
 
-    private static string WishOf(NodeId proposer) => proposer == "p1" ? "Alice" : "Bob";
+    private static string OwnValueOf(NodeId proposer) => proposer == "p1" ? "Alice" : "Bob";
 
-    private Task<string> Book(Process process)
+    private Task<string> BookSeat(Process process)
     {
         var proposer = (PaxosProposer)process;
         if (proposer.Learned is { } value)
             Say($"{proposer.Self} already knows that the seat is sold to {value}. Press “Start over” for a new seat.");
-        return proposer.Propose(WishOf(proposer.Self));
+        return proposer.Propose(OwnValueOf(proposer.Self));
     }
 
-    private string Proposing(NodeId proposer, Proposal proposal) => proposal.Value == WishOf(proposer)
-        ? $"{proposer} has a majority of promises, and proposes {proposal.Value} under number {proposal.Number}."
-        : $"{proposal.Value} may be chosen already, so {proposer} gives up {WishOf(proposer)} and proposes {proposal.Value}.";
+    private (string Subject, string Verb) DescribeWhoKnows() => InformedProposers.ToList() switch
+    {
+        [] => ("nobody", "knows"),
+        [var proposer] => (proposer.Self.Name, "knows"),
+        _ => ("both", "know"),
+    };
 
-    private string Accepting(NodeId acceptor, Proposal proposal) =>
-        $"{acceptor} accepts {proposal.Value} under number {proposal.Number}."
-        + (Observer.Chosen.Contains(proposal) && _announced.Add(proposal)
-            ? $" That makes a majority, so {proposal.Value} is chosen."
-            : "");
+    private static string ExplainProposal(NodeId proposer, Proposal proposal)
+    {
+        var (number, value) = proposal;
+        var ownValue = OwnValueOf(proposer);
+        return value == ownValue
+            ? $"{proposer} has a majority of promises, and proposes {value} under number {number}."
+            : $"{value} may be chosen already, so {proposer} gives up {ownValue} and proposes {value}.";
+    }
+
+    private string ExplainAcceptance(NodeId acceptor, Proposal proposal)
+    {
+        var sentence = $"{acceptor} accepts {proposal.Value} under number {proposal.Number}.";
+        if (!Observer.Chosen.Contains(proposal) || _announcedChoices.Contains(proposal)) return sentence;
+
+        _announcedChoices.Add(proposal);
+        return $"{sentence} That makes a majority, so {proposal.Value} is chosen.";
+    }
+
+    private string? ExplainRefusalAfterRestart(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Sent, Message: Refused refused }) return null;
+        if (refused.Promised != _promisedAtRestart.GetValueOrDefault(record.Node)) return null;
+        return $"{record.Node} has read its promise from the disk, and refuses number {refused.Number}.";
+    }
+
+    private bool IsRefusedByMajority(Proposal proposal) =>
+        Cluster.Acceptors.Count(acceptor => _refusals.Contains((proposal.Number, acceptor))) >= Majority;
 
     private bool WasAccepted(string value) =>
         Observer.Proposed.Any(proposal => proposal.Value == value && Observer.AcceptorsOf(proposal).Count > 0);
@@ -227,6 +250,8 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
     /// <summary>
     /// Whether a proposer knows the value, or still waits for the answers that tell it.
     /// </summary>
-    private bool CanAnybodyLearn() => Informed.Any() || Run.Nodes.Any(node =>
-        node.Process is PaxosProposer { IsBackingOff: false } proposer && Observer.Chosen.Contains(proposer.Proposal));
+    private bool CanAnybodyLearn() => InformedProposers.Any() || Run.Nodes.Any(IsAboutToLearn);
+
+    private bool IsAboutToLearn(Node node) =>
+        node.Process is PaxosProposer { IsBackingOff: false } proposer && Observer.Chosen.Contains(proposer.Proposal);
 }

@@ -6,16 +6,18 @@ namespace Workbook.Paxos;
 /// <summary>The scenarios of a <see cref="PaxosStage"/>. A message takes 10 ms.</summary>
 internal static class PaxosStageScenarios
 {
-    private const string CutOffA3 = "0ms cut p1 a3", Attack = "50ms crash a1; 55ms p2 book";
+    private const string CutOffA3 = "0ms cut p1 a3";
+
+    private const string CrashA1AndBookForBob = "50ms crash a1; 55ms p2 book";
 
     private const string AliceIsLate =
         "1ms p1 book; 25ms hold message 2 from p1 to a1; 26ms lose message 2 from p1 to a2";
 
     private const string BobWins = "35ms p2 book; 40ms lose message 1 from p2 to a1; 60ms lose message 2 from p2 to a2";
 
-    private const string Release = "85ms release message 2 from p1 to a1";
+    private const string ReleaseSlowProposal = "85ms release message 2 from p1 to a1";
 
-    public static IReadOnlyList<StageScenario> All { get; } = [SoldTwice, Misreading];
+    public static IReadOnlyList<StageScenario> All { get; } = [SoldTwice, CommonMisreading];
 
     private static StageScenario SoldTwice => new("Two agents, one seat",
     [
@@ -44,7 +46,7 @@ internal static class PaxosStageScenarios
                 "a1 crashes. Then p2 tries to book for Bob at a2 and a3, with the higher number 2. Who is chosen in "
                 + "the end?",
                 ["Only Alice", "Alice and Bob", "Only Bob"], "Alice and Bob"),
-            Script = Attack,
+            Script = CrashA1AndBookForBob,
             Until = 90.Milliseconds(),
             Seconds = 7,
         },
@@ -53,14 +55,14 @@ internal static class PaxosStageScenarios
             + "share an acceptor, here a2. So p2 hears of Alice, completes her booking, and tells Bob.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {CutOffA3}; 1ms p1 book; {Attack}",
+            Script = $"seed 1; {CutOffA3}; 1ms p1 book; {CrashA1AndBookForBob}",
             Since = 45.Milliseconds(),
             Until = 100.Milliseconds(),
             Seconds = 8,
         },
     ]);
 
-    private static StageScenario Misreading => new("A common misreading",
+    private static StageScenario CommonMisreading => new("A common misreading",
     [
         new("These acceptors have a common bug.",
             "Each remembers the **last** proposal that it accepted, where the paper says the **highest**. And only a "
@@ -90,7 +92,7 @@ internal static class PaxosStageScenarios
         {
             Button = "Release the slow proposal",
             Move = "release message 2 from p1 to a1",
-            Script = Release,
+            Script = ReleaseSlowProposal,
             Until = 102.Milliseconds(),
         },
         new("The seat is sold twice.",
@@ -108,7 +110,7 @@ internal static class PaxosStageScenarios
             + "p1 completes Bob's booking. Keeping the highest proposal would work, too.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {CutOffA3}; {AliceIsLate}; {BobWins}; {Release}; 105ms p1 book",
+            Script = $"seed 1; {CutOffA3}; {AliceIsLate}; {BobWins}; {ReleaseSlowProposal}; 105ms p1 book",
             Since = 80.Milliseconds(),
             Until = 150.Milliseconds(),
             Seconds = 8,

@@ -30,15 +30,22 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
         : base(new Simulation(seed ?? 1UL, network))
     {
         if (servers is < 1 or > 9) throw new ArgumentException("Give 1 to 9 servers.");
-        (rules, options) = (rules ?? MultiPaxosRules.All, options ?? new MultiPaxosOptions());
+        rules ??= MultiPaxosRules.All;
+        options ??= new MultiPaxosOptions();
         CheckWaits(options.HeartbeatInterval, options.LeaderTimeout, options.RetryAfter);
         if (options.HeartbeatInterval >= options.LeaderTimeout)
             throw new ArgumentException("No leader would last, so give a HeartbeatInterval below the LeaderTimeout.");
+
         NodeId[] names = [.. Enumerable.Range(1, servers).Select(number => (NodeId)$"s{number}")];
-        (Servers, Observer) = (names, new(Run, servers));
+        Servers = names;
+        Observer = new(Run, servers);
         Run.View = PaxosDiagrams.StoreView;
-        foreach (var (place, name) in names.Index())
-            Run.Add(name, () => new MultiPaxosServer(names, new(place + 1, servers), rules, options));
+        foreach (var (index, name) in names.Index())
+        {
+            var numbers = new ProposalNumbers(First: index + 1, ProposerCount: servers);
+            Run.Add(name, () => new MultiPaxosServer(names, numbers, rules, options));
+        }
+
         AddClients(clients, () => new MultiPaxosClient(names, options));
     }
 
@@ -46,14 +53,15 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     public override IReadOnlyList<NodeId> Servers { get; }
 
     /// <summary>The running leader with the highest number; null while there is none.</summary>
-    public MultiPaxosServer? Leader => Up.Where(server => server.IsLeader).MaxBy(server => server.Number);
+    public MultiPaxosServer? Leader => RunningServers.Where(server => server.IsLeader).MaxBy(server => server.Number);
 
     internal MultiPaxosObserver Observer { get; }
 
     private protected override string OnSlowNetwork =>
         "On a slow network, nobody can become the leader until you raise the LeaderTimeout above a round trip.";
 
-    private IEnumerable<MultiPaxosServer> Up => Run.Nodes.Select(node => node.Process).OfType<MultiPaxosServer>();
+    private IEnumerable<MultiPaxosServer> RunningServers =>
+        Run.Nodes.Select(node => node.Process).OfType<MultiPaxosServer>();
 
     /// <summary>The server of that name, which must be up.</summary>
     public MultiPaxosServer this[NodeId server] => Run.Process<MultiPaxosServer>(server);
@@ -66,10 +74,10 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     }
 
     /// <summary>Lets a server start phase 1 now, as if its timeout had run out.</summary>
-    public MultiPaxosCluster Campaign(NodeId server) => Invoke<MultiPaxosServer>(server, self => self.Campaign());
+    public MultiPaxosCluster Campaign(NodeId server) => Invoke<MultiPaxosServer>(server, process => process.Campaign());
 
     /// <summary>Draws the servers' logs, slot by slot.</summary>
-    public StripDiagram Logs() => PaxosDiagrams.Logs(this);
+    public StripDiagram DrawLogs() => PaxosDiagrams.DrawLogs(this);
 
     /// <summary>
     /// Ends the faults. Then a new write must succeed, and all servers must come to the same data.
@@ -78,34 +86,53 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     {
         base.Quiesce();
         WriteOnceMore();
-        if (!Run.IsTruncated) Run.Eventually(PaxosProperties.Convergence, Behind, LivenessTimeout).RunToDeadlines();
+        if (!Run.IsTruncated)
+            Run.Eventually(PaxosProperties.Convergence, DescribeLaggingServer, LivenessTimeout).RunToDeadlines();
         return this;
     }
 
     /// <summary>One line per server: its role, and each key's value.</summary>
-    public override string ToString() => string.Join('\n', Servers.Select(name => Run[name].IsUp
-        ? $"{name}{(this[name].IsLeader ? ", leader" : "")}: {DataOf(this[name])}"
-        : $"{name}: down"));
+    public override string ToString() => string.Join('\n', Servers.Select(DescribeServer));
 
     /// <summary>Also compares the servers that have applied the same slots.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         played = base.WithFinalChecks(played);
         if (played.Violation is not null) return played;
+
         var differences =
-            from server in Up
-            from other in Up
-            where server.Chosen.Keys.SequenceEqual(other.Chosen.Keys) && !server.Data.SequenceEqual(other.Data)
+            from server in RunningServers
+            from other in RunningServers
+            where server.Chosen.Keys.SequenceEqual(other.Chosen.Keys)
+            where !server.Data.SequenceEqual(other.Data)
             select new Violation(
                 PaxosProperties.SameState,
-                $"{server.Self} has {DataOf(server)}, but {other.Self} has {DataOf(other)}.");
+                $"{server.Self} has {DescribeData(server)}, but {other.Self} has {DescribeData(other)}.");
         return played.WithViolation(differences.FirstOrDefault());
     }
 
-    private static string DataOf(MultiPaxosServer server) => server.Data.Count == 0
-        ? "no data"
-        : string.Join(", ", server.Data.Select(pair => $"{pair.Key} = “{StoreWords.Short(pair.Value, 40)}”"));
+    private string DescribeServer(NodeId name)
+    {
+        if (!Run[name].IsUp) return $"{name}: down";
 
-    private string? Behind() => Up.Where(server => server.Complete < Observer.HighestChosen)
-        .Select(server => $"{server.Self} never learns slot {server.Complete + 1}").FirstOrDefault();
+        var server = this[name];
+        var role = server.IsLeader ? ", leader" : "";
+        return $"{name}{role}: {DescribeData(server)}";
+    }
+
+    private static string DescribeData(MultiPaxosServer server)
+    {
+        const int maxValueLength = 40;
+        if (server.Data.Count == 0) return "no data";
+
+        var entries = server.Data.Select(entry => $"{entry.Key} = “{StoreWords.Short(entry.Value, maxValueLength)}”");
+        return string.Join(", ", entries);
+    }
+
+    private string? DescribeLaggingServer()
+    {
+        var laggingServer = RunningServers.FirstOrDefault(server => server.Complete < Observer.HighestChosen);
+        if (laggingServer is null) return null;
+        return $"{laggingServer.Self} never learns slot {laggingServer.Complete + 1}";
+    }
 }

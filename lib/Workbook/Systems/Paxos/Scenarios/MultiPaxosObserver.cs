@@ -8,20 +8,20 @@ namespace Workbook.Paxos;
 /// </summary>
 internal sealed class MultiPaxosObserver
 {
-    private readonly Dictionary<SlotProposal, HashSet<NodeId>> _acceptances = [];
-    private readonly Dictionary<long, SlotProposal> _chosen = [];
+    private readonly Dictionary<SlotProposal, HashSet<NodeId>> _acceptorsByProposal = [];
+    private readonly Dictionary<long, SlotProposal> _chosenBySlot = [];
     private readonly int _majority;
 
     /// <summary>Begins to watch a run. A broken property ends the run.</summary>
     public MultiPaxosObserver(Simulation run, int servers)
     {
         _majority = (servers / 2) + 1;
-        run.Network.Sending += delivery => Sent(delivery.From.Id, delivery.Message);
+        run.Network.Sending += delivery => OnSent(delivery.From.Id, delivery.Message);
         run.Always(() => Violation);
     }
 
     /// <summary>The first proposal that a majority has accepted, by slot.</summary>
-    public IReadOnlyDictionary<long, SlotProposal> Chosen => _chosen;
+    public IReadOnlyDictionary<long, SlotProposal> Chosen => _chosenBySlot;
 
     /// <summary>The highest slot that is chosen; 0 at first.</summary>
     public long HighestChosen { get; private set; }
@@ -31,31 +31,50 @@ internal sealed class MultiPaxosObserver
 
     private Violation? Violation { get; set; }
 
-    private void Sent(NodeId from, Message message)
+    private void OnSent(NodeId from, Message message)
     {
-        if (message is AcceptedSlot accepted) Count(from, accepted.Proposal);
-        if (message is not SlotsChosen told) return;
-        foreach (var (slot, _, command) in told.Proposals)
+        if (message is AcceptedSlot accepted) RecordAcceptance(from, accepted.Proposal);
+        if (message is SlotsChosen announcement) CheckAnnouncement(from, announcement);
+    }
+
+    private void CheckAnnouncement(NodeId from, SlotsChosen announcement)
+    {
+        foreach (var (slot, _, command) in announcement.Proposals)
         {
-            if (_chosen.TryGetValue(slot, out var chosen) && chosen.Command == command) continue;
+            if (_chosenBySlot.TryGetValue(slot, out var chosen) && chosen.Command == command) continue;
             Violation ??= new(
                 PaxosProperties.Learning,
-                $"{from} announces “{PaxosDiagrams.Text(command)}” for slot {slot}, but no majority has accepted it.");
+                $"{from} announces “{PaxosDiagrams.FormatCommand(command)}” for slot {slot}, "
+                    + "but no majority has accepted it.");
         }
     }
 
-    private void Count(NodeId acceptor, SlotProposal proposal)
+    private void RecordAcceptance(NodeId acceptor, SlotProposal proposal)
     {
-        if (!_acceptances.TryGetValue(proposal, out var acceptors)) acceptors = _acceptances[proposal] = [];
-        if (!acceptors.Add(acceptor) || acceptors.Count != _majority) return;
+        if (!_acceptorsByProposal.TryGetValue(proposal, out var acceptors))
+        {
+            acceptors = [];
+            _acceptorsByProposal[proposal] = acceptors;
+        }
+
+        var isNewAcceptor = acceptors.Add(acceptor);
+        if (isNewAcceptor && acceptors.Count == _majority) RecordChoice(proposal);
+    }
+
+    private void RecordChoice(SlotProposal proposal)
+    {
         HighestChosen = Math.Max(HighestChosen, proposal.Slot);
-        if (_chosen.TryAdd(proposal.Slot, proposal)) return;
+        var isFirstChoice = _chosenBySlot.TryAdd(proposal.Slot, proposal);
+        if (isFirstChoice) return;
+
         HasChosenAgain = true;
-        var first = _chosen[proposal.Slot];
-        if (first.Command == proposal.Command) return;
+        var firstChoice = _chosenBySlot[proposal.Slot];
+        if (firstChoice.Command == proposal.Command) return;
         Violation ??= new(
             PaxosProperties.SlotAgreement,
-            $"Slot {proposal.Slot} has “{PaxosDiagrams.Text(first.Command)}” under number {first.Number}, and "
-                + $"“{PaxosDiagrams.Text(proposal.Command)}” under number {proposal.Number}.");
+            $"Slot {proposal.Slot} has {Describe(firstChoice)}, and {Describe(proposal)}.");
+
+        static string Describe(SlotProposal choice) =>
+            $"“{PaxosDiagrams.FormatCommand(choice.Command)}” under number {choice.Number}";
     }
 }

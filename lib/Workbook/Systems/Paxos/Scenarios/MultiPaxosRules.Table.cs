@@ -6,7 +6,7 @@ namespace Workbook.Paxos;
 public sealed partial record MultiPaxosRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<MultiPaxosRules> Table { get; } = new("Multi-Paxos", scripted: Scripted)
+    public static RuleTable<MultiPaxosRules> Table { get; } = new("Multi-Paxos", scripted: CreateStory)
     {
         { nameof(FillGaps), "§3", "one empty slot stops the store forever", MultiPaxosScenarios.Gap },
         { nameof(ApplyInOrder), "§3", "two servers apply the same commands, and end with different data",
@@ -17,6 +17,12 @@ public sealed partial record MultiPaxosRules
             MultiPaxosScenarios.LostReply },
     };
 
-    private static Story Scripted(string rule) =>
-        Table[rule].Scenario!(1UL, false).Story(Table[rule].Scenario!(1UL, true));
+    private static Story CreateStory(string rule)
+    {
+        const ulong seed = 1;
+        var playScenario = Table[rule].Scenario!;
+        var runWithoutRule = playScenario(seed, false);
+        var runWithRule = playScenario(seed, true);
+        return runWithoutRule.Story(runWithRule);
+    }
 }

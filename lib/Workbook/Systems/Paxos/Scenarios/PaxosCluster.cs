@@ -16,11 +16,15 @@ namespace Workbook.Paxos;
 [TypeFormatterSource]
 public sealed class PaxosCluster : Cluster<PaxosCluster>
 {
-    /// <summary>The usual wishes of p1, p2 and so on: the people who want the last seat.</summary>
-    internal static readonly string[] Wishes = ["Alice", "Bob", "Carol", "Dave", "Erin", "Fay", "Gus", "Hana", "Ivo"];
+    /// <summary>The default values of p1, p2 and so on: people who want the last seat.</summary>
+    internal static readonly string[] DefaultValues =
+        ["Alice", "Bob", "Carol", "Dave", "Erin", "Fay", "Gus", "Hana", "Ivo"];
 
-    /// <summary>With a rule off, early signs count only in the end, so the harm can show.</summary>
-    private bool _waitsForHarm;
+    /// <summary>
+    /// The final checks find mistakes that have done no harm yet. With a rule off, they wait for
+    /// <see cref="Quiesce"/>, so that a run can show the harm itself.
+    /// </summary>
+    private bool _defersFinalChecks;
 
     /// <summary>
     /// Boots the acceptors and the proposers at virtual time 0. Nobody proposes yet.
@@ -42,27 +46,30 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     {
         if (acceptors is < 1 or > 9 || proposers is < 1 or > 9)
             throw new ArgumentException("Give 1 to 9 acceptors, and 1 to 9 proposers.");
-        (rules, options) = (rules ?? PaxosRules.All, options ?? new PaxosOptions());
+        rules ??= PaxosRules.All;
+        options ??= new PaxosOptions();
         CheckWaits(options.Timeout, options.BackOff);
         if (options.MaxBackoff < options.BackOff)
             throw new ArgumentException("The back-off only grows, so give a MaxBackoff of at least BackOff.");
         CheckWaits(options.MaxBackoff);
+
         Acceptors = [.. Enumerable.Range(1, acceptors).Select(number => (NodeId)$"a{number}")];
         Proposers = [.. Enumerable.Range(1, proposers).Select(number => (NodeId)$"p{number}")];
-        _waitsForHarm = rules != PaxosRules.All;
+        _defersFinalChecks = rules != PaxosRules.All;
         Observer = new(Run, Acceptors);
         Run.View = PaxosDiagrams.View;
-        foreach (var (place, name) in Proposers.Index())
-            Run.Add(name, () => new PaxosProposer(Acceptors, new(place + 1, proposers), rules, options));
+
+        foreach (var (index, name) in Proposers.Index())
+        {
+            var numbers = new ProposalNumbers(First: index + 1, proposers);
+            Run.Add(name, () => new PaxosProposer(Acceptors, numbers, rules, options));
+        }
+
         foreach (var name in Acceptors) Run.Add(name, () => new PaxosAcceptor(rules));
-        Run.Always(Watch);
+        Run.Always(CheckSafety);
 
         // Proposing is also the only way to read the chosen value.
-        Run.Operations = [.. Proposers.Select(name =>
-            new ClientOperation(name, "propose", process => ((PaxosProposer)process).Propose(WishOf(name)))
-            {
-                IsRead = true,
-            })];
+        Run.Operations = [.. Proposers.Select(name => CreateProposeOperation(name) with { IsRead = true })];
     }
 
     /// <summary>The names of the acceptors.</summary>
@@ -90,8 +97,7 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     /// <exception cref="ArgumentException">There is no such proposer.</exception>
     public PaxosCluster Propose(NodeId proposer, string? value = null)
     {
-        var usual = WishOf(proposer);
-        Run.Ask(new(proposer, "propose", process => ((PaxosProposer)process).Propose(value ?? usual)));
+        Run.Ask(CreateProposeOperation(proposer, value));
         return this;
     }
 
@@ -99,38 +105,58 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     public override PaxosCluster Quiesce()
     {
         base.Quiesce();
-        _waitsForHarm = false;
+        _defersFinalChecks = false;
         return this;
     }
 
     /// <summary>One line per machine, and the chosen value.</summary>
-    public override string ToString() => string.Join('\n', Run.Nodes
-        .Select(node => node.Process?.ToString() ?? $"{node.Id}: down").Append($"Chosen: {Chosen ?? "nothing"}"));
+    public override string ToString()
+    {
+        var lines = Run.Nodes.Select(node => node.Process?.ToString() ?? $"{node.Id}: down");
+        var chosenValue = Chosen ?? "nothing";
+        return string.Join('\n', lines.Append($"Chosen: {chosenValue}"));
+    }
 
     /// <inheritdoc/>
-    protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played.Violation is null && !_waitsForHarm
-        ? played.WithViolation(Observer.HastyLearner ?? Observer.Contradiction() ?? FindWrongAnswer())
-        : played;
+    protected override ScenarioRun WithFinalChecks(ScenarioRun played)
+    {
+        if (played.Violation is not null || _defersFinalChecks) return played;
+        return played.WithViolation(Observer.HastyLearner ?? Observer.FindContradiction() ?? FindWrongAnswer());
+    }
 
-    private Violation? FindWrongAnswer() => (
-        from request in Run.Requests
-        where request is { Operation.Name: "propose", Answer: not null } && request.Answer != Chosen
-        select new Violation(
-            PaxosProperties.Learning,
-            $"{request.Operation.Client} answers “{request.Answer}”, which is not chosen.")).FirstOrDefault();
+    private Violation? FindWrongAnswer()
+    {
+        foreach (var request in Run.Requests.Where(request => request.Operation.Name == "propose"))
+        {
+            if (request.Answer is null || request.Answer == Chosen) continue;
+            return new Violation(
+                PaxosProperties.Learning,
+                $"{request.Operation.Client} answers “{request.Answer}”, which is not chosen.");
+        }
 
-    private string WishOf(NodeId proposer) => Proposers.ToList().IndexOf(proposer) is >= 0 and var place
-        ? Wishes[place]
-        : throw new ArgumentException(
-            $"{proposer} is not a proposer: choose from {Words.List(Proposers.Select(known => known.Name))}.");
+        return null;
+    }
 
-    private Violation? Watch()
+    private ClientOperation CreateProposeOperation(NodeId proposer, string? value = null)
+    {
+        var index = Proposers.ToList().IndexOf(proposer);
+        if (index < 0)
+        {
+            var names = Words.List(Proposers.Select(node => node.Name));
+            throw new ArgumentException($"{proposer} is not a proposer: choose from {names}.");
+        }
+
+        var ownValue = value ?? DefaultValues[index];
+        return new(proposer, "propose", process => ((PaxosProposer)process).Propose(ownValue));
+    }
+
+    private Violation? CheckSafety()
     {
         foreach (var node in Run.Nodes)
         {
-            if (node.Process is not PaxosProposer { OwnValue: { } wish } proposer) continue;
-            Observer.Wished(wish);
-            if (proposer.Learned is { } value) Observer.Learned(node.Id, value);
+            if (node.Process is not PaxosProposer { OwnValue: { } ownValue } proposer) continue;
+            Observer.RecordOwnValue(ownValue);
+            if (proposer.Learned is { } value) Observer.RecordLearnedValue(node.Id, value);
         }
 
         return Observer.Violation;

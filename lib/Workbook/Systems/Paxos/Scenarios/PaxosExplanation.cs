@@ -9,50 +9,62 @@ namespace Workbook.Paxos;
 /// </summary>
 internal sealed class PaxosExplanation
 {
-    private const int MaxFrames = 6;
+    private const int PreferredMaxFrames = 6;
 
     private readonly Simulation _run;
     private readonly PaxosObserver _observer;
     private readonly PaxosGrid _grid;
     private readonly List<Phase> _phases = [];
+
+    /// <summary>The messages that have been sent since the latest one arrived.</summary>
     private readonly List<Message> _answers = [];
+
     private Delivery? _arrival;
-    private int _chosen;
+    private int _announcedChoiceCount;
     private bool _hasHastyLearner;
 
     /// <summary>Begins to follow a run. A run that keeps no trace is not told.</summary>
     public PaxosExplanation(Simulation run, PaxosObserver observer)
     {
-        (_run, _observer, _grid) = (run, observer, new(run, observer));
+        _run = run;
+        _observer = observer;
+        _grid = new(run, observer);
         if (!run.Trace.IsOn) return;
+
         run.Network.Arriving += delivery =>
         {
             _arrival = delivery;
             _answers.Clear();
         };
         run.Network.Sending += delivery => _answers.Add(delivery.Message);
-        run.AfterEach += Follow;
+        run.AfterEach += ExplainArrival;
     }
 
     /// <summary>
     /// The number of frames after which the story stops, for a run without an end.
     /// </summary>
-    public int StopsAfter { get; init; } = 30;
+    public int MaxPhases { get; init; } = 30;
 
     /// <summary>The frames. In a long story, the two phases of an early number share one.</summary>
     public IReadOnlyList<StoryFrame> Frames
     {
         get
         {
-            var phases = _phases.Take(StopsAfter).ToList();
-            var (frames, spare) = (new List<StoryFrame>(), phases.Count - MaxFrames);
-            foreach (var (place, phase) in phases.Index())
+            var phases = _phases.Take(MaxPhases).ToList();
+            var frames = new List<StoryFrame>();
+            var excessFrames = phases.Count - PreferredMaxFrames;
+            foreach (var (index, phase) in phases.Index())
             {
                 var frame = new StoryFrame(phase.Sentence, phase.Picture);
-                var joins = place > 0 && phases[place - 1].Request is Prepare prepare
-                    && phase.Request is Accept accept && accept.Proposal.Number == prepare.Number && spare-- > 0;
-                if (joins) frames[^1] = frame with { Caption = $"{frames[^1].Caption} {frame.Caption}" };
-                else frames.Add(frame);
+                if (excessFrames > 0 && index > 0 && phase.IsSecondPhaseOf(phases[index - 1]))
+                {
+                    frames[^1] = frame with { Caption = $"{frames[^1].Caption} {frame.Caption}" };
+                    excessFrames--;
+                }
+                else
+                {
+                    frames.Add(frame);
+                }
             }
 
             return frames;
@@ -62,46 +74,78 @@ internal sealed class PaxosExplanation
     /// <summary>Begins a frame with a sentence that no message shows.</summary>
     public void Say(string sentence)
     {
-        if (_run.Trace.IsOn) _phases.Add(new(null, _grid.ToDiagram()) { Remarks = { sentence } });
+        if (_run.Trace.IsOn) _phases.Add(new(request: null, _grid.ToDiagram()) { Remarks = { sentence } });
     }
 
     /// <summary>Says what a machine still knows after its restart.</summary>
-    public void Restarted(NodeId machine)
+    public void ExplainRestart(NodeId machine)
     {
-        var memory = _run[machine].Process is PaxosAcceptor { Promised: var promised, Accepted: var accepted }
-            ? $" Its disk holds {(promised == 0 ? "no promise" : $"the promise for number {promised}")} and "
-                + $"{(accepted is null ? "no proposal" : $"proposal {accepted.Number}")}."
-            : "";
-        Say($"{machine} crashes and restarts.{memory}");
+        var sentence = $"{machine} crashes and restarts.";
+        if (_run[machine].Process is PaxosAcceptor acceptor)
+        {
+            var promise = acceptor.Promised == 0 ? "no promise" : $"the promise for number {acceptor.Promised}";
+            var proposal = acceptor.Accepted is null ? "no proposal" : $"proposal {acceptor.Accepted.Number}";
+            sentence += $" Its disk holds {promise} and {proposal}.";
+        }
+
+        Say(sentence);
     }
 
-    private void Follow()
+    /// <summary>Adds the message that has just arrived, and its effects, to the story.</summary>
+    private void ExplainArrival()
     {
-        (var arrival, _arrival) = (_arrival, null);
-        if (arrival is null || _phases.Count > StopsAfter) return;
-        var (machine, message) = (arrival.To.Id, arrival.Message);
-        if (((message as Prepare)?.Number ?? (message as Accept)?.Proposal?.Number) is { } asked)
-        {
-            if (_phases is not [.., var latest] || !message.Equals(latest.Request))
-                _phases.Add(new(message, _grid.ToDiagram()));
-            var consent = _answers.Find(answer => answer is Promise or Accepted);
-            _phases[^1].Answers.Add((machine, consent));
-            if (consent is null) _grid.NoteRefusal(machine, asked);
-        }
+        var arrival = _arrival;
+        _arrival = null;
+        if (arrival is null || _phases.Count > MaxPhases) return;
 
-        if (_phases is not [.., var current]) return;
-        if (_answers.OfType<Accept>().FirstOrDefault() is { Proposal: var (number, value) })
-            current.Remarks.Add($"{machine} proposes {value} under number {number}.");
-        for (; _chosen < _observer.Chosen.Count; _chosen++)
-        {
-            var isAgain = _observer.Chosen.Take(_chosen).Any(old => old.Value == _observer.Chosen[_chosen].Value);
-            current.Remarks.Add($"{_observer.Chosen[_chosen].Value} is chosen{(isAgain ? " once more" : "")}.");
-        }
+        var receiver = arrival.To.Id;
+        var message = arrival.Message;
+        if (message is Prepare prepare) RecordAnswer(receiver, message, prepare.Number);
+        if (message is Accept { Proposal: { } proposal }) RecordAnswer(receiver, message, proposal.Number);
+        if (_phases.Count == 0) return;
 
-        if (!_hasHastyLearner && _observer.HastyLearner is not null && message is Accepted { Proposal: { } heard })
-            current.Remarks.Add($"{machine} now believes that {heard.Value} is chosen.");
-        _hasHastyLearner = _observer.HastyLearner is not null;
-        current.Picture = _grid.ToDiagram();
+        var phase = _phases[^1];
+        AnnounceProposal(phase, receiver);
+        AnnounceChoices(phase);
+        AnnounceHastyLearner(phase, receiver, message);
+        phase.Picture = _grid.ToDiagram();
+    }
+
+    private void RecordAnswer(NodeId acceptor, Message request, long number)
+    {
+        var isNewPhase = _phases.Count == 0 || !request.Equals(_phases[^1].Request);
+        if (isNewPhase) _phases.Add(new(request, _grid.ToDiagram()));
+
+        var positiveAnswer = _answers.Find(answer => answer is Promise or Accepted);
+        _phases[^1].Answers.Add((acceptor, positiveAnswer));
+        if (positiveAnswer is null) _grid.NoteRefusal(acceptor, number);
+    }
+
+    private void AnnounceProposal(Phase phase, NodeId proposer)
+    {
+        var proposal = _answers.OfType<Accept>().FirstOrDefault()?.Proposal;
+        if (proposal is not null)
+            phase.Remarks.Add($"{proposer} proposes {proposal.Value} under number {proposal.Number}.");
+    }
+
+    private void AnnounceChoices(Phase phase)
+    {
+        while (_announcedChoiceCount < _observer.Chosen.Count)
+        {
+            var value = _observer.Chosen[_announcedChoiceCount].Value;
+            var wasChosenBefore = _observer.Chosen.Take(_announcedChoiceCount).Any(choice => choice.Value == value);
+            phase.Remarks.Add(wasChosenBefore ? $"{value} is chosen once more." : $"{value} is chosen.");
+            _announcedChoiceCount++;
+        }
+    }
+
+    private void AnnounceHastyLearner(Phase phase, NodeId learner, Message message)
+    {
+        if (_hasHastyLearner || _observer.HastyLearner is null) return;
+
+        _hasHastyLearner = true;
+        if (message is Accepted { Proposal: { } proposal })
+            phase.Remarks.Add($"{learner} now believes that {proposal.Value} is chosen.");
     }
 
     /// <summary>One request with the acceptors' answers, and what follows from them.</summary>
@@ -116,9 +160,12 @@ internal sealed class PaxosExplanation
 
         public List<string> Remarks { get; } = [];
 
-        public string Sentence => string.Join(' ', Outcome().Concat(Remarks));
+        public string Sentence => string.Join(' ', DescribeAnswers().Concat(Remarks));
 
-        private IEnumerable<string> Outcome()
+        public bool IsSecondPhaseOf(Phase previous) =>
+            previous.Request is Prepare prepare && request is Accept accept && accept.Proposal.Number == prepare.Number;
+
+        private IEnumerable<string> DescribeAnswers()
         {
             var (verb, subject) = request switch
             {
@@ -126,16 +173,18 @@ internal sealed class PaxosExplanation
                 Accept { Proposal: var (number, value) } => ("accept", $"{value} under number {number}"),
                 _ => ("", ""),
             };
-            foreach (var alike in Answers.GroupBy(each => each.Answer is null ? "refuse" : verb))
+            var repliesByVerb = Answers.GroupBy(reply => reply.Answer is null ? "refuse" : verb);
+            foreach (var replies in repliesByVerb)
             {
-                var names = alike.Select(each => each.Acceptor.Name).Order(StringComparer.Ordinal).ToList();
-                yield return $"{Words.List(names)} {alike.Key}{(names.Count == 1 ? "s" : "")} {subject}.";
+                var names = replies.Select(reply => reply.Acceptor.Name).Order(StringComparer.Ordinal).ToList();
+                var verbForm = names.Count == 1 ? $"{replies.Key}s" : replies.Key;
+                yield return $"{Words.List(names)} {verbForm} {subject}.";
             }
 
             foreach (var (acceptor, answer) in Answers)
             {
-                if (answer is Promise { Accepted: { } old })
-                    yield return $"{acceptor} reports {old.Value} from number {old.Number}.";
+                if (answer is Promise { Accepted: { } report })
+                    yield return $"{acceptor} reports {report.Value} from number {report.Number}.";
             }
         }
     }

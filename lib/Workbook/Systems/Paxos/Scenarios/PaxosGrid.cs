@@ -5,20 +5,23 @@ namespace Workbook.Paxos;
 
 /// <summary>
 /// The picture of single-decree Paxos: a row per acceptor, and a column per proposal number. A cell
-/// shows a promise or an acceptance, and a promise closes the cells to its left. A chosen proposal
-/// stays in the picture, even when its acceptors have moved on.
+/// shows a promise or an acceptance, and a promise rules out the cells to its left. A chosen
+/// proposal stays in the picture, even when its acceptors have moved on.
 /// </summary>
 internal sealed class PaxosGrid
 {
-    private const int FewestColumns = 3, MaxColumns = 4;
+    private const int MinColumns = 3;
+    private const int MaxColumns = 4;
+    private const int HueOfOtherValues = 5;
 
-    private static readonly TileView Closed = new("") { Hue = Hue.Gray, IsHatched = true, Description = "ruled out" };
+    private static readonly TileView RuledOutTile =
+        new("") { Hue = Hue.Gray, IsHatched = true, Description = "ruled out" };
 
     private readonly Simulation _run;
     private readonly PaxosObserver _observer;
 
     /// <summary>Each acceptor's latest process. After a crash, it stands for the disk.</summary>
-    private readonly Dictionary<NodeId, PaxosAcceptor> _acceptors = [];
+    private readonly Dictionary<NodeId, PaxosAcceptor> _processByAcceptor = [];
 
     private readonly HashSet<(NodeId Acceptor, long Number)> _refusals = [];
 
@@ -31,28 +34,33 @@ internal sealed class PaxosGrid
     /// <summary>Begins to follow a run, whose acceptors may be a reader's own.</summary>
     public PaxosGrid(Simulation run, PaxosObserver observer)
     {
-        (_run, _observer) = (run, observer);
-        if (run.Trace.IsOn) run.BeforeEach += _ => Follow();
+        _run = run;
+        _observer = observer;
+        if (run.Trace.IsOn) run.BeforeEach += _ => RememberProcesses();
     }
 
     /// <summary>The color of a value.</summary>
-    public static int HueOf(string value) =>
-        Array.IndexOf(PaxosCluster.Wishes, value) is >= 0 and var place ? place : 5;
+    public static int HueOf(string value)
+    {
+        var index = Array.IndexOf(PaxosCluster.DefaultValues, value);
+        return index >= 0 ? index : HueOfOtherValues;
+    }
 
     /// <summary>The grid for a stage. Its rows begin with the acceptors' machines.</summary>
     public RowsView ToView()
     {
-        var columns = Columns();
-        var sample = new TileView("", Finality.Final) { Hue = Hue.Gray, IsSmall = true };
-        return new([.. columns.Select(Head)], [.. _observer.Acceptors.Select(acceptor => Row(acceptor, columns))])
+        var columns = SelectColumns();
+        var legendTile = new TileView("", Finality.Final) { Hue = Hue.Gray, IsSmall = true };
+        var rows = _observer.Acceptors.Select(acceptor => DrawRow(acceptor, columns));
+        return new([.. columns.Select(DrawHeader)], [.. rows])
         {
             Across = "number",
             Counted = "accepted by",
             Legend =
             [
-                (Closed with { IsSmall = true }, "ruled out"),
-                (sample with { Finality = Finality.Tentative }, "accepted"),
-                (sample, "chosen"),
+                (RuledOutTile with { IsSmall = true }, "ruled out"),
+                (legendTile with { Finality = Finality.Tentative }, "accepted"),
+                (legendTile, "chosen"),
             ],
         };
     }
@@ -66,39 +74,50 @@ internal sealed class PaxosGrid
     /// </summary>
     public StripDiagram ToDiagram()
     {
-        var columns = Columns();
-        var rows = _observer.Acceptors.Select(acceptor => Strip(acceptor.Name, column =>
-            HasAccepted(acceptor, column) ? Cell(column.Proposal!, Remembered(acceptor) == column.Proposal)
-            : _refusals.Contains((acceptor, column.Number)) ? ("✗ refused", null, Accent.Normal)
-            : _observer.HasPromised(acceptor, column.Number) ? ("promised", null, Accent.Normal)
-            : null));
-        var chosen = Strip("chosen", column =>
-            IsChosen(column) ? (column.Proposal!.Value, HueOf(column.Proposal.Value), Accent.Strong) : null);
-        return new("Acceptors, by number", rows.Append(chosen))
+        var columns = SelectColumns();
+        var acceptorStrips = _observer.Acceptors.Select(acceptor => DrawAcceptorStrip(acceptor, columns));
+        var chosenStrip = new Strip("chosen", [.. columns.Select(DrawChosenCell).OfType<StripCell>()]);
+        var columnLabels = columns.Select((column, index) => (index + 0.5, $"{column.Number}"));
+        return new("Acceptors, by number", acceptorStrips.Append(chosenStrip))
         {
-            Ticks = [(0, ""), .. columns.Select((column, at) => (at + 0.5, $"{column.Number}")), (columns.Count, "")],
+            Ticks = [(0, ""), .. columnLabels, (columns.Count, "")],
         };
-
-        (string, int?, Accent) Cell(Proposal proposal, bool isRemembered) => (
-            isRemembered ? proposal.Value : $"was {proposal.Value}",
-            HueOf(proposal.Value),
-            _observer.Chosen.Contains(proposal) ? Accent.Normal : Accent.Pale);
-
-        Strip Strip(string name, Func<Column, (string Label, int? Hue, Accent Accent)?> content) => new(name,
-        [
-            .. from column in columns.Index()
-               let cell = content(column.Item)
-               where cell is not null
-               select new StripCell(
-                   column.Index + 0.03, column.Index + 0.97, cell.Value.Label, cell.Value.Hue, cell.Value.Accent),
-        ]);
     }
 
-    private void Follow()
+    private Strip DrawAcceptorStrip(NodeId acceptor, List<Column> columns)
+    {
+        var cells = columns.Select((column, index) => DrawAcceptorCell(acceptor, column, index));
+        return new(acceptor.Name, [.. cells.OfType<StripCell>()]);
+    }
+
+    private StripCell? DrawAcceptorCell(NodeId acceptor, Column column, int index)
+    {
+        if (HasAccepted(acceptor, column))
+        {
+            var value = column.Proposal!.Value;
+            var label = StoredProposalOf(acceptor) == column.Proposal ? value : $"was {value}";
+            var accent = IsChosen(column) ? Accent.Normal : Accent.Pale;
+            return PaxosDiagrams.DrawCell(index, label, HueOf(value), accent);
+        }
+
+        if (_refusals.Contains((acceptor, column.Number))) return PaxosDiagrams.DrawCell(index, "✗ refused");
+        if (_observer.HasPromised(acceptor, column.Number)) return PaxosDiagrams.DrawCell(index, "promised");
+        return null;
+    }
+
+    private StripCell? DrawChosenCell(Column column, int index)
+    {
+        if (!IsChosen(column)) return null;
+
+        var value = column.Proposal!.Value;
+        return PaxosDiagrams.DrawCell(index, value, HueOf(value), Accent.Strong);
+    }
+
+    private void RememberProcesses()
     {
         foreach (var name in _observer.Acceptors)
         {
-            if (_run[name].Process is PaxosAcceptor acceptor) _acceptors[name] = acceptor;
+            if (_run[name].Process is PaxosAcceptor acceptor) _processByAcceptor[name] = acceptor;
         }
     }
 
@@ -106,67 +125,84 @@ internal sealed class PaxosGrid
     /// The latest numbers, and the first choice of each value. A number that was used for two
     /// values has two columns.
     /// </summary>
-    private List<Column> Columns()
+    private List<Column> SelectColumns()
     {
-        var last = Math.Max(_observer.HighestNumber, FewestColumns);
-        var pinned = _observer.Chosen.DistinctBy(chosen => chosen.Value).Select(chosen => chosen.Number);
-        var latest = Enumerable.Range(0, MaxColumns).Select(back => last - back).Where(number => number > 0);
-        return
-        [
-            .. from number in pinned.Union(latest).Take(MaxColumns).Order()
-               from proposal in _observer.Proposed.Where(sent => sent.Number == number).DefaultIfEmpty()
-               select new Column(number, proposal),
-        ];
+        var lastNumber = Math.Max(_observer.HighestNumber, MinColumns);
+        var chosenNumbers = _observer.Chosen.DistinctBy(choice => choice.Value).Select(choice => choice.Number);
+        var latestNumbers = Enumerable.Range(0, MaxColumns)
+            .Select(offset => lastNumber - offset)
+            .Where(number => number > 0);
+        var shownNumbers = chosenNumbers.Union(latestNumbers).Take(MaxColumns).Order();
+
+        var columns = new List<Column>();
+        foreach (var number in shownNumbers)
+        {
+            var proposals = _observer.Proposed.Where(proposal => proposal.Number == number).ToList();
+            if (proposals.Count == 0) columns.Add(new(number, Proposal: null));
+            foreach (var proposal in proposals) columns.Add(new(number, proposal));
+        }
+
+        return columns;
     }
 
     /// <summary>
     /// An acceptor's process, or its last one. A reader's own acceptor gives null.
     /// </summary>
-    private PaxosAcceptor? StateOf(NodeId name) =>
-        _run[name].Process as PaxosAcceptor ?? _acceptors.GetValueOrDefault(name);
+    private PaxosAcceptor? ProcessOf(NodeId name) =>
+        _run[name].Process as PaxosAcceptor ?? _processByAcceptor.GetValueOrDefault(name);
 
-    private Proposal? Remembered(NodeId name) =>
-        StateOf(name) is { } acceptor ? acceptor.Accepted : _observer.LatestOf(name);
+    private Proposal? StoredProposalOf(NodeId name) =>
+        ProcessOf(name) is { } acceptor ? acceptor.Accepted : _observer.LastAcceptedBy(name);
 
     private bool IsChosen(Column column) => _observer.Chosen.Contains(column.Proposal);
 
     private bool HasAccepted(NodeId acceptor, Column column) =>
         column.Proposal is { } proposal && _observer.AcceptorsOf(proposal).Contains(acceptor);
 
-    private ColumnView Head(Column column) => column.Proposal is not { } proposal
-        ? new($"{column.Number}")
-        : new($"{column.Number}")
+    private ColumnView DrawHeader(Column column)
+    {
+        var header = new ColumnView($"{column.Number}");
+        if (column.Proposal is not { } proposal) return header;
+        return header with
         {
             Count = (_observer.AcceptorsOf(proposal).Count, _observer.Acceptors.Count),
             Hue = HueOf(proposal.Value),
         };
-
-    private RowView Row(NodeId name, List<Column> columns)
-    {
-        var acceptor = StateOf(name);
-        return new(new MachineView(name.Name, Side.Right) { Size = 50 }, [.. columns.Select(Slot)])
-        {
-            IsFaded = !_run[name].IsUp,
-        };
-
-        SlotView? Slot(Column column) =>
-            HasAccepted(name, column) ? Acceptance(name, column.Proposal!)
-            : column.Number < acceptor?.Promised ? new(Closed)
-            : column.Number == acceptor?.Promised ? new(new("✓") { Hue = Hue.Gray, Note = "promise" }) { Mark = " " }
-            : null;
     }
 
-    private SlotView Acceptance(NodeId acceptor, Proposal proposal)
+    private RowView DrawRow(NodeId acceptor, List<Column> columns)
     {
-        var (isChosen, remembered) = (_observer.Chosen.Contains(proposal), Remembered(acceptor));
+        var machine = new MachineView(acceptor.Name, Side.Right) { Size = 50 };
+        var slots = columns.Select(column => DrawSlot(acceptor, column));
+        return new(machine, [.. slots]) { IsFaded = !_run[acceptor].IsUp };
+    }
+
+    private SlotView? DrawSlot(NodeId acceptor, Column column)
+    {
+        if (HasAccepted(acceptor, column)) return DrawAcceptance(acceptor, column.Proposal!);
+
+        var promised = ProcessOf(acceptor)?.Promised;
+        if (promised is null || column.Number > promised) return null;
+        if (column.Number < promised) return new(RuledOutTile);
+
+        var promiseTile = new TileView("✓") { Hue = Hue.Gray, Note = "promise" };
+        return new(promiseTile) { Mark = " " };
+    }
+
+    private SlotView DrawAcceptance(NodeId acceptor, Proposal proposal)
+    {
+        var isChosen = _observer.Chosen.Contains(proposal);
+        var storedProposal = StoredProposalOf(acceptor);
+        var isStillStored = storedProposal == proposal;
+        var reasonIfGone = storedProposal is null ? "forgotten" : "replaced";
         var tile = new TileView(proposal.Value, isChosen ? Finality.Final : Finality.Tentative)
         {
             Key = $"{proposal} at {acceptor}",
             Hue = HueOf(proposal.Value),
-            Note = remembered == proposal ? null : remembered is null ? "forgotten" : "replaced",
+            Note = isStillStored ? null : reasonIfGone,
             IsRinged = _observer.Violation is not null && isChosen,
         };
-        return new(tile) { Mark = tile.Note is null ? null : "old" };
+        return new(tile) { Mark = isStillStored ? null : "old" };
     }
 
     /// <param name="Number">The proposal number.</param>

@@ -9,28 +9,28 @@ namespace Workbook.Paxos;
 /// </summary>
 internal sealed class PaxosObserver
 {
-    private readonly Dictionary<Proposal, List<NodeId>> _acceptances = [];
-    private readonly List<(NodeId Proposer, Proposal Proposal)> _proposed = [];
+    private readonly Dictionary<Proposal, List<NodeId>> _acceptorsByProposal = [];
+    private readonly List<(NodeId Proposer, Proposal Proposal)> _sentProposals = [];
     private readonly HashSet<(NodeId Acceptor, long Number)> _promises = [];
-    private readonly Dictionary<NodeId, Proposal> _latest = [];
-    private readonly List<Proposal> _chosen = [];
-    private readonly HashSet<string> _wishes = [];
-    private readonly List<(NodeId Learner, string Value)> _learned = [];
+    private readonly Dictionary<NodeId, Proposal> _lastAcceptedByAcceptor = [];
+    private readonly List<Proposal> _chosenProposals = [];
+    private readonly HashSet<string> _ownValues = [];
+    private readonly List<(NodeId Learner, string Value)> _learnedValues = [];
 
     /// <summary>Begins to watch a run.</summary>
     public PaxosObserver(Simulation run, IReadOnlyList<NodeId> acceptors)
     {
         Acceptors = acceptors;
-        run.Network.Sending += delivery => Sent(delivery.From.Id, delivery.Message);
+        run.Network.Sending += delivery => OnSent(delivery.From.Id, delivery.Message);
     }
 
     public IReadOnlyList<NodeId> Acceptors { get; }
 
     /// <summary>The proposals that a majority has accepted, in the order in which it did.</summary>
-    public IReadOnlyList<Proposal> Chosen => _chosen;
+    public IReadOnlyList<Proposal> Chosen => _chosenProposals;
 
     /// <summary>The proposals that have been sent, each once.</summary>
-    public IEnumerable<Proposal> Proposed => _proposed.Select(sent => sent.Proposal);
+    public IEnumerable<Proposal> Proposed => _sentProposals.Select(sent => sent.Proposal);
 
     /// <summary>The highest number that anybody has prepared or proposed.</summary>
     public long HighestNumber { get; private set; }
@@ -39,49 +39,57 @@ internal sealed class PaxosObserver
     public Violation? Violation { get; private set; }
 
     /// <summary>
-    /// A learner's belief that was not true when it began. A run goes on after it, to show the
-    /// harm.
+    /// Set when a learner learns a value before any is chosen. The run goes on, to show the harm.
     /// </summary>
     public Violation? HastyLearner { get; private set; }
 
     /// <summary>The acceptors that have ever accepted a proposal.</summary>
-    public IReadOnlyList<NodeId> AcceptorsOf(Proposal proposal) => _acceptances.GetValueOrDefault(proposal) ?? [];
+    public IReadOnlyList<NodeId> AcceptorsOf(Proposal proposal) =>
+        _acceptorsByProposal.GetValueOrDefault(proposal) ?? [];
 
     /// <summary>The proposal that an acceptor accepted last; null for none.</summary>
-    public Proposal? LatestOf(NodeId acceptor) => _latest.GetValueOrDefault(acceptor);
+    public Proposal? LastAcceptedBy(NodeId acceptor) => _lastAcceptedByAcceptor.GetValueOrDefault(acceptor);
 
     public bool HasPromised(NodeId acceptor, long number) => _promises.Contains((acceptor, number));
 
-    public void Wished(string value) => _wishes.Add(value);
+    public void RecordOwnValue(string value) => _ownValues.Add(value);
 
-    public void Learned(NodeId learner, string value)
+    public void RecordLearnedValue(NodeId learner, string value)
     {
-        if (_learned.Contains((learner, value))) return;
-        _learned.Add((learner, value));
-        if (_chosen.Count == 0)
+        if (_learnedValues.Contains((learner, value))) return;
+        _learnedValues.Add((learner, value));
+        if (_chosenProposals.Count == 0)
         {
             HastyLearner ??= new(
                 PaxosProperties.Learning,
                 $"{learner} believed in {value} before a majority had accepted any proposal.");
         }
 
-        Violation ??= WrongLearner();
+        Violation ??= FindWrongLearner();
     }
 
     /// <summary>
     /// Checks invariant P2b (§2.2), on which the proof of agreement rests. It breaks before any
     /// harm is done, so only the end of a run asks for it.
     /// </summary>
-    public Violation? Contradiction() => (
-        from chosen in _chosen
-        from later in _proposed
-        where later.Proposal.Number > chosen.Number && later.Proposal.Value != chosen.Value
-        select new Violation(
-            PaxosProperties.LaterProposals,
-            $"{chosen.Value} is chosen under number {chosen.Number}, but {later.Proposer} proposes "
-                + $"{later.Proposal.Value} under number {later.Proposal.Number}.")).FirstOrDefault();
+    public Violation? FindContradiction()
+    {
+        foreach (var choice in _chosenProposals)
+        {
+            foreach (var (proposer, proposal) in _sentProposals)
+            {
+                if (proposal.Number <= choice.Number || proposal.Value == choice.Value) continue;
+                return new Violation(
+                    PaxosProperties.LaterProposals,
+                    $"{choice.Value} is chosen under number {choice.Number}, but {proposer} proposes "
+                        + $"{proposal.Value} under number {proposal.Number}.");
+            }
+        }
 
-    private void Sent(NodeId from, Message message)
+        return null;
+    }
+
+    private void OnSent(NodeId from, Message message)
     {
         switch (message)
         {
@@ -91,36 +99,60 @@ internal sealed class PaxosObserver
             case Promise promise:
                 _promises.Add((from, promise.Number));
                 break;
-            case Accept { Proposal: { } proposal } when _acceptances.TryAdd(proposal, []):
-                _proposed.Add((from, proposal));
+            case Accept { Proposal: { } proposal } when !_acceptorsByProposal.ContainsKey(proposal):
+                _acceptorsByProposal[proposal] = [];
+                _sentProposals.Add((from, proposal));
                 HighestNumber = Math.Max(HighestNumber, proposal.Number);
                 break;
             case Accepted { Proposal: { } proposal }:
-                _latest[from] = proposal;
-                Count(from, proposal);
+                _lastAcceptedByAcceptor[from] = proposal;
+                RecordAcceptance(from, proposal);
                 break;
         }
     }
 
-    private void Count(NodeId acceptor, Proposal proposal)
+    private void RecordAcceptance(NodeId acceptor, Proposal proposal)
     {
-        if (!_acceptances.TryGetValue(proposal, out var acceptors)) acceptors = _acceptances[proposal] = [];
+        if (!_acceptorsByProposal.TryGetValue(proposal, out var acceptors))
+        {
+            acceptors = [];
+            _acceptorsByProposal[proposal] = acceptors;
+        }
+
         if (acceptors.Contains(acceptor)) return;
         acceptors.Add(acceptor);
-        if (acceptors.Count != (Acceptors.Count / 2) + 1) return;
-        _chosen.Add(proposal);
-        if (_chosen[0].Value != proposal.Value)
-            Violation ??= new(PaxosProperties.Agreement, $"{Choice(_chosen[0])}, and {Choice(proposal)}.");
-        if (!_wishes.Contains(proposal.Value)) Violation ??= new(PaxosProperties.Validity, $"{Choice(proposal)}.");
-        Violation ??= WrongLearner();
+        var majority = (Acceptors.Count / 2) + 1;
+        if (acceptors.Count == majority) RecordChoice(proposal);
     }
 
-    private string Choice(Proposal proposal) =>
-        $"{Words.List(Acceptors.Intersect(AcceptorsOf(proposal)).Select(acceptor => acceptor.Name))} chose "
-        + $"{proposal.Value} under number {proposal.Number}";
+    private void RecordChoice(Proposal proposal)
+    {
+        _chosenProposals.Add(proposal);
+        var firstChoice = _chosenProposals[0];
+        if (firstChoice.Value != proposal.Value)
+        {
+            Violation ??= new(
+                PaxosProperties.Agreement, $"{DescribeChoice(firstChoice)}, and {DescribeChoice(proposal)}.");
+        }
 
-    private Violation? WrongLearner() =>
-        _chosen is [var chosen, ..] && _learned.Find(known => known.Value != chosen.Value) is (var learner, { } value)
-            ? new(PaxosProperties.Learning, $"{learner} believes in {value}, but {Choice(chosen)}.")
-            : null;
+        if (!_ownValues.Contains(proposal.Value))
+            Violation ??= new(PaxosProperties.Validity, $"{DescribeChoice(proposal)}.");
+        Violation ??= FindWrongLearner();
+    }
+
+    private string DescribeChoice(Proposal proposal)
+    {
+        var names = Acceptors.Intersect(AcceptorsOf(proposal)).Select(acceptor => acceptor.Name);
+        return $"{Words.List(names)} chose {proposal.Value} under number {proposal.Number}";
+    }
+
+    private Violation? FindWrongLearner()
+    {
+        if (_chosenProposals.Count == 0) return null;
+
+        var choice = _chosenProposals[0];
+        var (learner, wrongValue) = _learnedValues.Find(entry => entry.Value != choice.Value);
+        if (wrongValue is null) return null;
+        return new(PaxosProperties.Learning, $"{learner} believes in {wrongValue}, but {DescribeChoice(choice)}.");
+    }
 }

@@ -3,7 +3,7 @@ using Workbook.Sim;
 namespace Workbook.Paxos;
 
 /// <summary>
-/// The properties of Paxos (§2.1, §2.2, §2.4), and of the store that stands on it.
+/// The properties of Paxos (§2.1, §2.2, §2.4), and of the store that is built on it.
 /// </summary>
 internal static class PaxosProperties
 {

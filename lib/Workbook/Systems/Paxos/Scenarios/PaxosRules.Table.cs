@@ -6,7 +6,7 @@ namespace Workbook.Paxos;
 public sealed partial record PaxosRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<PaxosRules> Table { get; } = new("Paxos", scripted: Scripted)
+    public static RuleTable<PaxosRules> Table { get; } = new("Paxos", scripted: CreateStory)
     {
         { nameof(AdoptAcceptedValue), "§2.2", "a later proposer overwrites the chosen value",
             PaxosScenarios.SecondProposer },
@@ -32,6 +32,12 @@ public sealed partial record PaxosRules
         new RuleExplanation(nameof(BackOff), "each loser waits for a random time, and soon one wait is long enough"),
     };
 
-    private static Story Scripted(string rule) =>
-        Table[rule].Scenario!(1UL, false).Story(Table[rule].Scenario!(1UL, true));
+    private static Story CreateStory(string rule)
+    {
+        const ulong seed = 1;
+        var playScenario = Table[rule].Scenario!;
+        var runWithoutRule = playScenario(seed, false);
+        var runWithRule = playScenario(seed, true);
+        return runWithoutRule.Story(runWithRule);
+    }
 }

@@ -68,10 +68,10 @@ public static class PaxosScenarios
     /// <summary>The promises for number 1 arrive when their proposer has moved on to 3.</summary>
     public static ScenarioRun LatePromises(Schedule schedule, PaxosRules? rules = null) =>
         new PaxosScript(rules, schedule)
-            .Begin("p1").Reach("p1", "a1", "a2")
+            .BeginAttempt("p1").DeliverPrepare("p1", "a1", "a2")
             .Prepare("p2", "a2", "a3").Accept(2, "a2", "a3")
             .Say("p1 has heard nothing, and starts again with number 3. Only now do the promises for number 1 arrive.")
-            .Begin("p1").Answer("p1", "a1", "a2").Accept(3, "a1", "a2").Verdict();
+            .BeginAttempt("p1").DeliverAnswers("p1", "a1", "a2").Accept(3, "a1", "a2").Verdict();
 
     /// <summary>The network delivers one promise twice.</summary>
     public static ScenarioRun DoubledPromise(Schedule schedule, PaxosRules? rules = null) =>
@@ -80,11 +80,11 @@ public static class PaxosScenarios
             .Prepare("p2", "a3").Say("The network delivers a3's promise a second time.").RepeatPromises("p2", "a3")
             .Accept(2, "a2", "a3").Verdict();
 
-    /// <summary>A proposer restarts with a new wish, and gets copies of its old promises.</summary>
+    /// <summary>A proposer restarts with a new value, and gets its old promises again.</summary>
     public static ScenarioRun RestartedProposer(Schedule schedule, PaxosRules? rules = null)
     {
         var script = new PaxosScript(rules, schedule)
-            .Prepare("p1", "a1", "a2").Accept(1, "a1", "a2").Restart("p1").Begin("p1", "Carol");
+            .Prepare("p1", "a1", "a2").Accept(1, "a1", "a2").Restart("p1").BeginAttempt("p1", "Carol");
         var number = script.Cluster.Proposer("p1").Number;
         return script.Say($"p1 now wants Carol, and takes number {number}. Copies of the two old promises arrive.")
             .RepeatPromises("p1", "a1", "a2").Accept(number, "a1", "a2").Verdict();
@@ -94,7 +94,8 @@ public static class PaxosScenarios
     public static ScenarioRun LateReport(Schedule schedule, PaxosRules? rules = null) =>
         new PaxosScript(rules, schedule)
             .Prepare("p1", "a1", "a2").Accept(1, "a1")
-            .Prepare("p2", "a2", "a3").Reach("p2", "a1").Answer("p2", "a1").Accept(2, "a2", "a3").Verdict();
+            .Prepare("p2", "a2", "a3").DeliverPrepare("p2", "a1").DeliverAnswers("p2", "a1")
+            .Accept(2, "a2", "a3").Verdict();
 
     /// <summary>
     /// Two acceptors hold different values, and the third is gone. One must give in.
@@ -105,13 +106,14 @@ public static class PaxosScenarios
             .Prepare("p1", "a1", "a2").Accept(1, "a1")
             .Prepare("p2", "a2", "a3").Accept(2, "a2").Say("a3 is cut off for good.")
             .Prepare("p1", "a1", "a2").Accept(3, "a1", "a2");
-        var stuck = new Violation(PaxosProperties.Progress, "p1 has no rival and reaches a majority, but fails.")
+        var noProgress = new Violation(PaxosProperties.Progress, "p1 has no rival and reaches a majority, but fails.")
         {
             IsLiveness = true,
             IsInconclusive = script.HasSkippedStep,
         };
         var played = script.Verdict();
-        return played.WithViolation(played.Violation is null && script.Cluster.Chosen is null ? stuck : null);
+        var isStuck = played.Violation is null && script.Cluster.Chosen is null;
+        return played.WithViolation(isStuck ? noProgress : null);
     }
 
     /// <summary>
@@ -120,15 +122,18 @@ public static class PaxosScenarios
     /// </summary>
     public static ScenarioRun Duel(Schedule schedule, PaxosRules? rules = null)
     {
-        var steady = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
-        var paxos = new PaxosCluster(3, 2, schedule, rules, network: steady);
-        var explanation = new PaxosExplanation(paxos.Run, paxos.Observer) { StopsAfter = 6 };
+        var steadyNetwork = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
+        var paxos = new PaxosCluster(acceptors: 3, proposers: 2, schedule, rules, network: steadyNetwork);
+        var explanation = new PaxosExplanation(paxos.Run, paxos.Observer) { MaxPhases = 6 };
         SlowDownAccepts(paxos.Run);
-        var played = paxos.Play(_ => paxos.Propose("p1").RunFor(4.Milliseconds()).Propose("p2").Run
-            .Eventually(PaxosProperties.Progress, Undecided, within: 1.Seconds()));
+        var played = paxos.Play(_ =>
+        {
+            paxos.Propose("p1").RunFor(4.Milliseconds()).Propose("p2");
+            paxos.Run.Eventually(PaxosProperties.Progress, DescribeMissingProgress, within: 1.Seconds());
+        });
         return played with { Frames = explanation.Frames };
 
-        string? Undecided() => paxos.Chosen is null
+        string? DescribeMissingProgress() => paxos.Chosen is null
             ? $"The proposers go on up to number {paxos.Observer.HighestNumber}, and nothing is chosen"
             : paxos.Run.Unanswered();
     }
@@ -155,43 +160,62 @@ public static class PaxosScenarios
             MaxBackoff = 100.Milliseconds(),
         };
         var acceptors = random.Pick([1, 2, 3, 3, 3, 3, 3, 4, 5]);
-        var paxos = new PaxosCluster(acceptors, random.Next(2, 5), schedule, rules, options, network);
-        var (run, observer, wishes) = (paxos.Run, paxos.Observer, 0);
-        var values = new Rng(schedule.Seed).Fork("values");
-        run.Operations = [.. run.Operations.Select(operation => operation with
-        {
-            Do = process => ((PaxosProposer)process).Propose(values.Chance(0.1) ? "" : $"v{++wishes}"),
-        })];
-        run.Plan(Rush(paxos, random).OrderBy(planned => planned.At));
+        var proposers = random.Next(2, 5);
+        var paxos = new PaxosCluster(acceptors, proposers, schedule, rules, options, network);
+        var run = paxos.Run;
+        var observer = paxos.Observer;
+
+        var valueCount = 0;
+        var valueRandom = new Rng(schedule.Seed).Fork("values");
+        run.Operations = [.. run.Operations.Select(operation => operation with { Do = ProposeNewValue })];
+        run.Plan(PlanOpeningRush(paxos, random).OrderBy(planned => planned.At));
         run.SometimesInTheEnd("a value is chosen under two numbers", () => observer.Chosen.Count > 1);
-        run.SometimesInTheEnd("an accepted value loses", () => observer.Proposed.Any(
-            proposal => proposal.Value != paxos.Chosen && observer.AcceptorsOf(proposal).Count > 0));
+        run.SometimesInTheEnd("an accepted value loses", () => observer.Proposed.Any(WasAcceptedInVain));
         return HardScenario.Play(paxos, new Swarm(Request: 4.Milliseconds(), Timeout: 10.Milliseconds())
         {
             ClockDrift = 0.2,
         });
+
+        Task<string> ProposeNewValue(Process process)
+        {
+            var proposer = (PaxosProposer)process;
+
+            // The empty value must not be mistaken for no value.
+            if (valueRandom.Chance(0.1)) return proposer.Propose("");
+            valueCount++;
+            return proposer.Propose($"v{valueCount}");
+        }
+
+        bool WasAcceptedInVain(Proposal proposal) =>
+            proposal.Value != paxos.Chosen && observer.AcceptorsOf(proposal).Count > 0;
     }
 
     /// <summary>Makes each Accept take 4 ms longer, as a large value would.</summary>
     internal static void SlowDownAccepts(Simulation run) => run.Network.Hold(held =>
     {
-        if (held.Message is Accept) run.At(run.Now.SinceStart + 4.Milliseconds(), () => run.Network.Release(held));
-        return held.Message is Accept;
+        if (held.Message is not Accept) return false;
+        run.At(run.Now.SinceStart + 4.Milliseconds(), () => run.Network.Release(held));
+        return true;
     });
 
     /// <summary>Many attempts and quick reboots, within the time of a few round trips.</summary>
-    private static IEnumerable<PlannedFault> Rush(PaxosCluster paxos, Rng random)
+    private static IEnumerable<PlannedFault> PlanOpeningRush(PaxosCluster paxos, Rng random)
     {
-        var length = random.Pick([5, 10, 30]).Milliseconds();
+        var duration = random.Pick([5, 10, 30]).Milliseconds();
         for (var attempts = random.Next(2, 12); attempts > 0; attempts--)
-            yield return new PlannedOperation(random.Next(default, length), random.Pick(paxos.Proposers), "propose");
-        var rebooting = random.Pick([paxos.Acceptors, paxos.Proposers]);
+        {
+            var time = random.Next(TimeSpan.Zero, duration);
+            yield return new PlannedOperation(time, random.Pick(paxos.Proposers), "propose");
+        }
+
+        var machinesToReboot = random.Pick([paxos.Acceptors, paxos.Proposers]);
         for (var reboots = random.Pick([0, 5, 30]); reboots > 0; reboots--)
         {
-            var (at, machine) = (random.Next(default, length), random.Pick(rebooting));
-            yield return new CrashFault(at, machine);
-            yield return new RestartFault(at, machine);
-            if (paxos.Proposers.Contains(machine)) yield return new PlannedOperation(at, machine, "propose");
+            var time = random.Next(TimeSpan.Zero, duration);
+            var machine = random.Pick(machinesToReboot);
+            yield return new CrashFault(time, machine);
+            yield return new RestartFault(time, machine);
+            if (paxos.Proposers.Contains(machine)) yield return new PlannedOperation(time, machine, "propose");
         }
     }
 }

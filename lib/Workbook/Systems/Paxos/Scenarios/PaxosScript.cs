@@ -16,11 +16,11 @@ namespace Workbook.Paxos;
 public sealed class PaxosScript : IDisplay
 {
     /// <summary>No proposer starts again unless a step says so.</summary>
-    internal static readonly PaxosOptions Patient =
+    internal static readonly PaxosOptions NoRetries =
         new() { Timeout = 1000.Hours(), BackOff = 1000.Hours(), MaxBackoff = 1000.Hours() };
 
     private readonly PaxosExplanation _explanation;
-    private readonly List<HeldMessage> _sent = [];
+    private readonly List<HeldMessage> _sentMessages = [];
 
     /// <summary>Boots the machines.</summary>
     /// <param name="rules">The rules; all are on by default.</param>
@@ -28,11 +28,12 @@ public sealed class PaxosScript : IDisplay
     public PaxosScript(PaxosRules? rules = null, Schedule? seed = null)
     {
         Rules = rules ?? PaxosRules.All;
-        Cluster = new(3, 2, seed, Rules, Patient, new() { Delay = Delay.Constant(1.Milliseconds()) });
+        var network = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
+        Cluster = new(acceptors: 3, proposers: 2, seed, Rules, NoRetries, network);
         _explanation = new(Cluster.Run, Cluster.Observer);
         Cluster.Run.Network.Hold(message =>
         {
-            _sent.Add(message);
+            _sentMessages.Add(message);
             return true;
         });
     }
@@ -43,7 +44,7 @@ public sealed class PaxosScript : IDisplay
     internal PaxosRules Rules { get; }
 
     /// <summary>The values that a majority has held at one time, under whatever numbers.</summary>
-    internal HashSet<string> HeldByMajority { get; } = [];
+    internal HashSet<string> ValuesHeldByMajority { get; } = [];
 
     /// <summary>Whether a step has named a proposal that was never sent.</summary>
     internal bool HasSkippedStep { get; private set; }
@@ -57,9 +58,14 @@ public sealed class PaxosScript : IDisplay
     /// <exception cref="ArgumentException">There is no such proposer or acceptor.</exception>
     public PaxosScript Prepare(NodeId proposer, params NodeId[] acceptors)
     {
-        if (IsOver || Begin(proposer).Cluster.Proposer(proposer).Learned is not { } value)
-            return Reach(proposer, acceptors).Answer(proposer, acceptors);
-        return Say($"{proposer} already knows that {value} is chosen, so it does not try again.");
+        if (!IsOver)
+        {
+            BeginAttempt(proposer);
+            if (Cluster.Proposer(proposer).Learned is { } value)
+                return Say($"{proposer} already knows that {value} is chosen, so it does not try again.");
+        }
+
+        return DeliverPrepare(proposer, acceptors).DeliverAnswers(proposer, acceptors);
     }
 
     /// <summary>
@@ -68,16 +74,16 @@ public sealed class PaxosScript : IDisplay
     /// <exception cref="ArgumentException">There is no such acceptor.</exception>
     public PaxosScript Accept(long number, params NodeId[] acceptors)
     {
-        var receivers = Known(acceptors);
-        var sent = Cluster.Observer.Proposed.Where(proposal => proposal.Number == number).ToList();
-        HasSkippedStep |= sent.Count == 0;
-        if (sent.Count == 0) return Say($"Proposal {number} has not been sent, so nobody can accept it.");
-        foreach (var request in sent.Select(proposal => new Accept(proposal)))
+        ValidateAcceptors(acceptors);
+        var proposals = Cluster.Observer.Proposed.Where(proposal => proposal.Number == number).ToList();
+        if (proposals.Count == 0)
         {
-            foreach (var acceptor in receivers) Deliver(held => held.To == acceptor && request.Equals(held.Message));
+            HasSkippedStep = true;
+            return Say($"Proposal {number} has not been sent, so nobody can accept it.");
         }
 
-        Deliver(held => receivers.Contains(held.From) && held.Message is Accepted or Refused);
+        foreach (var proposal in proposals) DeliverRequest(new Accept(proposal), acceptors);
+        Deliver(held => acceptors.Contains(held.From) && held.Message is Accepted or Refused);
         return this;
     }
 
@@ -87,20 +93,25 @@ public sealed class PaxosScript : IDisplay
     {
         if (IsOver) return this;
         Cluster.Crash(machine).Restart(machine);
-        _explanation.Restarted(machine);
+        _explanation.ExplainRestart(machine);
         return this;
     }
 
     /// <summary>The verdict on the run so far.</summary>
-    public ScenarioRun Verdict() =>
-        Cluster.Play(paxos => paxos.Run.Judge(paxos.Observer.HastyLearner)) with { Frames = _explanation.Frames };
+    public ScenarioRun Verdict()
+    {
+        var played = Cluster.Play(paxos => paxos.Run.Judge(paxos.Observer.HastyLearner));
+        return played with { Frames = _explanation.Frames };
+    }
 
     /// <summary>The run so far, in pictures with a few sentences each.</summary>
     public Story Story()
     {
         var verdict = Verdict();
         if (verdict.Violation is not null) return verdict.Story();
-        return new(Cluster.Chosen is { } value ? $"{value} is chosen" : "Nothing is chosen yet", verdict.Frames);
+
+        var headline = Cluster.Chosen is { } value ? $"{value} is chosen" : "Nothing is chosen yet";
+        return new(headline, verdict.Frames);
     }
 
     /// <inheritdoc/>
@@ -110,22 +121,23 @@ public sealed class PaxosScript : IDisplay
     public override string ToString() => Story().ToString();
 
     /// <summary>A proposer takes its next number. Nothing arrives yet.</summary>
-    internal PaxosScript Begin(NodeId proposer, string? wish = null)
+    internal PaxosScript BeginAttempt(NodeId proposer, string? ownValue = null)
     {
-        if (!IsOver) Cluster.Propose(proposer, wish);
+        if (!IsOver) Cluster.Propose(proposer, ownValue);
         return this;
     }
 
     /// <summary>A proposer's current Prepare reaches these acceptors.</summary>
-    internal PaxosScript Reach(NodeId proposer, params NodeId[] acceptors)
+    internal PaxosScript DeliverPrepare(NodeId proposer, params NodeId[] acceptors)
     {
-        var current = new Prepare(Cluster.Proposer(proposer).Number);
-        foreach (var acceptor in Known(acceptors)) Deliver(held => held.To == acceptor && current.Equals(held.Message));
+        var prepare = new Prepare(Cluster.Proposer(proposer).Number);
+        ValidateAcceptors(acceptors);
+        DeliverRequest(prepare, acceptors);
         return this;
     }
 
     /// <summary>The answers of these acceptors that are still under way reach a proposer.</summary>
-    internal PaxosScript Answer(NodeId proposer, params NodeId[] acceptors)
+    internal PaxosScript DeliverAnswers(NodeId proposer, params NodeId[] acceptors)
     {
         Deliver(held => held.To == proposer && acceptors.Contains(held.From));
         return this;
@@ -136,9 +148,9 @@ public sealed class PaxosScript : IDisplay
     /// </summary>
     internal PaxosScript RepeatPromises(NodeId proposer, params NodeId[] acceptors)
     {
-        foreach (var copy in _sent.FindAll(sent => sent.To == proposer && acceptors.Contains(sent.From)))
+        foreach (var copy in _sentMessages.FindAll(sent => sent.To == proposer && acceptors.Contains(sent.From)))
         {
-            if (copy.Message is Promise) Step(() => Cluster.Run.Network.Repeat(copy));
+            if (copy.Message is Promise) RunStep(() => Cluster.Run.Network.Repeat(copy));
         }
 
         return this;
@@ -151,24 +163,38 @@ public sealed class PaxosScript : IDisplay
         return this;
     }
 
-    private NodeId[] Known(NodeId[] acceptors) => acceptors.Except(Cluster.Acceptors).ToList() is [var stranger, ..]
-        ? throw new ArgumentException($"{stranger} is not an acceptor: name a1, a2 or a3, each in its own quotes.")
-        : acceptors;
-
-    private void Deliver(Func<HeldMessage, bool> picks)
+    private void ValidateAcceptors(NodeId[] names)
     {
-        var network = Cluster.Run.Network;
-        foreach (var held in network.Held.Where(picks).ToList()) Step(() => network.Release(held));
+        foreach (var name in names)
+        {
+            if (!Cluster.Acceptors.Contains(name))
+                throw new ArgumentException($"{name} is not an acceptor: name a1, a2 or a3, each in its own quotes.");
+        }
     }
 
-    private void Step(Action send)
+    private void DeliverRequest(Message request, NodeId[] acceptors)
+    {
+        foreach (var acceptor in acceptors) Deliver(held => held.To == acceptor && request.Equals(held.Message));
+    }
+
+    private void Deliver(Func<HeldMessage, bool> shouldDeliver)
+    {
+        var network = Cluster.Run.Network;
+        foreach (var held in network.Held.Where(shouldDeliver).ToList()) RunStep(() => network.Release(held));
+    }
+
+    private void RunStep(Action send)
     {
         if (IsOver) return;
         send();
 
         // A broken property ends the script, and the verdict reports it.
         ScenarioRun.Play(Cluster.Run, run => run.RunFor(2.Milliseconds()));
+
         var values = Cluster.Acceptors.Select(acceptor => Cluster.Acceptor(acceptor).Accepted?.Value).OfType<string>();
-        HeldByMajority.UnionWith(values.CountBy(value => value).Where(held => held.Value > 1).Select(held => held.Key));
+        foreach (var (value, holderCount) in values.CountBy(value => value))
+        {
+            if (holderCount > Cluster.Acceptors.Count / 2) ValuesHeldByMajority.Add(value);
+        }
     }
 }

@@ -59,7 +59,8 @@ internal sealed partial class LadderHistory
 
     private static LadderHistory OfSessions(string text)
     {
-        var (steps, turns) = (new List<(CausalOperation Step, int Turn)>(), new Dictionary<string, int>());
+        var steps = new List<(CausalOperation Step, int Turn)>();
+        var turns = new Dictionary<string, int>();
         foreach (var line in text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             if (line.Split(':', 2, StringSplitOptions.TrimEntries) is not [{ Length: > 0 } client, var words])

@@ -21,7 +21,8 @@ internal sealed class LadderPicture
         (_history, _bars) = (history, history.Transactions.Transactions);
 
         // Only the order of the times matters. Bars whose ends meet must be seen to overlap.
-        var (at, wasReturn) = (-Gap, true);
+        var at = -Gap;
+        var wasReturn = true;
         foreach (var (time, isReturn) in _bars
             .SelectMany(bar => new[] { (bar.Invoked, false), (bar.Returned, true) }).Distinct().Order())
         {
