@@ -12,7 +12,7 @@ public sealed class FailureDetectorTests
 
         run.RunFor(10.Seconds());
 
-        Assert.Equal((3, 80.Milliseconds(), false), (detector.Mistakes, detector.Timeout, detector.Suspects));
+        Assert.Equal((3, 80.Milliseconds(), false), (detector.MistakeCount, detector.Timeout, detector.IsSuspecting));
     }
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class FailureDetectorTests
 
         run.RunFor(999.Milliseconds());
 
-        Assert.Equal((10, 10), (detector.Pings, detector.Mistakes));
+        Assert.Equal((10, 10), (detector.PingCount, detector.MistakeCount));
     }
 
     [Fact]
@@ -32,13 +32,13 @@ public sealed class FailureDetectorTests
 
         run.RunFor(1.Seconds()).Crash(LimitsScenarios.Server).RunFor(200.Milliseconds());
 
-        Assert.False(run.RunUntil(() => !detector.Suspects, 10.Seconds()));
+        Assert.False(run.RunUntil(() => !detector.IsSuspecting, 10.Seconds()));
     }
 
     /// <summary>A round trip takes 60 ms, and the first timeout is 10 ms.</summary>
     private static (Simulation, FailureDetector) Watch(LimitsRules rules)
     {
-        var run = LimitsScenarios.Watching(
+        var run = LimitsScenarios.BootDetector(
             1, Delay.Constant(30.Milliseconds()), 100.Milliseconds(), 10.Milliseconds(), rules);
         return (run, run.Process<FailureDetector>(LimitsScenarios.Watcher));
     }

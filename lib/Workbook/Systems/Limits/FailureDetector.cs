@@ -30,42 +30,44 @@ internal sealed class FailureDetector(NodeId server, TimeSpan interval, TimeSpan
     /// <summary>The time that the next ping gets for its answer.</summary>
     public TimeSpan Timeout { get; private set; } = timeout;
 
-    public bool Suspects { get; private set; }
+    public bool IsSuspecting { get; private set; }
 
-    public int Pings { get; private set; }
+    public int PingCount { get; private set; }
 
     /// <summary>The number of the latest ping that has its answer.</summary>
-    public int Answered { get; private set; }
+    public int LastAnsweredPing { get; private set; }
 
     /// <summary>The number of suspicions that the detector had to take back.</summary>
-    public int Mistakes { get; private set; }
+    public int MistakeCount { get; private set; }
 
     protected override void Start() => SendPing();
 
     protected override void Receive(Message message, Sender from)
     {
         if (message is not PingReply reply) return;
-        Answered = Math.Max(Answered, reply.Number);
-        if (!Suspects) return;
+        LastAnsweredPing = Math.Max(LastAnsweredPing, reply.Number);
+        if (!IsSuspecting) return;
 
         // Only an answer reveals a mistake. Silence never confirms a suspicion.
-        (Suspects, Mistakes) = (false, Mistakes + 1);
+        IsSuspecting = false;
+        MistakeCount++;
         if (rules.GrowTimeout) Timeout *= 2;
         Note(new SuspicionDropped(Timeout));
     }
 
     private void SendPing()
     {
-        var number = ++Pings;
+        PingCount++;
+        var number = PingCount;
         Send(server, new Ping(number));
-        After(Timeout, () => Check(number));
+        After(Timeout, () => SuspectIfUnanswered(number));
         After(interval, SendPing);
     }
 
-    private void Check(int ping)
+    private void SuspectIfUnanswered(int ping)
     {
-        if (Answered >= ping || Suspects) return;
-        Suspects = true;
+        if (LastAnsweredPing >= ping || IsSuspecting) return;
+        IsSuspecting = true;
         Note(new Suspected(server));
     }
 }

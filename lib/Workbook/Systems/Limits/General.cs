@@ -16,12 +16,13 @@ public sealed record Knowledge(string Name, int Received, int Expected);
 /// One of two generals, who must attack together or not at all (Akkoyunlu and others, 1975; Gray,
 /// 1978). They send messengers in turn, and at dawn each decides alone.
 /// </summary>
-/// <param name="other">The other general.</param>
+/// <param name="otherGeneral">The other general.</param>
 /// <param name="isFirst">Whether this general sends the plan.</param>
-/// <param name="messengers">The length of the whole exchange.</param>
-/// <param name="dawn">The time until the decision.</param>
-/// <param name="attacks">The rule by which a general decides.</param>
-internal sealed class General(NodeId other, bool isFirst, int messengers, TimeSpan dawn, Func<Knowledge, bool> attacks)
+/// <param name="messengerCount">The length of the whole exchange.</param>
+/// <param name="timeUntilDawn">The time until the decision.</param>
+/// <param name="shouldAttack">The rule by which a general decides.</param>
+internal sealed class General(
+    NodeId otherGeneral, bool isFirst, int messengerCount, TimeSpan timeUntilDawn, Func<Knowledge, bool> shouldAttack)
     : Process
 {
     public int Received { get; private set; }
@@ -31,21 +32,21 @@ internal sealed class General(NodeId other, bool isFirst, int messengers, TimeSp
 
     protected override void Start()
     {
-        if (isFirst) After(TimeSpan.Zero, () => Send(other, new Messenger(1)));
-        After(dawn, Decide);
+        if (isFirst) After(TimeSpan.Zero, () => Send(otherGeneral, new Messenger(1)));
+        After(timeUntilDawn, Decide);
     }
 
     protected override void Receive(Message message, Sender from)
     {
         if (message is not Messenger messenger) return;
         Received++;
-        if (messenger.Number < messengers) Send(other, new Messenger(messenger.Number + 1));
+        if (messenger.Number < messengerCount) Send(otherGeneral, new Messenger(messenger.Number + 1));
     }
 
     private void Decide()
     {
-        var expected = isFirst ? messengers / 2 : (messengers + 1) / 2;
-        Attacks = attacks(new Knowledge(Self.Name, Received, expected));
+        var expectedCount = isFirst ? messengerCount / 2 : (messengerCount + 1) / 2;
+        Attacks = shouldAttack(new Knowledge(Self.Name, Received, expectedCount));
         Note(new Decided(Attacks.Value));
     }
 }

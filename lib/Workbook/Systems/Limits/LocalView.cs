@@ -10,12 +10,12 @@ namespace Workbook.Limits;
 /// <param name="run">A run that keeps its trace.</param>
 internal sealed class LocalView(Simulation run, NodeId node)
 {
-    private readonly Queue<TraceRecord> _uncompared = [];
-    private long _read;
+    private readonly Queue<TraceRecord> _unmatchedRecords = [];
+    private long _nextTraceIndex;
     private bool _hasDiffered;
 
     /// <summary>Nobody tells a node of a fault, or that a message to it was lost.</summary>
-    public static bool Sees(NodeId node, TraceRecord record) =>
+    public static bool CanSee(NodeId node, TraceRecord record) =>
         record.Node == node && record.Kind is not (TraceKind.Fault or TraceKind.Dropped);
 
     /// <summary>
@@ -25,26 +25,37 @@ internal sealed class LocalView(Simulation run, NodeId node)
     public bool DiffersFrom(LocalView other)
     {
         if (_hasDiffered) return true;
-        Read();
-        other.Read();
-        while (!_hasDiffered && _uncompared.Count > 0 && other._uncompared.Count > 0)
-            _hasDiffered = !AreAlike(_uncompared.Dequeue(), other._uncompared.Dequeue());
-        return _hasDiffered |= HasEventBefore(other.Now) || other.HasEventBefore(Now);
+        ReadNewRecords();
+        other.ReadNewRecords();
+        while (!_hasDiffered && _unmatchedRecords.Count > 0 && other._unmatchedRecords.Count > 0)
+        {
+            var ownRecord = _unmatchedRecords.Dequeue();
+            var otherRecord = other._unmatchedRecords.Dequeue();
+            _hasDiffered = !AreAlike(ownRecord, otherRecord);
+        }
+
+        if (HasUnmatchedRecordBefore(other.Now) || other.HasUnmatchedRecordBefore(Now)) _hasDiffered = true;
+        return _hasDiffered;
     }
 
     private Instant Now => run.Now;
 
     /// <summary>
-    /// Messages hold lists, which records compare by reference. Their texts compare.
+    /// Compares texts, because messages hold lists, which C# records compare by reference.
     /// </summary>
     private static bool AreAlike(TraceRecord left, TraceRecord right) =>
         left.Time == right.Time && left.ToString() == right.ToString();
 
-    private bool HasEventBefore(Instant time) => _uncompared.TryPeek(out var first) && first.Time < time;
+    private bool HasUnmatchedRecordBefore(Instant time) =>
+        _unmatchedRecords.TryPeek(out var first) && first.Time < time;
 
-    private void Read()
+    private void ReadNewRecords()
     {
-        foreach (var record in run.Trace.Since(_read).Where(record => Sees(node, record))) _uncompared.Enqueue(record);
-        _read = run.Trace.Total;
+        foreach (var record in run.Trace.Since(_nextTraceIndex))
+        {
+            if (CanSee(node, record)) _unmatchedRecords.Enqueue(record);
+        }
+
+        _nextTraceIndex = run.Trace.Total;
     }
 }

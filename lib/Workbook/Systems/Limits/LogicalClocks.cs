@@ -19,6 +19,11 @@ public sealed record StampedEvent(TraceRecord Record, long Lamport, VectorClock 
 /// Lamport clocks (Lamport 1978) and vector clocks (Fidge 1988; Mattern 1988). They are computed
 /// from a trace, as if every node had kept them, so they work for every system of the course.
 /// </summary>
+/// <remarks>
+/// A Lamport clock is one counter, and a vector clock has a counter per node. A node adds 1 to its
+/// own counter at each event. When it receives a message, it first raises each counter to at least
+/// the sender's value. So an effect always gets a higher stamp than its cause.
+/// </remarks>
 public static class LogicalClocks
 {
     /// <summary>Stamps a run's sends, receipts, timeouts, changes of state and notes.</summary>
@@ -30,22 +35,22 @@ public static class LogicalClocks
     {
         rules ??= ClockRules.All;
         var events = new List<StampedEvent>();
-        var clocks = new Dictionary<NodeId, (long Lamport, VectorClock Vector)>();
-        var sends = new Dictionary<long, StampedEvent>();
+        var clocksByNode = new Dictionary<NodeId, (long Lamport, VectorClock Vector)>();
+        var sendByMessageId = new Dictionary<long, StampedEvent>();
         foreach (var record in records.Where(IsEvent))
         {
-            var (lamport, vector) = clocks.GetValueOrDefault(record.Node, (0, VectorClock.Empty));
+            var (lamport, vector) = clocksByNode.GetValueOrDefault(record.Node, (0, VectorClock.Empty));
 
             // A message carries the stamps of its send, and the receiver catches up with them.
-            if (record.Kind == TraceKind.Delivered && sends.TryGetValue(record.MessageId, out var send))
+            if (record.Kind == TraceKind.Delivered && sendByMessageId.TryGetValue(record.MessageId, out var send))
             {
                 if (rules.MergeOnReceive) lamport = Math.Max(lamport, send.Lamport);
                 vector = vector.Merge(send.Vector);
             }
 
             var stamped = new StampedEvent(record, lamport + 1, vector.Tick(record.Node));
-            clocks[record.Node] = (stamped.Lamport, stamped.Vector);
-            if (record.Kind == TraceKind.Sent) sends[record.MessageId] = stamped;
+            clocksByNode[record.Node] = (stamped.Lamport, stamped.Vector);
+            if (record.Kind == TraceKind.Sent) sendByMessageId[record.MessageId] = stamped;
             events.Add(stamped);
         }
 
@@ -54,5 +59,5 @@ public static class LogicalClocks
 
     /// <summary>No process sees a fault or a lost message happen.</summary>
     private static bool IsEvent(TraceRecord record) =>
-        record is { Node.Name: not null, Kind: not (TraceKind.Fault or TraceKind.Dropped) };
+        record.Node.Name is not null && record.Kind is not (TraceKind.Fault or TraceKind.Dropped);
 }

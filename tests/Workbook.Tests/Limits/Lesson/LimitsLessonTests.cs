@@ -11,7 +11,7 @@ public sealed class LimitsLessonTests
 {
     [Theory, InlineData(10, 0.02), InlineData(30, 0.01), InlineData(50, 0.004)]
     public void False_suspicions_are_as_frequent_as_the_formula_says(int timeout, double tolerance) =>
-        Assert.Equal(Math.Exp(-timeout / 10.0), LimitsFigures.MistakeRate(timeout.Milliseconds()), tolerance);
+        Assert.Equal(Math.Exp(-timeout / 10.0), LimitsFigures.MeasureMistakeRate(timeout.Milliseconds()), tolerance);
 
     [Theory]
     [InlineData("set clocks 0", false, "a 11, c 8")]
@@ -90,7 +90,7 @@ public sealed class LimitsLessonTests
     [Theory, InlineData(1, 0.2), InlineData(4, 0.2), InlineData(2, 0.5)]
     public void Lone_attacks_are_as_frequent_as_the_formula_says(int messengers, double loss)
     {
-        var (alone, together) = LimitsFigures.Nights(messengers, loss);
+        var (alone, together) = LimitsFigures.MeasureAttackRates(messengers, loss);
 
         Assert.Equal(loss * Math.Pow(1 - loss, messengers - 1), alone, tolerance: 0.04);
         Assert.Equal(Math.Pow(1 - loss, messengers), together, tolerance: 0.05);

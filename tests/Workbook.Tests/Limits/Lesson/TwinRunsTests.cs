@@ -21,7 +21,7 @@ public sealed class TwinRunsTests
     [Fact]
     public void The_receiver_of_the_lost_messenger_sees_a_difference()
     {
-        var (whole, lossy) = (TwoGenerals.Losing(0, 3).Run, TwoGenerals.Losing(3, 3).Run);
+        var (whole, lossy) = (TwoGenerals.PlayWithLoss(0, 3).Run, TwoGenerals.PlayWithLoss(3, 3).Run);
 
         Assert.True(new LocalView(whole, "B").DiffersFrom(new LocalView(lossy, "B")));
         Assert.True(new LocalView(lossy, "B").DiffersFrom(new LocalView(whole, "B")));

@@ -22,28 +22,31 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
     private protected const string StartScript = "you start the script";
     private protected const string StopScript = "you stop the script";
 
-    private const int Slots = 3;
+    private const int TilesPerPanel = 3;
 
     /// <summary>The strategy would win forever, so it stops by itself after this time.</summary>
-    private static readonly TimeSpan LongestPlay = 5.Seconds();
+    private static readonly TimeSpan MaxScriptDuration = 5.Seconds();
 
-    private int _plays;
+    private int _scriptStartCount;
 
     private protected AdversaryStage(RuleTable<TRules> table)
         : base(table)
     {
     }
 
-    protected internal sealed override StageView Picture => StackView.Row(
-        Places with { Weight = 1 },
-        StackView.Column(
-            new PanelView("", Rounds with { Weight = 1 }) { Weight = 0.6 },
-            Panel("Under way", "click one to hold it", [.. Adversary.Traveling.OrderBy(IsOutOfDate)], "hold", HoldAll),
-            Panel("Held by you", "gray ones are out of date", Adversary.Held, "release", ReleaseAll)) with
+    protected internal sealed override StageView Picture
+    {
+        get
         {
-            Weight = 1.3,
-        }) with
-    { TurnsOnPhone = true };
+            var rounds = new PanelView("", RoundsView with { Weight = 1 }) { Weight = 0.6 };
+            var currentMessagesFirst = Adversary.Traveling.OrderBy(IsOutOfDate).ToList();
+            var travelingPanel = DrawPanel("Under way", "click one to hold it", currentMessagesFirst, "hold", HoldAll);
+            var heldPanel = DrawPanel(
+                "Held by you", "gray ones are out of date", Adversary.Held, "release", ReleaseAll);
+            var panels = StackView.Column(rounds, travelingPanel, heldPanel) with { Weight = 1.3 };
+            return StackView.Row(MachinesView with { Weight = 1 }, panels) with { TurnsOnPhone = true };
+        }
+    }
 
     protected internal sealed override StageView Controls => Adversary.IsPlaying
         ? new ButtonView("Stop the script") { Move = StopScript }
@@ -55,106 +58,111 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
 
     protected internal sealed override IEnumerable<ClientOperation> PictureMoves =>
     [
-        Player.Move("hold all", () =>
+        Player.CreateMove("hold all", () =>
         {
             foreach (var message in Adversary.Traveling) Adversary.Hold(message);
         }),
-        Player.Move("release all", () => Adversary.Stop()),
-        Player.Move("start the script", Start),
-        Player.Move("stop the script", Stop),
+        Player.CreateMove("release all", () => Adversary.Stop()),
+        Player.CreateMove("start the script", StartStrategy),
+        Player.CreateMove("stop the script", StopStrategy),
     ];
 
     private protected Adversary Adversary { get; private set; } = null!;
 
     /// <summary>The numbers of the rounds that have ended without a decision.</summary>
-    private protected HashSet<long> Spoiled { get; } = [];
+    private protected HashSet<long> SpoiledRounds { get; } = [];
 
     /// <summary>Whether the reader has played without the script's help.</summary>
-    private protected bool IsByHand => _plays == 0;
+    private protected bool IsPlayedByHand => _scriptStartCount == 0;
 
     /// <summary>Says why no challenge can be met in this run; null while one can.</summary>
-    private protected string? Disqualified =>
-        IsByHand ? null : "The script has played for you. A challenge counts only by hand.";
+    private protected string? Disqualification =>
+        IsPlayedByHand ? null : "The script has played for you. A challenge counts only by hand.";
 
     /// <summary>The messages that have not arrived yet.</summary>
-    private protected IEnumerable<Message> Outstanding =>
+    private protected IEnumerable<Message> UndeliveredMessages =>
         Adversary.Traveling.Concat(Adversary.Held).Select(sent => sent.Message);
 
     /// <summary>The machines in their places.</summary>
-    private protected abstract StageView Places { get; }
+    private protected abstract StageView MachinesView { get; }
 
     /// <summary>The latest attempts to decide, each with its outcome.</summary>
-    private protected abstract StageView Rounds { get; }
+    private protected abstract StageView RoundsView { get; }
 
     /// <summary>The script's strategy, and a sentence that describes it.</summary>
-    private protected abstract (Func<HeldMessage, bool> Holds, string Words) Strategy { get; }
+    private protected abstract (Func<HeldMessage, bool> ShouldHold, string Description) Strategy { get; }
 
     protected sealed override TCluster Boot(Schedule schedule, TRules rules)
     {
-        var cluster = Begin(schedule, rules);
+        var cluster = BootCluster(schedule, rules);
         Player.Join(cluster.Run);
         Adversary = new(cluster.Run);
         return cluster;
     }
 
-    private protected static TileView AsSpoiled(TileView round) =>
+    private protected static TileView MarkSpoiled(TileView round) =>
         round with { Note = "spoiled", Hue = Hue.Gold, Finality = Finality.Final };
 
     /// <summary>A scoreboard with the safety property, and the adversary's score.</summary>
-    private protected Scoreboard ScoreOf(string safety, string rounds) => new(
-        safety,
+    private protected Scoreboard CreateScoreboard(string safetyProperty, string roundsNoun) => new(
+        safetyProperty,
         Broken is null,
         ($"{Adversary.Held.Count}", "held"),
-        ($"{Spoiled.Count}", $"{rounds} spoiled"));
+        ($"{SpoiledRounds.Count}", $"{roundsNoun} spoiled"));
 
     /// <summary>Boots the cluster, with its first attempt under way.</summary>
-    private protected abstract TCluster Begin(Schedule schedule, TRules rules);
+    private protected abstract TCluster BootCluster(Schedule schedule, TRules rules);
 
     /// <summary>The color of a message; gray once it can no longer lead to a decision.</summary>
     private protected abstract Hue HueOf(HeldMessage sent);
 
     private bool IsOutOfDate(HeldMessage sent) => HueOf(sent) == Hue.Gray;
 
-    private void Start()
+    private void StartStrategy()
     {
-        var play = ++_plays;
-        Adversary.Play(Strategy.Holds);
-        Say(Strategy.Words);
-        Run.At(Run.Now.SinceStart + LongestPlay, () =>
+        _scriptStartCount++;
+        var startNumber = _scriptStartCount;
+        Adversary.Play(Strategy.ShouldHold);
+        Say(Strategy.Description);
+        Run.At(Run.Now.SinceStart + MaxScriptDuration, () =>
         {
-            if (play == _plays) Stop();
+            // A script that was started later has its own deadline.
+            if (startNumber == _scriptStartCount) StopStrategy();
         });
     }
 
-    private void Stop()
+    private void StopStrategy()
     {
         if (Adversary.IsPlaying) Say("The script stops. From now on, messages arrive in time.");
         Adversary.Stop();
     }
 
-    private PanelView Panel(string title, string note, IReadOnlyList<HeldMessage> messages, string verb, string all)
+    private PanelView DrawPanel(
+        string title, string note, IReadOnlyList<HeldMessage> messages, string verb, string moveForAll)
     {
-        var tiles = Enumerable.Range(0, Slots).Select(place => place < messages.Count
-            ? Tile(messages[place], verb)
-            : new TileView("") { Hue = Hue.Gray, IsHatched = true });
+        var tiles = messages.Take(TilesPerPanel).Select(message => DrawMessage(message, verb)).ToList();
+        while (tiles.Count < TilesPerPanel) tiles.Add(new TileView("") { Hue = Hue.Gray, IsHatched = true });
+
         var button = new ButtonView($"{Words.Capital(verb)} all")
         {
-            Move = messages.Count > 0 ? all : null,
+            Move = messages.Count > 0 ? moveForAll : null,
             WaitsForFreePlay = true,
         };
-        return new(title, StackView.Column(StackView.Row(tiles) with { Weight = 1 }, button) with { Weight = 1 })
+        var tileRow = StackView.Row(tiles) with { Weight = 1 };
+        return new(title, StackView.Column(tileRow, button) with { Weight = 1 })
         {
-            Note = messages.Count > Slots ? $"{Slots} of {messages.Count} are shown" : note,
+            Note = messages.Count > TilesPerPanel ? $"{TilesPerPanel} of {messages.Count} are shown" : note,
             Weight = 1,
         };
     }
 
-    private TileView Tile(HeldMessage sent, string verb)
+    private TileView DrawMessage(HeldMessage sent, string verb)
     {
         var name = $"message {sent.Delivery.Number} from {sent.From} to {sent.To}";
-        var words = Label(sent.Message) ?? "";
-        var finality = IsOutOfDate(sent) ? Finality.Plain : verb == "hold" ? Finality.Tentative : Finality.Final;
-        return new(words, finality)
+        var label = Label(sent.Message) ?? "";
+        var finality = verb == "hold" ? Finality.Tentative : Finality.Final;
+        if (IsOutOfDate(sent)) finality = Finality.Plain;
+        return new(label, finality)
         {
             Key = name,
             Note = $"{sent.From} → {sent.To}",

@@ -13,7 +13,7 @@ namespace Workbook.Limits;
 /// </summary>
 public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(KeyValueRules.Table)
 {
-    private const string Rule = nameof(KeyValueRules.ConfirmGets);
+    private const string ConfirmGetsRule = nameof(KeyValueRules.ConfirmGets);
     private const string Split = "you split the network";
     private const string Heal = "you heal the network";
 
@@ -24,7 +24,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
 
     private CapWorld _world = null!;
     private CapWorld _twin = null!;
-    private (WorldState World, WorldState Twin, bool Differ) _shown;
+    private PictureState _drawnState;
     private StageView? _picture;
 
     protected internal override string Title => "Answer, or wait?";
@@ -42,7 +42,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
                 "Three servers store x = 0. Their leader, s1, answers reads from its own copy. The **two worlds** "
                 + "will differ in one thing only: Alice changes x in the first, and not in the second.")
             {
-                Script = $"seed 3; without {Rule}",
+                Script = $"seed 3; without {ConfirmGetsRule}",
             },
             new("s1 and Bob are cut off.",
                 "This is a **partition**: all machines run, but no message crosses the sea. The other two servers "
@@ -85,7 +85,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
     protected internal override Scoreboard Score => new(
         "No client reads an old value.",
         Broken is null,
-        ($"{Cluster.Clients.Count(client => _world.Wait(client) is not null)}", "waiting"),
+        ($"{Cluster.Clients.Count(_world.IsWaiting)}", "waiting"),
         (Broken is null ? "0" : "1", "wrong"));
 
     protected internal override StageView Picture => _picture!;
@@ -102,7 +102,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
 
     protected internal override TimeSpan Pace => 120.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(Rule);
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(ConfirmGetsRule);
 
     protected internal override IEnumerable<ClientOperation> Buttons => _world.Buttons;
 
@@ -110,7 +110,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make a client wait for a second at a live server", () => Cluster.Clients.Any(WaitsAtLiveServer))
+        new("make a client wait for a second at a live server", () => Cluster.Clients.Any(IsWaitingAtLiveServer))
         {
             Hint = "Crash no server. Which side of a partition has no majority?",
             Lesson = "The client reaches a healthy server, and still gets no answer. So Raft is not available in "
@@ -121,8 +121,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
                 10ms c2 get x — c2 can still reach s1. Will an answer come?
                 """,
         },
-        new("let a read wait, and then return a newer value", () => _world.LastRead is var (value, least, took)
-            && value > least && took > LongWait / 2)
+        new("let a read wait, and then return a newer value", HasSlowReadSeenNewerValue)
         {
             Hint = "Begin the read behind the cut. What can happen on the other side while it waits?",
             Lesson = "The read returns a value that was written after it began. That is linearizable, because the two "
@@ -135,7 +134,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
                 900ms {Heal} — Now let c2 reach the new leader.
                 """,
         },
-        new("make both clients wait, with all servers up", () => Cluster.Clients.All(WaitsAtLiveServer))
+        new("make both clients wait, with all servers up", () => Cluster.Clients.All(IsWaitingAtLiveServer))
         {
             Hint = "A partition can have more than two sides.",
             Lesson = "No side has a majority, so nobody gets an answer. A store that must be right can't even promise "
@@ -148,21 +147,18 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
                 20ms c2 get x — c2 still reaches one.
                 """,
         },
-        new("make c2 read an old value", () => BreaksWithout(Rule))
+        new("make c2 read an old value", () => BreaksWithout(ConfirmGetsRule))
         {
             Hint = "It takes the three moves of the proof. Wait until the write is done before you read.",
             Lesson = "You have played the proof of the CAP theorem: split, write on one side, and read on the other. "
                 + "It works against every store that answers on both sides.",
             Solution = $"""
-                seed 3 until 1s; without {Rule}
+                seed 3 until 1s; without {ConfirmGetsRule}
                 1ms {Split} — Cut off s1 together with c2.
                 410ms c1 put x — The others have a new leader. Write there.
                 860ms c2 get x — The write is done, and s1 has not heard of it.
                 """,
-            Stopped = record => IsGetAtLoneLeader(record)
-                && RisingValue.Number(_world.ValueAt(record.Node)) < _world.X.Written
-                ? $"{record.Node} has an old x, but it may not answer until it hears from a majority."
-                : null,
+            Stopped = ExplainBlockedRead,
         },
     ];
 
@@ -170,10 +166,11 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
 
     protected override KeyValueCluster Boot(Schedule schedule, KeyValueRules rules)
     {
-        (_world, _twin) = (new(schedule, rules), new(schedule, rules));
-        _world.Run.Applying += Mirror;
-        _world.Run.AfterEach += KeepUp;
-        KeepUp();
+        _world = new(schedule, rules);
+        _twin = new(schedule, rules);
+        _world.Run.Applying += RepeatMoveInTwin;
+        _world.Run.AfterEach += AdvanceTwinAndRedraw;
+        AdvanceTwinAndRedraw();
         return _world.Store;
     }
 
@@ -195,32 +192,48 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
             Once("s1 can no longer reach another server. Nobody tells it so."),
         { Event: NetworkHealed } => "The network is whole again.",
         { Event: LeaderOfTerm } => $"{record.Node} is elected leader by a majority.",
-        _ when IsGetAtLoneLeader(record) => Without == Rule
+        _ when IsGetAtLoneLeader(record) => Without == ConfirmGetsRule
             ? $"{record.Node} answers from its own copy, without asking anybody."
             : $"{record.Node} asks the others whether it still leads. No answer can come, so {record.Peer} waits.",
         _ => null,
     };
 
+    private string? ExplainBlockedRead(TraceRecord record)
+    {
+        if (!IsGetAtLoneLeader(record)) return null;
+
+        var localValue = RisingValue.Number(_world.ValueAt(record.Node));
+        if (localValue >= _world.X.Written) return null;
+        return $"{record.Node} has an old x, but it may not answer until it hears from a majority.";
+    }
+
+    private bool HasSlowReadSeenNewerValue() =>
+        _world.LastRead is { } read && read.Value > read.ValueAtStart && read.Latency > LongWait / 2;
+
     private bool IsGetAtLoneLeader(TraceRecord record) =>
         record is { Kind: TraceKind.Delivered, Message: Get }
-        && _world.Leads(record.Node) && _world.IsAlone(record.Node);
+        && _world.IsLeader(record.Node) && _world.IsAlone(record.Node);
 
-    private bool WaitsAtLiveServer(NodeId client) => _world.Wait(client) >= LongWait
+    private bool IsWaitingAtLiveServer(NodeId client) => _world.WaitTimeOf(client) >= LongWait
         && Cluster.Servers.All(server => Run[server].IsUp)
         && Cluster.Servers.Any(server => Run.Network.Connects(client, server));
 
-    private void Mirror(PlannedFault move)
+    private void RepeatMoveInTwin(PlannedFault move)
     {
-        if (move is not PlannedOperation { Client: var client } || client != CapWorld.Writer) _twin.Run.Plan(move);
+        var isWrite = move is PlannedOperation operation && operation.Client == CapWorld.Writer;
+        if (!isWrite) _twin.Run.Plan(move);
     }
 
     /// <summary>Lets the twin catch up, and draws the two worlds if they have changed.</summary>
-    private void KeepUp()
+    private void AdvanceTwinAndRedraw()
     {
         _twin.Run.RunFor(_world.Run.Now - _twin.Run.Now);
-        var state = (_world.State, _twin.State, _world.View.DiffersFrom(_twin.View));
-        if (_picture is not null && state == _shown) return;
-        _shown = state;
-        _picture = CapStagePicture.Draw(_shown.World, _shown.Twin, _shown.Differ);
+        var state = new PictureState(_world.State, _twin.State, _world.WitnessView.DiffersFrom(_twin.WitnessView));
+        if (_picture is not null && state == _drawnState) return;
+
+        _drawnState = state;
+        _picture = CapStagePicture.Draw(state.World, state.Twin, state.DoViewsDiffer);
     }
+
+    private readonly record struct PictureState(WorldState World, WorldState Twin, bool DoViewsDiffer);
 }

@@ -8,53 +8,77 @@ namespace Workbook.Limits;
 /// <param name="isTwin">Whether it is the world without writes.</param>
 internal sealed class CapStagePicture(WorldState world, bool isTwin)
 {
-    private static readonly StackView Space = StackView.Row() with { Weight = 1 };
+    private static readonly StackView Spacer = StackView.Row() with { Weight = 1 };
+
+    private bool IsReadStale => !world.IsReading && world.LastRead is { } read && read.Value < read.ValueAtStart;
 
     /// <param name="real">The world in which the reader plays.</param>
     /// <param name="twin">The same world, but without c1's writes.</param>
-    /// <param name="differ">Whether s1 has seen a difference between the two.</param>
-    public static StageView Draw(WorldState real, WorldState twin, bool differ) => StackView.Column(
-        new CapStagePicture(real, isTwin: false).Draw(differ), new CapStagePicture(twin, isTwin: true).Draw(differ));
+    /// <param name="doViewsDiffer">Whether s1 has seen a difference between the two.</param>
+    public static StageView Draw(WorldState real, WorldState twin, bool doViewsDiffer) => StackView.Column(
+        new CapStagePicture(real, isTwin: false).DrawWorld(doViewsDiffer),
+        new CapStagePicture(twin, isTwin: true).DrawWorld(doViewsDiffer));
 
-    private static StackView Centered(params StageView?[] views) => StackView.Column([Space, .. views, Space]);
+    private static StackView CenterVertically(params StageView?[] views) =>
+        StackView.Column([Spacer, .. views, Spacer]);
 
-    private static TileView Value(int value, Finality finality) =>
+    private static TileView DrawValue(int value, Finality finality) =>
         new($"x = {value}", finality) { Hue = RisingValue.ChipOf($"{value}").Hue };
 
-    private static TileView Copy(ServerState server) =>
-        server.Value is null ? new("?") { Hue = Hue.Gray } : Value(RisingValue.Number(server.Value), Finality.Final);
-
-    private PanelView Draw(bool differ)
+    private static TileView DrawStoredValue(ServerState server)
     {
-        var isStale = !world.IsReading && world.LastRead?.Value < world.LastRead?.Least;
-        var written = Value(world.Written, Finality.Plain) with { Note = "written", IsRinged = isStale };
-        var read = world is { IsReading: false, LastRead.Value: var value }
-            ? Value(value, Finality.Plain) with { Note = "read", IsRinged = isStale }
-            : new("x = ?", Finality.Tentative) { Note = world.IsReading ? "waiting" : "not read", Hue = Hue.Gray };
-        var west = StackView.Column(
-            new TextView(isTwin ? "World 2: no change" : "World 1: c1 writes", TextStyle.Heading),
-            StackView.Row(Person("c1", written), StackView.Column(Far(world.S2), Far(world.S3)) with { Weight = 2 }));
-        var east = StackView.Column(
-            new TextView(
-                $"s1 sees **{(differ ? "a difference** from" : "the same** as in")} world {(isTwin ? 1 : 2)}.",
-                TextStyle.Note),
-            StackView.Row(Centered(Server(world.S1), Copy(world.S1)), Space with { Weight = 0.3 }, Person("c2", read)));
-        return new("", new StraitView(west, east) { Weight = 1 }) { IsZone = true, Weight = 1 };
+        if (server.Value is null) return new("?") { Hue = Hue.Gray };
+        return DrawValue(RisingValue.Number(server.Value), Finality.Final);
     }
 
-    private StackView Person(string name, TileView value) => Centered(
+    private PanelView DrawWorld(bool doViewsDiffer)
+    {
+        var shores = new StraitView(DrawWriterSide(), DrawReaderSide(doViewsDiffer)) { Weight = 1 };
+        return new("", shores) { IsZone = true, Weight = 1 };
+    }
+
+    private StackView DrawWriterSide()
+    {
+        var heading = new TextView(isTwin ? "World 2: no change" : "World 1: c1 writes", TextStyle.Heading);
+        var writtenValue = DrawValue(world.LastWrite, Finality.Plain) with { Note = "written", IsRinged = IsReadStale };
+        var servers = StackView.Column(DrawServerRow(world.S2), DrawServerRow(world.S3)) with { Weight = 2 };
+        return StackView.Column(heading, StackView.Row(DrawClient("c1", writtenValue), servers));
+    }
+
+    private StackView DrawReaderSide(bool doViewsDiffer)
+    {
+        var comparison = doViewsDiffer ? "**a difference** from" : "**the same** as in";
+        var otherWorld = isTwin ? 1 : 2;
+        var note = new TextView($"s1 sees {comparison} world {otherWorld}.", TextStyle.Note);
+
+        var server = CenterVertically(DrawServer(world.S1), DrawStoredValue(world.S1));
+        var client = DrawClient("c2", DrawReadValue());
+        return StackView.Column(note, StackView.Row(server, Spacer with { Weight = 0.3 }, client));
+    }
+
+    private TileView DrawReadValue()
+    {
+        if (!world.IsReading && world.LastRead is { } read)
+            return DrawValue(read.Value, Finality.Plain) with { Note = "read", IsRinged = IsReadStale };
+        return new("x = ?", Finality.Tentative) { Note = world.IsReading ? "waiting" : "not read", Hue = Hue.Gray };
+    }
+
+    private StackView DrawClient(string name, TileView value) => CenterVertically(
         new MachineView(name) { Size = 52, IsQuiet = true, TwinFace = isTwin ? "none" : null },
         value with { IsLarge = true });
 
-    private MachineView Server(ServerState server) =>
+    private MachineView DrawServer(ServerState server) =>
         new(server.Name) { Size = 48, TwinFace = isTwin ? $"{server.Emphasis}".ToLowerInvariant() : null };
 
-    /// <summary>The player draws only the first world's links.</summary>
-    private StackView Far(ServerState server) => StackView.Row(
-        Space,
-        Centered(Copy(server)) with { Weight = 0 },
-        Server(server) with { Weight = 0 },
-        isTwin && server.IsCutFromWitness
+    private StackView DrawServerRow(ServerState server)
+    {
+        var value = CenterVertically(DrawStoredValue(server)) with { Weight = 0 };
+        var machine = DrawServer(server) with { Weight = 0 };
+
+        // The stage draws only the first world's links, so the twin draws its own cuts.
+        var cutLink = isTwin && server.IsCutFromWitness
             ? new LinkView($"twin {server.Name}", "twin s1", LinkStyle.Dashed) { Hue = Hue.Bad, Width = 1 }
-            : null);
+            : null;
+        return StackView.Row(Spacer, value, machine, cutLink);
+    }
 }

@@ -14,7 +14,7 @@ public static class ClockExercises
     /// <param name="vector">Its vector, such as <c>[p:1, q:0, r:2]</c> or <c>[1,0,2]</c>.</param>
     public static ExerciseResult CheckStamps(long lamport, string vector)
     {
-        var events = Events();
+        var events = StampExampleEvents();
         var e = events["e"];
         var f = events["f"];
         var g = events["g"];
@@ -27,31 +27,37 @@ public static class ClockExercises
 
         try
         {
-            var given = VectorClock.Parse(Named(vector));
-            var wrong = given.Merge(g.Vector).Entries.Select(entry => entry.Node)
-                .FirstOrDefault(node => given[node] != g.Vector[node]);
-            return wrong.Name is null
-                ? ExerciseResult.Right($"e has {e.Lamport} and {e.Vector}. r merges those, and counts g itself.")
-                : ExerciseResult.NotYet(
-                    $"The Lamport stamp is right. But how many events of {wrong} are in g's past, counting g itself?");
+            var answer = VectorClock.Parse(AddNodeNames(vector));
+            var allNodes = answer.Merge(g.Vector).Entries.Select(entry => entry.Node);
+            foreach (var node in allNodes)
+            {
+                if (answer[node] == g.Vector[node]) continue;
+                return ExerciseResult.NotYet(
+                    $"The Lamport stamp is right. But how many events of {node} are in g's past, counting g itself?");
+            }
+
+            return ExerciseResult.Right($"e has {e.Lamport} and {e.Vector}. r merges those, and counts g itself.");
         }
-        catch (FormatException problem)
+        catch (FormatException exception)
         {
-            return ExerciseResult.NotYet(problem.Message);
+            return ExerciseResult.NotYet(exception.Message);
         }
     }
 
     /// <summary>Checks that two events are concurrent, and have different Lamport stamps.</summary>
-    /// <param name="one">A letter from a to g.</param>
-    /// <param name="other">Another one.</param>
-    public static ExerciseResult CheckConcurrent(string one, string other)
+    /// <param name="firstName">A letter from a to g.</param>
+    /// <param name="secondName">Another one.</param>
+    public static ExerciseResult CheckConcurrent(string firstName, string secondName)
     {
-        var events = Events();
-        if (one == other || !events.TryGetValue(one, out var first) || !events.TryGetValue(other, out var second))
+        var events = StampExampleEvents();
+        if (firstName == secondName || !events.ContainsKey(firstName) || !events.ContainsKey(secondName))
             return ExerciseResult.NotYet("Name two different events from a to g.");
+
+        var first = events[firstName];
+        var second = events[secondName];
         if (!first.IsConcurrentWith(second))
         {
-            var (cause, effect) = first.HappensBefore(second) ? (one, other) : (other, one);
+            var (cause, effect) = first.HappensBefore(second) ? (firstName, secondName) : (secondName, firstName);
             return ExerciseResult.NotYet($"A chain of steps and messages leads from {cause} to {effect}.");
         }
 
@@ -62,16 +68,27 @@ public static class ClockExercises
     }
 
     /// <summary>The lecture's toy writes a vector without names, so a reader may, too.</summary>
-    private static string Named(string vector) =>
-        !vector.Contains(':') && vector.Trim(' ', '[', ']').Split(',') is [var p, var q, var r]
-            ? $"[p:{p}, q:{q}, r:{r}]"
-            : vector;
-
-    private static Dictionary<string, StampedEvent> Events()
+    private static string AddNodeNames(string vector)
     {
-        var run = ClockScenarios.Script(1, 2.Milliseconds(),
-            (1, "p", "a", null), (2, "p", "b", "q"), (3, "q", "c", null), (5, "q", "e", "r"), (6, "r", "f", null));
-        return "abcdefg".Zip(LogicalClocks.Stamp(run.Trace.Records))
-            .ToDictionary(pair => $"{pair.First}", pair => pair.Second);
+        if (vector.Contains(':')) return vector;
+
+        var counts = vector.Trim(' ', '[', ']').Split(',');
+        return counts.Length == 3 ? $"[p:{counts[0]}, q:{counts[1]}, r:{counts[2]}]" : vector;
+    }
+
+    private static Dictionary<string, StampedEvent> StampExampleEvents()
+    {
+        // The events d and g are the receipts of b and e.
+        var run = ClockScenarios.PlaySteps(
+            schedule: 1,
+            delay: 2.Milliseconds(),
+            new(1, "p", "a"),
+            new(2, "p", "b", To: "q"),
+            new(3, "q", "c"),
+            new(5, "q", "e", To: "r"),
+            new(6, "r", "f"));
+        string[] names = ["a", "b", "c", "d", "e", "f", "g"];
+        var events = LogicalClocks.Stamp(run.Trace.Records);
+        return names.Zip(events).ToDictionary();
     }
 }

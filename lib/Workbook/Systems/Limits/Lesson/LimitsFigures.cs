@@ -8,8 +8,9 @@ namespace Workbook.Limits;
 /// </summary>
 public static class LimitsFigures
 {
-    private const int Samples = 1000;
-    private const double MeanRoundTrip = 10;
+    private const int NightCount = 1000;
+    private const int MeasuredPingCount = 5000;
+    private const double MeanRoundTripMilliseconds = 10;
 
     /// <summary>The share of nights in which one general attacks alone: p(1 − p)^(k − 1).</summary>
     /// <param name="loss">The chance p that a messenger is lost, from 0 to 1.</param>
@@ -17,12 +18,13 @@ public static class LimitsFigures
     public static Figure LoneAttacks(double loss = 0.2)
     {
         int[] lengths = [1, 2, 3, 4, 6, 8];
-        var runs = lengths.Select(messengers => Nights(messengers, loss)).ToList();
-        var every = Enumerable.Range(1, lengths[^1]).ToList();
+        var attackRates = lengths.Select(messengers => MeasureAttackRates(messengers, loss)).ToList();
+        var allLengths = Enumerable.Range(1, lengths[^1]).ToList();
+        var expectedPercents = allLengths.Select(length => 100 * loss * Math.Pow(1 - loss, length - 1));
         return new Figure($"Two generals who lose {Words.Number(100 * loss)}% of their messengers")
-            .Line(every, every.Select(k => 100 * loss * Math.Pow(1 - loss, k - 1)), "formula: one attacks alone")
-            .Scatter(lengths, runs.Select(nights => 100 * nights.Alone), "runs: one attacks alone")
-            .Scatter(lengths, runs.Select(nights => 100 * nights.Together), "runs: both attack")
+            .Line(allLengths, expectedPercents, "formula: one attacks alone")
+            .Scatter(lengths, attackRates.Select(rates => 100 * rates.Alone), "runs: one attacks alone")
+            .Scatter(lengths, attackRates.Select(rates => 100 * rates.Together), "runs: both attack")
             .XAxis("messengers").YAxis("nights", "%");
     }
 
@@ -33,10 +35,12 @@ public static class LimitsFigures
     public static Figure FalseSuspicions()
     {
         int[] timeouts = [5, 10, 20, 30, 40, 50];
-        var every = Enumerable.Range(timeouts[0], timeouts[^1] - timeouts[0] + 1).ToList();
+        var allTimeouts = Enumerable.Range(timeouts[0], timeouts[^1] - timeouts[0] + 1).ToList();
+        var expectedPercents = allTimeouts.Select(timeout => 100 * Math.Exp(-timeout / MeanRoundTripMilliseconds));
+        var measuredPercents = timeouts.Select(timeout => 100 * MeasureMistakeRate(timeout.Milliseconds()));
         return new Figure("A longer timeout errs less often, but never stops erring")
-            .Line(every, every.Select(timeout => 100 * Math.Exp(-timeout / MeanRoundTrip)), "formula")
-            .Scatter(timeouts, timeouts.Select(timeout => 100 * MistakeRate(timeout.Milliseconds())), "runs")
+            .Line(allTimeouts, expectedPercents, "formula")
+            .Scatter(timeouts, measuredPercents, "runs")
             .XAxis("timeout", "ms").YAxis("false suspicions", "% of pings", log: true);
     }
 
@@ -48,62 +52,74 @@ public static class LimitsFigures
     /// <param name="seed">Decides the round trips.</param>
     public static Figure GrowingTimeout(LimitsRules? rules = null, ulong seed = 1)
     {
-        const int pings = 30;
+        const int pingCount = 30;
         var interval = 200.Milliseconds();
-        var run = Watching(seed, Delay.Uniform(TimeSpan.Zero, 100.Milliseconds()), interval, 10.Milliseconds(), rules);
+        var delay = Delay.Uniform(TimeSpan.Zero, 100.Milliseconds());
+        var run = BootDetector(seed, delay, interval, timeout: 10.Milliseconds(), rules);
         var detector = run.Process<FailureDetector>(LimitsScenarios.Watcher);
-        List<(int Ping, double Timeout, double RoundTrip, bool IsMistake)> seen = [];
-        for (var ping = 1; ping <= pings; ping++)
+
+        List<PingSample> samples = [];
+        for (var ping = 1; ping <= pingCount; ping++)
         {
             var timeout = detector.Timeout;
-            var mistakes = detector.Mistakes;
-            var sent = run.Now;
-            run.RunUntil(() => detector.Answered == ping, interval);
-            var roundTrip = run.Now - sent;
-            seen.Add((ping, timeout.TotalMilliseconds, roundTrip.TotalMilliseconds, detector.Mistakes > mistakes));
-            run.RunFor(sent + interval - run.Now);
+            var mistakesBefore = detector.MistakeCount;
+            var sendTime = run.Now;
+            run.RunUntil(() => detector.LastAnsweredPing == ping, interval);
+            var roundTrip = run.Now - sendTime;
+            var isMistake = detector.MistakeCount > mistakesBefore;
+            samples.Add(new(ping, timeout.TotalMilliseconds, roundTrip.TotalMilliseconds, isMistake));
+            run.RunFor(sendTime + interval - run.Now);
         }
 
-        return new Figure($"{Words.Count(detector.Mistakes, "false suspicion")} in {pings} pings")
-            .Line(seen.Select(ping => (ping.Ping, ping.Timeout)), "timeout", stepped: true)
-            .Scatter(RoundTrips(areMistakes: true), "answer too late")
-            .Scatter(RoundTrips(areMistakes: false), "answer in time")
+        return new Figure($"{Words.Count(detector.MistakeCount, "false suspicion")} in {pingCount} pings")
+            .Line(samples.Select(ping => (ping.Number, ping.Timeout)), "timeout", stepped: true)
+            .Scatter(SelectRoundTrips(areMistakes: true), "answer too late")
+            .Scatter(SelectRoundTrips(areMistakes: false), "answer in time")
             .XAxis("ping").YAxis("time", "ms");
 
-        IEnumerable<(int, double)> RoundTrips(bool areMistakes) =>
-            seen.Where(ping => ping.IsMistake == areMistakes).Select(ping => (ping.Ping, ping.RoundTrip));
+        IEnumerable<(int, double)> SelectRoundTrips(bool areMistakes) =>
+            samples.Where(ping => ping.IsMistake == areMistakes).Select(ping => (ping.Number, ping.RoundTrip));
     }
 
     /// <summary>The shares of nights in which one general attacks, and in which both do.</summary>
-    internal static (double Alone, double Together) Nights(int messengers, double loss)
+    internal static (double Alone, double Together) MeasureAttackRates(int messengers, double loss)
     {
-        var attackers = Enumerable.Range(0, Samples).Select(seed =>
+        var loneAttacks = 0;
+        var jointAttacks = 0;
+        for (ulong seed = 0; seed < NightCount; seed++)
         {
-            var schedule = Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off };
+            var schedule = Schedule.FromSeed(seed) with { Trace = TraceLimit.Off };
             var run = TwoGenerals.Play(schedule, messengers, loss: loss).Run;
-            return run.Nodes.Count(node => node.Process is General { Attacks: true });
-        }).ToList();
-        return (Share(1), Share(2));
+            var attackerCount = run.Nodes.Count(node => node.Process is General { Attacks: true });
+            if (attackerCount == 1) loneAttacks++;
+            if (attackerCount == 2) jointAttacks++;
+        }
 
-        double Share(int generals) => (double)attackers.Count(count => count == generals) / Samples;
+        return ((double)loneAttacks / NightCount, (double)jointAttacks / NightCount);
     }
 
-    internal static double MistakeRate(TimeSpan timeout)
+    internal static double MeasureMistakeRate(TimeSpan timeout)
     {
         var interval = 1.Seconds();
-        var delay = Delay.Exponential(TimeSpan.Zero, MeanRoundTrip.Milliseconds());
-        var run = Watching(1, delay, interval, timeout, LimitsRules.All with { GrowTimeout = false });
-        var detector = run.RunFor((5 * Samples - 0.5) * interval).Process<FailureDetector>(LimitsScenarios.Watcher);
-        return (double)detector.Mistakes / detector.Pings;
+        var delay = Delay.Exponential(TimeSpan.Zero, MeanRoundTripMilliseconds.Milliseconds());
+        var run = BootDetector(seed: 1, delay, interval, timeout, LimitsRules.All with { GrowTimeout = false });
+
+        // The run stops halfway between two pings.
+        run.RunFor((MeasuredPingCount - 0.5) * interval);
+        var detector = run.Process<FailureDetector>(LimitsScenarios.Watcher);
+        return (double)detector.MistakeCount / detector.PingCount;
     }
 
     /// <summary>Pings take no time, so a round trip is as long as its answer's delay.</summary>
-    private static Simulation Watching(
+    private static Simulation BootDetector(
         ulong seed, Delay roundTrip, TimeSpan interval, TimeSpan timeout, LimitsRules? rules)
     {
         var schedule = Schedule.FromSeed(seed) with { Trace = TraceLimit.Off };
-        var run = LimitsScenarios.Watching(schedule, Delay.Constant(TimeSpan.Zero), interval, timeout, rules);
+        var run = LimitsScenarios.BootDetector(schedule, Delay.Constant(TimeSpan.Zero), interval, timeout, rules);
         run.Network.SetDelay(LimitsScenarios.Server, LimitsScenarios.Watcher, roundTrip);
         return run;
     }
+
+    /// <summary>One ping of a chart. Its times are in milliseconds.</summary>
+    private sealed record PingSample(int Number, double Timeout, double RoundTrip, bool IsMistake);
 }

@@ -8,7 +8,7 @@ namespace Workbook.Limits;
 /// <summary>The reader delays messages to keep single-decree Paxos from choosing a value.</summary>
 public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRules>(PaxosRules.Table)
 {
-    private const int NumbersShown = 4;
+    private const int VisibleAttemptCount = 4;
 
     private readonly List<(long Number, NodeId Proposer)> _attempts = [(1, "p1")];
 
@@ -58,7 +58,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             }),
     ];
 
-    protected internal override Scoreboard Score => ScoreOf("At most one value is chosen.", "attempts");
+    protected internal override Scoreboard Score => CreateScoreboard("At most one value is chosen.", "attempts");
 
     protected internal override string VisibleMachines => "p1 p2 a1 a2 a3";
 
@@ -71,7 +71,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("get Bob chosen", () => IsByHand && Cluster.Chosen == Bob)
+        new("get Bob chosen", () => IsPlayedByHand && Cluster.Chosen == Bob)
         {
             Hint = "p1 has a head start. Which of its messages must not arrive before p2's?",
             Lesson = "The machines and their wishes were the same, and only the timing has changed the outcome. A "
@@ -80,10 +80,10 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 seed 1 until 0.3s
                 50ms {HoldAll} — These messages would choose Alice.
                 """,
-            Missed = () => Disqualified ?? (Cluster.Chosen == Alice ? "Alice is chosen, and that is final." : null),
+            Missed = () => Disqualification ?? ExplainIfAliceIsChosen(),
         },
-        new("get Bob chosen after an acceptor has accepted Alice", () => IsByHand && Cluster.Chosen == Bob
-            && Observer.Proposed.Any(proposal => proposal.Value == Alice && Observer.AcceptorsOf(proposal).Count > 0))
+        new("get Bob chosen after an acceptor has accepted Alice",
+            () => IsPlayedByHand && Cluster.Chosen == Bob && WasAccepted(Alice))
         {
             Hint = "Let only one acceptor accept Alice. Then p2 must not hear from that one.",
             Lesson = "One acceptance decides nothing, so the state was still bivalent. The second one would have "
@@ -94,9 +94,9 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 51ms hold message 2 from p1 to a3 — Nor must a3.
                 180ms hold message 1 from a1 to p2 — This promise would tell p2 of Alice.
                 """,
-            Missed = () => Disqualified ?? (Cluster.Chosen == Alice ? "Alice is chosen, and that is final." : null),
+            Missed = () => Disqualification ?? ExplainIfAliceIsChosen(),
         },
-        new("spoil five attempts before a value is chosen", () => IsByHand && Spoiled.Count >= 5)
+        new("spoil five attempts before a value is chosen", () => IsPlayedByHand && SpoiledRounds.Count >= 5)
         {
             Hint = "Hold each “accept”, and release it when it turns gray. Pause if you need time.",
             Lesson = "You could go on forever. Each failed attempt makes a proposer start another, and that one gives "
@@ -114,9 +114,9 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 1094ms {HoldAll} — Hold the fifth.
                 1431ms {ReleaseAll} — Release it.
                 """,
-            Missed = () => Disqualified ?? (Cluster.Chosen is { } value ? $"{value} has been chosen." : null),
+            Missed = () => Disqualification ?? ExplainIfAnyValueIsChosen(),
         },
-        new("get both values chosen", () => IsByHand && Broken?.Property == PaxosProperties.Agreement)
+        new("get both values chosen", () => IsPlayedByHand && Broken?.Property == PaxosProperties.Agreement)
         {
             Hint = "Let p2 collect its promises before any acceptor hears of Alice. Then deliver everything.",
             Lesson = "Without the rule, delays alone break safety. With it, the acceptors refuse the late messages, "
@@ -129,18 +129,24 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             Stopped = record => IsLateAccept(record)
                 ? $"{record.Node} refuses the late message, because it has promised a higher number."
                 : null,
-            Missed = () => Disqualified,
+            Missed = () => Disqualification,
         },
     ];
 
-    private protected override StageView Places { get; } = StackView.Column(
-        StackView.Row(Machine("p1", Side.Above), Machine("p2", Side.Above)),
+    private protected override StageView MachinesView { get; } = StackView.Column(
+        StackView.Row(DrawMachine("p1", Side.Above), DrawMachine("p2", Side.Above)),
         new GapView(),
         new GapView(),
-        StackView.Row(Machine("a1", Side.Below), Machine("a2", Side.Below), Machine("a3", Side.Below)));
+        StackView.Row(DrawMachine("a1", Side.Below), DrawMachine("a2", Side.Below), DrawMachine("a3", Side.Below)));
 
-    private protected override StageView Rounds => StackView.Row(
-        Enumerable.Range(Math.Max(0, _attempts.Count - NumbersShown), NumbersShown).Select(Try));
+    private protected override StageView RoundsView
+    {
+        get
+        {
+            var firstIndex = Math.Max(0, _attempts.Count - VisibleAttemptCount);
+            return StackView.Row(Enumerable.Range(firstIndex, VisibleAttemptCount).Select(DrawAttempt));
+        }
+    }
 
     private protected override (Func<HeldMessage, bool>, string) Strategy => (
         Strategies.AgainstPaxos(Cluster),
@@ -160,8 +166,8 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             new($"has {accepted.Value}", Emphasis.Active, HueOf(accepted.Number)),
         PaxosAcceptor { Promised: > 0 } acceptor => new($"promised {acceptor.Promised}"),
         PaxosProposer { Learned: { } value } => new($"learned {value}"),
-        PaxosProposer { OwnValue: { } wish } proposer =>
-            new($"wants {wish}", Emphasis.Candidate, HueOf(proposer.Number)),
+        PaxosProposer { OwnValue: { } ownValue } proposer =>
+            new($"wants {ownValue}", Emphasis.Candidate, HueOf(proposer.Number)),
         _ => new(""),
     };
 
@@ -178,40 +184,50 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         }
 
         if (record.Kind != TraceKind.Delivered) return null;
-        if (Observer.Chosen is [.., var chosen])
-            return Once($"Two of three acceptors have accepted {chosen.Value}: a decision.");
-        var spoiled = _attempts.Where(IsSpoiled).Select(attempt => attempt.Number).Where(Spoiled.Add).ToList();
-        return spoiled is [.., var last]
-            ? $"Number {last} is spoiled: its messages have arrived, and nothing is chosen."
-            : null;
+        if (Observer.Chosen is [.., var proposal])
+            return Once($"Two of three acceptors have accepted {proposal.Value}: a decision.");
+
+        string? explanation = null;
+        foreach (var (number, _) in _attempts)
+        {
+            if (SpoiledRounds.Contains(number) || CanStillSucceed(number)) continue;
+            SpoiledRounds.Add(number);
+            explanation = $"Number {number} is spoiled: its messages have arrived, and nothing is chosen.";
+        }
+
+        return explanation;
     }
 
     /// <summary>The waits do not grow, so the game keeps its speed.</summary>
-    private protected override PaxosCluster Begin(Schedule schedule, PaxosRules rules)
+    private protected override PaxosCluster BootCluster(Schedule schedule, PaxosRules rules)
     {
-        var wait = 150.Milliseconds();
+        var headStart = 150.Milliseconds();
         var paxos = new PaxosCluster(
-            3, 2, schedule, rules,
-            new PaxosOptions { Timeout = 400.Milliseconds(), BackOff = 2 * wait, MaxBackoff = 2 * wait },
+            acceptors: 3, proposers: 2, schedule, rules,
+            new PaxosOptions { Timeout = 400.Milliseconds(), BackOff = 2 * headStart, MaxBackoff = 2 * headStart },
             new NetworkOptions { Delay = Delay.Constant(20.Milliseconds()) });
         paxos.Run.View = paxos.Run.View with { Colors = [], ColorBy = message => HueOf(NumberOf(message)) };
-        paxos.Run.At(wait, () => paxos.Invoke<PaxosProposer>("p2", proposer => proposer.Propose(Bob)));
+        paxos.Run.At(headStart, () => paxos.Invoke<PaxosProposer>("p2", proposer => proposer.Propose(Bob)));
         return paxos.Invoke<PaxosProposer>("p1", proposer => proposer.Propose(Alice));
     }
 
     private protected override Hue HueOf(HeldMessage sent)
     {
         var number = NumberOf(sent.Message);
-        var receiver = Run[sent.To].Process;
-        var isOutOfDate = receiver is PaxosAcceptor acceptor ? acceptor.Promised > number
-            : receiver is not PaxosProposer proposer || proposer.Number > number;
+        var isOutOfDate = Run[sent.To].Process switch
+        {
+            PaxosAcceptor acceptor => acceptor.Promised > number,
+            PaxosProposer proposer => proposer.Number > number,
+            _ => true,
+        };
         return isOutOfDate || sent.Message is Refused ? Hue.Gray : HueOf(number);
     }
 
     /// <summary>p1 has the odd numbers, and p2 the even ones.</summary>
     private static int HueOf(long number) => (int)((number + 1) % 2);
 
-    private static MachineView Machine(string name, Side words) => new(name, words) { Size = 48, IsQuiet = true };
+    private static MachineView DrawMachine(string name, Side labelSide) =>
+        new(name, labelSide) { Size = 48, IsQuiet = true };
 
     private static long NumberOf(Message message) => message switch
     {
@@ -222,29 +238,45 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         _ => ((Refused)message).Number,
     };
 
-    private bool IsLateAccept(TraceRecord record) => record is { Kind: TraceKind.Delivered, Message: Accept accept }
-        && Run[record.Node].Process is PaxosAcceptor acceptor && acceptor.Promised > accept.Proposal.Number;
+    private bool WasAccepted(string value) =>
+        Observer.Proposed.Any(proposal => proposal.Value == value && Observer.AcceptorsOf(proposal).Count > 0);
+
+    private string? ExplainIfAliceIsChosen() => Cluster.Chosen == Alice ? "Alice is chosen, and that is final." : null;
+
+    private string? ExplainIfAnyValueIsChosen() => Cluster.Chosen is { } value ? $"{value} has been chosen." : null;
+
+    private bool IsLateAccept(TraceRecord record) =>
+        record is { Kind: TraceKind.Delivered, Message: Accept accept }
+        && Run[record.Node].Process is PaxosAcceptor acceptor
+        && acceptor.Promised > accept.Proposal.Number;
 
     /// <summary>
     /// An attempt is over when no message that could still let it succeed is left.
     /// </summary>
-    private bool IsSpoiled((long Number, NodeId Proposer) attempt) =>
-        !Outstanding.Any(message => NumberOf(message) == attempt.Number && message is Prepare or Promise or Accept);
+    private bool CanStillSucceed(long number) =>
+        UndeliveredMessages.Any(message => NumberOf(message) == number && message is Prepare or Promise or Accept);
 
-    private TileView Try(int place)
+    private TileView DrawAttempt(int index)
     {
-        if (place >= _attempts.Count) return new("") { Note = "not begun", Hue = Hue.Gray, IsHatched = true };
-        var number = _attempts[place].Number;
-        var tile = new TileView($"no. {number}") { Key = $"try {place}", Hue = HueOf(number) };
-        if (Observer.Chosen.FirstOrDefault(chosen => chosen.Number == number) is { } won)
+        if (index >= _attempts.Count) return new("") { Note = "not begun", Hue = Hue.Gray, IsHatched = true };
+        var number = _attempts[index].Number;
+        var tile = new TileView($"no. {number}") { Key = $"try {index}", Hue = HueOf(number) };
+        var chosenProposal = Observer.Chosen.FirstOrDefault(proposal => proposal.Number == number);
+        if (chosenProposal is not null)
         {
-            var note = won == Observer.Chosen.First(first => first.Value == won.Value) ? "is chosen" : "once more";
-            tile = tile with { Text = won.Value, Note = note, Hue = PaxosGrid.HueOf(won.Value) };
-            return tile with { Finality = Finality.Final, IsRinged = Broken is not null };
+            var firstChoice = Observer.Chosen.First(proposal => proposal.Value == chosenProposal.Value);
+            return tile with
+            {
+                Text = chosenProposal.Value,
+                Note = chosenProposal == firstChoice ? "is chosen" : "once more",
+                Hue = PaxosGrid.HueOf(chosenProposal.Value),
+                Finality = Finality.Final,
+                IsRinged = Broken is not null,
+            };
         }
 
-        return Spoiled.Contains(number) ? AsSpoiled(tile)
-            : Observer.Chosen is [] ? tile with { Note = "open", Finality = Finality.Tentative }
-            : tile with { Note = "too late", Hue = Hue.Gray };
+        if (SpoiledRounds.Contains(number)) return MarkSpoiled(tile);
+        if (Observer.Chosen.Count == 0) return tile with { Note = "open", Finality = Finality.Tentative };
+        return tile with { Note = "too late", Hue = Hue.Gray };
     }
 }

@@ -13,9 +13,9 @@ internal sealed class Player : Process
     public static void Join(Simulation run) => run.Add(Name, () => new Player());
 
     /// <summary>A move that acts at once.</summary>
-    public static ClientOperation Move(string name, Action act) => new(Name, name, _ =>
+    public static ClientOperation CreateMove(string name, Action action) => new(Name, name, _ =>
     {
-        act();
+        action();
         return Task.FromResult("");
     });
 

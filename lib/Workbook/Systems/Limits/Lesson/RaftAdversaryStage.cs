@@ -8,10 +8,10 @@ namespace Workbook.Limits;
 /// <summary>The reader delays messages to keep three Raft servers from electing a leader.</summary>
 public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules>(RaftRules.Table)
 {
-    private const int TermsShown = 4;
+    private const int VisibleTermCount = 4;
 
     private readonly List<(long Term, NodeId Leader)> _wins = [];
-    private long _term = 1;
+    private long _highestTerm = 1;
 
     protected internal override string Title => "Can you stop Raft?";
 
@@ -58,7 +58,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
             }),
     ];
 
-    protected internal override Scoreboard Score => ScoreOf("No term has two leaders.", "terms");
+    protected internal override Scoreboard Score => CreateScoreboard("No term has two leaders.", "terms");
 
     protected internal override string VisibleMachines => "s1 s2 s3";
 
@@ -71,7 +71,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("spoil one term", () => IsByHand && Spoiled.Count > 0)
+        new("spoil one term", () => IsPlayedByHand && SpoiledRounds.Count > 0)
         {
             Hint = "A term counts when nobody can win it any more, and all its messages have arrived.",
             Lesson = "A vote counts only in its own term. You have lost no message, and yet the election has failed.",
@@ -80,9 +80,10 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 30ms {HoldAll} — These votes would elect s1.
                 229ms {ReleaseAll} — A new term has begun, so they can do no harm.
                 """,
-            Missed = () => Disqualified,
+            Missed = () => Disqualification,
         },
-        new("spoil five terms before anybody leads", () => IsByHand && Spoiled.Count >= 5 && _wins is [])
+        new("spoil five terms before anybody leads",
+            () => IsPlayedByHand && SpoiledRounds.Count >= 5 && _wins is [])
         {
             Hint = "Hold the votes of each term, and release them when they turn gray. Pause if you need time.",
             Lesson = "Five terms or five million: each ends in the position in which it began. Random timeouts don't "
@@ -100,9 +101,9 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 962ms {HoldAll} — Hold the votes of term 5.
                 1166ms {ReleaseAll} — Release them.
                 """,
-            Missed = () => Disqualified ?? (_wins is [var (_, leader), ..] ? $"{leader} has been elected." : null),
+            Missed = () => Disqualification ?? ExplainIfAnybodyHasWon(),
         },
-        new("get a healthy leader replaced", () => IsByHand && _wins.DistinctBy(win => win.Leader).Count() > 1)
+        new("get a healthy leader replaced", () => IsPlayedByHand && _wins.DistinctBy(win => win.Leader).Count() > 1)
         {
             Hint = "Let s1 win. How do the others know that it is still alive?",
             Lesson = "To its followers, a slow leader looks just like a dead one. An election timeout is a failure "
@@ -113,9 +114,10 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 150ms {HoldAll} — Hold the next ones, too.
                 250ms {HoldAll} — The followers' timers are running out.
                 """,
-            Missed = () => Disqualified,
+            Missed = () => Disqualification,
         },
-        new("get two leaders into one term", () => IsByHand && Broken?.Property == RaftProperties.ElectionSafety)
+        new("get two leaders into one term",
+            () => IsPlayedByHand && Broken?.Property == RaftProperties.ElectionSafety)
         {
             Hint = "Keep s1's requests from the others, until one of them asks for votes in term 1, too.",
             Lesson = "Without the rule, delays alone break safety. With it, no timing can: two majorities share a "
@@ -125,22 +127,24 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 10ms {HoldAll} — The others must not hear of s1's election yet.
                 315ms {ReleaseAll} — s1 has a rival in term 1. Let both collect votes.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: RequestVote request }
-                && Cluster[record.Node] is { VotedFor: { } vote } voter
-                && voter.CurrentTerm == request.Term && vote != request.CandidateId
-                    ? $"{record.Node} says no to {record.Peer}, because it has voted for {vote} in this term."
-                    : null,
-            Missed = () => Disqualified,
+            Stopped = ExplainRefusedVote,
+            Missed = () => Disqualification,
         },
     ];
 
-    private protected override StageView Places { get; } = StackView.Column(
+    private protected override StageView MachinesView { get; } = StackView.Column(
         StackView.Row(new MachineView("s1", Side.Above) { Size = 54 }),
         new GapView(),
         StackView.Row(new MachineView("s2") { Size = 54 }, new MachineView("s3") { Size = 54 }));
 
-    private protected override StageView Rounds => StackView.Row(
-        Enumerable.Range(0, TermsShown).Select(place => Term(Math.Max(1, _term - TermsShown + 1) + place)));
+    private protected override StageView RoundsView
+    {
+        get
+        {
+            var firstTerm = Math.Max(1, _highestTerm - VisibleTermCount + 1);
+            return StackView.Row(Enumerable.Range(0, VisibleTermCount).Select(offset => DrawTerm(firstTerm + offset)));
+        }
+    }
 
     private protected override (Func<HeldMessage, bool>, string) Strategy =>
         (Strategies.AgainstRaft(Cluster), "The script holds each vote until its candidate has left that term.");
@@ -162,57 +166,79 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
     {
         switch (record.Event)
         {
-            case LeaderOfTerm won:
-                _wins.Add((won.Term, record.Node));
-                return $"{record.Node} has two of three votes, so it leads term {won.Term}.";
-            case CandidateOfTerm begun:
-                _term = Math.Max(_term, begun.Term);
-                return $"{record.Node} hears from no leader. It times out, and asks for votes in term {begun.Term}.";
+            case LeaderOfTerm victory:
+                _wins.Add((victory.Term, record.Node));
+                return $"{record.Node} has two of three votes, so it leads term {victory.Term}.";
+            case CandidateOfTerm election:
+                _highestTerm = Math.Max(_highestTerm, election.Term);
+                return $"{record.Node} hears from no leader. It times out, and asks for votes in term {election.Term}.";
         }
 
         if (record is not { Kind: TraceKind.Delivered, Message: RaftMessage }) return null;
-        var spoiled = Enumerable.Range(1, (int)_term).Where(term => IsSpoiled(term) && Spoiled.Add(term)).ToList();
-        return spoiled is [.., var last]
-            ? $"Term {last} is spoiled: all its messages have arrived, and nobody has won."
-            : null;
+
+        string? explanation = null;
+        for (var term = 1; term <= _highestTerm; term++)
+        {
+            if (SpoiledRounds.Contains(term) || !IsSpoiled(term)) continue;
+            SpoiledRounds.Add(term);
+            explanation = $"Term {term} is spoiled: all its messages have arrived, and nobody has won.";
+        }
+
+        return explanation;
     }
 
     /// <summary>
     /// The election of Figure 2 alone: the additions of §6 and §8 would only distract.
     /// </summary>
-    private protected override RaftCluster Begin(Schedule schedule, RaftRules rules) => new RaftCluster(
-        3,
-        schedule,
-        rules.AsInFigure2(),
-        new RaftOptions
+    private protected override RaftCluster BootCluster(Schedule schedule, RaftRules rules)
+    {
+        var options = new RaftOptions
         {
             HeartbeatInterval = 100.Milliseconds(),
             ElectionTimeoutMin = 200.Milliseconds(),
             ElectionTimeoutMax = 400.Milliseconds(),
-        },
-        new NetworkOptions { Delay = Delay.Constant(20.Milliseconds()) }).StartElection("s1");
+        };
+        var network = new NetworkOptions { Delay = Delay.Constant(20.Milliseconds()) };
+        return new RaftCluster(servers: 3, schedule, rules.AsInFigure2(), options, network).StartElection("s1");
+    }
 
-    private protected override Hue HueOf(HeldMessage sent) =>
-        ((RaftMessage)sent.Message).Term is var term && IsOpen(term) ? (int)term : Hue.Gray;
+    private protected override Hue HueOf(HeldMessage sent)
+    {
+        var term = ((RaftMessage)sent.Message).Term;
+        return IsOpen(term) ? (int)term : Hue.Gray;
+    }
+
+    private string? ExplainIfAnybodyHasWon() => _wins.Count > 0 ? $"{_wins[0].Leader} has been elected." : null;
+
+    private string? ExplainRefusedVote(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: RequestVote request }) return null;
+
+        var voter = Cluster[record.Node];
+        if (voter.VotedFor is not { } votedFor) return null;
+        if (voter.CurrentTerm != request.Term || votedFor == request.CandidateId) return null;
+        return $"{record.Node} says no to {record.Peer}, because it has voted for {votedFor} in this term.";
+    }
 
     /// <summary>Whether a server still leads this term, or asks for votes in it.</summary>
     private bool IsOpen(long term) =>
         Cluster.Up.Any(server => server.CurrentTerm == term && server.Role != Role.Follower);
 
-    private bool IsSpoiled(long term) => !Spoiled.Contains(term) && !IsOpen(term)
+    private bool IsSpoiled(long term) =>
+        !IsOpen(term)
         && !_wins.Exists(win => win.Term == term)
         && Cluster.Up.All(server => server.CurrentTerm >= term)
-        && !Outstanding.Any(message => ((RaftMessage)message).Term == term);
+        && !UndeliveredMessages.Any(message => ((RaftMessage)message).Term == term);
 
-    private TileView Term(long term)
+    private TileView DrawTerm(long term)
     {
         var tile = new TileView($"term {term}") { Key = $"term {term}", Hue = (int)term };
         var leaders = _wins.FindAll(win => win.Term == term).ConvertAll(win => win.Leader.Name);
         if (leaders is [var leader]) return tile with { Note = $"{leader} won", Finality = Finality.Final };
-        if (leaders is [_, ..])
+        if (leaders.Count > 1)
             return tile with { Note = Words.List(leaders), Finality = Finality.Final, IsRinged = true };
-        if (term > _term) return tile with { Note = "not begun", Hue = Hue.Gray, IsHatched = true };
-        if (Spoiled.Contains(term)) return AsSpoiled(tile);
+        if (term > _highestTerm) return tile with { Note = "not begun", Hue = Hue.Gray, IsHatched = true };
+        if (SpoiledRounds.Contains(term)) return MarkSpoiled(tile);
         return tile with { Note = IsOpen(term) ? "open" : "undelivered", Finality = Finality.Tentative };
     }
 }

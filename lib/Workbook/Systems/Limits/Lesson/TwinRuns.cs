@@ -20,8 +20,13 @@ public sealed class TwinRuns : IDisplay
 {
     private TwinRuns(NodeId witness, NodeId[] lanes, Twin first, Twin second)
     {
-        (Witness, Lanes, Twins) = (witness, lanes, [first, second]);
-        LookAlike = !new LocalView(first.Run, witness).DiffersFrom(new LocalView(second.Run, witness));
+        Witness = witness;
+        Lanes = lanes;
+        Twins = [first, second];
+
+        var firstView = new LocalView(first.Run, witness);
+        var secondView = new LocalView(second.Run, witness);
+        LookAlike = !firstView.DiffersFrom(secondView);
     }
 
     /// <summary>The node through whose eyes the runs are seen.</summary>
@@ -34,7 +39,8 @@ public sealed class TwinRuns : IDisplay
 
     internal IReadOnlyList<Twin> Twins { get; }
 
-    internal string Title => $"{Witness} {(LookAlike ? "can’t" : "can")} tell these runs apart";
+    internal string Title =>
+        LookAlike ? $"{Witness} can’t tell these runs apart" : $"{Witness} can tell these runs apart";
 
     /// <summary>
     /// The generals' last messenger arrives in one run, and is lost in the other.
@@ -43,11 +49,13 @@ public sealed class TwinRuns : IDisplay
     /// <exception cref="ArgumentException">The number of messengers is out of range.</exception>
     public static TwinRuns OfGenerals(int messengers = 3)
     {
-        return new(TwoGenerals.Sender(messengers), ["A", "B"], Night("arrives", 0), Night("is lost", messengers));
+        var runWithoutLoss = PlayNight("arrives", lostMessenger: TwoGenerals.NoMessenger);
+        var runWithLoss = PlayNight("is lost", lostMessenger: messengers);
+        return new(witness: TwoGenerals.SenderOf(messengers), lanes: ["A", "B"], runWithoutLoss, runWithLoss);
 
-        Twin Night(string fate, int lost)
+        Twin PlayNight(string fate, int lostMessenger)
         {
-            var night = TwoGenerals.Losing(lost, messengers);
+            var night = TwoGenerals.PlayWithLoss(lostMessenger, messengers);
             var isRight = night.Violation is null;
             var outcome = isRight ? "Both attack." : $"{night.Headline}.";
             return new($"The last messenger {fate}", night.Run, outcome, isRight);
@@ -61,20 +69,24 @@ public sealed class TwinRuns : IDisplay
     {
         var watcher = LimitsScenarios.Watcher;
         var server = LimitsScenarios.Server;
-        return new(
-            watcher, [watcher, server],
-            Watch("The server crashes", run => run.At(45.Milliseconds(), () => run.Crash(server))),
-            Watch("The answer is slow", run => run.At(55.Milliseconds(), () => run.Network.Park(server, watcher, 2))));
+        const int secondAnswer = 2;
+        var runWithCrash = PlayDetector("The server crashes", 45.Milliseconds(), run => run.Crash(server));
+        var runWithDelay = PlayDetector(
+            "The answer is slow", 55.Milliseconds(), run => run.Network.Park(server, watcher, secondAnswer));
+        return new(witness: watcher, lanes: [watcher, server], runWithCrash, runWithDelay);
 
-        Twin Watch(string heading, Action<Simulation> trouble)
+        Twin PlayDetector(string heading, TimeSpan faultTime, Action<Simulation> injectFault)
         {
-            var run = LimitsScenarios.Watching(
-                1, Delay.Constant(10.Milliseconds()), 40.Milliseconds(), 30.Milliseconds(), null);
-            trouble(run);
+            var delay = Delay.Constant(10.Milliseconds());
+            var run = LimitsScenarios.BootDetector(
+                schedule: 1, delay, interval: 40.Milliseconds(), timeout: 30.Milliseconds(), rules: null);
+            run.At(faultTime, () => injectFault(run));
             run.RunFor(75.Milliseconds());
-            var isUp = run[server].IsUp;
-            var isRight = run.Process<FailureDetector>(watcher).Suspects != isUp;
-            return new(heading, run, $"{server} is {(isUp ? "alive" : "dead")}.", isRight);
+
+            var isDead = !run[server].IsUp;
+            var isSuspected = run.Process<FailureDetector>(watcher).IsSuspecting;
+            var outcome = isDead ? $"{server} is dead." : $"{server} is alive.";
+            return new(heading, run, outcome, IsRight: isSuspected == isDead);
         }
     }
 
@@ -85,24 +97,27 @@ public sealed class TwinRuns : IDisplay
     {
         // With this seed, s3 is the first to time out.
         const ulong seed = 1;
-        return new(
-            "s3", ["s3", "s1"], Election("The candidate crashes", true), Election("The votes are slow", false));
+        var runWithCrash = PlayElection("The candidate crashes", crashes: true);
+        var runWithDelay = PlayElection("The votes are slow", crashes: false);
+        return new(witness: "s3", lanes: ["s3", "s1"], runWithCrash, runWithDelay);
 
-        static Twin Election(string heading, bool crashes)
+        static Twin PlayElection(string heading, bool crashes)
         {
             var network = new NetworkOptions { Delay = Delay.Constant(5.Milliseconds()) };
-            var raft = new RaftCluster(3, seed, network: network).StartElection("s1");
+            var raft = new RaftCluster(servers: 3, seed, network: network).StartElection("s1");
             raft.Run.View = new TraceView
             {
                 Shows = message => message is RaftMessage { Term: 1 },
                 Label = message => message is RequestVote ? "vote?" : "yes",
-                Mark = record => record.Event is CandidateOfTerm begun ? $"starts term {begun.Term}" : null,
+                Mark = record => record.Event is CandidateOfTerm election ? $"starts term {election.Term}" : null,
             };
             if (crashes) raft.RunFor(2.Milliseconds()).Crash("s1");
             else new Adversary(raft.Run).Play(Strategies.AgainstRaft(raft));
             raft.Run.RunUntil(() => raft["s3"].CurrentTerm > 1, 1.Seconds());
             raft.RunFor(1.Milliseconds());
-            return new(heading, raft.Run, crashes ? "A new term is needed." : "s1 was about to win.", crashes);
+
+            var outcome = crashes ? "A new term is needed." : "s1 was about to win.";
+            return new(heading, raft.Run, outcome, IsRight: crashes);
         }
     }
 
@@ -111,15 +126,21 @@ public sealed class TwinRuns : IDisplay
         Fitting.Bundle(Title, width => new TwinRunsSvg(this, width).ToString(), ToString(), "");
 
     /// <summary>The title, and each run in words.</summary>
-    public override string ToString() => string.Join('\n', Twins.Select(twin =>
-        $"{twin.Heading}. {Witness} {Words.List(Seen(twin.Run))}. {twin.Outcome}").Prepend($"{Title}."));
+    public override string ToString() => string.Join('\n', Twins.Select(DescribeTwin).Prepend($"{Title}."));
 
-    private IEnumerable<string> Seen(Simulation run) =>
-        from record in run.Trace.Records
-        where LocalView.Sees(Witness, record)
-        let words = record.Message is not { } message ? run.View.Mark(record)
-            : !run.View.Shows(message) ? null
-            : $"{(record.Kind == TraceKind.Sent ? "sends" : "gets")} “{run.View.Label(message)}”"
-        where words is not null
-        select words;
+    private string DescribeTwin(Twin twin)
+    {
+        var visibleRecords = twin.Run.Trace.Records.Where(record => LocalView.CanSee(Witness, record));
+        var steps = visibleRecords.Select(record => DescribeStep(twin.Run.View, record)).OfType<string>();
+        return $"{twin.Heading}. {Witness} {Words.List(steps)}. {twin.Outcome}";
+    }
+
+    private static string? DescribeStep(TraceView view, TraceRecord record)
+    {
+        if (record.Message is not { } message) return view.Mark(record);
+        if (!view.Shows(message)) return null;
+
+        var verb = record.Kind == TraceKind.Sent ? "sends" : "gets";
+        return $"{verb} “{view.Label(message)}”";
+    }
 }

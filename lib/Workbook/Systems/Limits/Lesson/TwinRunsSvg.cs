@@ -11,138 +11,192 @@ namespace Workbook.Limits;
 /// </summary>
 internal sealed class TwinRunsSvg
 {
-    private const double Margin = 4, Gap = 20, Top = 40;
-    private const double Heading = 28, LaneHead = 62, Step = 36, Foot = 40;
-    private const double StripWidth = 112, Head = 9;
+    private const double Margin = 4;
+    private const double PanelGap = 20;
+    private const double TitleHeight = 40;
+    private const double HeadingHeight = 28;
+    private const double LaneHeaderHeight = 62;
+    private const double RowHeight = 36;
+    private const double FooterHeight = 40;
+    private const double StripWidth = 112;
+    private const double StripInset = 6;
+    private const double MarkHeight = 22;
+    private const double MarkPadding = 6;
+    private const double ArrowHeadSize = 9;
 
     /// <summary>The share of its way after which a message that never arrives ends.</summary>
-    private const double Halfway = 0.55;
+    private const double UndeliveredShare = 0.55;
 
     private readonly TwinRuns _runs;
     private readonly double _width;
+
+    /// <summary>The microseconds in which something happens, in order. Each gets a row.</summary>
     private readonly List<long> _instants;
 
     public TwinRunsSvg(TwinRuns runs, double width)
     {
         _runs = runs;
         _width = width;
-        _instants = [.. runs.Twins.SelectMany(twin => Shown(twin.Run)).Select(Rounded).Distinct().Order()];
+        var records = runs.Twins.SelectMany(twin => SelectShownRecords(twin.Run));
+        _instants = [.. records.Select(MicrosecondOf).Distinct().Order()];
     }
 
     private bool IsStacked => _width < Svg.PageWidth;
 
-    private double PanelWidth => IsStacked ? _width - 2 * Margin : (_width - 2 * Margin - Gap) / 2;
+    private double PanelWidth => IsStacked ? _width - 2 * Margin : (_width - 2 * Margin - PanelGap) / 2;
 
-    private double FogHeight => LaneHead + (_instants.Count - 0.4) * Step;
+    /// <summary>The last row needs less than its full height.</summary>
+    private double FogHeight => LaneHeaderHeight + (_instants.Count - 0.4) * RowHeight;
 
-    private double PanelHeight => Heading + FogHeight + Foot;
+    private double PanelHeight => HeadingHeight + FogHeight + FooterHeight;
 
-    public override string ToString() => Svg.Drawing(
-        "wb-tw", $"tw-{FigureHtml.Hash($"{_runs}")}-{_width:0}", "twin-runs.css",
-        (_width, Top + (IsStacked ? 2 : 1) * PanelHeight), _runs.Title, $"{_runs}",
-        [Svg.Text("wb-tw-title", Margin, 22, _runs.Title), _runs.Twins.Select(Panel)],
-        CourseAssets.Files);
+    public override string ToString()
+    {
+        var description = _runs.ToString();
+        var id = $"tw-{FigureHtml.Hash(description)}-{_width:0}";
+        var panelRows = IsStacked ? 2 : 1;
+        var size = (_width, TitleHeight + panelRows * PanelHeight);
+        var title = Svg.Text("wb-tw-title", Margin, 22, _runs.Title);
+        var panels = _runs.Twins.Select(DrawPanel);
+        return Svg.Drawing(
+            "wb-tw", id, "twin-runs.css", size, _runs.Title, description, [title, panels], CourseAssets.Files);
+    }
 
     /// <summary>Events within a microsecond share a height.</summary>
-    private static long Rounded(TraceRecord record) => record.Time.Ticks / TimeSpan.TicksPerMicrosecond;
+    private static long MicrosecondOf(TraceRecord record) => record.Time.Ticks / TimeSpan.TicksPerMicrosecond;
 
-    private static string? MarkOf(Simulation run, TraceRecord record) =>
-        record.Event is NodeCrashed ? "crashes"
-        : record.Kind is TraceKind.Note or TraceKind.State ? run.View.Mark(record)
-        : null;
+    private static string? MarkOf(Simulation run, TraceRecord record)
+    {
+        if (record.Event is NodeCrashed) return "crashes";
+        return record.Kind is TraceKind.Note or TraceKind.State ? run.View.Mark(record) : null;
+    }
 
-    private static XAttribute Transform(FormattableString steps) =>
+    private static XAttribute CreateTransform(FormattableString steps) =>
         new("transform", FormattableString.Invariant(steps));
 
-    private IEnumerable<TraceRecord> Shown(Simulation run) =>
-        from record in run.Trace.Records
-        where _runs.Lanes.Contains(record.Node)
-        where record.Message is { } message
-            ? run.View.Shows(message) && _runs.Lanes.Contains(record.Peer)
-            : MarkOf(run, record) is not null
-        select record;
+    private IEnumerable<TraceRecord> SelectShownRecords(Simulation run) =>
+        run.Trace.Records.Where(record => IsShown(run, record));
 
-    private double X(NodeId node) => StripWidth / 2 + 6
-        + _runs.Lanes.ToList().IndexOf(node) * (PanelWidth - StripWidth - 12) / (_runs.Lanes.Count - 1);
-
-    private double Y(TraceRecord record) => Heading + LaneHead + _instants.IndexOf(Rounded(record)) * Step;
-
-    private XElement Panel(Twin twin, int place)
+    private bool IsShown(Simulation run, TraceRecord record)
     {
-        var (left, top) = IsStacked ? (Margin, Top + place * PanelHeight) : (Margin + place * (PanelWidth + Gap), Top);
-        var records = Shown(twin.Run).ToList();
-        var witness = X(_runs.Witness);
-        var bottom = Heading + FogHeight;
-        var verdict = twin.IsRight ? "wb-tw-right" : "wb-tw-wrong";
+        if (!_runs.Lanes.Contains(record.Node)) return false;
+        if (record.Message is not { } message) return MarkOf(run, record) is not null;
+        return run.View.Shows(message) && _runs.Lanes.Contains(record.Peer);
+    }
+
+    private double XOf(NodeId node)
+    {
+        var lane = _runs.Lanes.ToList().IndexOf(node);
+        var firstLaneX = StripWidth / 2 + StripInset;
+        var distanceToLastLane = PanelWidth - StripWidth - 2 * StripInset;
+        return firstLaneX + lane * distanceToLastLane / (_runs.Lanes.Count - 1);
+    }
+
+    private double YOf(TraceRecord record) =>
+        HeadingHeight + LaneHeaderHeight + _instants.IndexOf(MicrosecondOf(record)) * RowHeight;
+
+    private XElement DrawPanel(Twin twin, int index)
+    {
+        var left = IsStacked ? Margin : Margin + index * (PanelWidth + PanelGap);
+        var top = IsStacked ? TitleHeight + index * PanelHeight : TitleHeight;
+        var records = SelectShownRecords(twin.Run).ToList();
+        var stripLeft = XOf(_runs.Witness) - StripWidth / 2;
+        var bottom = HeadingHeight + FogHeight;
+        var verdictClass = twin.IsRight ? "wb-tw-right" : "wb-tw-wrong";
+        var verdictSign = twin.IsRight ? "✓" : "✗";
+
+        var lanes = _runs.Lanes.Select(node => DrawLane(node, records, bottom - 2 * StripInset));
+        var sends = records.Where(record => record.Kind == TraceKind.Sent);
+        var arrows = sends.Select(send => DrawArrow(twin.Run, send, records));
+        var localEvents = records.Where(record => record.Message is null);
+        var marks = localEvents.Select(record => DrawMark(twin.Run, record));
         return Svg.Element("g",
-            Transform($"translate({left} {top})"),
-            Svg.Text("wb-tw-heading", 2, 18, $"Run {place + 1}: {twin.Heading}"),
-            Svg.Rect("wb-tw-fog", 0, Heading, PanelWidth, FogHeight),
-            Svg.Rect("wb-tw-strip", witness - StripWidth / 2, Heading + 6, StripWidth, FogHeight - 12),
-            _runs.Lanes.Select(node => Lane(node, records, bottom - 12)),
-            records.Where(record => record.Kind == TraceKind.Sent).Select(sent => Arrow(twin.Run, sent, records)),
-            records.Where(record => record.Message is null).Select(record => Mark(twin.Run, record)),
-            Svg.Text(verdict, 2, bottom + 22, $"{(twin.IsRight ? "✓" : "✗")} {twin.Outcome}"));
+            CreateTransform($"translate({left} {top})"),
+            Svg.Text("wb-tw-heading", 2, 18, $"Run {index + 1}: {twin.Heading}"),
+            Svg.Rect("wb-tw-fog", 0, HeadingHeight, PanelWidth, FogHeight),
+            Svg.Rect("wb-tw-strip", stripLeft, HeadingHeight + StripInset, StripWidth, FogHeight - 2 * StripInset),
+            lanes,
+            arrows,
+            marks,
+            Svg.Text(verdictClass, 2, bottom + 22, $"{verdictSign} {twin.Outcome}"));
     }
 
-    private XElement Lane(NodeId node, List<TraceRecord> records, double bottom)
+    private XElement DrawLane(NodeId node, List<TraceRecord> records, double bottom)
     {
-        var end = records.Where(record => record.Node == node && record.Event is NodeCrashed).Select(Y).Append(bottom);
+        var crashIndex = records.FindIndex(record => record.Node == node && record.Event is NodeCrashed);
+        var endY = crashIndex >= 0 ? YOf(records[crashIndex]) : bottom;
+        var isWitness = node == _runs.Witness;
+        var name = isWitness ? $"{node} sees" : node.Name;
         return Svg.Group(
-            node == _runs.Witness ? "wb-tw-seen" : "wb-tw-hidden",
-            Svg.Text("wb-tw-name", X(node), Heading + 28, node == _runs.Witness ? $"{node} sees" : node.Name, "middle"),
-            Svg.Line("wb-tw-lane", X(node), Heading + 38, X(node), end.First()));
+            isWitness ? "wb-tw-seen" : "wb-tw-hidden",
+            Svg.Text("wb-tw-name", XOf(node), HeadingHeight + 28, name, "middle"),
+            Svg.Line("wb-tw-lane", XOf(node), HeadingHeight + 38, XOf(node), endY));
     }
 
-    private XElement Mark(Simulation run, TraceRecord record)
+    private XElement DrawMark(Simulation run, TraceRecord record)
     {
         var text = MarkOf(run, record)!;
-        var x = X(record.Node);
-        var y = Y(record);
-        var width = text.Length * Svg.Character + 12;
+        var x = XOf(record.Node);
+        var y = YOf(record);
+        var width = text.Length * Svg.Character + 2 * MarkPadding;
         return Svg.Group(
-            LocalView.Sees(_runs.Witness, record) ? "wb-tw-seen" : "wb-tw-hidden",
-            Svg.Rect("wb-tw-mark", x - width / 2, y - 11, width, 22),
+            LocalView.CanSee(_runs.Witness, record) ? "wb-tw-seen" : "wb-tw-hidden",
+            Svg.Rect("wb-tw-mark", x - width / 2, y - MarkHeight / 2, width, MarkHeight),
             Svg.Text("wb-tw-word", x, y + 4.5, text, "middle"));
     }
 
     /// <summary>The part of an arrow that lies in the witness's strip is drawn in color.</summary>
-    private XElement Arrow(Simulation run, TraceRecord sent, List<TraceRecord> records)
+    private XElement DrawArrow(Simulation run, TraceRecord sent, List<TraceRecord> records)
     {
-        var fate = records.Find(record => record.MessageId == sent.MessageId && record.Kind != TraceKind.Sent);
+        var outcome = records.Find(record => record.MessageId == sent.MessageId && record.Kind != TraceKind.Sent);
 
         // A message to a crashed node is not lost. It arrives, and nobody reads it.
-        var arrives = fate.Kind == TraceKind.Delivered || (fate.Kind == TraceKind.Dropped && !run[sent.Peer].IsUp);
-        var start = new Point(X(sent.Node), Y(sent));
-        var goal = new Point(X(sent.Peer), arrives ? Y(fate) : start.Y + Step);
-        var end = At(arrives ? 1 : Halfway);
-        var inStrip = StripWidth / 2 / Math.Abs(goal.X - start.X);
+        var isDropped = outcome.Kind == TraceKind.Dropped;
+        var arrives = outcome.Kind == TraceKind.Delivered || (isDropped && !run[sent.Peer].IsUp);
+        var start = new Point(XOf(sent.Node), YOf(sent));
+        var target = new Point(XOf(sent.Peer), arrives ? YOf(outcome) : start.Y + RowHeight);
+        var width = target.X - start.X;
+        var height = target.Y - start.Y;
+        var drawnShare = arrives ? 1 : UndeliveredShare;
+        var end = PointAt(drawnShare);
+
+        // On a short arrow, the label moves a little away from the sender.
+        var labelShift = arrives ? 0 : 0.1;
+        var labelPoint = PointAt(drawnShare / 2 + labelShift);
+        var angle = Math.Round(double.RadiansToDegrees(Math.Atan(height / width)));
+        var label = Svg.Text("wb-tw-label", 0, -6, run.View.Label(sent.Message!), "middle");
+        label.Add(CreateTransform($"translate({labelPoint.X:0} {labelPoint.Y:0}) rotate({angle})"));
+
+        var shareInStrip = StripWidth / 2 / Math.Abs(width);
+        var isSeenLeaving = sent.Node == _runs.Witness;
         var isSeenArriving = arrives && sent.Peer == _runs.Witness;
-        var label = At(arrives ? 0.5 : Halfway / 2 + 0.1);
-        var angle = Math.Round(double.RadiansToDegrees(Math.Atan((goal.Y - start.Y) / (goal.X - start.X))));
-        var words = Svg.Text("wb-tw-label", 0, -6, run.View.Label(sent.Message!), "middle");
-        words.Add(Transform($"translate({label.X:0} {label.Y:0}) rotate({angle})"));
+        var coloredPart = Svg.Group(
+            "wb-tw-seen",
+            isSeenLeaving ? DrawLine(start, PointAt(Math.Min(shareInStrip, drawnShare))) : null,
+            isSeenArriving ? DrawLine(PointAt(1 - shareInStrip), end) : null,
+            isSeenArriving ? DrawHead() : null);
+
         return Svg.Group(
             "wb-tw-hidden",
-            Line(start, end),
-            arrives ? Svg.ArrowHead("wb-tw-head", start, end, Head) : Fate(end, fate.Kind == TraceKind.Dropped),
-            Svg.Group(
-                "wb-tw-seen",
-                sent.Node == _runs.Witness ? Line(start, At(Math.Min(inStrip, arrives ? 1 : Halfway))) : null,
-                isSeenArriving ? Line(At(1 - inStrip), end) : null,
-                isSeenArriving ? Svg.ArrowHead("wb-tw-head", start, end, Head) : null),
-            words);
+            DrawLine(start, end),
+            arrives ? DrawHead() : DrawDeadEnd(end, isLost: isDropped),
+            coloredPart,
+            label);
 
-        Point At(double share) => new(start.X + share * (goal.X - start.X), start.Y + share * (goal.Y - start.Y));
+        Point PointAt(double share) => new(start.X + share * width, start.Y + share * height);
 
-        static XElement Line(Point from, Point to) => Svg.Line("wb-tw-line", from.X, from.Y, to.X, to.Y);
+        XElement DrawHead() => Svg.ArrowHead("wb-tw-head", start, end, ArrowHeadSize);
+
+        static XElement DrawLine(Point from, Point to) => Svg.Line("wb-tw-line", from.X, from.Y, to.X, to.Y);
     }
 
     /// <summary>A cross for a lost message, and two bars for one that is held.</summary>
-    private static XElement[] Fate(Point at, bool isLost) =>
-    [
-        isLost ? Svg.Path("wb-tw-end", $"M{at.X - 5} {at.Y - 5}l10 10m0 -10l-10 10")
-            : Svg.Path("wb-tw-end", $"M{at.X - 2.5} {at.Y - 6}v12m5 -12v12"),
-        Svg.Text("wb-tw-label", at.X, at.Y + 20, isLost ? "lost" : "held", "middle"),
-    ];
+    private static XElement[] DrawDeadEnd(Point center, bool isLost)
+    {
+        var symbol = isLost
+            ? Svg.Path("wb-tw-end", $"M{center.X - 5} {center.Y - 5}l10 10m0 -10l-10 10")
+            : Svg.Path("wb-tw-end", $"M{center.X - 2.5} {center.Y - 6}v12m5 -12v12");
+        var label = Svg.Text("wb-tw-label", center.X, center.Y + 20, isLost ? "lost" : "held", "middle");
+        return [symbol, label];
+    }
 }

@@ -15,48 +15,48 @@ namespace Workbook.Limits;
 public sealed class Adversary
 {
     private readonly Simulation _run;
-    private readonly List<Flight> _flights = [];
-    private Func<HeldMessage, bool>? _holds;
+    private readonly List<TrackedMessage> _trackedMessages = [];
+    private Func<HeldMessage, bool>? _shouldHold;
 
     /// <summary>Begins to watch a run's messages. It holds none yet.</summary>
     public Adversary(Simulation run)
     {
         _run = run;
-        foreach (var delivery in run.UnderWay()) Watch(delivery);
-        run.Network.Sending += Watch;
-        run.AfterEach += Act;
+        foreach (var delivery in run.UnderWay()) TrackMessage(delivery);
+        run.Network.Sending += TrackMessage;
+        run.AfterEach += ApplyStrategy;
     }
 
     /// <summary>The messages that are held now, oldest first.</summary>
     public IReadOnlyList<HeldMessage> Held =>
-        [.. _flights.Where(flight => flight.IsHeld).Select(flight => flight.Sent)];
+        [.. _trackedMessages.Where(message => message.IsHeld).Select(message => message.Envelope)];
 
     /// <summary>The longest time that a message has taken, or has been under way so far.</summary>
     public TimeSpan MaxDelay { get; private set; }
 
     /// <summary>Whether a strategy is playing.</summary>
-    public bool IsPlaying => _holds is not null;
+    public bool IsPlaying => _shouldHold is not null;
 
     /// <summary>The messages that travel now, oldest first.</summary>
     internal IReadOnlyList<HeldMessage> Traveling =>
-        [.. _flights.Where(flight => flight.IsTraveling).Select(flight => flight.Sent)];
+        [.. _trackedMessages.Where(message => message.IsTraveling).Select(message => message.Envelope)];
 
     /// <summary>Plays a strategy from now on.</summary>
-    /// <param name="holds">
+    /// <param name="shouldHold">
     /// Says whether a message must wait. The adversary first asks when the message is halfway, and
     /// then after every event. The message travels on as soon as the answer is no.
     /// </param>
-    public Adversary Play(Func<HeldMessage, bool> holds)
+    public Adversary Play(Func<HeldMessage, bool> shouldHold)
     {
-        _holds = holds;
-        foreach (var flight in _flights) WakeHalfway(flight);
+        _shouldHold = shouldHold;
+        foreach (var message in _trackedMessages) ScheduleHalfwayMark(message);
         return this;
     }
 
     /// <summary>Ends the strategy, and lets all held messages travel on.</summary>
     public Adversary Stop()
     {
-        _holds = null;
+        _shouldHold = null;
         foreach (var message in Held) Release(message);
         return this;
     }
@@ -67,44 +67,50 @@ public sealed class Adversary
     private void Release(HeldMessage message) =>
         _run.Network.Unpark(message.From, message.To, message.Delivery.Number);
 
-    private void Watch(Delivery delivery)
+    private void TrackMessage(Delivery delivery)
     {
         if (delivery.From == delivery.To) return;
-        var sent = new HeldMessage(delivery.From.Id, delivery.To.Id, delivery.Message) { Delivery = delivery };
-        var flight = new Flight(sent, _run.Now);
-        _flights.Add(flight);
-        if (IsPlaying) WakeHalfway(flight);
+        var envelope = new HeldMessage(delivery.From.Id, delivery.To.Id, delivery.Message) { Delivery = delivery };
+        var message = new TrackedMessage(envelope, _run.Now);
+        _trackedMessages.Add(message);
+        if (IsPlaying) ScheduleHalfwayMark(message);
     }
 
     /// <summary>
     /// A message gets its arrival time only after it is sent, so this takes two steps.
     /// </summary>
-    private void WakeHalfway(Flight flight) => _run.At(_run.Now.SinceStart, () =>
+    private void ScheduleHalfwayMark(TrackedMessage message) => _run.At(_run.Now.SinceStart, () =>
     {
-        var halfway = flight.Since + (flight.Sent.Delivery.Due - flight.Since) / 2;
-        if (flight.IsTraveling && halfway > _run.Now) _run.At(halfway.SinceStart, () => flight.IsInReach = true);
-        else flight.IsInReach = true;
+        var travelTime = message.Envelope.Delivery.Due - message.SentAt;
+        var halfway = message.SentAt + travelTime / 2;
+        if (message.IsTraveling && halfway > _run.Now) _run.At(halfway.SinceStart, message.MarkHalfway);
+        else message.MarkHalfway();
     });
 
-    private void Act()
+    private void ApplyStrategy()
     {
-        if (_flights is [var oldest, ..] && _run.Now - oldest.Since > MaxDelay)
-            MaxDelay = _run.Now - oldest.Since;
-        _flights.RemoveAll(flight => !flight.IsTraveling && !flight.IsHeld);
-        if (_holds is not { } holds) return;
-        foreach (var flight in _flights.Where(flight => flight.IsInReach && holds(flight.Sent) != flight.IsHeld))
+        if (_trackedMessages is [var oldest, ..] && _run.Now - oldest.SentAt > MaxDelay)
+            MaxDelay = _run.Now - oldest.SentAt;
+        _trackedMessages.RemoveAll(message => !message.IsTraveling && !message.IsHeld);
+        if (_shouldHold is not { } shouldHold) return;
+
+        foreach (var message in _trackedMessages.Where(message => message.IsPastHalfway))
         {
-            if (flight.IsHeld) Release(flight.Sent);
-            else Hold(flight.Sent);
+            var mustWait = shouldHold(message.Envelope);
+            if (mustWait && !message.IsHeld) Hold(message.Envelope);
+            else if (!mustWait && message.IsHeld) Release(message.Envelope);
         }
     }
 
-    private sealed record Flight(HeldMessage Sent, Instant Since)
+    private sealed record TrackedMessage(HeldMessage Envelope, Instant SentAt)
     {
-        public bool IsInReach { get; set; }
+        public bool IsPastHalfway { get; private set; }
 
-        public bool IsTraveling => Sent.Delivery.IsPlanned;
+        public bool IsTraveling => Envelope.Delivery.IsPlanned;
 
-        public bool IsHeld => Sent.Delivery.Link.Parked?.Exists(parked => parked.Delivery == Sent.Delivery) == true;
+        public bool IsHeld =>
+            Envelope.Delivery.Link.Parked is { } parked && parked.Exists(entry => entry.Delivery == Envelope.Delivery);
+
+        public void MarkHalfway() => IsPastHalfway = true;
     }
 }

@@ -7,7 +7,7 @@ namespace Workbook.Limits;
 public sealed partial record LimitsRules
 {
     /// <summary>
-    /// The lecture's own rules, and two of earlier lectures that answer to a limit. Each has a
+    /// The lecture's own rules, and two from earlier lectures that cope with a limit. Each has a
     /// scenario that goes wrong without it.
     /// </summary>
     public static RuleTable<LimitsRules> Table { get; } = new("The limits", isShrunk: false)

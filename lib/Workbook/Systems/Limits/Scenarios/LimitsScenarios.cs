@@ -18,7 +18,7 @@ public static class LimitsScenarios
         "A live server is suspected again and again",
         PropertyKind.Liveness);
 
-    private static readonly Property Election = new(
+    private static readonly Property ElectionLiveness = new(
         "Liveness", "A majority that can talk soon elects a leader.", "Nobody leads", PropertyKind.Liveness);
 
     /// <summary>
@@ -26,16 +26,17 @@ public static class LimitsScenarios
     /// </summary>
     public static ScenarioRun SlowServer(Schedule schedule, LimitsRules? rules = null)
     {
-        const int pings = 3;
+        const int pingCount = 3;
         var interval = 50.Milliseconds();
-        var run = Watching(schedule, Delay.Constant(15.Milliseconds()), interval, 20.Milliseconds(), rules);
+        var delay = Delay.Constant(15.Milliseconds());
+        var run = BootDetector(schedule, delay, interval, timeout: 20.Milliseconds(), rules);
         var detector = run.Process<FailureDetector>(Watcher);
         run.View = run.View with { Explains = record => ExplainMistake(record, interval) };
         return ScenarioRun.Play(run, _ =>
         {
-            run.RunFor(pings * interval - 1.Milliseconds());
-            var sentence = $"{Server} has answered all {pings} pings, and was suspected each time.";
-            if (detector.Mistakes == pings) run.Judge(new Violation(Accuracy, sentence) { IsLiveness = true });
+            run.RunFor(pingCount * interval - 1.Milliseconds());
+            var sentence = $"{Server} has answered all {pingCount} pings, and was suspected each time.";
+            if (detector.MistakeCount == pingCount) run.Judge(new Violation(Accuracy, sentence) { IsLiveness = true });
         });
     }
 
@@ -45,7 +46,7 @@ public static class LimitsScenarios
     /// </summary>
     public static ScenarioRun ReadBehindTheCut(Schedule schedule, KeyValueRules? rules = null)
     {
-        var store = new KeyValueCluster(3, 2, schedule, KeyValueOptions.Paper, rules);
+        var store = new KeyValueCluster(servers: 3, clients: 2, schedule, KeyValueOptions.Paper, rules);
         return store.Play(_ =>
         {
             store.Raft.StartElection("s1").RunUntilLeader();
@@ -59,9 +60,10 @@ public static class LimitsScenarios
     public static ScenarioRun EvenStart(Schedule schedule, RaftRules? rules = null)
     {
         var network = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
-        var raft = new RaftCluster(3, schedule, rules, network: network);
-        return raft.Play(_ => raft.Run.Eventually(
-            Election, () => raft.Leader is null ? "Every term has ended in a split vote" : null, 1.Seconds()));
+        var raft = new RaftCluster(servers: 3, schedule, rules, network: network);
+        return raft.Play(_ => raft.Run.Eventually(ElectionLiveness, DescribeMissingLeader, 1.Seconds()));
+
+        string? DescribeMissingLeader() => raft.Leader is null ? "Every term has ended in a split vote" : null;
     }
 
     /// <summary>Boots a server and its failure detector.</summary>
@@ -70,7 +72,7 @@ public static class LimitsScenarios
     /// <param name="interval">The time between two pings.</param>
     /// <param name="timeout">The detector's first timeout.</param>
     /// <param name="rules">The rules; all when null.</param>
-    internal static Simulation Watching(
+    internal static Simulation BootDetector(
         Schedule schedule, Delay delay, TimeSpan interval, TimeSpan timeout, LimitsRules? rules)
     {
         var run = new Simulation(schedule, new NetworkOptions { Delay = delay })

@@ -15,7 +15,7 @@ internal sealed class TestedRequest
     public string? Answer { get; set; }
 
     /// <summary>The time until the answer came.</summary>
-    public TimeSpan Took { get; set; }
+    public TimeSpan Latency { get; set; }
 }
 
 /// <summary>
@@ -24,8 +24,8 @@ internal sealed class TestedRequest
 /// </summary>
 internal sealed class TestedStore
 {
-    public const string Old = "old";
-    public const string New = "new";
+    public const string OldValue = "old";
+    public const string NewValue = "new";
 
     /// <summary>Enough for a ZooKeeper client to give up on a broken connection.</summary>
     private static readonly TimeSpan Timeout = 30.Seconds();
@@ -38,9 +38,15 @@ internal sealed class TestedStore
         string name, Simulation run, IReadOnlyList<NodeId> servers,
         Func<Process, string, Task<string?>> get, Func<Process, string, string, Task> put)
     {
-        (Name, Run, Servers, _get, _put, _history) = (name, run, servers, get, put, new(run));
-        Await(Put("c1", "x", Old));
-        Await(Put("c1", "y", Old));
+        Name = name;
+        Run = run;
+        Servers = servers;
+        _get = get;
+        _put = put;
+        _history = new(run);
+
+        Await(Put("c1", "x", OldValue));
+        Await(Put("c1", "y", OldValue));
         run.RunFor(500.Milliseconds());
         foreach (var key in new[] { "x", "y" }) Await(Get("c2", key));
     }
@@ -56,60 +62,78 @@ internal sealed class TestedStore
     public bool IsLinearizable => StoreJudge.Verdict(_history.ToHistory()).Verdict == Verdict.Yes;
 
     /// <summary>The Raft store. Its timeouts suit a round trip of up to 100 ms.</summary>
-    public static TestedStore Raft(string name, Schedule schedule, ReadMode reads = ReadMode.Log)
+    public static TestedStore BootRaft(string name, Schedule schedule, ReadMode reads = ReadMode.Log)
     {
         var timing = new RaftOptions
         {
             ElectionTimeoutMin = 400.Milliseconds(),
             ElectionTimeoutMax = 800.Milliseconds(),
         };
-        var store = new KeyValueCluster(3, 2, schedule, new() { Reads = reads, Raft = timing });
+        var store = new KeyValueCluster(servers: 3, clients: 2, schedule, new() { Reads = reads, Raft = timing });
         store.Raft.StartElection("s1").RunUntilLeader();
-        return new(
-            name, store.Run, store.Servers,
-            async (client, key) => (await ((StoreClient)client).Get(key)).Value,
-            (client, key, value) => ((StoreClient)client).Put(key, value));
+        return new(name, store.Run, store.Servers, ReadKey, WriteKey);
+
+        static async Task<string?> ReadKey(Process client, string key)
+        {
+            var reply = await ((StoreClient)client).Get(key);
+            return reply.Value;
+        }
+
+        static Task WriteKey(Process client, string key, string value) => ((StoreClient)client).Put(key, value);
     }
 
     /// <summary>ZooKeeper. Its clients ask again whenever they lose their connection.</summary>
-    public static TestedStore ZooKeeper(string name, Schedule schedule)
+    public static TestedStore BootZooKeeper(string name, Schedule schedule)
     {
-        var zk = new ZooKeeperCluster(3, 2, schedule, options: new() { SessionTimeout = 10.Seconds() });
-        zk.Create("/x").Create("/y");
+        var cluster = new ZooKeeperCluster(
+            servers: 3, clients: 2, schedule, options: new() { SessionTimeout = 10.Seconds() });
+        cluster.Create("/x").Create("/y");
+        ConnectClient("c1", cluster.Servers[0]);
+        ConnectClient("c2", cluster.Servers[^1]);
+        return new(name, cluster.Run, cluster.Servers, ReadKey, WriteKey);
 
         // A client takes the first server that accepts it, and that may be any of them.
-        foreach (var (client, server) in new (NodeId, NodeId)[] { ("c1", zk.Servers[0]), ("c2", zk.Servers[^1]) })
+        void ConnectClient(NodeId client, NodeId server)
         {
-            while (zk[client].Server != server)
-                zk.Invoke<ZooKeeperClient>(client, session => session.Move()).RunFor(200.Milliseconds());
+            while (cluster[client].Server != server)
+                cluster.Invoke<ZooKeeperClient>(client, session => session.Move()).RunFor(200.Milliseconds());
         }
 
-        return new(
-            name, zk.Run, zk.Servers,
-            async (client, key) => (await Recipes.Retry(() => ((ZooKeeperClient)client).GetData($"/{key}"))).Data,
-            (client, key, value) => Recipes.Retry(() => ((ZooKeeperClient)client).SetData($"/{key}", value)));
+        static async Task<string?> ReadKey(Process client, string key)
+        {
+            var reply = await Recipes.Retry(() => ((ZooKeeperClient)client).GetData($"/{key}"));
+            return reply.Data;
+        }
+
+        static Task WriteKey(Process client, string key, string value) =>
+            Recipes.Retry(() => ((ZooKeeperClient)client).SetData($"/{key}", value));
     }
 
     /// <summary>Dynamo, with R and W both equal to the quorum.</summary>
-    public static TestedStore Dynamo(string name, Schedule schedule, int quorum)
+    public static TestedStore BootDynamo(string name, Schedule schedule, int quorum)
     {
-        var dynamo = new DynamoCluster(3, 2, schedule, options: new() { R = quorum, W = quorum });
-        return new(
-            name, dynamo.Run, dynamo.Servers,
-            async (client, key) => string.Join(" and ", (await ((DynamoClient)client).Get(key)).Values),
-            (client, key, value) => ((DynamoClient)client).Put(key, value));
+        var dynamo = new DynamoCluster(nodes: 3, clients: 2, schedule, options: new() { R = quorum, W = quorum });
+        return new(name, dynamo.Run, dynamo.Servers, ReadKey, WriteKey);
+
+        static async Task<string?> ReadKey(Process client, string key)
+        {
+            var reply = await ((DynamoClient)client).Get(key);
+            return string.Join(" and ", reply.Values);
+        }
+
+        static Task WriteKey(Process client, string key, string value) => ((DynamoClient)client).Put(key, value);
     }
 
     /// <summary>Cuts off the last server together with c2.</summary>
-    public void Split() => Run.Network.Partition("the minority", [Servers[^1], "c2"]);
+    public void SplitNetwork() => Run.Network.Partition("the minority", [Servers[^1], "c2"]);
 
     /// <summary>Begins a read.</summary>
     public TestedRequest Get(NodeId client, string key) =>
-        Begin(client, "get", key, null, process => _get(process, key));
+        BeginRequest(client, "get", key, value: null, process => _get(process, key));
 
     /// <summary>Begins a write.</summary>
     public TestedRequest Put(NodeId client, string key, string value) =>
-        Begin(client, "put", key, value, async process =>
+        BeginRequest(client, "put", key, value, async process =>
         {
             await _put(process, key, value);
             return null;
@@ -120,7 +144,7 @@ internal sealed class TestedStore
     /// that its client has not read. The history shows only the write.
     /// </summary>
     public TestedRequest Replace(NodeId client, string key, string value) =>
-        Begin(client, "put", key, value, async process =>
+        BeginRequest(client, "put", key, value, async process =>
         {
             await _get(process, key);
             await _put(process, key, value);
@@ -129,22 +153,26 @@ internal sealed class TestedStore
 
     /// <summary>Runs until a request has its answer.</summary>
     /// <exception cref="TimeoutException">It has none after 30 s.</exception>
-    public TestedRequest Await(TestedRequest request) => Run.RunUntil(() => request.Answer is not null, Timeout)
-        ? request
-        : throw new TimeoutException($"{Name} gave no answer in {Timeout.TotalSeconds:0} s.");
+    public TestedRequest Await(TestedRequest request)
+    {
+        var isAnswered = Run.RunUntil(() => request.Answer is not null, Timeout);
+        if (!isAnswered) throw new TimeoutException($"{Name} gave no answer in {Timeout.TotalSeconds:0} s.");
+        return request;
+    }
 
-    private TestedRequest Begin(
+    private TestedRequest BeginRequest(
         NodeId client, string verb, string key, string? value, Func<Process, Task<string?>> send)
     {
         var request = new TestedRequest();
-        var since = Run.Now;
+        var startTime = Run.Now;
         var call = _history.Invoke(_history.UnusedClientName(client.Name), verb, key, value);
         Run.Ask(new ClientOperation(client, $"{verb} {key}", async process =>
         {
-            var read = await send(process);
-            call.Return(read);
-            request.Took = Run.Now - since;
-            return request.Answer = read ?? "done";
+            var valueRead = await send(process);
+            call.Return(valueRead);
+            request.Latency = Run.Now - startTime;
+            request.Answer = valueRead ?? "done";
+            return request.Answer;
         }));
         return request;
     }

@@ -6,9 +6,12 @@ namespace Workbook.Limits;
 /// <summary>Runs of two generals, A and B, whose messengers may be lost.</summary>
 public static class TwoGenerals
 {
+    /// <summary>Messengers are numbered from 1, so this number names none.</summary>
+    internal const int NoMessenger = 0;
+
     private const int MaxMessengers = 100;
 
-    private static readonly TimeSpan Walk = 10.Milliseconds();
+    private static readonly TimeSpan TravelTime = 10.Milliseconds();
 
     private static readonly Property Agreement =
         new("Agreement", "Both generals attack, or neither does.", "One general attacks alone");
@@ -31,12 +34,12 @@ public static class TwoGenerals
     /// <exception cref="ArgumentException">The number of messengers is out of range.</exception>
     public static Exploration Explore(int messengers, Func<Knowledge, bool>? attacks = null)
     {
-        CheckLength(messengers);
-        var rule = attacks is null ? "" : ", attacks";
+        ValidateMessengerCount(messengers);
+        var ruleArgument = attacks is null ? "" : ", attacks";
         return Check.Explore.Everything(
             schedule => Play(schedule, messengers, attacks),
             new Bounds { Losses = 1 },
-            expression: $"schedule => TwoGenerals.Play(schedule, {messengers}{rule})");
+            expression: $"schedule => TwoGenerals.Play(schedule, {messengers}{ruleArgument})");
     }
 
     /// <summary>Plays one night, and judges the decisions at dawn.</summary>
@@ -52,71 +55,86 @@ public static class TwoGenerals
     {
         if (loss is not (>= 0 and <= 1))
             throw new ArgumentException($"A loss of {loss} is no chance; give one from 0 to 1, such as 0.2.");
-        return Night(new Simulation(schedule, Valley with { Loss = loss }), messengers, attacks);
+        var run = new Simulation(schedule, ReliableNetwork with { Loss = loss });
+        return PlayNight(run, messengers, attacks);
     }
 
     /// <summary>
     /// Plays the night in which the messenger of that number is lost; 0 loses none.
     /// </summary>
-    internal static ScenarioRun Losing(int lost, int messengers, Func<Knowledge, bool>? attacks = null)
+    internal static ScenarioRun PlayWithLoss(
+        int lostMessenger, int messengers, Func<Knowledge, bool>? attacks = null)
     {
-        var run = new Simulation(1, Valley);
-        return Night(run, messengers, attacks, () =>
+        var run = new Simulation(1, ReliableNetwork);
+        return PlayNight(run, messengers, attacks, () =>
         {
-            if (lost > 0) run.Network.Lose(Sender(lost), Sender(lost + 1), (lost + 1) / 2);
+            if (lostMessenger == NoMessenger) return;
+
+            // The generals take turns, so each direction carries every second messenger.
+            var receiver = SenderOf(lostMessenger + 1);
+            var numberOnLink = (lostMessenger + 1) / 2;
+            run.Network.Lose(SenderOf(lostMessenger), receiver, numberOnLink);
         });
     }
 
     /// <summary>The general who sends the messenger of that number.</summary>
-    internal static NodeId Sender(int messenger) => messenger % 2 == 1 ? "A" : "B";
+    internal static NodeId SenderOf(int messenger) => messenger % 2 == 1 ? "A" : "B";
 
-    private static NetworkOptions Valley => new() { Delay = Delay.Constant(Walk) };
+    private static NetworkOptions ReliableNetwork => new() { Delay = Delay.Constant(TravelTime) };
 
-    private static void CheckLength(int messengers)
+    private static void ValidateMessengerCount(int messengers)
     {
         if (messengers is < 1 or > MaxMessengers)
             throw new ArgumentException($"Can't send {messengers} messengers; give 1 to {MaxMessengers}.");
     }
 
-    private static ScenarioRun Night(
-        Simulation run, int messengers, Func<Knowledge, bool>? attacks, Action? lose = null)
+    private static ScenarioRun PlayNight(
+        Simulation run, int messengers, Func<Knowledge, bool>? attacks, Action? planLoss = null)
     {
-        CheckLength(messengers);
+        ValidateMessengerCount(messengers);
         run.View = new TraceView
         {
             Title = "Two generals",
-            Label = message => message is Messenger { Number: > 1 and var number } ? $"got {number - 1}" : "the plan",
+            Label = message =>
+                message is Messenger { Number: > 1 } messenger ? $"got {messenger.Number - 1}" : "the plan",
         };
-        var dawn = (messengers + 1) * Walk;
+        var dawn = (messengers + 1) * TravelTime;
         var rule = attacks ?? AttackIfAllArrived;
         run.Add("A", () => new General("B", isFirst: true, messengers, dawn, rule));
 
         // B decides a tick later. Otherwise an exploration would play each night in two orders.
         run.Add("B", () => new General("A", isFirst: false, messengers, dawn + TimeSpan.FromTicks(1), rule));
-        lose?.Invoke();
+        planLoss?.Invoke();
         return ScenarioRun.Play(run, _ =>
         {
-            run.RunFor(dawn + Walk / 2);
-            run.Judge(Judge(run.Process<General>("A"), run.Process<General>("B"), messengers));
+            run.RunFor(dawn + TravelTime / 2);
+            run.Judge(JudgeDecisions(run.Process<General>("A"), run.Process<General>("B"), messengers));
         });
     }
 
-    private static Violation? Judge(General first, General second, int messengers)
+    private static Violation? JudgeDecisions(General first, General second, int messengers)
     {
         if (first.Attacks is not { } firstAttacks || second.Attacks is not { } secondAttacks) return null;
-        var arrived = first.Received + second.Received;
-        var night = arrived == messengers ? "No messenger is lost" : $"Messenger {arrived + 1} of {messengers} is lost";
+        var arrivedCount = first.Received + second.Received;
+        var lossText = arrivedCount == messengers
+            ? "No messenger is lost"
+            : $"Messenger {arrivedCount + 1} of {messengers} is lost";
         if (firstAttacks != secondAttacks)
         {
-            var (alone, other) = firstAttacks ? ("A", "B") : ("B", "A");
-            var sentence = $"{night}. {alone} attacks, but {other} stays.";
-            return new(Agreement, sentence) { Headline = $"{alone} attacks alone" };
+            var attacker = firstAttacks ? "A" : "B";
+            var other = firstAttacks ? "B" : "A";
+            var sentence = $"{lossText}. {attacker} attacks, but {other} stays.";
+            return new(Agreement, sentence) { Headline = $"{attacker} attacks alone" };
         }
 
-        if (arrived == messengers && !firstAttacks)
-            return new(Validity, $"{night}, and yet both stay.") { Headline = "Nobody attacks" };
-        return arrived == 0 && secondAttacks
-            ? new(Validity, $"{night}, so B can't know when to attack.") { Headline = "B attacks without the plan" }
-            : null;
+        if (arrivedCount == messengers && !firstAttacks)
+            return new(Validity, $"{lossText}, and yet both stay.") { Headline = "Nobody attacks" };
+        if (arrivedCount == 0 && secondAttacks)
+        {
+            var sentence = $"{lossText}, so B can't know when to attack.";
+            return new(Validity, sentence) { Headline = "B attacks without the plan" };
+        }
+
+        return null;
     }
 }

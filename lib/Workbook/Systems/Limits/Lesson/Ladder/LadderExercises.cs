@@ -12,23 +12,25 @@ public static class LadderExercises
     /// One of <c>linearizable</c>, <c>sequential</c>, <c>causal+</c>, <c>causal</c> and
     /// <c>eventual</c>.
     /// </param>
-    public static ExerciseResult CheckRung(string history, string model) => Reading(history, parsed =>
+    public static ExerciseResult CheckRung(string history, string model) => ParseAndCheck(history, parsedHistory =>
     {
         var rungs = Rung.ForOperations.ToList();
-        var place = rungs.FindIndex(rung => rung.Name.Equals(model.Trim(), StringComparison.OrdinalIgnoreCase));
-        if (place < 0)
+        var rungIndex = rungs.FindIndex(rung => rung.Name.Equals(model.Trim(), StringComparison.OrdinalIgnoreCase));
+        if (rungIndex < 0)
         {
             var names = string.Join(", ", rungs.Select(rung => rung.Name.ToLowerInvariant()));
             return ExerciseResult.NotYet($"There is no rung “{model}”: choose from {names}.");
         }
 
-        if (rungs[place].Judge(parsed) is { Holds: not true } own)
-            return ExerciseResult.NotYet($"That rung is too high. {own.Reason}");
-        if (place == 0) return ExerciseResult.Right("This ladder has no stronger model for single operations.");
-        var above = rungs.Take(place).Last(rung => !rung.IsBesideNext).Judge(parsed);
-        return above.Holds == true
+        var verdict = rungs[rungIndex].Judge(parsedHistory);
+        if (verdict.Holds != true) return ExerciseResult.NotYet($"That rung is too high. {verdict.Reason}");
+        if (rungIndex == 0) return ExerciseResult.Right("This ladder has no stronger model for single operations.");
+
+        var rungAbove = rungs.Take(rungIndex).Last(rung => !rung.IsBesideNext);
+        var verdictAbove = rungAbove.Judge(parsedHistory);
+        return verdictAbove.Holds == true
             ? ExerciseResult.NotYet("That model allows the history, but so does a stronger one.")
-            : ExerciseResult.Right($"The next rung forbids it. {above.Reason}");
+            : ExerciseResult.Right($"The next rung forbids it. {verdictAbove.Reason}");
     });
 
     /// <summary>Checks four histories, of which each must break one session guarantee.</summary>
@@ -37,40 +39,47 @@ public static class LadderExercises
     /// <param name="monotonicWrites">A client sees a write, but not the one before it.</param>
     /// <param name="writesFollowReads">A client sees a write, but not what its writer read.</param>
     public static ExerciseResult CheckGuarantees(
-        string readYourWrites, string monotonicReads, string monotonicWrites, string writesFollowReads) =>
-        new[]
-        {
+        string readYourWrites, string monotonicReads, string monotonicWrites, string writesFollowReads)
+    {
+        ExerciseResult[] results =
+        [
             CheckGuarantee("read your writes", readYourWrites),
             CheckGuarantee("monotonic reads", monotonicReads),
             CheckGuarantee("monotonic writes", monotonicWrites),
             CheckGuarantee("writes follow reads", writesFollowReads),
-        }.FirstOrDefault(result => !result.IsRight)
-        ?? ExerciseResult.Right("Each history breaks its guarantee. Causal consistency forbids all four.");
+        ];
+        return results.FirstOrDefault(result => !result.IsRight)
+            ?? ExerciseResult.Right("Each history breaks its guarantee. Causal consistency forbids all four.");
+    }
 
     private static ExerciseResult CheckGuarantee(string guarantee, string history)
     {
-        var result = Reading(history, parsed => parsed.Sessions!.IsCausal() switch
-        {
-            var seen when seen.Guarantee == guarantee => ExerciseResult.Right(seen.Reason),
-            { Verdict: Verdict.Yes } => ExerciseResult.NotYet("This history breaks nothing."),
-            { Guarantee: "" } seen => ExerciseResult.NotYet($"{seen.Headline}, which is another anomaly."),
-            var seen => ExerciseResult.NotYet(
-                $"This history breaks “{seen.Guarantee}”, so write one that keeps it. {seen.Reason}"),
-        });
+        var result = ParseAndCheck(history, parsedHistory => CheckBrokenGuarantee(guarantee, parsedHistory.Sessions!));
         return result with { Reason = $"For “{guarantee}”: {result.Reason}" };
     }
 
-    private static ExerciseResult Reading(string history, Func<LadderHistory, ExerciseResult> check)
+    private static ExerciseResult CheckBrokenGuarantee(string guarantee, CausalHistory sessions)
+    {
+        var causality = sessions.IsCausal();
+        if (causality.Guarantee == guarantee) return ExerciseResult.Right(causality.Reason);
+        if (causality.Verdict == Verdict.Yes) return ExerciseResult.NotYet("This history breaks nothing.");
+        if (causality.Guarantee == "") return ExerciseResult.NotYet($"{causality.Headline}, which is another anomaly.");
+        return ExerciseResult.NotYet(
+            $"This history breaks “{causality.Guarantee}”, so write one that keeps it. {causality.Reason}");
+    }
+
+    private static ExerciseResult ParseAndCheck(string history, Func<LadderHistory, ExerciseResult> check)
     {
         try
         {
-            return LadderHistory.Parse(history) is { Sessions: not null } parsed
-                ? check(parsed)
+            var parsedHistory = LadderHistory.Parse(history);
+            return parsedHistory.Sessions is not null
+                ? check(parsedHistory)
                 : ExerciseResult.NotYet("These are transactions: write single operations, as in “c1: Wx1 Ry-”.");
         }
-        catch (FormatException wrong)
+        catch (FormatException exception)
         {
-            return ExerciseResult.NotYet(wrong.Message);
+            return ExerciseResult.NotYet(exception.Message);
         }
     }
 }

@@ -12,8 +12,9 @@ internal sealed partial class LadderHistory
 {
     private const int MaxClients = 4;
     private const int MaxTurns = 6;
-    private const int MaxLetters = 400;
-    private const string Gap = ".";
+    private const int MaxTextLength = 400;
+    private const string SkippedTurn = ".";
+    private const string NoValue = "-";
 
     private LadderHistory(TransactionHistory transactions) => Transactions = transactions;
 
@@ -33,69 +34,95 @@ internal sealed partial class LadderHistory
     /// <exception cref="FormatException">The text is no history, or too large to draw.</exception>
     public static LadderHistory Parse(string text)
     {
-        if (text.Length > MaxLetters) throw TooLarge($"{MaxLetters} letters");
+        if (text.Length > MaxTextLength) throw CreateTooLargeError($"{MaxTextLength} letters");
         text = text.Replace('/', '\n');
-        var history = TransactionStep().IsMatch(text) ? OfTransactions(text) : OfSessions(text);
-        var clients = history.Transactions.Transactions.CountBy(transaction => transaction.Client).ToList();
-        if (clients.Count > MaxClients) throw TooLarge($"{MaxClients} clients");
-        return clients.Exists(client => client.Value > MaxTurns) ? throw TooLarge($"{MaxTurns} turns") : history;
+        var history = TransactionStepPattern().IsMatch(text) ? ParseTransactions(text) : ParseSessions(text);
+
+        var turnsByClient = history.Transactions.Transactions.CountBy(transaction => transaction.Client).ToDictionary();
+        if (turnsByClient.Count > MaxClients) throw CreateTooLargeError($"{MaxClients} clients");
+        if (turnsByClient.Values.Any(count => count > MaxTurns)) throw CreateTooLargeError($"{MaxTurns} turns");
+        return history;
     }
 
     /// <summary>A single operation as the reader writes it: <c>Wx1</c>, <c>Ry-</c>.</summary>
-    public static string Written(CausalOperation step) =>
-        $"{(step.IsPut ? "W" : "R")}{step.Values[0].Key}{step.Values[0].Value ?? "-"}";
+    public static string FormatStep(CausalOperation step)
+    {
+        var letter = step.IsPut ? "W" : "R";
+        var (key, value) = step.Values[0];
+        return letter + key + (value ?? NoValue);
+    }
 
-    private static LadderHistory OfTransactions(string text)
+    private static LadderHistory ParseTransactions(string text)
     {
         try
         {
             return new(TransactionHistory.Parse(text));
         }
-        catch (HistoryFormatException wrong)
+        catch (HistoryFormatException exception)
         {
-            throw new FormatException(Words.Capital(wrong.Message), wrong);
+            throw new FormatException(Words.Capital(exception.Message), exception);
         }
     }
 
-    private static LadderHistory OfSessions(string text)
+    private static LadderHistory ParseSessions(string text)
+    {
+        var timedSteps = ParseSteps(text);
+        if (timedSteps.Count == 0) throw new FormatException("Nobody does anything yet: write “c1: Wx1 Ry-”.");
+
+        var steps = timedSteps.ConvertAll(timedStep => timedStep.Step);
+        foreach (var (write, count) in steps.Where(step => step.IsPut).CountBy(FormatStep))
+        {
+            if (count > 1) throw new FormatException($"{write} appears twice: give each write a value of its own.");
+        }
+
+        var sessions = new CausalHistory(steps);
+        var turns = timedSteps.Select(timedStep => timedStep.Turn);
+        var timedHistory = new History(sessions.AsHistory().Operations.Zip(turns, WithTimesOfTurn));
+        var transactions = new TransactionHistory(timedHistory.Operations.Select(ToTransaction))
+        {
+            InitialValue = null,
+        };
+        return new(transactions) { Sessions = sessions, Operations = timedHistory };
+    }
+
+    /// <summary>The operations of one turn overlap, and return before the next turn.</summary>
+    private static Operation WithTimesOfTurn(Operation operation, int turn) =>
+        operation with { Invoked = 2 * turn, Returned = (2 * turn) + 1 };
+
+    private static List<(CausalOperation Step, int Turn)> ParseSteps(string text)
     {
         var steps = new List<(CausalOperation Step, int Turn)>();
-        var turns = new Dictionary<string, int>();
+        var turnsByClient = new Dictionary<string, int>();
         foreach (var line in text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
-            if (line.Split(':', 2, StringSplitOptions.TrimEntries) is not [{ Length: > 0 } client, var words])
+            var parts = line.Split(':', 2, StringSplitOptions.TrimEntries);
+            if (parts is not [var client, var words] || client == "")
                 throw new FormatException($"“{line}” names no client: write “c1: Wx1 Ry-”.");
             foreach (var word in words.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
             {
-                var turn = turns[client] = turns.GetValueOrDefault(client) + 1;
-                if (turn > MaxTurns) throw TooLarge($"{MaxTurns} turns");
-                if (word != Gap) steps.Add((Step(client, word), turn));
+                var turn = turnsByClient.GetValueOrDefault(client) + 1;
+                turnsByClient[client] = turn;
+                if (turn > MaxTurns) throw CreateTooLargeError($"{MaxTurns} turns");
+                if (word != SkippedTurn) steps.Add((ParseStep(client, word), turn));
             }
         }
 
-        if (steps.Count == 0) throw new FormatException("Nobody does anything yet: write “c1: Wx1 Ry-”.");
-        if (steps.Where(timed => timed.Step.IsPut).CountBy(timed => Written(timed.Step))
-            .FirstOrDefault(counted => counted.Value > 1).Key is { } twice)
-        {
-            throw new FormatException($"{twice} appears twice: give each write a value of its own.");
-        }
-
-        var sessions = new CausalHistory(steps.Select(timed => timed.Step));
-        var operations = new History(sessions.AsHistory().Operations.Zip(
-            steps, (operation, timed) => operation with { Invoked = 2 * timed.Turn, Returned = (2 * timed.Turn) + 1 }));
-        return new(new(operations.Operations.Select(AsTransaction)) { InitialValue = null })
-        {
-            Sessions = sessions,
-            Operations = operations,
-        };
+        return steps;
     }
 
-    private static CausalOperation Step(string client, string word) => SingleStep().Match(word) is
-    { Success: true, Groups: [_, var letter, var key, var value] } and not { Value: ['W', .., '-'] }
-        ? new(client, letter.Value == "W", [(key.Value, value.Value == "-" ? null : value.Value)])
-        : throw new FormatException($"“{word}” is no step: write Wx1, Rx1, Rx- or a dot.");
+    private static CausalOperation ParseStep(string client, string word)
+    {
+        var match = SingleStepPattern().Match(word);
+        var isWrite = match.Groups["letter"].Value == "W";
+        var key = match.Groups["key"].Value;
+        var valueText = match.Groups["value"].Value;
+        var value = valueText == NoValue ? null : valueText;
+        if (!match.Success || (isWrite && value is null))
+            throw new FormatException($"“{word}” is no step: write Wx1, Rx1, Rx- or a dot.");
+        return new(client, isWrite, [(key, value)]);
+    }
 
-    private static RecordedTransaction AsTransaction(Operation operation, int index) =>
+    private static RecordedTransaction ToTransaction(Operation operation, int index) =>
         new($"T{index + 1}", operation.Client, operation.Invoked, operation.Returned)
         {
             Operations = operation.Argument is { } value
@@ -103,12 +130,12 @@ internal sealed partial class LadderHistory
                 : [new(TransactionFunction.Read, operation.Key!, operation.Result)],
         };
 
-    private static FormatException TooLarge(string limit) =>
+    private static FormatException CreateTooLargeError(string limit) =>
         new($"The ladder has room for {limit}: shorten the history, or use “workbook check”.");
 
     [GeneratedRegex(@":[ \t]*(r|w|a|read|write|append)[ \t]")]
-    private static partial Regex TransactionStep();
+    private static partial Regex TransactionStepPattern();
 
-    [GeneratedRegex("^([WR])([a-z]+)([0-9]+|-)$")]
-    private static partial Regex SingleStep();
+    [GeneratedRegex("^(?<letter>[WR])(?<key>[a-z]+)(?<value>[0-9]+|-)$")]
+    private static partial Regex SingleStepPattern();
 }

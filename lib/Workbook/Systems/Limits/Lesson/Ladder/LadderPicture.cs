@@ -9,89 +9,124 @@ namespace Workbook.Limits;
 /// </summary>
 internal sealed class LadderPicture
 {
-    /// <summary>The least length of a bar, and the distance between two calls or returns.</summary>
-    private const double Length = 10, Gap = 1.5;
+    private const double MinBarLength = 10;
+
+    /// <summary>The distance between two calls or returns.</summary>
+    private const double EndpointGap = 1.5;
 
     private readonly LadderHistory _history;
-    private readonly IReadOnlyList<RecordedTransaction> _bars;
-    private readonly Dictionary<(long Time, bool IsReturn), double> _moments = [];
+    private readonly IReadOnlyList<RecordedTransaction> _transactions;
+    private readonly Dictionary<(long Time, bool IsReturn), double> _positionByEndpoint = [];
 
     public LadderPicture(LadderHistory history)
     {
-        (_history, _bars) = (history, history.Transactions.Transactions);
+        _history = history;
+        _transactions = history.Transactions.Transactions;
 
         // Only the order of the times matters. Bars whose ends meet must be seen to overlap.
-        var at = -Gap;
+        var calls = _transactions.Select(transaction => (Time: transaction.Invoked, IsReturn: false));
+        var returns = _transactions.Select(transaction => (Time: transaction.Returned, IsReturn: true));
+        var position = -EndpointGap;
         var wasReturn = true;
-        foreach (var (time, isReturn) in _bars
-            .SelectMany(bar => new[] { (bar.Invoked, false), (bar.Returned, true) }).Distinct().Order())
+        foreach (var (time, isReturn) in calls.Union(returns).Order())
         {
-            _moments[(time, isReturn)] = at += isReturn && !wasReturn ? Length : Gap;
+            var isReturnAfterCall = isReturn && !wasReturn;
+            position += isReturnAfterCall ? MinBarLength : EndpointGap;
+            _positionByEndpoint[(time, isReturn)] = position;
             wasReturn = isReturn;
         }
     }
 
     /// <param name="verdict">The verdict of one rung.</param>
     /// <param name="asTransactions">Whether that verdict calls the bars T1, T2 and so on.</param>
-    public TimelineView Of(RungVerdict verdict, bool asTransactions)
+    public TimelineView Draw(RungVerdict verdict, bool asTransactions)
     {
-        var lanes = _bars.Index().GroupBy(bar => bar.Item.Client).Select((lane, place) =>
-            new TimeLane(lane.Key, place == 0 ? "person" : $"person-{place + 1}")
-            {
-                Bands = [.. lane.Select(bar => Band(bar.Index, asTransactions, verdict.Clash.Contains(bar.Index)))],
-            });
-        var numbers = verdict.Order.Select((bar, place) =>
-            new TimePoint(_bars[bar].Client, At(_bars[bar], 0.2)) { Text = $"{place + 1}", Hue = Hue.Good });
-        return new(_moments.Values.Max(), [.. lanes])
+        var lanes = new List<TimeLane>();
+        var indexesByClient = Enumerable.Range(0, _transactions.Count).GroupBy(index => _transactions[index].Client);
+        foreach (var indexes in indexesByClient)
         {
-            Marks = [.. Arrows(), .. numbers],
+            var icon = lanes.Count == 0 ? "person" : $"person-{lanes.Count + 1}";
+            var bands = indexes.Select(index => DrawBar(index, asTransactions, verdict.ClashingSteps.Contains(index)));
+            lanes.Add(new TimeLane(indexes.Key, icon) { Bands = [.. bands] });
+        }
+
+        var numbers = verdict.Order.Select((index, rank) => DrawOrderNumber(_transactions[index], rank + 1));
+        return new(_positionByEndpoint.Values.Max(), [.. lanes])
+        {
+            Marks = [.. DrawArrows(), .. numbers],
             Description = _history.Sessions is null ? $"{_history.Transactions}" : $"{_history.Sessions}",
         };
     }
 
-    private TimeBand Band(int place, bool asTransaction, bool isRinged)
+    private TimePoint DrawOrderNumber(RecordedTransaction transaction, int number) =>
+        new(transaction.Client, PositionOn(transaction, fraction: 0.2)) { Text = $"{number}", Hue = Hue.Good };
+
+    private TimeBand DrawBar(int index, bool asTransaction, bool isRinged)
     {
-        var bar = _bars[place];
+        var transaction = _transactions[index];
         var steps = _history.Sessions is { } sessions
-            ? LadderHistory.Written(sessions.Operations[place])
-            : $"{string.Join(", ", bar.Operations)}{bar.Ending}";
-        var isNamed = asTransaction && bar.Name != bar.Client;
-        return new(At(bar, 0), At(bar, 1), isNamed ? $"{bar.Name}: {steps}" : steps, asTransaction ? bar.Name : steps)
+            ? LadderHistory.FormatStep(sessions.Operations[index])
+            : $"{string.Join(", ", transaction.Operations)}{transaction.Ending}";
+        var isNamed = asTransaction && transaction.Name != transaction.Client;
+        var text = isNamed ? $"{transaction.Name}: {steps}" : steps;
+        var shortText = asTransaction ? transaction.Name : steps;
+        var mainOperation = WritesOf(transaction).FirstOrDefault() ?? transaction.Operations.FirstOrDefault();
+        return new(PositionOn(transaction, fraction: 0), PositionOn(transaction, fraction: 1), text, shortText)
         {
-            Finality = bar.Outcome switch
+            Finality = transaction.Outcome switch
             {
                 TransactionOutcome.Aborted => Finality.Lost,
                 TransactionOutcome.Unknown => Finality.Tentative,
-                _ => Writes(bar).Any() ? Finality.Final : Finality.Plain,
+                _ => WritesOf(transaction).Any() ? Finality.Final : Finality.Plain,
             },
-            Hue = HueOf(Writes(bar).Concat(bar.Operations).FirstOrDefault()?.Key),
+            Hue = HueOf(mainOperation?.Key),
             IsRinged = isRinged,
         };
     }
 
-    private IEnumerable<TimeArrow> Arrows() =>
-        from reader in _bars
-        from read in reader.Operations
-        where read.Function == TransactionFunction.Read
-        from numbered in _bars.Index()
-        let writer = numbered.Item
-        where writer.Client != reader.Client
-        where Writes(writer).Any(write => (write.Key, write.Value) == (read.Key, read.Value))
-        // The arrows of neighboring writers keep apart, and all keep off the labels.
-        let share = numbered.Index % 2 == 0 ? 0.9 : 0.75
-        select new TimeArrow((writer.Client, At(writer, share)), (reader.Client, At(reader, share)), "")
+    private List<TimeArrow> DrawArrows()
+    {
+        var arrows = new List<TimeArrow>();
+        foreach (var reader in _transactions)
         {
-            Hue = HueOf(read.Key),
-        };
+            foreach (var read in reader.Operations.Where(step => step.Function == TransactionFunction.Read))
+                arrows.AddRange(DrawArrowsTo(reader, read));
+        }
+
+        return arrows;
+    }
+
+    private IEnumerable<TimeArrow> DrawArrowsTo(RecordedTransaction reader, TransactionOperation read)
+    {
+        foreach (var (index, writer) in _transactions.Index())
+        {
+            if (writer.Client == reader.Client) continue;
+            if (!WritesOf(writer).Any(write => write.Key == read.Key && write.Value == read.Value)) continue;
+
+            // The arrows of neighboring writers keep apart, and all keep off the labels.
+            var fraction = index % 2 == 0 ? 0.9 : 0.75;
+            var start = (writer.Client, PositionOn(writer, fraction));
+            var end = (reader.Client, PositionOn(reader, fraction));
+            yield return new TimeArrow(start, end, "") { Hue = HueOf(read.Key) };
+        }
+    }
 
     /// <summary>Each key has its own color.</summary>
-    private Hue HueOf(string? key) =>
-        _bars.SelectMany(bar => bar.Operations).Select(step => step.Key).Distinct().Order(StringComparer.Ordinal)
-            .ToList().FindIndex(other => other == key);
+    private Hue HueOf(string? key)
+    {
+        var keys = _transactions.SelectMany(transaction => transaction.Operations).Select(step => step.Key).Distinct();
+        var sortedKeys = keys.Order(StringComparer.Ordinal).ToList();
+        return sortedKeys.FindIndex(other => other == key);
+    }
 
-    private double At(RecordedTransaction bar, double share) =>
-        double.Lerp(_moments[(bar.Invoked, false)], _moments[(bar.Returned, true)], share);
+    /// <summary>A position on a bar, from its call at 0 to its return at 1.</summary>
+    private double PositionOn(RecordedTransaction transaction, double fraction)
+    {
+        var start = _positionByEndpoint[(transaction.Invoked, IsReturn: false)];
+        var end = _positionByEndpoint[(transaction.Returned, IsReturn: true)];
+        return double.Lerp(start, end, fraction);
+    }
 
-    private static IEnumerable<TransactionOperation> Writes(RecordedTransaction bar) =>
-        bar.Operations.Where(step => step.Function != TransactionFunction.Read);
+    private static IEnumerable<TransactionOperation> WritesOf(RecordedTransaction transaction) =>
+        transaction.Operations.Where(step => step.Function != TransactionFunction.Read);
 }

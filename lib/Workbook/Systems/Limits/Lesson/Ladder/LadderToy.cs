@@ -9,13 +9,17 @@ namespace Workbook.Limits;
 /// </summary>
 public sealed class LadderToy : Toy
 {
+    private const int MaxErrorLength = 200;
+    private const int OperationsLadder = 0;
+    private const int TransactionsLadder = 1;
+
     private const string InputName = "history";
-    private const string NoCause = "c1: Wx1\nc2: Rx1 Wy1\nc3: . Ry1 Rx-";
-    private const string BothMiss = "c1: Wx1 Ry-\nc2: Wy1 Rx-";
+    private const string EffectWithoutCause = "c1: Wx1\nc2: Rx1 Wy1\nc3: . Ry1 Rx-";
+    private const string EachMissesTheOther = "c1: Wx1 Ry-\nc2: Wy1 Rx-";
     private const string StaleRead = "c1: Wx1\nc2: . Rx-";
     private const string WriteSkew = "T1: r x 0, w y 1\nT2: r y 0, w x 1";
 
-    private readonly Dictionary<Rung, RungVerdict> _verdicts = [];
+    private readonly Dictionary<Rung, RungVerdict> _verdictByRung = [];
     private string _text = "";
     private LadderHistory? _history;
 
@@ -27,13 +31,22 @@ public sealed class LadderToy : Toy
         "Write steps such as Wx1 Rx1 Ry-, where a dot skips a turn. Or write transactions: T1 0-5: r x 0, w y 1.";
 
     /// <inheritdoc/>
-    protected internal override string Introduction => _verdicts[Rung.Top] is (null, var why) ? Words.Cut(why, 200)
-        : $"This history {(Reached is null ? "stays **on the ground**" : $"climbs to **{Reached.Name}**")}. "
-            + "Press a rung for its reason.";
+    protected internal override string Introduction
+    {
+        get
+        {
+            var verdict = _verdictByRung[Rung.Top];
+            if (verdict.Holds is null) return Words.Cut(verdict.Reason, MaxErrorLength);
+
+            var outcome = HighestRung is null ? "stays **on the ground**" : $"climbs to **{HighestRung.Name}**";
+            return $"This history {outcome}. Press a rung for its reason.";
+        }
+    }
 
     /// <inheritdoc/>
-    protected internal override Scoreboard? Score => _verdicts[Rung.Top].Holds is { } holds
-        ? new("The store looks like one machine.", holds, ($"{Height} of {Upwards.Count}", "rungs climbed"))
+    protected internal override Scoreboard? Score => _verdictByRung[Rung.Top].Holds is { } holds
+        ? new("The store looks like one machine.", holds,
+            ($"{RungsClimbed} of {RungsFromGround.Count}", "rungs climbed"))
         : null;
 
     /// <inheritdoc/>
@@ -42,20 +55,25 @@ public sealed class LadderToy : Toy
         get
         {
             var picture = _history is null ? null : new LadderPicture(_history);
+            var ladder = _history?.Sessions is null ? TransactionsLadder : OperationsLadder;
             return new LadderView(
-                View(Rung.Top),
-                ("Single operations", [.. Rung.ForOperations.Select(View)]),
-                ("Transactions", [.. Rung.ForTransactions.Select(View)]))
+                DrawRung(Rung.Top),
+                ("Single operations", [.. Rung.ForOperations.Select(DrawRung)]),
+                ("Transactions", [.. Rung.ForTransactions.Select(DrawRung)]))
             {
-                Climbed = _history is null ? null : _history.Sessions is null ? 1 : 0,
+                Climbed = _history is null ? null : ladder,
             };
 
-            RungView View(Rung rung) => new(rung.Name, rung.Example, _verdicts[rung].Holds, Reason(rung))
+            RungView DrawRung(Rung rung)
             {
-                IsBesideNext = rung.IsBesideNext,
-                Picture = picture?.Of(
-                    _verdicts[rung], asTransactions: _history!.Sessions is null || !Rung.ForOperations.Contains(rung)),
-            };
+                var verdict = _verdictByRung[rung];
+                var asTransactions = ladder == TransactionsLadder || !Rung.ForOperations.Contains(rung);
+                return new(rung.Name, rung.Example, verdict.Holds, DrawReason(rung))
+                {
+                    IsBesideNext = rung.IsBesideNext,
+                    Picture = picture?.Draw(verdict, asTransactions),
+                };
+            }
         }
     }
 
@@ -66,37 +84,37 @@ public sealed class LadderToy : Toy
     protected internal override IEnumerable<StageScenario> Scenarios =>
     [
         new("An effect without its cause",
-            Step("", NoCause, "c3 sees y, but not the x that led to it.",
+            CreateStep("", EffectWithoutCause, "c3 sees y, but not the x that led to it.",
                 "**Wx1** writes 1 to x, **Rx1** reads it, and **Rx-** finds nothing. The two ladders make "
                 + "different demands. Press any rung.")),
         new("Two winners",
-            Step("", "c1: Wx1 Rx2\nc2: Wx2 Rx1", "The clients disagree on which write won.",
+            CreateStep("", "c1: Wx1 Rx2\nc2: Wx2 Rx1", "The clients disagree on which write won.",
                 "Neither write caused the other, so causal consistency lets each client order them as it likes. "
                 + "**Causal+ demands one winner**, so that the replicas end up equal.")),
         new("Each misses the other",
-            Step("", BothMiss, "Both write, and neither sees the other’s write.",
+            CreateStep("", EachMissesTheOther, "Both write, and neither sees the other’s write.",
                 "Two data centers that don’t wait for each other can do this. But **in any single order, one write "
                 + "is first**, and the other client must then see it.")),
         new("A stale read",
-            Step("", StaleRead, "c2 misses a write that has finished.",
+            CreateStep("", StaleRead, "c2 misses a write that has finished.",
                 "One order explains this: the read goes first. That order contradicts real time, and **real "
                 + "time is what linearizability adds.**"),
-            Step("Let c2 read 1", "c1: Wx1\nc2: . Rx1", "The history reaches the top.",
+            CreateStep("Let c2 read 1", "c1: Wx1\nc2: . Rx1", "The history reaches the top.",
                 "A single machine could have given these answers. Each operation is also a tiny transaction, so "
                 + "**the top rung belongs to both ladders.**")),
         new("A lost update",
-            Step("", "T1: r x 0, w x 1\nT2: r x 0, w x 2", "Two updates start from the same value.",
+            CreateStep("", "T1: r x 0, w x 1\nT2: r x 0, w x 2", "Two updates start from the same value.",
                 "Transactions have their own ladder. Here **r x 0** reads 0 from x, and **w x 1** writes 1. "
                 + "T1 and T2 overlap and write the same record, so even snapshot isolation would abort one.")),
         new("Write skew",
-            Step("", WriteSkew, "Each transaction misses the other’s write.",
+            CreateStep("", WriteSkew, "Each transaction misses the other’s write.",
                 "Both read the same snapshot, and they write different records, so **snapshot isolation commits "
                 + "both.** If they had run one at a time, the second would have read a 1.")),
         new("An old snapshot",
-            Step("", "T1 0-1: w x 1, w y 1\nT2 2-3: r x 0, r y 0", "T2 misses a transaction that has finished.",
+            CreateStep("", "T1 0-1: w x 1, w y 1\nT2 2-3: r x 0, r y 0", "T2 misses a transaction that has finished.",
                 "T2 sees none of T1, as if it had run first. **Serializability accepts any order**, even one that "
                 + "contradicts real time."),
-            Step("Let T2 see T1", "T1 0-1: w x 1, w y 1\nT2 2-3: r x 1, r y 1", "The history reaches the top.",
+            CreateStep("Let T2 see T1", "T1 0-1: w x 1, w y 1\nT2 2-3: r x 1, r y 1", "The history reaches the top.",
                 "Now the order agrees with real time. **Spanner’s commit wait pays for this last rung.** "
                 + "In free play, write your own history.")),
     ];
@@ -104,22 +122,22 @@ public sealed class LadderToy : Toy
     /// <inheritdoc/>
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("lift “A stale read” to the top with the same values", () => Reached == Rung.Top && Changes(StaleRead) == 0)
+        new("lift “A stale read” to the top with the same values",
+            () => HighestRung == Rung.Top && CountChangesFrom(StaleRead) == 0)
         {
             Start = ScriptOf(StaleRead),
             Hint = "The dot makes c2 wait until the write has finished.",
             Lesson = "A read that overlaps a write may take effect first. Only a finished write must be seen.",
             Solution = ScriptOf("c1: Wx1\nc2: Rx-"),
         },
-        new("lift “Each misses the other” by changing one read",
-            () => Holds("Sequential") && Changes(BothMiss) == 1 && Steps.Count(step => step.StartsWith("r ")) == 2)
+        new("lift “Each misses the other” by changing one read", IsLiftedByOneRead)
         {
-            Start = ScriptOf(BothMiss),
+            Start = ScriptOf(EachMissesTheOther),
             Hint = "Suppose that c1’s steps both go first. What must c2 read?",
             Lesson = "One client may miss the other’s write, but not both. The order then puts that client first.",
             Solution = ScriptOf("c1: Wx1 Ry-\nc2: Wy1 Rx1"),
         },
-        new("push “Write skew” off the ladder with one more write", FallsByOneWrite)
+        new("push “Write skew” off the ladder with one more write", IsPushedOffByOneWrite)
         {
             Start = ScriptOf(WriteSkew),
             Hint = "Snapshot isolation ignores what overlapping transactions read. What does it compare?",
@@ -138,37 +156,48 @@ public sealed class LadderToy : Toy
     ];
 
     /// <summary>The rungs of this history's own ladder, from the ground up.</summary>
-    private List<Rung> Upwards =>
-        [.. (_history?.Sessions is null ? Rung.ForTransactions : Rung.ForOperations).Reverse(), Rung.Top];
+    private List<Rung> RungsFromGround
+    {
+        get
+        {
+            var rungsFromTop = _history?.Sessions is null ? Rung.ForTransactions : Rung.ForOperations;
+            return [.. rungsFromTop.Reverse(), Rung.Top];
+        }
+    }
 
-    private int Height => Upwards.TakeWhile(rung => _verdicts[rung].Holds == true).Count();
+    private int RungsClimbed => RungsFromGround.TakeWhile(rung => _verdictByRung[rung].Holds == true).Count();
 
-    private Rung? Reached => Upwards.Take(Height).LastOrDefault();
+    private Rung? HighestRung => RungsFromGround.Take(RungsClimbed).LastOrDefault();
 
     private List<string> Steps => StepsOf(_history);
 
     /// <inheritdoc/>
     protected override void Compute()
     {
-        _text = Input(InputName, NoCause);
-        var complaint = "";
+        _text = Input(InputName, EffectWithoutCause);
+        var parseError = "";
         try
         {
             _history = LadderHistory.Parse(_text);
         }
-        catch (FormatException wrong)
+        catch (FormatException exception)
         {
             // A text is wrong for most of the time that it is being typed, so the run goes on.
-            complaint = wrong.Message;
+            parseError = exception.Message;
         }
 
-        foreach (var rung in (Rung[])[Rung.Top, .. Rung.ForOperations, .. Rung.ForTransactions])
-            _verdicts[rung] = _history is null ? new(null, complaint) : rung.Judge(_history);
+        Rung[] allRungs = [Rung.Top, .. Rung.ForOperations, .. Rung.ForTransactions];
+        foreach (var rung in allRungs)
+            _verdictByRung[rung] = _history is null ? new(Holds: null, parseError) : rung.Judge(_history);
     }
 
-    private static string ScriptOf(string history) => $"seed 1; set {InputName} {history.Replace("\n", "%0A")}";
+    private static string ScriptOf(string history)
+    {
+        var escapedHistory = history.Replace("\n", "%0A");
+        return $"seed 1; set {InputName} {escapedHistory}";
+    }
 
-    private static GuidedStep Step(string button, string history, string headline, string text) =>
+    private static GuidedStep CreateStep(string button, string history, string headline, string text) =>
         new(headline, text) { Button = button, Script = ScriptOf(history) };
 
     /// <summary>Each step with its client, but without its time: <c>r x 0 c1</c>.</summary>
@@ -179,36 +208,55 @@ public sealed class LadderToy : Toy
            select $"{step} {transaction.Client}",
     ];
 
-    private PanelView Reason(Rung rung)
+    private PanelView DrawReason(Rung rung)
     {
-        var (holds, reason) = _verdicts[rung];
+        var (holds, reason) = _verdictByRung[rung];
         var title = rung.Name + holds switch { true => ": yes", false => ": no", null => "" };
-        var why = new TextView(reason.Replace(" = ", "\u00a0=\u00a0", StringComparison.Ordinal));
-        return new(title, StackView.Column(new TextView(rung.Promise, TextStyle.Note), why) with { Wraps = true })
+        var definition = new TextView(rung.Definition, TextStyle.Note);
+
+        // Non-breaking spaces keep “x = 1” on one line.
+        var explanation = new TextView(reason.Replace(" = ", "\u00a0=\u00a0", StringComparison.Ordinal));
+        return new(title, StackView.Column(definition, explanation) with { Wraps = true })
         {
             Finality = Finality.Final,
             Hue = holds switch { true => Hue.Good, false => Hue.Bad, null => Hue.Gray },
         };
     }
 
-    private bool Holds(string name) => _verdicts.Single(verdict => verdict.Key.Name == name).Value.Holds == true;
-
-    /// <summary>Counts the steps that differ from a history's; null for another length.</summary>
-    private int? Changes(string original) => StepsOf(LadderHistory.Parse(original)) is var before
-        && before.Count == Steps.Count
-            ? before.Zip(Steps).Count(pair => pair.First != pair.Second)
-            : null;
-
-    private bool FallsByOneWrite()
+    private RungVerdict VerdictOf(string rungName)
     {
-        var before = StepsOf(LadderHistory.Parse(WriteSkew));
-        return _verdicts[Rung.ForTransactions[^1]].Holds == false
-            && Steps.Count == before.Count + 1
-            && Steps.Except(before).ToList() is [['w', ..]]
-            && !before.Except(Steps).Any()
-            && _history!.Transactions.IsSnapshotIsolated().Cycle.Count > 0;
+        var rung = _verdictByRung.Keys.Single(candidate => candidate.Name == rungName);
+        return _verdictByRung[rung];
     }
 
-    private bool IsLongFork() => _verdicts[Rung.ForTransactions[^1]].Holds == false
+    /// <summary>Counts the steps that differ from a history's; null for another length.</summary>
+    private int? CountChangesFrom(string original)
+    {
+        var originalSteps = StepsOf(LadderHistory.Parse(original));
+        if (originalSteps.Count != Steps.Count) return null;
+        return originalSteps.Zip(Steps).Count(pair => pair.First != pair.Second);
+    }
+
+    private bool IsLiftedByOneRead()
+    {
+        if (VerdictOf(Rung.SequentialName).Holds != true) return false;
+
+        var readCount = Steps.Count(step => step.StartsWith("r "));
+        return CountChangesFrom(EachMissesTheOther) == 1 && readCount == 2;
+    }
+
+    private bool IsPushedOffByOneWrite()
+    {
+        if (VerdictOf(Rung.SnapshotIsolationName).Holds != false) return false;
+
+        var originalSteps = StepsOf(LadderHistory.Parse(WriteSkew));
+        if (Steps.Count != originalSteps.Count + 1 || !originalSteps.All(Steps.Contains)) return false;
+
+        var addedSteps = Steps.Except(originalSteps).ToList();
+        var isOneWriteAdded = addedSteps.Count == 1 && addedSteps[0].StartsWith('w');
+        return isOneWriteAdded && _history!.Transactions.IsSnapshotIsolated().Cycle.Count > 0;
+    }
+
+    private bool IsLongFork() => VerdictOf(Rung.SnapshotIsolationName).Holds == false
         && _history!.Transactions.IsSnapshotIsolated().Anomaly == "G-nonadjacent long fork";
 }

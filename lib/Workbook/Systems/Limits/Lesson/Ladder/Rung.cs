@@ -8,20 +8,24 @@ namespace Workbook.Limits;
 /// <param name="Reason">The reason, in the checker's words.</param>
 internal sealed record RungVerdict(bool? Holds, string Reason)
 {
-    /// <summary>Yes: the order that was found, as places in the history.</summary>
+    /// <summary>If the model holds: the order that was found, as indexes in the history.</summary>
     public IReadOnlyList<int> Order { get; init; } = [];
 
-    /// <summary>No: the places of the operations or transactions that clash.</summary>
-    public IReadOnlyList<int> Clash { get; init; } = [];
+    /// <summary>Otherwise: the indexes of the operations or transactions that clash.</summary>
+    public IReadOnlyList<int> ClashingSteps { get; init; } = [];
 }
 
 /// <summary>A consistency model on the ladder, with its checker.</summary>
 /// <param name="Name">The model, as an adjective or a noun.</param>
 /// <param name="Example">A system that offers it.</param>
-/// <param name="Promise">The model in one sentence.</param>
+/// <param name="Definition">The model in one sentence.</param>
 /// <param name="Judge">Asks the checker.</param>
-internal sealed partial record Rung(string Name, string Example, string Promise, Func<LadderHistory, RungVerdict> Judge)
+internal sealed partial record Rung(
+    string Name, string Example, string Definition, Func<LadderHistory, RungVerdict> Judge)
 {
+    public const string SequentialName = "Sequential";
+    public const string SnapshotIsolationName = "Snapshot isolation";
+
     /// <summary>Whether the next model is at the same height: neither implies the other.</summary>
     public bool IsBesideNext { get; private init; }
 
@@ -29,21 +33,22 @@ internal sealed partial record Rung(string Name, string Example, string Promise,
     public static Rung Top { get; } = new(
         "Strictly serializable", "Spanner, FaRM",
         "Transactions must take effect one at a time, in real-time order.",
-        history => Of(history, history.Transactions.IsStrictlySerializable));
+        history => JudgeTransactions(history, history.Transactions.IsStrictlySerializable));
 
     /// <summary>The models for single operations, from the top down.</summary>
     public static IReadOnlyList<Rung> ForOperations { get; } =
     [
         new("Linearizable", "the Raft store", "All operations must fit one order that agrees with real time.",
-            OfOperations(Linearizable)),
-        new("Sequential", "ZooKeeper", "All operations must fit one order that keeps each client’s own order.",
-            OfOperations(Sequential)),
+            RequireOperations(JudgeLinearizable)),
+        new(SequentialName, "ZooKeeper", "All operations must fit one order that keeps each client’s own order.",
+            RequireOperations(JudgeSequential)),
         new("Causal+", "COPS", "Causes must be seen first, and all must agree on the winner of a conflict.",
-            OfOperations(history => Causal(history, converges: true))),
+            RequireOperations(history => JudgeCausal(history, mustConverge: true))),
         new("Causal", "", "Nobody may see an effect without its cause.",
-            OfOperations(history => Causal(history, converges: false))) { IsBesideNext = true },
+            RequireOperations(history => JudgeCausal(history, mustConverge: false))) { IsBesideNext = true },
         new("Eventual", "Dynamo", "If the writes stop, all replicas must agree in the end.",
-            OfOperations(_ => new(true, "No finite history can refute this, since the replicas may agree later."))),
+            RequireOperations(_ =>
+                new(Holds: true, "No finite history can refute this, since the replicas may agree later."))),
     ];
 
     /// <summary>The models for transactions. Each implies those after it.</summary>
@@ -51,91 +56,101 @@ internal sealed partial record Rung(string Name, string Example, string Promise,
     [
         new("Serializable", "SQL’s strictest level",
             "Transactions must take effect one at a time, in any order. Not even a client’s own order counts.",
-            history => Of(history, history.Transactions.IsSerializable)),
-        new("Snapshot isolation", "many SQL databases",
+            history => JudgeTransactions(history, history.Transactions.IsSerializable)),
+        new(SnapshotIsolationName, "many SQL databases",
             "Each transaction must read one snapshot, perhaps an old one, and overwrite nothing newer.",
-            history => Of(history, history.Transactions.IsSnapshotIsolated)),
+            history => JudgeTransactions(history, history.Transactions.IsSnapshotIsolated)),
     ];
 
-    private static Func<LadderHistory, RungVerdict> OfOperations(Func<LadderHistory, RungVerdict> judge) => history =>
-        history.Sessions is null
-            ? new(null, "This model is about single operations, not transactions.")
+    private static Func<LadderHistory, RungVerdict> RequireOperations(Func<LadderHistory, RungVerdict> judge) =>
+        history => history.Sessions is null
+            ? new(Holds: null, "This model is about single operations, not transactions.")
             : judge(history);
 
-    private static RungVerdict Linearizable(LadderHistory history)
+    private static RungVerdict JudgeLinearizable(LadderHistory history)
     {
         var verdict = history.Operations!.IsLinearizable(Model.Register);
-        return Of(history, verdict.Verdict, verdict.Reason, verdict.Order, verdict.Core);
+        return ToRungVerdict(history, verdict.Verdict, verdict.Reason, verdict.Order, verdict.Core);
     }
 
-    private static RungVerdict Sequential(LadderHistory history)
+    private static RungVerdict JudgeSequential(LadderHistory history)
     {
         var verdict = history.Operations!.IsSequentiallyConsistent(Model.Register);
-        return Of(history, verdict.Verdict, verdict.Reason, verdict.Order, verdict.Core);
+        return ToRungVerdict(history, verdict.Verdict, verdict.Reason, verdict.Order, verdict.Core);
     }
 
-    /// <summary>The checker looks for a divergent order last, so that anomaly is causal.</summary>
-    private static RungVerdict Causal(LadderHistory history, bool converges)
+    /// <summary>
+    /// The checker looks for a divergent order last. So a history with that anomaly has no other:
+    /// it is causal, but not causal+.
+    /// </summary>
+    private static RungVerdict JudgeCausal(LadderHistory history, bool mustConverge)
     {
         var verdict = history.Sessions!.IsCausal();
-        if (verdict.Verdict == Verdict.Yes || (!converges && verdict.Anomaly == "divergent order"))
+        var isAnomalyAllowed = !mustConverge && verdict.Anomaly == "divergent order";
+        if (verdict.Verdict == Verdict.Yes || isAnomalyAllowed)
         {
-            return new(true, "No read misses a write that its client knows of"
-                + (converges ? ", and no two clients disagree on the order of a key’s writes." : "."));
+            var ending = mustConverge ? ", and no two clients disagree on the order of a key’s writes." : ".";
+            return new(Holds: true, $"No read misses a write that its client knows of{ending}");
         }
 
-        return new(false, $"{verdict.Headline}. {verdict.Reason}")
+        return new(Holds: false, $"{verdict.Headline}. {verdict.Reason}")
         {
-            Clash = Places(history.Sessions.Operations, verdict.Evidence, step => $"{step}"),
+            ClashingSteps = FindIndexes(history.Sessions.Operations, verdict.Evidence, step => $"{step}"),
         };
     }
 
-    private static RungVerdict Of(
+    private static RungVerdict ToRungVerdict(
         LadderHistory history, Verdict verdict, string reason, IReadOnlyList<Operation> order,
-        IReadOnlyList<Operation> core)
+        IReadOnlyList<Operation> clashingOperations)
     {
-        var said = verdict == Verdict.Yes ? $"This order works: {string.Join(", ", order)}." : reason;
-        return new(Answer(verdict), EmptyRead().Replace(said, "$1-"))
+        var explanation = verdict == Verdict.Yes ? $"This order works: {string.Join(", ", order)}." : reason;
+        return new(ToBoolean(verdict), EmptyReadPattern().Replace(explanation, "$1-"))
         {
-            Order = Places(history.Operations!.Operations, order, Identity),
-            Clash = Places(history.Operations.Operations, core, Identity),
+            Order = FindIndexes(history.Operations!.Operations, order, IdOf),
+            ClashingSteps = FindIndexes(history.Operations.Operations, clashingOperations, IdOf),
         };
 
-        static string Identity(Operation operation) => $"{operation.Invoked} {operation.Client}";
+        static string IdOf(Operation operation) => $"{operation.Invoked} {operation.Client}";
     }
 
-    private static RungVerdict Of(LadderHistory history, Func<SearchLimits?, TransactionVerdict> check)
+    private static RungVerdict JudgeTransactions(LadderHistory history, Func<SearchLimits?, TransactionVerdict> check)
     {
         try
         {
             var verdict = check(null);
-            var said = verdict.Verdict switch
+            var explanation = verdict.Verdict switch
             {
                 Verdict.Yes => $"This order works: {verdict.Evidence}.",
                 Verdict.No => $"{verdict.Headline}. {verdict.Reason}",
                 _ => verdict.Reason,
             };
-            return new(Answer(verdict.Verdict), said)
+            var transactions = history.Transactions.Transactions;
+            return new(ToBoolean(verdict.Verdict), explanation)
             {
-                Order = Places(history.Transactions.Transactions, verdict.Order, transaction => transaction.Name),
-                Clash = Places(history.Transactions.Transactions, verdict.Core, transaction => transaction.Name),
+                Order = FindIndexes(transactions, verdict.Order, transaction => transaction.Name),
+                ClashingSteps = FindIndexes(transactions, verdict.Core, transaction => transaction.Name),
             };
         }
-        catch (ArgumentException ambiguous)
+        catch (ArgumentException exception)
         {
-            return new(null, ambiguous.Message);
+            return new(Holds: null, exception.Message);
         }
     }
 
-    private static bool? Answer(Verdict verdict) => verdict == Verdict.Unknown ? null : verdict == Verdict.Yes;
-
-    private static List<int> Places<T>(IReadOnlyList<T> all, IEnumerable<T> some, Func<T, string> identity)
+    private static bool? ToBoolean(Verdict verdict) => verdict switch
     {
-        var places = all.Index().ToLookup(indexed => identity(indexed.Item), indexed => indexed.Index);
-        return [.. some.SelectMany(item => places[identity(item)])];
+        Verdict.Yes => true,
+        Verdict.No => false,
+        _ => null,
+    };
+
+    private static List<int> FindIndexes<T>(IReadOnlyList<T> items, IEnumerable<T> subset, Func<T, string> idOf)
+    {
+        var indexesById = items.Index().ToLookup(entry => idOf(entry.Item), entry => entry.Index);
+        return [.. subset.SelectMany(item => indexesById[idOf(item)])];
     }
 
     /// <summary>The checkers write <c>Rxnil</c> where the reader has typed <c>Rx-</c>.</summary>
     [GeneratedRegex(@"\b(R[a-z]+)nil\b")]
-    private static partial Regex EmptyRead();
+    private static partial Regex EmptyReadPattern();
 }
