@@ -60,7 +60,7 @@ public sealed class MultiPaxosTests
     {
         var store = Led().Crash("s3").Put("x", "1").Put("y", "2").Restart("s3").RunFor(6 * Moment);
 
-        Assert.Equal((2, 0), (store["s3"].Complete, store["s3"].Accepted.Count));
+        Assert.Equal((2, 0), (store["s3"].LastAppliedSlot, store["s3"].Accepted.Count));
     }
 
     [Fact]

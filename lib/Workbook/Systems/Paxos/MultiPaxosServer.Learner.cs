@@ -20,7 +20,7 @@ public sealed partial class MultiPaxosServer
     public IReadOnlyDictionary<long, SlotProposal> Chosen => _chosenBySlot;
 
     /// <summary>It knows and has applied every slot up to this one; 0 at first.</summary>
-    public long Complete { get; private set; }
+    public long LastAppliedSlot { get; private set; }
 
     /// <summary>Its copy of the store.</summary>
     public IReadOnlyDictionary<string, string> Data => _data;
@@ -28,7 +28,7 @@ public sealed partial class MultiPaxosServer
     private void OnHeartbeat(Heartbeat heartbeat, NodeId from)
     {
         if (!TryPromise(heartbeat.Number, from)) return;
-        if (heartbeat.HighestChosen > Complete) Send(from, new CatchUp(Complete + 1));
+        if (heartbeat.HighestChosen > LastAppliedSlot) Send(from, new CatchUp(LastAppliedSlot + 1));
     }
 
     private void OnCatchUp(CatchUp catchUp, NodeId from)
@@ -50,9 +50,9 @@ public sealed partial class MultiPaxosServer
             _highestChosenSlot = Math.Max(_highestChosenSlot, proposal.Slot);
         }
 
-        while (_chosenBySlot.TryGetValue(Complete + 1, out var next))
+        while (_chosenBySlot.TryGetValue(LastAppliedSlot + 1, out var next))
         {
-            Complete++;
+            LastAppliedSlot++;
             if (_rules.ApplyInOrder) Apply(next.Command);
         }
     }
@@ -73,7 +73,8 @@ public sealed partial class MultiPaxosServer
             _duplicateTable[command.ClientId] = lastApplied;
         }
 
-        if (!_callerByRequest.Remove((command.ClientId, command.Sequence), out var client)) return;
+        var requestId = (command.ClientId, command.Sequence);
+        if (!_callerByRequest.Remove(requestId, out var client)) return;
         if (lastApplied.Sequence == command.Sequence) Reply(client, lastApplied.Reply);
     }
 }

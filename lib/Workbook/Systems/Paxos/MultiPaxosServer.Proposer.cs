@@ -33,7 +33,7 @@ public sealed partial class MultiPaxosServer
         // Its own promise is on the disk first, so it never uses this number again.
         RaisePromise(_numbers.NextAbove(Promised));
         Number = Promised;
-        foreach (var server in _servers) Send(server, new PrepareSlots(Number, Complete + 1));
+        foreach (var server in _servers) Send(server, new PrepareSlots(Number, LastAppliedSlot + 1));
     }
 
     private void OnPromise(PromiseSlots promise, NodeId from)
@@ -55,7 +55,7 @@ public sealed partial class MultiPaxosServer
         _lastSlot = reportedSlots.Append(_highestChosenSlot).Max();
         SendHeartbeats();
 
-        for (var slot = Complete + 1; slot <= _lastSlot; slot++)
+        for (var slot = LastAppliedSlot + 1; slot <= _lastSlot; slot++)
         {
             if (_chosenBySlot.ContainsKey(slot)) continue;
             var highestReport = reportsBySlot[slot].MaxBy(proposal => proposal.Number);

@@ -13,13 +13,13 @@ internal sealed record AcceptorState(long Promised, Proposal? Accepted);
 public sealed class PaxosAcceptor : Process
 {
     private readonly PaxosRules _rules;
-    private readonly bool _isAnyRuleOff;
+    private readonly bool _isRuleOff;
     private Journal<AcceptorState> _journal = null!;
 
     internal PaxosAcceptor(PaxosRules rules)
     {
         _rules = rules;
-        _isAnyRuleOff = rules != PaxosRules.All;
+        _isRuleOff = rules != PaxosRules.All;
     }
 
     /// <summary>It accepts no proposal with a lower number. It is 0 at first.</summary>
@@ -65,7 +65,7 @@ public sealed class PaxosAcceptor : Process
     private Message OnAccept(Proposal proposal)
     {
         if (_rules.KeepPromise && proposal.Number < Promised) return new Refused(proposal.Number, Promised);
-        Assert(_isAnyRuleOff || Accepted is null || Accepted.Number < proposal.Number || Accepted == proposal);
+        Assert(_isRuleOff || Accepted is null || Accepted.Number < proposal.Number || Accepted == proposal);
 
         // The Prepare may have been lost. This line keeps the last proposal the highest one.
         if (_rules.RaisePromiseOnAccept) Promised = Math.Max(Promised, proposal.Number);

@@ -63,7 +63,7 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
 
         NodeId[] proposers = [.. Enumerable.Range(1, attempts.Count).Select(number => (NodeId)$"p{number}")];
         var bounds = new Bounds { Independent = [.. Acceptors, .. proposers], Steps = MaxEvents };
-        var exploration = Explore.Everything(schedule => PlayOrder(schedule, proposers, attempts), bounds, MaxOrders);
+        var exploration = Explore.Everything(schedule => Play(schedule, proposers, attempts), bounds, MaxOrders);
         return new(exploration, attempts.Count);
     }
 
@@ -81,7 +81,7 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
         }
     }
 
-    private ScenarioRun PlayOrder(Schedule schedule, NodeId[] proposers, IReadOnlyList<Attempt> attempts)
+    private ScenarioRun Play(Schedule schedule, NodeId[] proposers, IReadOnlyList<Attempt> attempts)
     {
         var run = new Simulation(schedule) { View = PaxosDiagrams.View };
         var observer = new PaxosObserver(run, Acceptors);

@@ -229,7 +229,9 @@ public static class PaxosExercises
         private readonly Dictionary<NodeId, Proposal?> _reportByAcceptor = [];
         private readonly HashSet<NodeId> _acceptances = [];
 
-        private string SafeValue => _reportByAcceptor.Values.MaxBy(report => report?.Number)?.Value ?? ownValue;
+        private Proposal? HighestReport => _reportByAcceptor.Values.MaxBy(report => report?.Number);
+
+        private string SafeValue => HighestReport?.Value ?? ownValue;
 
         protected override void Start() => Send(CustomPaxos.Acceptors, new Prepare(number));
 

@@ -131,8 +131,8 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
 
     private string? DescribeLaggingServer()
     {
-        var laggingServer = RunningServers.FirstOrDefault(server => server.Complete < Observer.HighestChosen);
+        var laggingServer = RunningServers.FirstOrDefault(server => server.LastAppliedSlot < Observer.HighestChosen);
         if (laggingServer is null) return null;
-        return $"{laggingServer.Self} never learns slot {laggingServer.Complete + 1}";
+        return $"{laggingServer.Self} never learns slot {laggingServer.LastAppliedSlot + 1}";
     }
 }

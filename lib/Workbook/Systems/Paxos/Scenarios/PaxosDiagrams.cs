@@ -15,7 +15,7 @@ internal static class PaxosDiagrams
     {
         Title = "Paxos",
         Label = LabelOf,
-        Describes = record => Describe(record.Message, record.Node, record.Peer),
+        Describes = record => DescribeMessage(record.Message, record.Node, record.Peer),
         Colors =
         [
             ("phase 1", message => message is Prepare or Promise or PrepareSlots or PromiseSlots),
@@ -29,7 +29,7 @@ internal static class PaxosDiagrams
         Title = "A store on Multi-Paxos",
         Shows = message => message is not Heartbeat,
         HidesOwnMessages = true,
-        Describes = record => Describe(record.Message, record.Node, record.Peer) ?? StoreWords.Describe(record),
+        Describes = record => DescribeMessage(record.Message, record.Node, record.Peer) ?? StoreWords.Describe(record),
     };
 
     /// <summary>A command in a few letters: <c>x=1</c>, <c>x+a</c>, <c>no-op</c>.</summary>
@@ -101,7 +101,7 @@ internal static class PaxosDiagrams
         _ => StoreWords.Of(message),
     };
 
-    private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
+    private static string? DescribeMessage(Message? message, NodeId from, NodeId to) => message switch
     {
         Prepare prepare => $"{from} asks {to} to promise number {prepare.Number}",
         Promise { Accepted: { } report } promise =>

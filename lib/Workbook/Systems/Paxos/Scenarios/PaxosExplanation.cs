@@ -17,11 +17,11 @@ internal sealed class PaxosExplanation
     private readonly List<Phase> _phases = [];
 
     /// <summary>The messages that have been sent since the latest one arrived.</summary>
-    private readonly List<Message> _answers = [];
+    private readonly List<Message> _sentSinceArrival = [];
 
     private Delivery? _arrival;
     private int _announcedChoiceCount;
-    private bool _hasHastyLearner;
+    private bool _hasSeenHastyLearner;
 
     /// <summary>Begins to follow a run. A run that keeps no trace is not told.</summary>
     public PaxosExplanation(Simulation run, PaxosObserver observer)
@@ -34,14 +34,14 @@ internal sealed class PaxosExplanation
         run.Network.Arriving += delivery =>
         {
             _arrival = delivery;
-            _answers.Clear();
+            _sentSinceArrival.Clear();
         };
-        run.Network.Sending += delivery => _answers.Add(delivery.Message);
+        run.Network.Sending += delivery => _sentSinceArrival.Add(delivery.Message);
         run.AfterEach += ExplainArrival;
     }
 
     /// <summary>
-    /// The number of frames after which the story stops, for a run without an end.
+    /// The number of phases after which the story stops, for a run without an end.
     /// </summary>
     public int MaxPhases { get; init; } = 30;
 
@@ -116,14 +116,14 @@ internal sealed class PaxosExplanation
         var isNewPhase = _phases.Count == 0 || !request.Equals(_phases[^1].Request);
         if (isNewPhase) _phases.Add(new(request, _grid.ToDiagram()));
 
-        var positiveAnswer = _answers.Find(answer => answer is Promise or Accepted);
+        var positiveAnswer = _sentSinceArrival.Find(answer => answer is Promise or Accepted);
         _phases[^1].Answers.Add((acceptor, positiveAnswer));
         if (positiveAnswer is null) _grid.NoteRefusal(acceptor, number);
     }
 
     private void AnnounceProposal(Phase phase, NodeId proposer)
     {
-        var proposal = _answers.OfType<Accept>().FirstOrDefault()?.Proposal;
+        var proposal = _sentSinceArrival.OfType<Accept>().FirstOrDefault()?.Proposal;
         if (proposal is not null)
             phase.Remarks.Add($"{proposer} proposes {proposal.Value} under number {proposal.Number}.");
     }
@@ -141,9 +141,9 @@ internal sealed class PaxosExplanation
 
     private void AnnounceHastyLearner(Phase phase, NodeId learner, Message message)
     {
-        if (_hasHastyLearner || _observer.HastyLearner is null) return;
+        if (_hasSeenHastyLearner || _observer.HastyLearner is null) return;
 
-        _hasHastyLearner = true;
+        _hasSeenHastyLearner = true;
         if (message is Accepted { Proposal: { } proposal })
             phase.Remarks.Add($"{learner} now believes that {proposal.Value} is chosen.");
     }
