@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.Diagnostics;
-using System.Globalization;
 using Workbook.Check;
 using Workbook.Trials;
 
@@ -19,9 +18,10 @@ internal static class CheckCommand
 {
     public const int BadInput = 3;
     private const int Undecided = 2;
-    private const int Interrupted = 130;
+    private const string Name = "check";
+    private const string StandardInputPath = "-";
 
-    private static readonly Argument<string> File = new("FILE")
+    private static readonly Argument<string> HistoryPath = new("FILE")
     {
         Description =
             "The history: a drawing such as |-Wx1-| |-Rx1-|, transactions such as T1: r x 0, w x 1, "
@@ -42,7 +42,7 @@ internal static class CheckCommand
         HelpName = "NAME",
     };
 
-    private static readonly Option<string?> Start = new("--initially")
+    private static readonly Option<string?> InitialState = new("--initially")
     {
         Description =
             "The initial state: the value of a register or counter, the client that holds a lock, "
@@ -58,13 +58,13 @@ internal static class CheckCommand
         DefaultValueFactory = _ => "30s",
     };
 
-    private static readonly Option<string?> Html = new("--html")
+    private static readonly Option<string?> HtmlPath = new("--html")
     {
         Description = "Write the drawing to this file, as a standalone HTML page.",
         HelpName = "OUT",
     };
 
-    private static readonly Option<string?> Smallest = new("--smallest")
+    private static readonly Option<string?> CounterexamplePath = new("--smallest")
     {
         Description =
             "If the check fails, write the smallest failing part of the history to this file, in the input's format. "
@@ -74,87 +74,109 @@ internal static class CheckCommand
 
     public static Command Create()
     {
-        var command = new Command("check",
+        var command = new Command(Name,
             "Check whether a history is linearizable, sequentially consistent or causal, or whether its transactions "
                 + "are serializable or snapshot-isolated. Exit code: 0 yes, 1 no, 2 unknown, 3 bad input.")
         {
-            File, ModelName, Start, Timeout, Html, Smallest,
+            HistoryPath, ModelName, InitialState, Timeout, HtmlPath, CounterexamplePath,
         };
         command.SetAction((arguments, cancellation) => RunAsync(arguments, cancellation));
         return command;
     }
 
     /// <summary>Whether this command's arguments are wrong. It reports that as bad input.</summary>
-    public static bool Refuses(ParseResult arguments) => arguments.Action is ParseErrorAction && IsIn(arguments);
+    public static bool HasParseError(ParseResult arguments) =>
+        arguments.Action is ParseErrorAction && IsRequested(arguments);
 
     /// <summary>Whether a command line asks for this command.</summary>
-    public static bool IsIn(ParseResult arguments) => arguments.CommandResult.Command.Name == "check";
+    public static bool IsRequested(ParseResult arguments) => arguments.CommandResult.Command.Name == Name;
 
-    public static int Refuse(ParseResult arguments) => Error(arguments.Errors[0].Message);
+    public static int ReportParseError(ParseResult arguments) => ReportError(arguments.Errors[0].Message);
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellation)
     {
-        var path = arguments.GetRequiredValue(File);
+        var path = arguments.GetRequiredValue(HistoryPath);
         try
         {
-            var (limit, clock) = (Length(arguments.GetValue(Timeout)!), Stopwatch.StartNew());
-            var input = path == "-" ? "standard input" : HistoryFile.Find(path);
-            using var page = arguments.GetValue(Html) is { } html
-                ? ResultFile.At("--html", html, input, VerdictPage.Opening) : null;
-            using var part = arguments.GetValue(Smallest) is { } smallest
-                ? ResultFile.At("--smallest", smallest, input, null) : null;
-            var reading = Task.Run(() => HistoryAnswer.Read(
-                path == "-" ? HistoryFile.ReadText(Console.OpenStandardInput, input) : HistoryFile.ReadText(input),
-                input, arguments.GetValue(ModelName), arguments.GetValue(Start)), cancellation);
-            await Task.WhenAny(reading, Task.Delay(limit, cancellation));
-            cancellation.ThrowIfCancellationRequested();
-            if (!reading.IsCompleted) return TooLarge(input, arguments.GetValue(Timeout)!);
-            var judge = await reading;
-            var limits = new SearchLimits { Time = limit - clock.Elapsed };
-            if (limits.Time <= TimeSpan.Zero) return TooLarge(input, arguments.GetValue(Timeout)!);
-            var answer = await Task.Run(() => judge(limits), cancellation).WaitAsync(cancellation);
-            if (answer.Refusal is { } refusal) return Error($"{input}, {refusal}");
-            Console.WriteLine(answer);
-            var isWritten = page?.Write(VerdictPage.Of(answer, input)) ?? true;
-            if (answer.Verdict == Verdict.No && part is not null)
-                isWritten &= part.Write(await Task.Run(answer.Smallest, cancellation).WaitAsync(cancellation));
-            return !isWritten ? BadInput : answer.Verdict switch { Verdict.Yes => 0, Verdict.No => 1, _ => Undecided };
+            return await CheckHistoryAsync(path, arguments, cancellation);
         }
         catch (InvalidDataException error)
         {
-            return Error(error.Message);
+            return ReportError(error.Message);
         }
         catch (OutOfMemoryException)
         {
-            return Error($"{path} is too large for the memory of this machine; split it, for example by key.");
+            return ReportError($"{path} is too large for the memory of this machine; split it, for example by key.");
         }
         catch (OperationCanceledException)
         {
             await Console.Error.WriteLineAsync("Interrupted; nothing was written.");
-            return Interrupted;
+            return ExitCodes.Interrupted;
         }
     }
 
-    private static TimeSpan Length(string text)
+    private static async Task<int> CheckHistoryAsync(string path, ParseResult arguments, CancellationToken cancellation)
     {
-        var number = text.TrimEnd('s', 'm', 'h');
-        double? unit =
-            text[number.Length..] switch { "ms" => 0.001, "" or "s" => 1, "m" => 60, "h" => 3600, _ => null };
-        var isNumber = double.TryParse(
-            number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count);
-        return isNumber && unit is { } seconds && count * seconds is > 0 and <= 86_400
-            ? TimeSpan.FromSeconds(count * seconds)
-            : throw new InvalidDataException(
-                $"--timeout takes a positive duration of up to a day, such as 500ms, 30s or 2m, not '{text}'.");
+        var timeoutText = arguments.GetValue(Timeout)!;
+        var timeout = ParseTimeout(timeoutText);
+        var clock = Stopwatch.StartNew();
+        var input = path == StandardInputPath ? "standard input" : HistoryFile.Find(path);
+        using var htmlFile = OpenResultFile(HtmlPath, VerdictPage.Header);
+        using var counterexampleFile = OpenResultFile(CounterexamplePath, header: null);
+
+        var reading = Task.Run(ReadHistory, cancellation);
+        await Task.WhenAny(reading, Task.Delay(timeout, cancellation));
+        cancellation.ThrowIfCancellationRequested();
+        if (!reading.IsCompleted) return ReportReadTimeout(input, timeoutText);
+
+        var checkHistory = await reading;
+        var limits = new SearchLimits { Time = timeout - clock.Elapsed };
+        if (limits.Time <= TimeSpan.Zero) return ReportReadTimeout(input, timeoutText);
+
+        var answer = await Task.Run(() => checkHistory(limits), cancellation).WaitAsync(cancellation);
+        if (answer.Refusal is { } refusal) return ReportError($"{input}, {refusal}");
+        Console.WriteLine(answer);
+
+        var areFilesWritten = true;
+        if (htmlFile is not null) areFilesWritten = htmlFile.TryWrite(VerdictPage.Of(answer, input));
+        if (answer.Verdict == Verdict.No && counterexampleFile is not null)
+        {
+            var counterexample = await Task.Run(answer.Smallest, cancellation).WaitAsync(cancellation);
+            areFilesWritten &= counterexampleFile.TryWrite(counterexample);
+        }
+
+        return areFilesWritten ? ExitCodeOf(answer.Verdict) : BadInput;
+
+        ResultFile? OpenResultFile(Option<string?> option, string? header) =>
+            arguments.GetValue(option) is { } output ? ResultFile.Open(option.Name, output, input, header) : null;
+
+        Func<SearchLimits, HistoryAnswer> ReadHistory()
+        {
+            var text = path == StandardInputPath
+                ? HistoryFile.ReadText(Console.OpenStandardInput, input)
+                : HistoryFile.ReadText(input);
+            return HistoryAnswer.Read(text, input, arguments.GetValue(ModelName), arguments.GetValue(InitialState));
+        }
     }
 
-    private static int TooLarge(string input, string limit)
+    private static int ExitCodeOf(Verdict verdict) => verdict switch
+    {
+        Verdict.Yes => 0,
+        Verdict.No => ExitCodes.Failed,
+        _ => Undecided,
+    };
+
+    private static TimeSpan ParseTimeout(string text) =>
+        LimitOptions.ParseDuration(text) ?? throw new InvalidDataException(
+            $"--timeout takes a positive duration of up to a day, such as 500ms, 30s or 2m, not '{text}'.");
+
+    private static int ReportReadTimeout(string input, string limit)
     {
         Console.WriteLine($"unknown\n{input} could not be read within {limit}.");
         return Undecided;
     }
 
-    private static int Error(string sentence)
+    private static int ReportError(string sentence)
     {
         Console.WriteLine($"error {sentence}");
         return BadInput;

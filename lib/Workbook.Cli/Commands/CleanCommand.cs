@@ -15,39 +15,48 @@ internal static class CleanCommand
         };
         var command = new Command(
             "clean", "Remove the saved outputs from notebooks. Exit code: 0 all are clean, 2 some are not.") { paths };
-        command.SetAction(parsed => Clean(parsed.GetValue(paths) is [_, ..] named ? named : [DefaultFolder()]));
+        command.SetAction(parsed =>
+        {
+            var givenPaths = parsed.GetValue(paths) ?? [];
+            return CleanNotebooks(givenPaths.Length > 0 ? givenPaths : [FindDefaultFolder()]);
+        });
         return command;
     }
 
-    private static string DefaultFolder() => RepositoryRoot.Around(Environment.CurrentDirectory) is { } root
+    private static string FindDefaultFolder() => RepositoryRoot.Around(Environment.CurrentDirectory) is { } root
         ? Path.GetRelativePath(".", Path.Combine(root, "notebooks"))
         : ".";
 
     /// <summary>An empty folder stays in the list, so that it gets its error.</summary>
-    private static string[] NotebooksAt(string path) =>
-        Directory.Exists(path) && Directory.GetFiles(path, "*.ipynb", new EnumerationOptions()) is [_, ..] files
-            ? files
-            : [path];
-
-    private static int Clean(string[] paths)
+    private static string[] NotebooksAt(string path)
     {
-        var (changed, exitCode) = (0, 0);
+        if (!Directory.Exists(path)) return [path];
+
+        var notebooks = Directory.GetFiles(path, "*.ipynb", new EnumerationOptions());
+        return notebooks.Length > 0 ? notebooks : [path];
+    }
+
+    private static int CleanNotebooks(string[] paths)
+    {
+        var cleanedCount = 0;
+        var exitCode = 0;
         foreach (var file in paths.SelectMany(NotebooksAt).Order(StringComparer.Ordinal))
         {
             try
             {
-                if (!SavedOutputs.Remove(file)) continue;
-                changed++;
+                var hadOutputs = SavedOutputs.Remove(file);
+                if (!hadOutputs) continue;
+                cleanedCount++;
                 Console.WriteLine(file);
             }
             catch (NotebookException error)
             {
                 Console.Error.WriteLine(error.Message);
-                exitCode = BadArguments.NotTried;
+                exitCode = ExitCodes.CannotRun;
             }
         }
 
-        Console.WriteLine($"{Plural.Of(changed, "notebook")} cleaned.");
+        Console.WriteLine($"{Plural.Of(cleanedCount, "notebook")} cleaned.");
         return exitCode;
     }
 }

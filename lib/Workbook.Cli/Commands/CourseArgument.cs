@@ -16,8 +16,8 @@ internal static class CourseArgument
         {
             result =>
             {
-                if (result.Tokens is [{ Value: ['-', ..] option }])
-                    result.AddError($"Unrecognized command or argument '{option}'.");
+                if (result.Tokens is [var token] && token.Value.StartsWith('-'))
+                    result.AddError($"Unrecognized command or argument '{token.Value}'.");
             },
         },
     };
@@ -26,26 +26,30 @@ internal static class CourseArgument
     /// <exception cref="SiteException">One of the two is missing.</exception>
     public static RenderOptions Read(ParseResult arguments)
     {
-        var named = arguments.GetValue(Folder);
-        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(named ?? "."));
+        var givenPath = arguments.GetValue(Folder);
+        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(givenPath ?? "."));
         if (!Directory.Exists(folder))
-            throw new SiteException($"{named} is not a folder; name a course's folder, or use --only for one page.");
-        var clone = RepositoryRoot.Around(folder);
-        var root = named is null || folder == Path.Join(clone, "notebooks") ? CourseFolder.Around(folder) : folder;
-        if (root == clone && InstalledTool.IsRunning)
+            throw new SiteException(
+                $"{givenPath} is not a folder; name a course's folder, or use --only for one page.");
+
+        var cloneRoot = RepositoryRoot.Around(folder);
+        var shouldSearchUpward = givenPath is null || folder == Path.Join(cloneRoot, "notebooks");
+        var root = shouldSearchUpward ? CourseFolder.Around(folder) : folder;
+        if (root == cloneRoot && InstalledTool.IsRunning)
             throw new SiteException(
                 "A clone's lectures need the clone's own program: run "
                 + $"`dotnet run --project lib/Workbook.Cli -c Release -- {arguments.CommandResult.Command.Name}`.");
 
-        // A folder without a course gets its error before anything is unpacked there.
         var options = new RenderOptions { Root = root };
-        if (root == clone) return options;
+        if (root == cloneRoot) return options;
+
+        // Reading throws if the folder has no course, before anything is unpacked there.
         if (!File.Exists(Path.Combine(root, CourseFile.Name)))
             CourseFolder.Read(options with { Home = AppContext.BaseDirectory });
         return options with
         {
             Home = InstalledTool.IsRunning
-                ? ToolBundle.Unpack(InstalledTool.Bundle, root)
+                ? ToolBundle.Unpack(InstalledTool.BundlePath, root)
                 : RepositoryRoot.Find(AppContext.BaseDirectory),
         };
     }

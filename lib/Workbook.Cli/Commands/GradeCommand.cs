@@ -9,9 +9,9 @@ namespace Workbook.Cli.Commands;
 /// <summary><c>workbook grade WORK</c>: runs a lab's tests on a class, or on one student.</summary>
 internal sealed class GradeCommand
 {
-    private const int Interrupted = 130;
+    private const long DefaultMemoryBytes = 2L * 1024 * 1024 * 1024;
 
-    private readonly Argument<string> _work = new("work")
+    private readonly Argument<string> _workPath = new("work")
     {
         Description = "Your own notebook, .cs file or project, or the folder or archive of a class. "
             + "With --merge, the folder of the shards.",
@@ -28,7 +28,7 @@ internal sealed class GradeCommand
         Description = "Grade only this part, such as 2A. Repeat the option for more parts.",
     };
 
-    private readonly Option<string[]> _with = new("--with")
+    private readonly Option<string[]> _optionalClasses = new("--with")
     {
         Description = "In labs 3 and 4, test the student's MyClerk or MyRaft instead of the library's.",
         HelpName = "CLASS",
@@ -40,7 +40,8 @@ internal sealed class GradeCommand
         HelpName = "NAME=N",
     };
 
-    private readonly Option<bool> _one = new("--one") { Description = "The folder or archive is one student's work." };
+    private readonly Option<bool> _oneStudent =
+        new("--one") { Description = "The folder or archive is one student's work." };
 
     private readonly Option<string> _gradescope = new("--gradescope")
     {
@@ -48,13 +49,14 @@ internal sealed class GradeCommand
         HelpName = "FILE",
     };
 
-    private readonly Option<int> _seeds = Number("--seeds", "Seeds per test.", most: 100_000, usual: 100);
+    private readonly Option<int> _seeds = CreateIntOption(
+        "--seeds", "Seeds per test.", max: 100_000, defaultValue: 100);
 
     private readonly Option<TimeSpan> _runTime = new("--run-time")
     {
         Description = "The CPU time that a submission gets per test and seed.",
         HelpName = "TIME",
-        CustomParser = LimitOptions.Time,
+        CustomParser = LimitOptions.ReadDuration,
         DefaultValueFactory = _ => TimeSpan.FromSeconds(1),
     };
 
@@ -62,11 +64,11 @@ internal sealed class GradeCommand
     {
         Description = "How much memory a submission may use: 512M, 2G. Default: 2G.",
         HelpName = "SIZE",
-        CustomParser = result => LimitOptions.Size(result),
+        CustomParser = result => LimitOptions.ReadMemorySize(result),
     };
 
-    private readonly Option<int> _jobs = Number(
-        "--jobs", "How many submissions run at once.", most: 1024, usual: Parallelism.Jobs());
+    private readonly Option<int> _jobs = CreateIntOption(
+        "--jobs", "How many submissions run at once.", max: 1024, defaultValue: Parallelism.Jobs());
 
     private readonly Option<Shard?> _shard = new("--shard")
     {
@@ -77,7 +79,7 @@ internal sealed class GradeCommand
 
     private readonly Option<bool> _merge = new("--merge") { Description = "Put the shards in the folder together." };
 
-    private readonly Option<bool> _isolated =
+    private readonly Option<bool> _requireIsolation =
         new("--require-isolation") { Description = "Grade nothing if the submissions can't be isolated." };
 
     private readonly Option<string> _output = new("--output", "-o")
@@ -88,7 +90,10 @@ internal sealed class GradeCommand
     };
 
     private Option[] GradingOptions =>
-        [_lab, _parts, _with, _seeds, _one, _gradescope, _runTime, _memory, _jobs, _shard, _isolated];
+    [
+        _lab, _parts, _optionalClasses, _seeds, _oneStudent, _gradescope, _runTime, _memory, _jobs, _shard,
+        _requireIsolation,
+    ];
 
     internal static Command Create()
     {
@@ -96,10 +101,10 @@ internal sealed class GradeCommand
         var command = new Command("grade",
             "Grade a lab: your own work, or a class. Exit code: 0 there are results, 2 there are none, 130 interrupted.")
         {
-            grade._work,
+            grade._workPath,
         };
-        foreach (var option in (Option[])[.. grade.GradingOptions, grade._points, grade._merge, grade._output])
-            command.Add(option);
+        Option[] options = [.. grade.GradingOptions, grade._points, grade._merge, grade._output];
+        foreach (var option in options) command.Add(option);
         command.SetAction(grade.RunAsync);
         return command;
     }
@@ -108,20 +113,22 @@ internal sealed class GradeCommand
     {
         // An interrupt is a cancellation only after the first await.
         await Task.Yield();
-        var work = parsed.GetRequiredValue(_work);
+        var work = parsed.GetRequiredValue(_workPath);
         var isClass = false;
         try
         {
             if (parsed.GetValue(_merge))
             {
-                Refuse(parsed, GradingOptions, "--merge takes its settings from the shards");
+                RejectOptions(parsed, GradingOptions, "--merge takes its settings from the shards");
                 WriteTable(parsed, ShardFile.Merge(work));
                 return 0;
             }
 
-            using var download = Download.Open(work, parsed.GetValue(_one) || IsGiven(parsed, _gradescope));
+            var isOneStudent = parsed.GetValue(_oneStudent) || IsGiven(parsed, _gradescope);
+            using var download = Download.Open(work, isOneStudent);
             isClass = !download.IsOneStudent;
-            await (isClass ? GradeClassAsync(parsed, download, stop) : GradeOneAsync(parsed, download, stop));
+            if (isClass) await GradeClassAsync(parsed, download, stop);
+            else await GradeStudentAsync(parsed, download, stop);
             return 0;
         }
         catch (Exception error)
@@ -129,96 +136,128 @@ internal sealed class GradeCommand
                 or UnauthorizedAccessException)
         {
             await Console.Error.WriteLineAsync(error.Message);
-            return BadArguments.NotTried;
+            return ExitCodes.CannotRun;
         }
         catch (OperationCanceledException)
         {
             await Console.Error.WriteLineAsync(
                 isClass ? "Interrupted. Run the same command again, and it goes on where it was." : "Interrupted.");
-            return Interrupted;
+            return ExitCodes.Interrupted;
         }
     }
 
-    private async Task GradeOneAsync(ParseResult parsed, Download download, CancellationToken stop)
+    private async Task GradeStudentAsync(ParseResult parsed, Download download, CancellationToken stop)
     {
-        Refuse(parsed, [_shard], "This is one student's work");
+        RejectOptions(parsed, [_shard], "This is one student's work");
         var submission = download.Submissions[0];
-        var lab = parsed.GetValue(_lab) is { } name ? GradedLabs.Named(name) : GradedLabs.Of(submission.Read().Files);
-        var settings = Settings(parsed, lab);
-        var points = PointsFor(parsed, settings);
-        var sandbox = await SandboxAsync(parsed, warns: false);
+        var lab = parsed.GetValue(_lab) is { } name
+            ? GradedLabs.Named(name)
+            : GradedLabs.Of(submission.Read().Files);
+        var settings = ReadSettings(parsed, lab);
+        var points = ReadPoints(parsed, settings);
+        var sandbox = await FindSandboxAsync(parsed, shouldWarn: false);
+
         Console.WriteLine(settings.Scope());
         var result = await new Grader(settings, sandbox, progress: null).GradeAsync(submission, stop);
-        var own = new OwnResult(settings, points, result.Work);
-        foreach (var line in own.ForTerminal().Prepend("")) Console.WriteLine(line);
+        var report = new OwnResult(settings, points, result.Work);
+        Console.WriteLine();
+        foreach (var line in report.ForTerminal()) Console.WriteLine(line);
+
         if (parsed.GetValue(_gradescope) is { } path)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-            await File.WriteAllTextAsync(path, own.ForGradescope(), stop);
+            await File.WriteAllTextAsync(path, report.ForGradescope(), stop);
         }
 
-        if (IsGiven(parsed, _output)) WriteTable(parsed, new(new(1, 1), settings, "", [result]));
+        if (IsGiven(parsed, _output))
+            WriteTable(parsed, new ShardFile(Shard.WholeClass, settings, Submissions: "", [result]));
     }
 
     private async Task GradeClassAsync(ParseResult parsed, Download download, CancellationToken stop)
     {
-        var (folder, output) = (parsed.GetRequiredValue(_work), parsed.GetRequiredValue(_output));
+        var folder = parsed.GetRequiredValue(_workPath);
+        var output = parsed.GetRequiredValue(_output);
         var lab = parsed.GetValue(_lab) ?? throw new SiteException(
             "The lab is missing; name it, as in --lab 2, or add --one if this is one student's work.");
         if (WithSeparator(output).StartsWith(WithSeparator(folder), StringComparison.Ordinal))
             throw new SiteException($"{output} lies among the submissions; choose another folder with --output.");
+
         var shard = parsed.GetValue(_shard);
-        if (shard is not null) Refuse(parsed, [_points], "The points are given to --merge, not to a shard");
-        var settings = Settings(parsed, GradedLabs.Named(lab));
-        var points = PointsFor(parsed, settings);
-        var sandbox = await SandboxAsync(parsed, warns: true);
+        if (shard is not null) RejectOptions(parsed, [_points], "The points are given to --merge, not to a shard");
+        var settings = ReadSettings(parsed, GradedLabs.Named(lab));
+        var points = ReadPoints(parsed, settings);
+        var sandbox = await FindSandboxAsync(parsed, shouldWarn: true);
+
         // A folder that can't be made should stop the command now, not after hours of grading.
         Directory.CreateDirectory(output);
         foreach (var stray in download.Strays)
-            Console.WriteLine($"{SubmissionProcess.Line(stray)} is skipped: it is no notebook, .cs file or archive.");
-        var progress = new Progress(output);
-        var results = await new Grader(settings, sandbox, progress)
-            .GradeAsync(download.Submissions, shard ?? new(1, 1), parsed.GetValue(_jobs), Tell, stop);
-        if (progress.Reused > 0) Console.WriteLine($"Results kept from an earlier run: {progress.Reused}.");
-        if (shard is null) WriteTable(parsed, results);
-        else Console.WriteLine($"Shard {shard} is in {results.Write(output)}.");
+        {
+            var name = SubmissionProcess.Line(stray);
+            Console.WriteLine($"{name} is skipped: it is no notebook, .cs file or archive.");
+        }
 
-        void Tell(StudentResult result) => Console.WriteLine(string.Join(' ', ((string?[])
-        [
-            $"{SubmissionProcess.Line($"{result.Student}")}: {points.Score(result.Work)} points.",
-            result.Work.Problem, .. result.Work.Notes,
-        ]).OfType<string>()));
+        var cache = new Progress(output);
+        var grader = new Grader(settings, sandbox, cache);
+        var results = await grader.GradeAsync(
+            download.Submissions, shard ?? Shard.WholeClass, parsed.GetValue(_jobs), PrintResult, stop);
+        if (cache.Reused > 0) Console.WriteLine($"Results kept from an earlier run: {cache.Reused}.");
+
+        if (shard is null)
+        {
+            WriteTable(parsed, results);
+        }
+        else
+        {
+            var shardPath = results.Write(output);
+            Console.WriteLine($"Shard {shard} is in {shardPath}.");
+        }
+
+        void PrintResult(StudentResult result)
+        {
+            var student = SubmissionProcess.Line(result.Student.ToString());
+            List<string> sentences = [$"{student}: {points.Score(result.Work)} points."];
+            if (result.Work.Problem is { } problem) sentences.Add(problem);
+            sentences.AddRange(result.Work.Notes);
+            Console.WriteLine(string.Join(' ', sentences));
+        }
     }
 
     private void WriteTable(ParseResult parsed, ShardFile results)
     {
         var output = parsed.GetRequiredValue(_output);
-        var book = new GradeBook(results.Settings, PointsFor(parsed, results.Settings), results.Students);
-        var upload = book.Write(output) is { } system ? $" upload.csv is for {system}." : "";
-        Console.WriteLine($"The table is in {Path.Combine(output, "index.html")} and grades.csv beside it.{upload}");
+        var book = new GradeBook(results.Settings, ReadPoints(parsed, results.Settings), results.Students);
+        var courseSystem = book.Write(output);
+
+        var index = Path.Combine(output, "index.html");
+        var uploadHint = courseSystem is null ? "" : $" upload.csv is for {courseSystem}.";
+        Console.WriteLine($"The table is in {index} and grades.csv beside it.{uploadHint}");
     }
 
-    private GradeSettings Settings(ParseResult parsed, GradedLab lab) => new(
-        lab.Name, GradedLabs.Parts(lab, parsed.GetValue(_parts) ?? [], parsed.GetValue(_with) ?? []),
-        parsed.GetValue(_seeds), parsed.GetValue(_runTime), parsed.GetValue(_memory) ?? 2L << 30, GradedLabs.Build);
+    private GradeSettings ReadSettings(ParseResult parsed, GradedLab lab)
+    {
+        var parts = GradedLabs.Parts(lab, parsed.GetValue(_parts) ?? [], parsed.GetValue(_optionalClasses) ?? []);
+        var memoryBytes = parsed.GetValue(_memory) ?? DefaultMemoryBytes;
+        return new(lab.Name, parts, parsed.GetValue(_seeds), parsed.GetValue(_runTime), memoryBytes, GradedLabs.Build);
+    }
 
-    private Points PointsFor(ParseResult parsed, GradeSettings settings) =>
+    private Points ReadPoints(ParseResult parsed, GradeSettings settings) =>
         new(settings, parsed.GetValue(_points) ?? []);
 
-    private async Task<Sandbox> SandboxAsync(ParseResult parsed, bool warns)
+    private async Task<Sandbox> FindSandboxAsync(ParseResult parsed, bool shouldWarn)
     {
         var sandbox = await Sandbox.FindAsync();
-        if (sandbox.WhyNotIsolated is not { } why) return sandbox;
-        var warning = $"The submissions can't be isolated on this machine ({why})";
-        if (parsed.GetValue(_isolated)) throw new SiteException($"{warning}; grade them on another one.");
-        if (warns) await Console.Error.WriteLineAsync($"{warning}, so only a check of their code protects your files.");
+        if (sandbox.WhyNotIsolated is not { } reason) return sandbox;
+        var warning = $"The submissions can't be isolated on this machine ({reason})";
+        if (parsed.GetValue(_requireIsolation)) throw new SiteException($"{warning}; grade them on another one.");
+        if (shouldWarn)
+            await Console.Error.WriteLineAsync($"{warning}, so only a check of their code protects your files.");
         return sandbox;
     }
 
-    private static void Refuse(ParseResult parsed, Option[] options, string reason)
+    private static void RejectOptions(ParseResult parsed, Option[] options, string reason)
     {
-        if (options.FirstOrDefault(option => IsGiven(parsed, option)) is { } extra)
-            throw new SiteException($"{reason}; leave {extra.Name} out.");
+        if (options.FirstOrDefault(option => IsGiven(parsed, option)) is { } givenOption)
+            throw new SiteException($"{reason}; leave {givenOption.Name} out.");
     }
 
     private static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
@@ -234,15 +273,15 @@ internal sealed class GradeCommand
         return shard;
     }
 
-    private static Option<int> Number(string name, string description, int most, int? usual = null) => new(name)
+    private static Option<int> CreateIntOption(string name, string description, int max, int defaultValue) => new(name)
     {
         Description = description,
         HelpName = "N",
-        DefaultValueFactory = usual is { } number ? _ => number : null,
+        DefaultValueFactory = _ => defaultValue,
         CustomParser = result =>
         {
-            if (int.TryParse(result.Tokens[0].Value, out var value) && value >= 1 && value <= most) return value;
-            result.AddError($"{name} takes a number from 1 to {most}, not '{result.Tokens[0].Value}'.");
+            if (int.TryParse(result.Tokens[0].Value, out var value) && value >= 1 && value <= max) return value;
+            result.AddError($"{name} takes a number from 1 to {max}, not '{result.Tokens[0].Value}'.");
             return 0;
         },
     };

@@ -10,24 +10,24 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal sealed class LimitOptions
 {
-    private const long LeastMemory = 128 << 20;
-    private const long MaxMemory = 1L << 40;
+    private const long MinMemoryBytes = 128 << 20;
+    private const long MaxMemoryBytes = 1L << 40;
 
-    private static readonly TimeSpan LongestTime = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(1);
 
-    private readonly Option<TimeSpan> _cell = new("--timeout")
+    private readonly Option<TimeSpan> _cellTimeout = new("--timeout")
     {
         Description =
             $"How long one cell may take: 90, 90s, 1.5m. Default: {new RunOptions().CellTimeout.TotalSeconds:0}s.",
         HelpName = "TIME",
-        CustomParser = Time,
+        CustomParser = ReadDuration,
     };
 
-    private readonly Option<TimeSpan> _notebook = new("--notebook-timeout")
+    private readonly Option<TimeSpan> _notebookTimeout = new("--notebook-timeout")
     {
         Description = "How long a whole notebook may take. Default: only the limit per cell applies.",
         HelpName = "TIME",
-        CustomParser = Time,
+        CustomParser = ReadDuration,
     };
 
     private readonly Option<long> _memory = new("--memory")
@@ -35,14 +35,14 @@ internal sealed class LimitOptions
         Description = "How much memory a notebook may use, including the programs it starts: 512M, 2G. "
             + $"Default: {ByteSize.Text(new RunOptions().MemoryLimitBytes)}.",
         HelpName = "SIZE",
-        CustomParser = Size,
+        CustomParser = ReadMemorySize,
     };
 
     /// <summary>Adds the options to a command.</summary>
     public void AddTo(Command command)
     {
-        command.Add(_cell);
-        command.Add(_notebook);
+        command.Add(_cellTimeout);
+        command.Add(_notebookTimeout);
         command.Add(_memory);
     }
 
@@ -52,46 +52,65 @@ internal sealed class LimitOptions
     /// </summary>
     public RunOptions Read(ParseResult arguments)
     {
-        var usual = new RunOptions();
-        var cell = arguments.GetResult(_cell) is null ? usual.CellTimeout : arguments.GetValue(_cell);
+        var defaults = new RunOptions();
+        var cellTimeout = GetIfGiven(arguments, _cellTimeout) ?? defaults.CellTimeout;
         return new()
         {
-            CellTimeout = cell,
-            StartTimeout = cell > usual.StartTimeout ? cell : usual.StartTimeout,
-            RestoreTimeout = cell > usual.RestoreTimeout ? cell : usual.RestoreTimeout,
-            NotebookTimeout =
-                arguments.GetResult(_notebook) is { Implicit: false } ? arguments.GetValue(_notebook) : null,
-            MemoryLimitBytes =
-                arguments.GetResult(_memory) is null ? usual.MemoryLimitBytes : arguments.GetValue(_memory),
+            CellTimeout = cellTimeout,
+            StartTimeout = Max(cellTimeout, defaults.StartTimeout),
+            RestoreTimeout = Max(cellTimeout, defaults.RestoreTimeout),
+            NotebookTimeout = GetIfGiven(arguments, _notebookTimeout),
+            MemoryLimitBytes = GetIfGiven(arguments, _memory) ?? defaults.MemoryLimitBytes,
         };
+
+        static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
     }
 
-    internal static TimeSpan Time(ArgumentResult result)
+    internal static TimeSpan ReadDuration(ArgumentResult result)
     {
         var text = result.Tokens[0].Value;
-        var number = text.TrimEnd('s', 'm', 'h');
-        double? unit =
-            text[number.Length..] switch { "ms" => 0.001, "" or "s" => 1, "m" => 60, "h" => 3600, _ => null };
-        if (unit is { } seconds
-            && double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count)
-            && count * seconds > 0
-            && count * seconds <= LongestTime.TotalSeconds)
-        {
-            return TimeSpan.FromSeconds(count * seconds);
-        }
+        if (ParseDuration(text) is { } duration) return duration;
 
         result.AddError(
-            $"{Name(result)} takes a positive duration of up to a day, such as 90, 90s or 2m, not '{text}'.");
+            $"{OptionNameOf(result)} takes a positive duration of up to a day, such as 90, 90s or 2m, not '{text}'.");
         return default;
     }
 
-    internal static long Size(ArgumentResult result)
+    /// <summary>Null unless the text is a positive duration of up to a day.</summary>
+    internal static TimeSpan? ParseDuration(string text)
+    {
+        var number = text.TrimEnd('s', 'm', 'h');
+        if (!double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count))
+            return null;
+
+        var unit = text[number.Length..];
+        double? secondsPerUnit = unit switch
+        {
+            "ms" => 0.001,
+            "" or "s" => 1,
+            "m" => 60,
+            "h" => 3600,
+            _ => null,
+        };
+        if (secondsPerUnit is null) return null;
+
+        var seconds = count * secondsPerUnit.Value;
+        return seconds > 0 && seconds <= MaxDuration.TotalSeconds ? TimeSpan.FromSeconds(seconds) : null;
+    }
+
+    internal static long ReadMemorySize(ArgumentResult result)
     {
         var text = result.Tokens[0].Value;
-        if (ByteSize.Parse(text) is { } bytes and >= LeastMemory and <= MaxMemory) return bytes;
-        result.AddError($"{Name(result)} takes an amount of memory from 128M to 1T, such as 512M or 2G, not '{text}'.");
+        var bytes = ByteSize.Parse(text);
+        if (bytes is >= MinMemoryBytes and <= MaxMemoryBytes) return bytes.Value;
+
+        result.AddError(
+            $"{OptionNameOf(result)} takes an amount of memory from 128M to 1T, such as 512M or 2G, not '{text}'.");
         return default;
     }
 
-    private static string Name(ArgumentResult result) => ((OptionResult)result.Parent!).Option.Name;
+    private static T? GetIfGiven<T>(ParseResult arguments, Option<T> option)
+        where T : struct => arguments.GetResult(option) is { Implicit: false } ? arguments.GetValue(option) : null;
+
+    private static string OptionNameOf(ArgumentResult result) => ((OptionResult)result.Parent!).Option.Name;
 }

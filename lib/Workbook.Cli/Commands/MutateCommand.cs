@@ -10,6 +10,16 @@ namespace Workbook.Cli.Commands;
 /// <summary><c>workbook mutate [SYSTEM…]</c>: says which mutants the scenarios catch.</summary>
 internal static class MutateCommand
 {
+    // The status of a mutant, as it is printed.
+    private const string Invalid = "invalid";
+    private const string Caught = "caught";
+    private const string SetAside = "set aside";
+    private const string Noted = "noted";
+    private const string Survived = "SURVIVED";
+
+    /// <summary>Puts a mutant's second line below the name of its file.</summary>
+    private static readonly string ReasonIndent = new(' ', 19);
+
     internal static Command Create()
     {
         var systems = new Argument<string[]>("systems")
@@ -17,28 +27,32 @@ internal static class MutateCommand
             Description = "Folders of lib/Workbook/Systems, such as Raft; all by default.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var count = Number("--count", "The mutants per system.", 40);
-        var skip = Number("--skip", "Leave out this many mutants of the draw first, to get fresh ones.", 0);
-        var seed = Number("--seed", "Decides the draw.", 1);
-        var runs = Number("--runs", "The runs per mutant; with 0, data/mutants/protocols.tsv decides.", 0);
-        var only = new Option<string[]>("--only")
+        var count = CreateIntOption("--count", "The mutants per system.", defaultValue: 40);
+        var skip = CreateIntOption(
+            "--skip", "Leave out this many mutants of the draw first, to get fresh ones.", defaultValue: 0);
+        var seed = CreateIntOption("--seed", "Decides the draw.", defaultValue: 1);
+        var runs = CreateIntOption(
+            "--runs", "The runs per mutant; with 0, data/mutants/protocols.tsv decides.", defaultValue: 0);
+        var onlyIds = new Option<string[]>("--only")
         {
             Description = "Judge only the mutants with these ids.",
             AllowMultipleArgumentsPerToken = true,
         };
         var command = new Command("mutate", "Mutate the protocols, and say which mutants the scenarios catch.")
         {
-            systems, count, skip, seed, runs, only,
+            systems, count, skip, seed, runs, onlyIds,
         };
-        command.SetAction(parsed => Run(
-            parsed.GetValue(systems) ?? [], parsed.GetValue(runs), parsed.GetValue(only) ?? [],
-            new(parsed.GetValue(seed), parsed.GetValue(skip), parsed.GetValue(count))));
+        command.SetAction(parsed =>
+        {
+            var sample = new Sample(parsed.GetValue(seed), parsed.GetValue(skip), parsed.GetValue(count));
+            return Run(parsed.GetValue(systems) ?? [], parsed.GetValue(runs), parsed.GetValue(onlyIds) ?? [], sample);
+        });
         return command;
     }
 
-    private static Option<int> Number(string name, string description, int usual)
+    private static Option<int> CreateIntOption(string name, string description, int defaultValue)
     {
-        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => usual };
+        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => defaultValue };
         option.Validators.Add(result =>
         {
             if (result.Tokens is [var token] && token.Value.StartsWith('-'))
@@ -48,7 +62,7 @@ internal static class MutateCommand
     }
 
     /// <returns>1 if a mutant survives that is not set aside.</returns>
-    private static int Run(string[] systems, int runs, string[] only, Drawing drawing)
+    private static int Run(string[] systems, int runs, string[] onlyIds, Sample sample)
     {
         string folder;
         try
@@ -57,64 +71,94 @@ internal static class MutateCommand
         }
         catch (SiteException error)
         {
-            return Refuse(error.Message);
+            return ReportError(error.Message);
         }
 
-        var all = MutationSweep.Parse(File.ReadLines(Path.Join(folder, "protocols.tsv")));
-        var setAside = MutationSweep.ParseSetAside(File.ReadLines(Path.Join(folder, "set-aside.tsv")));
-        var names = all.ConvertAll(sweep => sweep.System);
+        var sweeps = MutationSweep.Parse(File.ReadLines(Path.Join(folder, "protocols.tsv")));
+        var setAsideReasons = MutationSweep.ParseSetAside(File.ReadLines(Path.Join(folder, "set-aside.tsv")));
+        var names = sweeps.ConvertAll(sweep => sweep.System);
         if (systems.Except(names, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
-            return Refuse($"There is no system {unknown}; name one of {string.Join(", ", names)}.");
-        var chosen = all
-            .Where(sweep => systems.Length == 0 || systems.Contains(sweep.System, StringComparer.OrdinalIgnoreCase))
-            .Select(sweep => (Sweep: runs == 0 ? sweep : sweep with { Runs = runs }, Edits: EditsOf(sweep)))
-            .Where(pair => pair.Edits.Count > 0).ToList();
-        if (only.Except(chosen.SelectMany(pair => pair.Edits).Select(MutationSweep.IdOf)).FirstOrDefault() is { } id)
-            return Refuse($"No mutant has the id {id}; copy one from the first column of this command's output.");
-        if (chosen.Count == 0) return Refuse("The draw has no mutants; give a larger --count, or a smaller --skip.");
-        return chosen.Sum(pair => Report(pair.Sweep, pair.Edits, setAside)) == 0 ? 0 : 1;
+            return ReportError($"There is no system {unknown}; name one of {string.Join(", ", names)}.");
 
-        List<SourceEdit> EditsOf(MutationSweep sweep) => only.Length > 0
-            ? [.. sweep.Drawn(0).Where(edit => only.Contains(MutationSweep.IdOf(edit)))]
-            : [.. sweep.Drawn((ulong)drawing.Seed).Skip(drawing.Skip).Take(drawing.Count)];
+        List<(MutationSweep Sweep, List<SourceEdit> Edits)> jobs = [];
+        foreach (var sweep in sweeps)
+        {
+            if (systems.Length > 0 && !systems.Contains(sweep.System, StringComparer.OrdinalIgnoreCase)) continue;
+
+            var sweepToRun = runs == 0 ? sweep : sweep with { Runs = runs };
+            var edits = ChooseEdits(sweep, onlyIds, sample);
+            if (edits.Count > 0) jobs.Add((sweepToRun, edits));
+        }
+
+        var knownIds = jobs.SelectMany(job => job.Edits).Select(MutationSweep.IdOf);
+        if (onlyIds.Except(knownIds).FirstOrDefault() is { } id)
+            return ReportError($"No mutant has the id {id}; copy one from the first column of this command's output.");
+        if (jobs.Count == 0) return ReportError("The draw has no mutants; give a larger --count, or a smaller --skip.");
+
+        var survivorCount = 0;
+        foreach (var (sweep, edits) in jobs) survivorCount += JudgeMutants(sweep, edits, setAsideReasons);
+        return survivorCount == 0 ? 0 : ExitCodes.Failed;
+    }
+
+    private static List<SourceEdit> ChooseEdits(MutationSweep sweep, string[] onlyIds, Sample sample)
+    {
+        if (onlyIds.Length > 0)
+            return [.. sweep.Drawn(seed: 0).Where(edit => onlyIds.Contains(MutationSweep.IdOf(edit)))];
+        return [.. sweep.Drawn((ulong)sample.Seed).Skip(sample.Skip).Take(sample.Count)];
     }
 
     /// <summary>
     /// Prints a line per mutant and a summary, and returns the number of survivors.
     /// </summary>
-    private static int Report(MutationSweep sweep, List<SourceEdit> edits, ILookup<string, string> setAside)
+    private static int JudgeMutants(
+        MutationSweep sweep, List<SourceEdit> edits, ILookup<string, string> setAsideReasons)
     {
-        var (watch, fates) = (Stopwatch.StartNew(), new List<string>());
-        var judges = Partitioner.Create(sweep.Compile(edits), loadBalance: true).AsParallel().AsOrdered();
-        foreach (var mutant in judges.WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(judge => judge()))
+        var watch = Stopwatch.StartNew();
+        var judges = sweep.Compile(edits);
+        // The mutants are judged in parallel, and printed in order as soon as they are ready.
+        var mutants = Partitioner.Create(judges, loadBalance: true)
+            .AsParallel()
+            .AsOrdered()
+            .WithMergeOptions(ParallelMergeOptions.NotBuffered)
+            .Select(judge => judge());
+
+        var statuses = new List<string>();
+        foreach (var mutant in mutants)
         {
-            var verdict = mutant.Verdict;
-            var (fate, why) = verdict.Kind == Judgment.DoesNotCompile ? ("invalid", verdict.Errors[0].Message)
-                : mutant.IsCaught
-                    ? ("caught", $"{RecordedVerdict.HeadlineOf(verdict)}, seed {verdict.Seed}: {verdict.FirstFailure}")
-                : setAside[mutant.Id].FirstOrDefault() is { } reason ? ("set aside", reason)
-                : verdict.FalseAssertion is { } assertion ? ("noted", assertion)
-                : verdict.Spoiled > 0 ? ("noted", $"{verdict.Spoiled} of {verdict.Runs} runs left their script")
-                : ("SURVIVED", $"{verdict.Reached} of {verdict.Runs} runs reached it");
-            fates.Add(fate);
-            Console.WriteLine($"{mutant.Id}  {fate,-9}  {mutant.Mutation.File}:{mutant.Mutation.Line}  "
-                + $"{mutant.Mutation.Name}\n{"",19}{why}");
+            var (status, reason) = ClassifyMutant(mutant, setAsideReasons);
+            statuses.Add(status);
+            var edit = mutant.Mutation;
+            Console.WriteLine(
+                $"{mutant.Id}  {status,-9}  {edit.File}:{edit.Line}  {edit.Name}\n{ReasonIndent}{reason}");
         }
 
-        var (caught, noted, survived) = (Count("caught"), Count("noted"), Count("SURVIVED"));
-        Console.WriteLine($"{sweep.System}: {caught} of {caught + noted + survived} caught, {noted} only noted; "
-            + $"{Count("set aside")} set aside, "
-            + $"{Count("invalid")} do not compile ({watch.Elapsed.TotalSeconds:0} s)");
-        return survived;
+        var total = CountOf(Caught) + CountOf(Noted) + CountOf(Survived);
+        Console.WriteLine($"{sweep.System}: {CountOf(Caught)} of {total} caught, {CountOf(Noted)} only noted; "
+            + $"{CountOf(SetAside)} set aside, {CountOf(Invalid)} do not compile ({watch.Elapsed.TotalSeconds:0} s)");
+        return CountOf(Survived);
 
-        int Count(string fate) => fates.Count(other => other == fate);
+        int CountOf(string status) => statuses.Count(other => other == status);
     }
 
-    private static int Refuse(string sentence)
+    private static (string Status, string Reason) ClassifyMutant(
+        SweptMutant mutant, ILookup<string, string> setAsideReasons)
+    {
+        var verdict = mutant.Verdict;
+        if (verdict.Kind == Judgment.DoesNotCompile) return (Invalid, verdict.Errors[0].Message);
+        if (mutant.IsCaught)
+            return (Caught, $"{RecordedVerdict.HeadlineOf(verdict)}, seed {verdict.Seed}: {verdict.FirstFailure}");
+        if (setAsideReasons[mutant.Id].FirstOrDefault() is { } reason) return (SetAside, reason);
+        if (verdict.FalseAssertion is { } assertion) return (Noted, assertion);
+        if (verdict.Spoiled > 0) return (Noted, $"{verdict.Spoiled} of {verdict.Runs} runs left their script");
+        return (Survived, $"{verdict.Reached} of {verdict.Runs} runs reached it");
+    }
+
+    private static int ReportError(string sentence)
     {
         Console.Error.WriteLine(sentence);
-        return BadArguments.NotTried;
+        return ExitCodes.CannotRun;
     }
 
-    private sealed record Drawing(int Seed, int Skip, int Count);
+    /// <summary>A range of a system's mutants, after the seed has shuffled them.</summary>
+    private sealed record Sample(int Seed, int Skip, int Count);
 }

@@ -17,7 +17,7 @@ internal static class NewCommand
 
         """;
 
-    private const string Workflow = """
+    private const string WorkflowYaml = """
         # Publishes the course on GitHub Pages. It needs two settings of your repository:
         # - Pages: choose the source "GitHub Actions".
         # - Secrets and variables, Actions, Variables: set WORKBOOK_REPOSITORY to the owner/name of the workbook
@@ -79,7 +79,7 @@ internal static class NewCommand
 
         """;
 
-    private const string Course = """
+    private const string CourseYaml = """
         title: My course
         description: Distributed systems that you can run and break.
         # language: en
@@ -97,7 +97,7 @@ internal static class NewCommand
 
         """;
 
-    private static readonly Notebook Election = new("election.ipynb",
+    private static readonly Notebook ElectionNotebook = new("election.ipynb",
     [
         new("title", CellKind.Markdown, "# Electing a leader\n\nCrash the leader, and watch the others vote.", []),
         new("setup", CellKind.Code, "#r \"Workbook.dll\"\nusing Workbook.Raft;", []),
@@ -110,23 +110,23 @@ internal static class NewCommand
     {
         var folder = new Argument<string>("FOLDER") { Description = "The folder for the course." };
         var command = new Command("new", "Begin a course of your own, with a workflow for GitHub Pages.") { folder };
-        command.SetAction(arguments => Write(arguments.GetRequiredValue(folder)));
+        command.SetAction(arguments => WriteCourse(arguments.GetRequiredValue(folder)));
         return command;
     }
 
-    private static int Write(string folder)
+    private static int WriteCourse(string folder)
     {
         Dictionary<string, string> files = new()
         {
-            ["course.yml"] = Course,
+            ["course.yml"] = CourseYaml,
             ["syllabus.md"] = Syllabus,
-            [Election.Path] = NotebookFile.Format(Election),
-            [".github/workflows/pages.yml"] = Workflow,
+            [ElectionNotebook.Path] = NotebookFile.Format(ElectionNotebook),
+            [".github/workflows/pages.yml"] = WorkflowYaml,
         };
         try
         {
-            if (files.Keys.FirstOrDefault(name => Path.Exists(Path.Join(folder, name))) is { } taken)
-                throw new IOException($"it has a file {taken} already");
+            if (files.Keys.FirstOrDefault(name => Path.Exists(Path.Join(folder, name))) is { } existingFile)
+                throw new IOException($"it has a file {existingFile} already");
             Directory.CreateDirectory(Path.Join(folder, ".github", "workflows"));
             foreach (var (name, text) in files) File.WriteAllText(Path.Join(folder, name), text);
             File.AppendAllText(
@@ -135,7 +135,7 @@ internal static class NewCommand
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             Console.Error.WriteLine($"{folder} can't be used ({error.Message.TrimEnd('.')}); name another folder.");
-            return BadArguments.NotTried;
+            return ExitCodes.CannotRun;
         }
 
         Console.WriteLine($"The course is described in {Path.Join(folder, "course.yml")}.");

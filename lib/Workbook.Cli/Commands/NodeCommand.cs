@@ -8,10 +8,9 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class NodeCommand
 {
-    private const int Failed = 1;
-    private const int Interrupted = 130;
+    public const string Name = "node";
 
-    public static Command Create() => new("node", "Run one of the library's nodes as a separate process.")
+    public static Command Create() => new(Name, "Run one of the library's nodes as a separate process.")
     {
         ZooKeeperCommand.Create(),
         RpcCommands.CreateServer(),
@@ -19,22 +18,22 @@ internal static class NodeCommand
     };
 
     /// <summary>Runs a node, and reports any failure in one sentence on standard error.</summary>
-    internal static async Task<int> RunAsync(Func<Task<int>> node, string whenInterrupted)
+    internal static async Task<int> RunAsync(Func<Task<int>> runNode, string interruptMessage)
     {
         try
         {
-            return await node();
+            return await runNode();
         }
         catch (Exception error) when (error is LiveNodeException
             or IOException or ArgumentException or UnauthorizedAccessException)
         {
             await Console.Error.WriteLineAsync(error.Message);
-            return Failed;
+            return ExitCodes.Failed;
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync(whenInterrupted);
-            return Interrupted;
+            await Console.Error.WriteLineAsync(interruptMessage);
+            return ExitCodes.Interrupted;
         }
     }
 }

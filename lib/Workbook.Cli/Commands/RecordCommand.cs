@@ -9,8 +9,6 @@ namespace Workbook.Cli.Commands;
 /// <summary><c>workbook record FILE…</c>: renews the notebooks' <see cref="Recordings"/>.</summary>
 internal static class RecordCommand
 {
-    private const int Interrupted = 130;
-
     internal static Command Create()
     {
         var files = new Argument<string[]>("files") { Description = "The notebooks.", Arity = ArgumentArity.OneOrMore };
@@ -31,13 +29,9 @@ internal static class RecordCommand
             try
             {
                 // The shells of Windows don't expand patterns.
-                foreach (var file in path.AsSpan().ContainsAny('*', '?') ? TextFiles.Find(path) : [path])
-                {
-                    var notebook = NotebookFile.Read(file);
-                    var cells = await new Recordings(RepositoryRoot.Find(Path.GetDirectoryName(notebook.Path)!))
-                        .RecordAsync(notebook, NotebookRunner.RunAsync, limits, cancellationToken);
-                    Console.WriteLine($"{notebook.Name}: recorded {cells} {(cells == 1 ? "cell" : "cells")}");
-                }
+                var isPattern = path.AsSpan().ContainsAny('*', '?');
+                var notebookPaths = isPattern ? TextFiles.Find(path) : [path];
+                foreach (var file in notebookPaths) await RecordNotebookAsync(file, limits, cancellationToken);
             }
             catch (Exception error) when (error is NotebookException
                 or SiteException
@@ -46,15 +40,26 @@ internal static class RecordCommand
                 or UnauthorizedAccessException)
             {
                 await Console.Error.WriteLineAsync(error.Message);
-                exitCode = 1;
+                exitCode = ExitCodes.Failed;
             }
             catch (OperationCanceledException)
             {
                 await Console.Error.WriteLineAsync($"Interrupted; {path} was not recorded.");
-                return Interrupted;
+                return ExitCodes.Interrupted;
             }
         }
 
         return exitCode;
+    }
+
+    private static async Task RecordNotebookAsync(string file, RunOptions limits, CancellationToken cancellationToken)
+    {
+        var notebook = NotebookFile.Read(file);
+        var root = RepositoryRoot.Find(Path.GetDirectoryName(notebook.Path)!);
+        var recordings = new Recordings(root);
+        var cellCount = await recordings.RecordAsync(notebook, NotebookRunner.RunAsync, limits, cancellationToken);
+
+        var noun = cellCount == 1 ? "cell" : "cells";
+        Console.WriteLine($"{notebook.Name}: recorded {cellCount} {noun}");
     }
 }

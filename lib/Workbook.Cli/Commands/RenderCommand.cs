@@ -12,9 +12,6 @@ internal static class RenderCommand
 
     private const string ExamplesReady = "The first page and its examples are ready: reload, and they are live.";
 
-    private const int Failed = 1;
-    private const int NotTried = 2;
-    private const int Interrupted = 130;
     private const int MaxJobs = 256;
 
     private static readonly Option<string?> Output = new("--output", "-o")
@@ -56,11 +53,10 @@ internal static class RenderCommand
     {
         Jobs.Validators.Add(result =>
         {
-            if (result is { Tokens: [{ Value: var text }] }
-                && !(int.TryParse(text, out var number) && number is >= 1 and <= MaxJobs))
-            {
-                result.AddError($"--jobs takes a whole number from 1 to {MaxJobs}, not '{text}'.");
-            }
+            if (result.Tokens is not [var token]) return;
+
+            var isValid = int.TryParse(token.Value, out var number) && number is >= 1 and <= MaxJobs;
+            if (!isValid) result.AddError($"--jobs takes a whole number from 1 to {MaxJobs}, not '{token.Value}'.");
         });
         var command = new Command(
             "render", "Run all notebooks and publish the course site. "
@@ -79,47 +75,53 @@ internal static class RenderCommand
         // An interrupt is a cancellation only after the first await. Before that, it would end the
         // program at once.
         await Task.Yield();
-        var interrupted = "Interrupted; the site is unchanged.";
+        var interruptMessage = "Interrupted; the site is unchanged.";
         try
         {
-            var options = Options(arguments) with
+            var options = ReadOptions(arguments) with
             {
-                Reader = new WaitingReader(Invite)
+                Reader = new WaitingReader(AnnounceFirstPage)
                 {
-                    PlotsReady = page => RenderScreen.Say($"The five examples have their plots: open {page}"),
-                    ExamplesReady = () => RenderScreen.Say(ExamplesReady),
+                    PlotsReady = page => RenderScreen.PrintLine($"The five examples have their plots: open {page}"),
+                    ExamplesReady = () => RenderScreen.PrintLine(ExamplesReady),
                 },
             };
             var renderer = new SiteRenderer(options);
             var result = await RenderScreen.ShowAsync(
                 progress => renderer.RenderAsync(progress, cancellationToken));
-            foreach (var line in result.PublishedFiles.Select(file => $"Also published: {file}").Concat(result.Notes))
-                Console.WriteLine(RenderScreen.Harmless(line));
-            foreach (var line in result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.Failures))
-                await Console.Error.WriteLineAsync(RenderScreen.Harmless(line));
-            Console.WriteLine(result.KeptOldSite ? OldSiteKept : Path.Combine(result.Site, "index.html"));
-            Console.WriteLine(result.Summary);
-            return result.Failed == 0 ? 0 : Failed;
+            PrintResult(result);
+            return result.Failed == 0 ? 0 : ExitCodes.Failed;
         }
         catch (Exception error) when (error is SiteException or EngineException)
         {
             await Console.Error.WriteLineAsync(error.Message);
-            return NotTried;
+            return ExitCodes.CannotRun;
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync(interrupted);
-            return Interrupted;
+            await Console.Error.WriteLineAsync(interruptMessage);
+            return ExitCodes.Interrupted;
         }
 
-        void Invite(string page)
+        void AnnounceFirstPage(string page)
         {
-            interrupted = "Interrupted; the site is unfinished. Render again to finish it.";
-            RenderScreen.Say($"Open {page} now. Each lecture appears there as soon as it is ready.");
+            interruptMessage = "Interrupted; the site is unfinished. Render again to finish it.";
+            RenderScreen.PrintLine($"Open {page} now. Each lecture appears there as soon as it is ready.");
         }
     }
 
-    private static RenderOptions Options(ParseResult arguments) => CourseArgument.Read(arguments) with
+    private static void PrintResult(RenderResult result)
+    {
+        foreach (var file in result.PublishedFiles) Console.WriteLine(RenderScreen.Sanitize($"Also published: {file}"));
+        foreach (var note in result.Notes) Console.WriteLine(RenderScreen.Sanitize(note));
+        foreach (var warning in result.Warnings) Console.Error.WriteLine(RenderScreen.Sanitize($"Warning: {warning}"));
+        foreach (var failure in result.Failures) Console.Error.WriteLine(RenderScreen.Sanitize(failure));
+
+        Console.WriteLine(result.KeptOldSite ? OldSiteKept : Path.Combine(result.Site, "index.html"));
+        Console.WriteLine(result.Summary);
+    }
+
+    private static RenderOptions ReadOptions(ParseResult arguments) => CourseArgument.Read(arguments) with
     {
         KeepsOldSiteOnFailure = true,
         IsStrict = arguments.GetValue(Strict),

@@ -12,16 +12,16 @@ namespace Workbook.Cli.Commands;
 internal static class RenderScreen
 {
     public static Task<RenderResult> ShowAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
-        Console.IsOutputRedirected ? render(new Lines()) : WithBarsAsync(render);
+        Console.IsOutputRedirected ? render(new LineReporter()) : ShowBarsAsync(render);
 
     /// <summary>Writes a line during a render. On a terminal, it appears above the bars.</summary>
-    public static void Say(string line)
+    public static void PrintLine(string line)
     {
-        if (Console.IsOutputRedirected) Console.WriteLine(Harmless(line));
-        else AnsiConsole.WriteLine(Harmless(line));
+        if (Console.IsOutputRedirected) Console.WriteLine(Sanitize(line));
+        else AnsiConsole.WriteLine(Sanitize(line));
     }
 
-    private static Task<RenderResult> WithBarsAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
+    private static Task<RenderResult> ShowBarsAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
         AnsiConsole.Progress()
             .Columns(
                 new TaskDescriptionColumn { Alignment = Justify.Left },
@@ -29,87 +29,104 @@ internal static class RenderScreen
                 new PercentageColumn(),
                 new ElapsedTimeColumn(),
                 new SpinnerColumn())
-            .StartAsync(context => render(new Bars(context)));
+            .StartAsync(context => render(new BarReporter(context)));
 
-    private static string Seconds(TimeSpan elapsed) =>
+    private static string FormatSeconds(TimeSpan elapsed) =>
         elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture) + " s";
 
     /// <summary>
     /// Puts text from a notebook on one line, and removes the characters that could control the
     /// terminal.
     /// </summary>
-    public static string Harmless(string text) =>
-        string.Concat(
-            text.Select(letter => letter is '\n' or '\r' or '\t' ? ' ' : char.IsControl(letter) ? '\uFFFD' : letter));
+    public static string Sanitize(string text) => string.Concat(text.Select(ToPrintable));
+
+    private static char ToPrintable(char letter)
+    {
+        const char ReplacementCharacter = '\uFFFD';
+        if (letter is '\n' or '\r' or '\t') return ' ';
+        return char.IsControl(letter) ? ReplacementCharacter : letter;
+    }
 
     /// <summary>The remaining time, rounded because it is only an estimate.</summary>
-    internal static string About(TimeSpan left) => left.TotalSeconds switch
+    internal static string FormatTimeLeft(TimeSpan timeLeft)
     {
-        < 60 => $"about {Math.Max(5, Math.Ceiling(left.TotalSeconds / 5) * 5):0} s left",
-        < 600 => string.Create(
-            CultureInfo.InvariantCulture, $"about {Math.Ceiling(left.TotalMinutes * 2) / 2:0.#} min left"),
-        _ => $"about {Math.Ceiling(left.TotalMinutes):0} min left",
-    };
+        if (timeLeft.TotalSeconds < 60)
+        {
+            var seconds = Math.Max(5, RoundUp(timeLeft.TotalSeconds, step: 5));
+            return $"about {seconds:0} s left";
+        }
 
-    private static string Left(RenderProgress news) =>
-        news is { Left: { } left } && news.Ended < news.Total ? $", {About(left)}" : "";
+        var minutes = RoundUp(timeLeft.TotalMinutes, step: timeLeft.TotalMinutes < 10 ? 0.5 : 1);
+        return string.Create(CultureInfo.InvariantCulture, $"about {minutes:0.#} min left");
 
-    private static string Ending(NotebookResult result) => result switch
+        static double RoundUp(double value, double step) => Math.Ceiling(value / step) * step;
+    }
+
+    private static string FormatTimeLeftSuffix(RenderProgress progress) =>
+        progress.Left is { } timeLeft && progress.Ended < progress.Total ? $", {FormatTimeLeft(timeLeft)}" : "";
+
+    private static string DescribeOutcome(NotebookResult result) => result switch
     {
         { Failures.Count: > 0 } => $"{result.Failures.Count} failed",
         { FromCache: true } => "code unchanged",
-        _ => Seconds(result.Elapsed),
+        _ => FormatSeconds(result.Elapsed),
     };
 
     /// <summary>The first failure comes at once. The list of all may be minutes away.</summary>
-    private static string Why(NotebookResult result) =>
-        result.Failures is [var first, ..] ? $": {Harmless(first)}" : "";
+    private static string FormatFailureSuffix(NotebookResult result) =>
+        result.Failures is [var first, ..] ? $": {Sanitize(first)}" : "";
 
     /// <summary>For logs and pipes.</summary>
-    private sealed class Lines : IProgress<RenderProgress>
+    private sealed class LineReporter : IProgress<RenderProgress>
     {
-        public void Report(RenderProgress news)
+        public void Report(RenderProgress progress)
         {
-            if (news is { Result: null, Note: { } note } && news.Ended == news.Total) Say($"Still {note}.");
-            if (news.Result is { } result)
-                Console.WriteLine(
-                    $"[{news.Ended}/{news.Total}] {Harmless(result.Name)}  {Plural.Of(result.Cells, "cell")}, "
-                    + $"{Ending(result)}{Left(news)}{Why(result)}");
+            if (progress.Result is { } result)
+            {
+                var cells = Plural.Of(result.Cells, "cell");
+                Console.WriteLine($"[{progress.Ended}/{progress.Total}] {Sanitize(result.Name)}  {cells}, "
+                    + $"{DescribeOutcome(result)}{FormatTimeLeftSuffix(progress)}{FormatFailureSuffix(result)}");
+            }
+            else if (progress.Note is { } note && progress.Ended == progress.Total)
+            {
+                PrintLine($"Still {note}.");
+            }
         }
     }
 
     /// <summary>For people who watch: a bar for all, and one for each notebook that runs.</summary>
-    private sealed class Bars : IProgress<RenderProgress>
+    private sealed class BarReporter : IProgress<RenderProgress>
     {
-        private readonly ConcurrentDictionary<string, ProgressTask> _bars = new(StringComparer.Ordinal);
+        private readonly ConcurrentDictionary<string, ProgressTask> _barsByNotebook = new(StringComparer.Ordinal);
         private readonly ProgressContext _context;
-        private readonly ProgressTask _all;
+        private readonly ProgressTask _totalBar;
 
-        public Bars(ProgressContext context)
+        public BarReporter(ProgressContext context)
         {
             _context = context;
-            _all = context.AddTask("all");
+            _totalBar = context.AddTask("all");
         }
 
-        public void Report(RenderProgress news)
+        public void Report(RenderProgress progress)
         {
-            _all.MaxValue = Math.Max(1, news.Total);
-            _all.Value = news.Ended;
-            _all.Description = $"[bold]{news.Ended} of {news.Total}[/]{Left(news)}";
-            var bar = _bars.GetOrAdd(news.Name, name => _context.AddTask(Name(name)));
-            bar.MaxValue = Math.Max(1, news.Count);
-            bar.Value = news.Result is null ? news.Done : bar.MaxValue;
-            bar.Description = news switch
+            _totalBar.MaxValue = Math.Max(1, progress.Total);
+            _totalBar.Value = progress.Ended;
+            _totalBar.Description = $"[bold]{progress.Ended} of {progress.Total}[/]{FormatTimeLeftSuffix(progress)}";
+
+            var bar = _barsByNotebook.GetOrAdd(progress.Name, name => _context.AddTask(EscapeMarkup(name)));
+            bar.MaxValue = Math.Max(1, progress.Count);
+            bar.Value = progress.Result is null ? progress.Done : bar.MaxValue;
+            bar.Description = progress switch
             {
-                { Result: { } result } => $"{Name(news.Name)} [gray]{Ending(result)}[/]",
-                { Note: { } note } => $"{Name(news.Name)} [gray]{Markup.Escape(Harmless(note))}[/]",
-                _ => Name(news.Name),
+                { Result: { } result } => $"{EscapeMarkup(progress.Name)} [gray]{DescribeOutcome(result)}[/]",
+                { Note: { } note } => $"{EscapeMarkup(progress.Name)} [gray]{EscapeMarkup(note)}[/]",
+                _ => EscapeMarkup(progress.Name),
             };
-            if (news.Result is null) return;
+            if (progress.Result is null) return;
             bar.StopTask();
-            if (news.Result.Failures is [var first, ..]) Say(first);
+            if (progress.Result.Failures is [var first, ..]) PrintLine(first);
         }
 
-        private static string Name(string name) => Markup.Escape(Harmless(name));
+        private static string EscapeMarkup(string text) => Markup.Escape(Sanitize(text));
     }
 }

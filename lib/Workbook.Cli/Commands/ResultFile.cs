@@ -11,40 +11,42 @@ internal sealed class ResultFile : IDisposable
 {
     private readonly string _option;
     private readonly string _path;
-    private readonly string _temporary;
+    private readonly string _temporaryPath;
     private FileStream? _file;
 
     private ResultFile(string option, string path)
     {
-        (_option, _path, _temporary) = (option, path, $"{path}.{Environment.ProcessId}.tmp");
-        _file = new(_temporary, FileMode.CreateNew, FileAccess.Write);
+        _option = option;
+        _path = path;
+        _temporaryPath = $"{path}.{Environment.ProcessId}.tmp";
+        _file = new(_temporaryPath, FileMode.CreateNew, FileAccess.Write);
     }
 
     /// <summary>Opens a file that an option names.</summary>
     /// <param name="option">The option.</param>
     /// <param name="path">The file.</param>
-    /// <param name="history">The history, which must not be overwritten.</param>
-    /// <param name="opening">
+    /// <param name="historyPath">The history, which must not be overwritten.</param>
+    /// <param name="header">
     /// An existing file may be overwritten only if it begins with this text. With null, it never
     /// may.
     /// </param>
-    public static ResultFile At(string option, string path, string history, string? opening)
+    public static ResultFile Open(string option, string path, string historyPath, string? header)
     {
         try
         {
-            var full = Path.GetFullPath(path);
-            if (full == Path.GetFullPath(history))
+            var fullPath = Path.GetFullPath(path);
+            if (fullPath == Path.GetFullPath(historyPath))
                 throw new InvalidDataException($"{option} {path} would overwrite the history; give another name.");
-            if (Directory.Exists(full))
+            if (Directory.Exists(fullPath))
                 throw new InvalidDataException($"{option} {path} is a folder; give the name of a file.");
-            if (!Directory.Exists(Path.GetDirectoryName(full)))
+            if (!Directory.Exists(Path.GetDirectoryName(fullPath)))
                 throw new InvalidDataException($"{option} {path} is in a folder that does not exist; create it first.");
-            if (opening is null && File.Exists(full))
+            if (header is null && File.Exists(fullPath))
                 throw new InvalidDataException($"{option} {path} already exists; delete it or give another name.");
-            if (opening is not null && !MayBeWritten(full, opening))
+            if (header is not null && !CanOverwrite(fullPath, header))
                 throw new InvalidDataException(
                     $"{option} {path} was not written by this command and would be lost; give another name.");
-            return new(option, full);
+            return new(option, fullPath);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -56,14 +58,14 @@ internal sealed class ResultFile : IDisposable
     /// Writes the file. On failure it prints the reason and returns false, because the verdict is
     /// already printed.
     /// </summary>
-    public bool Write(string text)
+    public bool TryWrite(string text)
     {
         try
         {
             _file!.Write(Encoding.UTF8.GetBytes(text));
             _file.Flush(flushToDisk: true);
             Close();
-            BusyFiles.MoveFile(_temporary, _path);
+            BusyFiles.MoveFile(_temporaryPath, _path);
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -77,23 +79,24 @@ internal sealed class ResultFile : IDisposable
     public void Dispose()
     {
         Close();
-        if (File.Exists(_temporary)) File.Delete(_temporary);
+        if (File.Exists(_temporaryPath)) File.Delete(_temporaryPath);
     }
 
     /// <summary>
     /// Whether a file can be written without loss: it is missing, it is empty, or it starts with
-    /// the opening of our own files.
+    /// the header of our own files.
     /// </summary>
-    private static bool MayBeWritten(string path, string opening)
+    private static bool CanOverwrite(string path, string header)
     {
         var file = new FileInfo(path);
         if (file.Exists && file.ResolveLinkTarget(returnFinalTarget: true) is FileInfo target) file = target;
         // A device or a pipe has no length either, and must not be read.
         if (!file.Exists || file.Length == 0) return true;
-        var beginning = new byte[Encoding.UTF8.GetByteCount(opening)];
+
+        var beginning = new byte[Encoding.UTF8.GetByteCount(header)];
         using var stream = file.OpenRead();
-        return stream.ReadAtLeast(beginning, beginning.Length, throwOnEndOfStream: false) == beginning.Length
-            && Encoding.UTF8.GetString(beginning) == opening;
+        var bytesRead = stream.ReadAtLeast(beginning, beginning.Length, throwOnEndOfStream: false);
+        return bytesRead == beginning.Length && Encoding.UTF8.GetString(beginning) == header;
     }
 
     private void Close()

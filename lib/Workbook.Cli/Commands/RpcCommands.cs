@@ -24,11 +24,11 @@ internal static class RpcCommands
         HelpName = "DIR",
         Required = true,
     };
-    private static readonly Option<bool> Forget = new("--replies-in-memory")
+    private static readonly Option<bool> RepliesInMemory = new("--replies-in-memory")
     {
         Description = "Store the data on disk, but keep past replies only in memory.",
     };
-    private static readonly Option<string?> Cut = new("--cut")
+    private static readonly Option<string?> UnreachableClient = new("--cut")
     {
         Description = "Drop all replies to this client, as if its link were broken one way.",
         HelpName = "NAME",
@@ -56,7 +56,10 @@ internal static class RpcCommands
     public static Command CreateServer()
     {
         var command = new Command("rpc-server",
-            "Run a key/value server that executes each call at most once.") { Port, Folder, Forget, Cut };
+            "Run a key/value server that executes each call at most once.")
+        {
+            Port, Folder, RepliesInMemory, UnreachableClient,
+        };
         command.SetAction((arguments, cancellation) => NodeCommand.RunAsync(
             () => ServeAsync(arguments, cancellation), "Interrupted."));
         return command;
@@ -75,24 +78,26 @@ internal static class RpcCommands
     {
         // Nothing listens on port 1, so messages to it are lost.
         var nowhere = new IPEndPoint(IPAddress.Loopback, 1);
+        var addresses = new Dictionary<NodeId, IPEndPoint>();
+        if (arguments.GetValue(UnreachableClient) is { } client) addresses[client] = nowhere;
+
         using var node = new LiveNode(new LiveOptions
         {
             Port = arguments.GetValue(Port),
             Folder = arguments.GetRequiredValue(Folder),
-            Addresses =
-                arguments.GetValue(Cut) is { } name ? new Dictionary<NodeId, IPEndPoint> { [name] = nowhere } : [],
+            Addresses = addresses,
             Log = Console.WriteLine,
         });
         Console.WriteLine(node.Address);
-        var rules = RpcRules.All with { PersistTableWithData = !arguments.GetValue(Forget) };
+        var rules = RpcRules.All with { PersistTableWithData = !arguments.GetValue(RepliesInMemory) };
         await node.RunAsync(new RpcServer(rules, Delay.Constant(TimeSpan.Zero)), cancellation);
         return 0;
     }
 
     private static async Task<int> CallAsync(ParseResult arguments, CancellationToken cancellation)
     {
-        var (requests, server) =
-            (Parse(arguments.GetRequiredValue(Requests)).ToList(), arguments.GetRequiredValue(Server));
+        var requests = ParseRequests(arguments.GetRequiredValue(Requests)).ToList();
+        var server = arguments.GetRequiredValue(Server);
         if (!IPEndPoint.TryParse(server, out var address)
             || address.Port == 0
             || !IPAddress.IsLoopback(address.Address))
@@ -102,7 +107,7 @@ internal static class RpcCommands
                     + "such as 127.0.0.1:4711.");
         }
 
-        using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var folder = Directory.CreateTempSubdirectory("workbook-client-");
         try
         {
@@ -112,7 +117,7 @@ internal static class RpcCommands
                 Folder = folder.FullName,
                 Log = Console.Error.WriteLine,
             });
-            await node.RunAsync(new RpcClient(server, Script), done.Token);
+            await node.RunAsync(new RpcClient(server, SendRequestsAsync), stopSource.Token);
         }
         finally
         {
@@ -122,32 +127,49 @@ internal static class RpcCommands
         cancellation.ThrowIfCancellationRequested();
         return 0;
 
-        async Task Script(StoreClient client)
+        async Task SendRequestsAsync(StoreClient client)
         {
             foreach (var (text, call) in requests)
             {
                 var reply = await call(client);
-                Console.WriteLine($"{text}: {(reply.Err == Err.NoKey ? "nothing" : reply.Value ?? "done")}");
+                Console.WriteLine($"{text}: {DescribeReply(reply)}");
             }
 
-            done.Cancel();
+            stopSource.Cancel();
         }
     }
 
-    private static IEnumerable<(string Text, Func<StoreClient, Task<KeyValueReply>> Call)> Parse(string[] words)
+    private static string DescribeReply(KeyValueReply reply)
+    {
+        if (reply.Err == Err.NoKey) return "nothing";
+        return reply.Value ?? "done";
+    }
+
+    private static IEnumerable<Request> ParseRequests(string[] words)
     {
         while (words.Length > 0)
         {
-            var (length, call) = words switch
+            switch (words)
             {
-                ["get", var key, ..] => (2, (Func<StoreClient, Task<KeyValueReply>>)(client => client.Get(key))),
-                ["put", var key, var value, ..] => (3, client => client.Put(key, value)),
-                ["append", var key, var value, ..] => (3, client => client.Append(key, value)),
-                _ => throw new ArgumentException(
-                    $"'{string.Join(' ', words)}' is not a request; use get KEY, put KEY VALUE or append KEY VALUE."),
-            };
-            yield return (string.Join(' ', words[..length]), call);
-            words = words[length..];
+                case ["get", var key, .. var rest]:
+                    yield return new($"get {key}", client => client.Get(key));
+                    words = rest;
+                    break;
+                case ["put", var key, var value, .. var rest]:
+                    yield return new($"put {key} {value}", client => client.Put(key, value));
+                    words = rest;
+                    break;
+                case ["append", var key, var value, .. var rest]:
+                    yield return new($"append {key} {value}", client => client.Append(key, value));
+                    words = rest;
+                    break;
+                default:
+                    var text = string.Join(' ', words);
+                    throw new ArgumentException(
+                        $"'{text}' is not a request; use get KEY, put KEY VALUE or append KEY VALUE.");
+            }
         }
     }
+
+    private sealed record Request(string Text, Func<StoreClient, Task<KeyValueReply>> Call);
 }

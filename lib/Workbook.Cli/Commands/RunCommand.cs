@@ -10,10 +10,10 @@ namespace Workbook.Cli.Commands;
 /// <summary><c>workbook run FILE</c>: runs one notebook and prints what its cells show.</summary>
 internal static class RunCommand
 {
-    private const int BadInput = 2;
-    private const int Interrupted = 130;
+    /// <summary>A width at which no line wraps.</summary>
+    private const int UnlimitedWidth = int.MaxValue / 2;
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
         Converters = { new System.Text.Json.Serialization.JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
@@ -58,57 +58,71 @@ internal static class RunCommand
             if (ownMachine) notebook = notebook.OnOwnMachine();
             var paths = RenderOptions.PathsAround(Path.GetDirectoryName(notebook.Path)!);
             var result = asJson
-                ? await NotebookRunner.RunAsync(notebook, options, null, cancellationToken)
-                : await WatchAsync(notebook, options, paths, cancellationToken);
+                ? await NotebookRunner.RunAsync(notebook, options, progress: null, cancellationToken)
+                : await RunWithTranscriptAsync(notebook, options, paths, cancellationToken);
             result = result with { Cells = [.. result.Cells.Select(paths.HideInErrors)] };
+
             if (asJson)
-                Console.WriteLine(JsonSerializer.Serialize(
-                    new { file, result.Failed, ElapsedSeconds = result.Elapsed.TotalSeconds, result.Cells }, Json));
-            return result.Failed == 0 ? 0 : 1;
+            {
+                var report = new { file, result.Failed, ElapsedSeconds = result.Elapsed.TotalSeconds, result.Cells };
+                Console.WriteLine(JsonSerializer.Serialize(report, JsonOptions));
+            }
+
+            return result.Failed == 0 ? 0 : ExitCodes.Failed;
         }
         catch (Exception error) when (error is NotebookException or InvalidOperationException)
         {
             await Console.Error.WriteLineAsync(error.Message);
-            return BadInput;
+            return ExitCodes.CannotRun;
         }
         catch (OperationCanceledException)
         {
             await Console.Error.WriteLineAsync(
                 "Interrupted; the notebook's process and its child processes have ended.");
-            return Interrupted;
+            return ExitCodes.Interrupted;
         }
     }
 
-    private static async Task<NotebookRun> WatchAsync(
+    private static async Task<NotebookRun> RunWithTranscriptAsync(
         Notebook notebook,
         RunOptions options,
         PrivatePaths paths,
         CancellationToken cancellationToken)
     {
         if (Console.IsOutputRedirected)
-            (AnsiConsole.Profile.Capabilities.Ansi, AnsiConsole.Profile.Width) = (false, int.MaxValue / 2);
+        {
+            AnsiConsole.Profile.Capabilities.Ansi = false;
+            AnsiConsole.Profile.Width = UnlimitedWidth;
+        }
+
         var transcript = new RunTranscript(AnsiConsole.Console, paths);
         var run = AnsiConsole.Profile.Capabilities.Interactive
-            ? await AnsiConsole.Status().StartAsync(notebook.Name, status => NotebookRunner.RunAsync(
-                notebook,
-                options,
-                new Reporter(transcript, text => status.Status(Markup.Escape(text))),
-                cancellationToken))
-            : await NotebookRunner.RunAsync(notebook, options, new Reporter(transcript, _ => { }), cancellationToken);
-        transcript.Summary(notebook, run);
+            ? await AnsiConsole.Status().StartAsync(notebook.Name, RunNotebookAsync)
+            : await RunNotebookAsync(statusLine: null);
+        transcript.PrintSummary(notebook, run);
         return run;
+
+        Task<NotebookRun> RunNotebookAsync(StatusContext? statusLine) =>
+            NotebookRunner.RunAsync(notebook, options, new Reporter(transcript, statusLine), cancellationToken);
     }
 
     /// <summary>
     /// Passes each report on at once. <see cref="Progress{T}"/> would post them to other threads,
     /// in any order.
     /// </summary>
-    private sealed class Reporter(RunTranscript transcript, Action<string> status) : IProgress<CellProgress>
+    private sealed class Reporter(RunTranscript transcript, StatusContext? statusLine) : IProgress<CellProgress>
     {
-        public void Report(CellProgress value)
+        public void Report(CellProgress progress)
         {
-            if (value.Run is { } run) transcript.Cell(value, run);
-            else status($"cell {value.Index + 1} of {value.Count}{(value.Note is { } note ? $": {note}" : "")}");
+            if (progress.Run is { } run)
+            {
+                transcript.PrintCell(progress, run);
+                return;
+            }
+
+            var status = $"cell {progress.Index + 1} of {progress.Count}";
+            if (progress.Note is { } note) status += $": {note}";
+            statusLine?.Status(Markup.Escape(status));
         }
     }
 }

@@ -11,11 +11,13 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal sealed class RunTranscript(IAnsiConsole console, PrivatePaths paths)
 {
-    private readonly Dictionary<int, IReadOnlyList<CellOutput>> _shown = [];
+    private const int MaxPreviewLength = 80;
 
-    internal void Cell(CellProgress progress, CellRun run)
+    private readonly Dictionary<int, IReadOnlyList<CellOutput>> _printedOutputsByCell = [];
+
+    internal void PrintCell(CellProgress progress, CellRun run)
     {
-        _shown[progress.Index] = run.Outputs;
+        _printedOutputsByCell[progress.Index] = run.Outputs;
         run = paths.HideInErrors(run);
         var (mark, color) = run.Outcome switch
         {
@@ -23,78 +25,92 @@ internal sealed class RunTranscript(IAnsiConsole console, PrivatePaths paths)
             CellOutcome.Failed => ("✗", "red"),
             _ => ("–", "gray"),
         };
-        var source = progress.Cell.Source.Split('\n').FirstOrDefault(line => line.Trim().Length > 0)?.Trim() ?? "";
-        console.MarkupLine(
-            $"[{color}]{mark}[/] [bold]{progress.Index + 1}[/] [gray]{Seconds(run.Elapsed)}  {Markup.Escape(Short(source, 80))}[/]");
-        foreach (var output in run.Outputs) Show(output);
+        var sourceLines = progress.Cell.Source.Split('\n', StringSplitOptions.TrimEntries);
+        var firstLine = sourceLines.FirstOrDefault(line => line.Length > 0) ?? "";
+        var preview = Markup.Escape(Truncate(firstLine, MaxPreviewLength));
+        var elapsed = FormatSeconds(run.Elapsed);
+        console.MarkupLine($"[{color}]{mark}[/] [bold]{progress.Index + 1}[/] [gray]{elapsed}  {preview}[/]");
+
+        foreach (var output in run.Outputs) PrintOutput(output);
         if (run.Reason is { } reason && run.Outcome is CellOutcome.Skipped or CellOutcome.NotRun)
             console.MarkupLine($"    [gray]{Markup.Escape(reason)}[/]");
     }
 
-    internal void Summary(Notebook notebook, NotebookRun run)
+    internal void PrintSummary(Notebook notebook, NotebookRun run)
     {
         // A terminal can't change its old lines, so updates and background output come at the end.
         foreach (var (index, cell) in run.Cells.Index())
         {
-            foreach (var updated in News(_shown.GetValueOrDefault(index, []), cell.Outputs))
+            var printedOutputs = _printedOutputsByCell.GetValueOrDefault(index, []);
+            foreach (var update in FindUpdates(printedOutputs, cell.Outputs))
             {
                 console.MarkupLine($"↻ [bold]{index + 1}[/] [gray]updated later[/]");
-                Show(paths.HideInErrors(cell with { Outputs = [updated] }).Outputs[0]);
+                var redactedCell = paths.HideInErrors(cell with { Outputs = [update] });
+                PrintOutput(redactedCell.Outputs[0]);
             }
         }
 
-        var counts = run.Cells.GroupBy(cell => cell.Outcome).ToDictionary(group => group.Key, group => group.Count());
-        var skipped = counts.GetValueOrDefault(CellOutcome.Skipped);
-        var notRun = counts.GetValueOrDefault(CellOutcome.NotRun);
-        console.WriteLine(
-            $"{notebook.Name}: {Plural.Of(run.Cells.Count, "cell")}, {run.Failed} failed"
-            + $"{(skipped > 0 ? $", {skipped} skipped" : "")}"
-            + $"{(notRun > 0 ? $", {notRun} not run" : "")}, {Seconds(run.Elapsed)}");
+        var skippedCount = run.Cells.Count(cell => cell.Outcome == CellOutcome.Skipped);
+        var notRunCount = run.Cells.Count(cell => cell.Outcome == CellOutcome.NotRun);
+        var summary = $"{notebook.Name}: {Plural.Of(run.Cells.Count, "cell")}, {run.Failed} failed";
+        if (skippedCount > 0) summary += $", {skippedCount} skipped";
+        if (notRunCount > 0) summary += $", {notRunCount} not run";
+        console.WriteLine($"{summary}, {FormatSeconds(run.Elapsed)}");
     }
 
-    private static IEnumerable<CellOutput> News(IReadOnlyList<CellOutput> before, IReadOnlyList<CellOutput> now) =>
-        now.Select((output, place) => (output, before.ElementAtOrDefault(place)) switch
+    /// <summary>The new and changed outputs. A stream that grew yields only its new text.</summary>
+    private static IEnumerable<CellOutput> FindUpdates(IReadOnlyList<CellOutput> before, IReadOnlyList<CellOutput> now)
+    {
+        foreach (var (index, output) in now.Index())
         {
-            var (_, old) when output == old => null,
-            (StreamOutput text, StreamOutput old) when text.Text.StartsWith(old.Text, StringComparison.Ordinal) =>
-                text with { Text = text.Text[old.Text.Length..] },
-            _ => output,
-        }).OfType<CellOutput>();
+            var oldOutput = before.ElementAtOrDefault(index);
+            if (output == oldOutput) continue;
 
-    private void Show(CellOutput output)
+            if (output is StreamOutput stream
+                && oldOutput is StreamOutput oldStream
+                && stream.Text.StartsWith(oldStream.Text, StringComparison.Ordinal))
+            {
+                yield return stream with { Text = stream.Text[oldStream.Text.Length..] };
+            }
+            else
+            {
+                yield return output;
+            }
+        }
+    }
+
+    private void PrintOutput(CellOutput output)
     {
         switch (output)
         {
             case StreamOutput text:
-                Indented(text.Text, text.IsError ? "yellow" : null);
+                PrintIndented(text.Text, text.IsError ? "yellow" : null);
                 break;
             case DisplayOutput display when display.Data.TryGetValue("text/plain", out var plain):
-                Indented(plain, null);
+                PrintIndented(plain, color: null);
                 break;
             case DisplayOutput display:
-                Indented($"({string.Join(", ", display.Data.Keys)})", "gray");
+                PrintIndented($"({string.Join(", ", display.Data.Keys)})", "gray");
                 break;
             case ErrorOutput error:
-                Indented($"{error.Name}: {error.Message}", "red");
-                Indented(error.Trace, "gray");
+                PrintIndented($"{error.Name}: {error.Message}", "red");
+                PrintIndented(error.Trace, "gray");
                 break;
         }
     }
 
-    private void Indented(string text, string? color)
+    private void PrintIndented(string text, string? color)
     {
         if (text.Length == 0) return;
+
+        var style = color is null ? Style.Plain : Style.Parse(color);
         foreach (var line in text.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n'))
-        {
-            console.Write(new Text($"    {line}\n", color is null ? Style.Plain : Style.Parse(color))
-            {
-                Overflow = Overflow.Fold,
-            });
-        }
+            console.Write(new Text($"    {line}\n", style) { Overflow = Overflow.Fold });
     }
 
-    private static string Short(string text, int length) => text.Length <= length ? text : text[..(length - 1)] + "…";
+    private static string Truncate(string text, int length) =>
+        text.Length <= length ? text : text[..(length - 1)] + "…";
 
-    private static string Seconds(TimeSpan time) =>
+    private static string FormatSeconds(TimeSpan time) =>
         $"{time.TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture)} s";
 }

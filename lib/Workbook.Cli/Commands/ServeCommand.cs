@@ -11,8 +11,6 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class ServeCommand
 {
-    private const int NotTried = 2;
-
     internal static Command Create()
     {
         var port = new Option<int?>("--port", "-p")
@@ -55,25 +53,29 @@ internal static class ServeCommand
     }
 
     private static async Task<int> ServeAsync(
-        ParseResult parsed, int? port, string? output, bool opens, CancellationToken cancellationToken)
+        ParseResult parsed, int? port, string? output, bool shouldOpenBrowser, CancellationToken cancellationToken)
     {
         try
         {
-            var render = CourseArgument.Read(parsed);
+            var renderOptions = CourseArgument.Read(parsed);
             // Drafts and failures must not get into the site that an instructor publishes.
-            var preview = render.Home is null ? null : Path.Combine(render.Root, ".workbook", "preview");
-            render = render with { Output = output ?? preview };
-            await using var server = new SiteServer(new ServeOptions { Render = render, Port = port }, told: Tell);
+            var previewFolder = renderOptions.Home is null
+                ? null
+                : Path.Combine(renderOptions.Root, ".workbook", "preview");
+            renderOptions = renderOptions with { Output = output ?? previewFolder };
+
+            var options = new ServeOptions { Render = renderOptions, Port = port };
+            await using var server = new SiteServer(options, told: PrintUpdate);
             await server.StartAsync(cancellationToken);
             Console.WriteLine($"{server.Address} (press Ctrl-C to stop)");
-            if (opens) Open(server.Address);
+            if (shouldOpenBrowser) OpenBrowser(server.Address);
             await server.Completion.WaitAsync(cancellationToken);
             return 0;
         }
         catch (Exception error) when (error is SiteException or EngineException)
         {
             await Console.Error.WriteLineAsync(error.Message);
-            return NotTried;
+            return ExitCodes.CannotRun;
         }
         catch (OperationCanceledException)
         {
@@ -82,22 +84,22 @@ internal static class ServeCommand
         }
     }
 
-    private static void Tell(ServeNews news)
+    private static void PrintUpdate(ServeNews update)
     {
-        foreach (var notebook in news.Result?.Notebooks ?? [])
+        foreach (var notebook in update.Result?.Notebooks ?? [])
         {
             if (!notebook.FromCache)
-                Console.WriteLine(RenderScreen.Harmless(
+                Console.WriteLine(RenderScreen.Sanitize(
                     $"{notebook.Name}  {Plural.Of(notebook.Cells, "cell")}, {notebook.Elapsed.TotalSeconds:0.0} s"));
         }
 
-        foreach (var warning in news.Result?.Warnings ?? [])
-            Console.Error.WriteLine(RenderScreen.Harmless($"Warning: {warning}"));
-        foreach (var line in news.Notice?.Split('\n') ?? []) Console.Error.WriteLine(RenderScreen.Harmless(line));
-        if (news is { Notice: null, Result: { } result }) Console.WriteLine(result.Summary);
+        foreach (var warning in update.Result?.Warnings ?? [])
+            Console.Error.WriteLine(RenderScreen.Sanitize($"Warning: {warning}"));
+        foreach (var line in update.Notice?.Split('\n') ?? []) Console.Error.WriteLine(RenderScreen.Sanitize(line));
+        if (update is { Notice: null, Result: { } result }) Console.WriteLine(result.Summary);
     }
 
-    private static void Open(Uri address)
+    private static void OpenBrowser(Uri address)
     {
         try
         {

@@ -8,12 +8,12 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class Utf8Console
 {
-    public static void Use()
+    public static void Enable()
     {
-        var before = Console.OutputEncoding;
+        var originalEncoding = Console.OutputEncoding;
         Console.OutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         // On Windows, the code page belongs to the terminal's window, and would outlast us.
         if (OperatingSystem.IsWindows())
-            AppDomain.CurrentDomain.ProcessExit += (_, _) => Console.OutputEncoding = before;
+            AppDomain.CurrentDomain.ProcessExit += (_, _) => Console.OutputEncoding = originalEncoding;
     }
 }

@@ -7,15 +7,16 @@ namespace Workbook.Cli.Commands;
 internal static class VerdictPage
 {
     /// <summary>The first lines of every such page.</summary>
-    public const string Opening =
+    public const string Header =
         "<!DOCTYPE html>\n<!-- This page is made by `workbook check`, which writes it anew. -->\n";
 
     /// <summary>A verdict as a page that needs nothing else.</summary>
     public static string Of(HistoryAnswer answer, string name)
     {
-        var title = WebUtility.HtmlEncode($"{answer.Verdict.ToString().ToLowerInvariant()}: {Path.GetFileName(name)}");
-        var shown = answer.ToMimeBundle();
-        return Opening + $$"""
+        var verdict = answer.Verdict.ToString().ToLowerInvariant();
+        var title = WebUtility.HtmlEncode($"{verdict}: {Path.GetFileName(name)}");
+        var bundle = answer.ToMimeBundle();
+        return Header + $$"""
             <html lang="en">
             <head>
             <meta charset="utf-8">
@@ -32,8 +33,8 @@ internal static class VerdictPage
             </head>
             <body>
             <h1 style="font-size:1.3rem">{{WebUtility.HtmlEncode(name)}}</h1>
-            {{shown.Html}}
-            <details><summary>In words</summary><pre>{{WebUtility.HtmlEncode(shown.Plain)}}</pre></details>
+            {{bundle.Html}}
+            <details><summary>In words</summary><pre>{{WebUtility.HtmlEncode(bundle.Plain)}}</pre></details>
             </body>
             </html>
 

@@ -62,6 +62,8 @@ internal static class ZooKeeperCommand
         Console.WriteLine(
             $"for clients at {server.Clients}, for other servers at {server.Address}, process {Environment.ProcessId}");
         await server.RunAsync(cancellation);
+
+        // The server stops only when it is interrupted.
         throw new OperationCanceledException(cancellation);
     }
 }

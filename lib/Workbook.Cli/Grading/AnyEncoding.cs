@@ -89,7 +89,8 @@ internal sealed partial class AnyEncoding : Encoding
     /// <summary>The average over all pairs; 0 when a first byte has no second one.</summary>
     private static double Likelihood(byte[] bytes, Func<byte, byte, double> ofPair)
     {
-        var (sum, pairs) = (0.0, 0);
+        var sum = 0.0;
+        var pairs = 0;
         for (var at = 0; at < bytes.Length; at++)
         {
             if (bytes[at] < 0x80) continue;

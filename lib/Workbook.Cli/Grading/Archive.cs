@@ -53,7 +53,8 @@ internal static class Archive
     /// <exception cref="SubmissionException">It has more bytes than that.</exception>
     internal static long Copy(Stream from, Stream to, long maxBytes, Func<SubmissionException> tooLarge)
     {
-        var (buffer, size) = (new byte[1 << 14], 0L);
+        var buffer = new byte[1 << 14];
+        var size = 0L;
         for (int count; (count = from.Read(buffer)) > 0; to.Write(buffer, 0, count))
         {
             if ((size += count) > maxBytes) throw tooLarge();

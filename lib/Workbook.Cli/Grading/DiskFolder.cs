@@ -72,7 +72,8 @@ internal sealed class DiskFolder(Func<string> newScratchPath)
             byte[] name = [.. Enumerable.Range(NameAt, 256).Select(at => Marshal.ReadByte(entry, at))
                 .TakeWhile(value => value != 0)];
             if (Utf8.IsValid(name)) continue;
-            var (kind, link) = (Marshal.ReadByte(entry, KindAt), newScratchPath());
+            var kind = Marshal.ReadByte(entry, KindAt);
+            var link = newScratchPath();
             var isLinked = kind is IsFolder or IsFile
                 && Link([.. start, .. name, 0], Encoding.UTF8.GetBytes($"{link}\0")) == 0;
             found.Add((AnyEncoding.Name(name), isLinked ? link : null, kind == IsFolder));

@@ -59,6 +59,9 @@ internal sealed record Shard(int Number, int Count)
 {
     private const int Most = 10_000;
 
+    /// <summary>The only shard of a class that is not split.</summary>
+    public static Shard WholeClass { get; } = new(Number: 1, Count: 1);
+
     /// <summary>Reads <c>3/20</c>; null when the text names no shard.</summary>
     public static Shard? Parse(string text) =>
         text.Split('/') is [var first, var second]

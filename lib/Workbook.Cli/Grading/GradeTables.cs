@@ -41,7 +41,8 @@ internal sealed class GradeTables(GradeSettings settings, Points points, IReadOn
     /// <summary>Each system finds its students by the number in its own files' names.</summary>
     private IEnumerable<string[]> ForUpload()
     {
-        var (title, possible) = ($"Lab {settings.Lab}", Points.Text(points.Possible()));
+        var title = $"Lab {settings.Lab}";
+        var possible = Points.Text(points.Possible());
         var rows = results.Where(result => result.Student.System == Target)
             .Select(row => (row.Student.Name, row.Student.Number, Earned: Points.Text(points.Earned(row.Work))));
         return Target switch

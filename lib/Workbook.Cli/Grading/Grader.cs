@@ -79,7 +79,9 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? 
     private async Task<WorkResult> BestCopyAsync(GradeRequest request, CancellationToken stop)
     {
         var (best, copies) = await SubmissionProcess.GradeAsync(request, toBeat: -1, sandbox, stop);
-        var (chosen, isDoubtful, firstProblem) = (0, best.IsDoubtful, best.Problem);
+        var chosen = 0;
+        var isDoubtful = best.IsDoubtful;
+        var firstProblem = best.Problem;
         var tests = request.Settings.Tests().Count();
         for (var copy = 1; copy < Math.Min(copies.Count, MaxCopies) && best.Passed(settings) < tests; copy++)
         {

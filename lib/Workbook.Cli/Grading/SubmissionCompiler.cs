@@ -195,7 +195,8 @@ internal sealed class SubmissionCompiler(GradeRequest request)
         var portable = new EmitOptions(debugInformationFormat: DebugInformationFormat.PortablePdb);
         foreach (var compilation in chain)
         {
-            var (code, symbols) = (new MemoryStream(), new MemoryStream());
+            var code = new MemoryStream();
+            var symbols = new MemoryStream();
             var emitted = compilation.Emit(code, symbols, options: portable);
             if (Errors(emitted.Diagnostics) is { Count: > 0 } errors) return ([], errors);
             // A cell with nothing but usings has no code.

@@ -57,7 +57,8 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     internal static async Task<(WorkResult Result, IReadOnlyList<string> Copies)> GradeAsync(
         GradeRequest request, int toBeat, Sandbox sandbox, CancellationToken stop)
     {
-        var (result, settings) = (new WorkResult([], null, null, []), request.Settings);
+        var result = new WorkResult([], null, null, []);
+        var settings = request.Settings;
         IReadOnlyList<string> copies = [];
         await using var process = new SubmissionProcess(sandbox, request, stop);
         try
@@ -142,7 +143,8 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         var allowed = _request.Settings.TimeFor(part);
         var reading = Task.Factory.StartNew(() => ReportLines.Read(_reports), TaskCreationOptions.LongRunning);
         var start = ProcessTree.Of(_process).CpuTime();
-        var (progress, idle) = (start, TimeSpan.Zero);
+        var progress = start;
+        var idle = TimeSpan.Zero;
         while (await Task.WhenAny(reading, Task.Delay(PollInterval)) != reading)
         {
             RefuseExcess(where);

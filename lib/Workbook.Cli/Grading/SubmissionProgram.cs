@@ -17,7 +17,8 @@ internal static class SubmissionProgram
     public static int Run()
     {
         OwnProcessGroup.Found();
-        var (input, output) = (new StreamReader(Console.OpenStandardInput()), Console.OpenStandardOutput());
+        var input = new StreamReader(Console.OpenStandardInput());
+        var output = Console.OpenStandardOutput();
         // Without a request, the grader only wants to know that this process can start.
         if (input.ReadLine() is not { } line) return 0;
         var request = JsonSerializer.Deserialize(line, GradeJson.Default.GradeRequest)!;

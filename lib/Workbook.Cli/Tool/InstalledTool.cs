@@ -5,7 +5,7 @@ using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Tool;
 
-/// <summary>What differs when <c>dotnet tool install</c> has installed this program.</summary>
+/// <summary>This program, when <c>dotnet tool install</c> has installed it.</summary>
 internal static class InstalledTool
 {
     /// <summary>Whether this program came from the tool's package, and not from a build.</summary>
@@ -15,13 +15,13 @@ internal static class InstalledTool
     /// The file <c>workbook</c> that has started this program; null if <c>dotnet</c> has. It keeps
     /// its path through an update, while the program's own folder has the version in its name.
     /// </summary>
-    internal static string? Launcher =>
+    internal static string? LauncherPath =>
         Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "workbook" ? Environment.ProcessPath : null;
 
     /// <summary>The tool's <see cref="ToolBundle"/>.</summary>
-    internal static string Bundle => Path.Combine(AppContext.BaseDirectory, "bundle.zip");
+    internal static string BundlePath => Path.Combine(AppContext.BaseDirectory, "bundle.zip");
 
-    /// <summary>Writes that file for <c>Tool.props</c>, and returns an exit code.</summary>
+    /// <summary>Writes the bundle for <c>Tool.props</c>, and returns an exit code.</summary>
     internal static async Task<int> PackBundleAsync(string archive)
     {
         try
@@ -32,7 +32,7 @@ internal static class InstalledTool
         catch (SiteException error)
         {
             await Console.Error.WriteLineAsync($"error: {error.Message}");
-            return BadArguments.NotTried;
+            return ExitCodes.CannotRun;
         }
     }
 
@@ -40,7 +40,7 @@ internal static class InstalledTool
     /// A command that works on a clone's sources. The tool refuses it even inside a clone, because
     /// the tool's own copy of the library may differ from those sources.
     /// </summary>
-    internal static Command NeedsClone(Command command)
+    internal static Command RequireClone(Command command)
     {
         if (!IsRunning) return command;
         var refusal = new Command(command.Name, "Needs a clone of the workbook's repository.")
@@ -52,7 +52,7 @@ internal static class InstalledTool
             Console.Error.WriteLine(
                 $"`workbook {command.Name}` needs a clone of the workbook's repository: in that folder, "
                 + $"run `dotnet run --project lib/Workbook.Cli -c Release -- {command.Name}`.");
-            return BadArguments.NotTried;
+            return ExitCodes.CannotRun;
         });
         return refusal;
     }
