@@ -15,8 +15,7 @@ internal static class BadArguments
     /// </summary>
     public static void RejectEmptyValues(Command root)
     {
-        var commands = new List<Command> { root };
-        for (var index = 0; index < commands.Count; index++) commands.AddRange(commands[index].Subcommands);
+        var commands = ListCommandsFrom(root);
 
         // Some commands share their options and arguments.
         foreach (var option in commands.SelectMany(command => command.Options).Distinct())
@@ -29,6 +28,9 @@ internal static class BadArguments
             if (result.Tokens.Any(token => token.Value.Length == 0)) result.AddError($"{name} must not be empty.");
         }
     }
+
+    private static List<Command> ListCommandsFrom(Command root) =>
+        [root, .. root.Subcommands.SelectMany(ListCommandsFrom)];
 
     /// <summary>
     /// Whether the command line can't be understood; commands whose exit codes mean something else

@@ -19,7 +19,7 @@ internal sealed class GradeCommand
 
     private readonly Option<string> _lab = new("--lab")
     {
-        Description = $"The lab: {GradedLabs.Names(GradedLabs.All)}. For one student's work, you can leave it out.",
+        Description = $"The lab: {GradedLabs.JoinNames(GradedLabs.All)}. For one student's work, you can leave it out.",
         HelpName = "LAB",
     };
 
@@ -151,22 +151,22 @@ internal sealed class GradeCommand
         RejectOptions(parsed, [_shard], "This is one student's work");
         var submission = download.Submissions[0];
         var lab = parsed.GetValue(_lab) is { } name
-            ? GradedLabs.Named(name)
-            : GradedLabs.Of(submission.Read().Files);
+            ? GradedLabs.GetByName(name)
+            : GradedLabs.DetectLab(submission.Read().Files);
         var settings = ReadSettings(parsed, lab);
         var points = ReadPoints(parsed, settings);
         var sandbox = await FindSandboxAsync(parsed, shouldWarn: false);
 
-        Console.WriteLine(settings.Scope());
-        var result = await new Grader(settings, sandbox, progress: null).GradeAsync(submission, stop);
-        var report = new OwnResult(settings, points, result.Work);
+        Console.WriteLine(settings.DescribeScope());
+        var result = await new Grader(settings, sandbox, cache: null).GradeAsync(submission, stop);
+        var report = new StudentReport(settings, points, result.Work);
         Console.WriteLine();
-        foreach (var line in report.ForTerminal()) Console.WriteLine(line);
+        foreach (var line in report.ToTerminalLines()) Console.WriteLine(line);
 
         if (parsed.GetValue(_gradescope) is { } path)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-            await File.WriteAllTextAsync(path, report.ForGradescope(), stop);
+            await File.WriteAllTextAsync(path, report.ToGradescopeJson(), stop);
         }
 
         if (IsGiven(parsed, _output))
@@ -184,23 +184,23 @@ internal sealed class GradeCommand
 
         var shard = parsed.GetValue(_shard);
         if (shard is not null) RejectOptions(parsed, [_points], "The points are given to --merge, not to a shard");
-        var settings = ReadSettings(parsed, GradedLabs.Named(lab));
+        var settings = ReadSettings(parsed, GradedLabs.GetByName(lab));
         var points = ReadPoints(parsed, settings);
         var sandbox = await FindSandboxAsync(parsed, shouldWarn: true);
 
         // A folder that can't be made should stop the command now, not after hours of grading.
         Directory.CreateDirectory(output);
-        foreach (var stray in download.Strays)
+        foreach (var stray in download.StrayFiles)
         {
-            var name = SubmissionProcess.Line(stray);
+            var name = SubmissionProcess.ToSafeLine(stray);
             Console.WriteLine($"{name} is skipped: it is no notebook, .cs file or archive.");
         }
 
-        var cache = new Progress(output);
+        var cache = new ResultCache(output);
         var grader = new Grader(settings, sandbox, cache);
-        var results = await grader.GradeAsync(
+        var results = await grader.GradeShardAsync(
             download.Submissions, shard ?? Shard.WholeClass, parsed.GetValue(_jobs), PrintResult, stop);
-        if (cache.Reused > 0) Console.WriteLine($"Results kept from an earlier run: {cache.Reused}.");
+        if (cache.ReusedCount > 0) Console.WriteLine($"Results kept from an earlier run: {cache.ReusedCount}.");
 
         if (shard is null)
         {
@@ -214,8 +214,8 @@ internal sealed class GradeCommand
 
         void PrintResult(StudentResult result)
         {
-            var student = SubmissionProcess.Line(result.Student.ToString());
-            List<string> sentences = [$"{student}: {points.Score(result.Work)} points."];
+            var student = SubmissionProcess.ToSafeLine(result.Student.ToString());
+            List<string> sentences = [$"{student}: {points.FormatScore(result.Work)} points."];
             if (result.Work.Problem is { } problem) sentences.Add(problem);
             sentences.AddRange(result.Work.Notes);
             Console.WriteLine(string.Join(' ', sentences));
@@ -235,9 +235,10 @@ internal sealed class GradeCommand
 
     private GradeSettings ReadSettings(ParseResult parsed, GradedLab lab)
     {
-        var parts = GradedLabs.Parts(lab, parsed.GetValue(_parts) ?? [], parsed.GetValue(_optionalClasses) ?? []);
+        var parts = GradedLabs.SelectParts(lab, parsed.GetValue(_parts) ?? [], parsed.GetValue(_optionalClasses) ?? []);
         var memoryBytes = parsed.GetValue(_memory) ?? DefaultMemoryBytes;
-        return new(lab.Name, parts, parsed.GetValue(_seeds), parsed.GetValue(_runTime), memoryBytes, GradedLabs.Build);
+        return new(
+            lab.Name, parts, parsed.GetValue(_seeds), parsed.GetValue(_runTime), memoryBytes, GradedLabs.BuildId);
     }
 
     private Points ReadPoints(ParseResult parsed, GradeSettings settings) =>

@@ -14,196 +14,228 @@ namespace Workbook.Cli.Grading;
 internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
 {
     /// <summary>Whole namespaces, without those below them.</summary>
-    private static readonly string[] Namespaces =
+    private static readonly string[] AllowedNamespaces =
     [
-        .. In("System", "Buffers.Binary Buffers.Text Diagnostics.CodeAnalysis Globalization IO Linq Numerics Text"),
-        .. In("System.Collections", "Concurrent Frozen Generic Immutable ObjectModel Specialized"),
-        .. In("System.Text", "Encodings.Web Json Json.Nodes Json.Serialization RegularExpressions Unicode"),
-        .. In("System.Threading", "Channels Tasks"),
+        .. Qualify(
+            "System", "Buffers.Binary Buffers.Text Diagnostics.CodeAnalysis Globalization IO Linq Numerics Text"),
+        .. Qualify("System.Collections", "Concurrent Frozen Generic Immutable ObjectModel Specialized"),
+        .. Qualify("System.Text", "Encodings.Web Json Json.Nodes Json.Serialization RegularExpressions Unicode"),
+        .. Qualify("System.Threading", "Channels Tasks"),
         "System", "System.Collections", "System.Threading",
     ];
 
-    /// <summary>The beginnings of the names in those namespaces that reach too far.</summary>
-    private static readonly string[] Intrusive =
+    /// <summary>The names in those namespaces that could tamper with the tests.</summary>
+    private static readonly string[] ForbiddenPrefixes =
     [
-        .. In("System", "Activator AppDomain ArgIterator Console.OpenStandard Delegate.CreateDelegate ModuleHandle"),
-        .. In("System", "GC.AllocateUninitializedArray RuntimeFieldHandle RuntimeMethodHandle RuntimeTypeHandle"),
-        .. In("System", "Type. TypedReference Linq.EnumerableQuery Linq.Queryable Numerics.Vector"),
-        .. In("System", "Environment.SetEnvironmentVariable IO.UnmanagedMemory Threading.SynchronizationContext"),
+        .. Qualify(
+            "System", "Activator AppDomain ArgIterator Console.OpenStandard Delegate.CreateDelegate ModuleHandle"),
+        .. Qualify("System", "GC.AllocateUninitializedArray RuntimeFieldHandle RuntimeMethodHandle RuntimeTypeHandle"),
+        .. Qualify("System", "Type. TypedReference Linq.EnumerableQuery Linq.Queryable Numerics.Vector"),
+        .. Qualify("System", "Environment.SetEnvironmentVariable IO.UnmanagedMemory Threading.SynchronizationContext"),
     ];
 
     /// <summary>These start real threads or timers, which could run beside the grader.</summary>
-    private static readonly string[] Threads =
+    private static readonly string[] ThreadPrefixes =
     [
-        .. In("System", "Linq.Parallel Progress TimeProvider"),
-        .. In("System.Threading", "CancellationTokenSource.CancelAfter PeriodicTimer Thread..ctor ThreadPool Timer"),
-        .. In("System.Threading.Tasks", "Concurrent ConfigureAwaitOptions Parallel TaskFactory TaskScheduler.Default"),
-        .. In("System.Threading.Tasks.Task", "Delay Run Start WaitAsync"),
+        .. Qualify("System", "Linq.Parallel Progress TimeProvider"),
+        .. Qualify(
+            "System.Threading", "CancellationTokenSource.CancelAfter PeriodicTimer Thread..ctor ThreadPool Timer"),
+        .. Qualify(
+            "System.Threading.Tasks", "Concurrent ConfigureAwaitOptions Parallel TaskFactory TaskScheduler.Default"),
+        .. Qualify("System.Threading.Tasks.Task", "Delay Run Start WaitAsync"),
     ];
 
-    /// <summary>The beginnings of further names that honest code uses.</summary>
-    private static readonly string[] Harmless =
+    /// <summary>Further names that honest code uses. They override the forbidden ones.</summary>
+    private static readonly string[] HarmlessPrefixes =
     [
-        .. In("System.Type", "BaseType DeclaringType Equals FullName GenericTypeArguments GetGenericArguments"),
-        .. In("System.Type", "GetHashCode Is Name ToString op_"),
-        .. In("System.Reflection", "MemberInfo.DeclaringType MemberInfo.Name MemberInfo.op_"),
-        .. In("System.Reflection", "MethodBase.GetCurrentMethod MethodBase.op_ MethodInfo.op_"),
-        .. In("System.IO.Compression", "BrotliStream Compression DeflateStream GZipStream ZLibStream"),
-        .. In("System.Buffers", "ArrayBufferWriter IBufferWriter SearchValues"),
-        .. In("System.Diagnostics", "ConditionalAttribute Debug StackFrame StackTrace Stopwatch Trace. Unreachable"),
-        .. In("System.Runtime.CompilerServices", "Caller ConditionalWeakTable Configured EnumeratorCancellation"),
-        .. In("System.Runtime.CompilerServices", "InterpolatedStringHandler MethodImpl StrongBox SwitchExpression"),
-        .. In("System.Runtime.CompilerServices", "ITuple TaskAwaiter ValueTaskAwaiter YieldAwaitable"),
-        .. In("System.Security.Cryptography", "HashAlgorithm IncrementalHash MD5 RandomNumberGenerator SHA"),
-        .. In("System.ComponentModel", "DefaultValueAttribute DescriptionAttribute InvalidEnumArgumentException"),
-        .. In("System.Runtime.CompilerServices", "ModuleInitializerAttribute RuntimeHelpers.GetHashCode"),
+        .. Qualify("System.Type", "BaseType DeclaringType Equals FullName GenericTypeArguments GetGenericArguments"),
+        .. Qualify("System.Type", "GetHashCode Is Name ToString op_"),
+        .. Qualify("System.Reflection", "MemberInfo.DeclaringType MemberInfo.Name MemberInfo.op_"),
+        .. Qualify("System.Reflection", "MethodBase.GetCurrentMethod MethodBase.op_ MethodInfo.op_"),
+        .. Qualify("System.IO.Compression", "BrotliStream Compression DeflateStream GZipStream ZLibStream"),
+        .. Qualify("System.Buffers", "ArrayBufferWriter IBufferWriter SearchValues"),
+        .. Qualify(
+            "System.Diagnostics", "ConditionalAttribute Debug StackFrame StackTrace Stopwatch Trace. Unreachable"),
+        .. Qualify("System.Runtime.CompilerServices", "Caller ConditionalWeakTable Configured EnumeratorCancellation"),
+        .. Qualify(
+            "System.Runtime.CompilerServices", "InterpolatedStringHandler MethodImpl StrongBox SwitchExpression"),
+        .. Qualify("System.Runtime.CompilerServices", "ITuple TaskAwaiter ValueTaskAwaiter YieldAwaitable"),
+        .. Qualify("System.Security.Cryptography", "HashAlgorithm IncrementalHash MD5 RandomNumberGenerator SHA"),
+        .. Qualify("System.ComponentModel", "DefaultValueAttribute DescriptionAttribute InvalidEnumArgumentException"),
+        .. Qualify("System.Runtime.CompilerServices", "ModuleInitializerAttribute RuntimeHelpers.GetHashCode"),
         "System.Runtime.CompilerServices.CollectionBuilderAttribute",
-        .. In("System.Runtime.Serialization", "DataContractAttribute DataMemberAttribute IgnoreDataMemberAttribute"),
+        .. Qualify(
+            "System.Runtime.Serialization", "DataContractAttribute DataMemberAttribute IgnoreDataMemberAttribute"),
         "System.Diagnostics.Contracts.PureAttribute", "System.Runtime.ExceptionServices.ExceptionDispatchInfo",
         "System.Runtime.InteropServices.CollectionsMarshal",
         typeof(SilentOutput).FullName!,
     ];
 
     /// <summary>Outside a sandbox, the grader's pipe and the process's memory are files.</summary>
-    private static readonly string[] Files =
-        In("System.IO", "Directory Drive File RandomAccess StreamReader StreamWriter");
+    private static readonly string[] FilePrefixes =
+        Qualify("System.IO", "Directory Drive File RandomAccess StreamReader StreamWriter");
 
-    private readonly HashSet<string> _tools = [.. library.Tools.Select(type => type.FullName!)];
-    private readonly HashSet<string> _assemblies = [.. library.Assemblies.Select(assembly => assembly.GetName().Name!)];
+    private readonly HashSet<string> _toolNames = [.. library.Tools.Select(type => type.FullName!)];
+    private readonly HashSet<string> _libraryAssemblyNames =
+        [.. library.Assemblies.Select(assembly => assembly.GetName().Name!)];
 
     /// <exception cref="SubmissionException">The code uses something else.</exception>
     internal void Check(SemanticModel model)
     {
-        HashSet<SyntaxNode> dispatch = [];
-        foreach (var node in model.SyntaxTree.GetRoot().DescendantNodes(node => node is not UsingDirectiveSyntax))
+        HashSet<SyntaxNode> allowedDynamicNodes = [];
+        var nodes = model.SyntaxTree.GetRoot().DescendantNodes(node => node is not UsingDirectiveSyntax);
+        foreach (var node in nodes)
         {
-            if (node is InvocationExpressionSyntax call) dispatch.UnionWith(OwnDispatch(model, call));
-            if (dispatch.Contains(node)) continue;
+            if (node is InvocationExpressionSyntax call)
+                allowedDynamicNodes.UnionWith(FindAllowedDynamicNodes(model, call));
+            if (allowedDynamicNodes.Contains(node)) continue;
             if (node.ChildTokens().Any(token => token.IsKind(SyntaxKind.ExternKeyword)))
-                throw Tampering(node, "extern");
-            if (node is DestructorDeclarationSyntax) throw Tampering(node, "a finalizer");
+                throw CreateTamperingError(node, "extern");
+            if (node is DestructorDeclarationSyntax) throw CreateTamperingError(node, "a finalizer");
 
             // The compiler knows some types by their names alone, and would accept a home-made one.
-            if (node is BaseTypeDeclarationSyntax type && FullName(model.GetDeclaredSymbol(type)!) is var name
-                && name.StartsWith("System.", StringComparison.Ordinal))
+            if (node is BaseTypeDeclarationSyntax type)
             {
-                throw Tampering(node, name);
+                var name = FullNameOf(model.GetDeclaredSymbol(type)!);
+                if (name.StartsWith("System.", StringComparison.Ordinal)) throw CreateTamperingError(node, name);
             }
 
-            if (CanName(node))
+            if (CanReferToSymbol(node))
             {
-                foreach (var symbol in Meanings(model, node)) Check(symbol, node);
+                foreach (var symbol in FindReferencedSymbols(model, node)) CheckSymbol(symbol, node);
             }
 
             if (node is ExpressionSyntax && model.GetTypeInfo(node).Type is IDynamicTypeSymbol)
-                throw Tampering(node, "dynamic");
+                throw CreateTamperingError(node, "dynamic");
         }
     }
 
-    internal static bool CanName(SyntaxNode node) =>
+    internal static bool CanReferToSymbol(SyntaxNode node) =>
         node is ExpressionSyntax or ConstructorInitializerSyntax or BaseTypeSyntax or AttributeSyntax;
 
     /// <summary>
     /// The dynamic parts of <c>Handle((dynamic)message);</c>, which only chooses among the
     /// student's own methods. No dynamic value may come out of the call.
     /// </summary>
-    private static IEnumerable<SyntaxNode> OwnDispatch(SemanticModel model, InvocationExpressionSyntax call)
+    private static IEnumerable<SyntaxNode> FindAllowedDynamicNodes(SemanticModel model, InvocationExpressionSyntax call)
     {
-        var casts = call.ArgumentList.Arguments.Select(argument => argument.Expression).OfType<CastExpressionSyntax>()
+        var casts = call.ArgumentList.Arguments
+            .Select(argument => argument.Expression)
+            .OfType<CastExpressionSyntax>()
             .Where(cast => cast.Type is IdentifierNameSyntax && model.GetTypeInfo(cast).Type is IDynamicTypeSymbol)
             .ToList();
-        return casts.Count > 0 && call.Parent is ExpressionStatementSyntax or ArrowExpressionClauseSyntax
-            && model.GetMemberGroup(call.Expression) is { IsEmpty: false } overloads
-            && overloads.All(method => IsOwn(method) && method is IMethodSymbol { ReturnsVoid: true })
-            ? [call, .. casts, .. casts.Select(cast => cast.Type)]
-            : [];
+        if (casts.Count == 0) return [];
+        if (call.Parent is not (ExpressionStatementSyntax or ArrowExpressionClauseSyntax)) return [];
+
+        var overloads = model.GetMemberGroup(call.Expression);
+        if (overloads.IsEmpty || !overloads.All(IsStudentVoidMethod)) return [];
+        return [call, .. casts, .. casts.Select(cast => cast.Type)];
+
+        static bool IsStudentVoidMethod(ISymbol symbol) =>
+            IsStudentCode(symbol) && symbol is IMethodSymbol { ReturnsVoid: true };
     }
 
-    private static bool IsOwn(ISymbol symbol) =>
+    private static bool IsStudentCode(ISymbol symbol) =>
         symbol.ContainingAssembly.Name.StartsWith(Sources.AssemblyName, StringComparison.Ordinal);
 
     /// <summary>
     /// The compiler names no symbol for some valid code, such as <c>Delegate any = Method</c>. So
     /// its candidates count, too, and so does the member that the bound code uses.
     /// </summary>
-    internal static IEnumerable<ISymbol?> Meanings(SemanticModel model, SyntaxNode node)
+    internal static IEnumerable<ISymbol?> FindReferencedSymbols(SemanticModel model, SyntaxNode node)
     {
-        var named = model.GetSymbolInfo(node);
-        var used = model.GetOperation(node) switch
+        var symbolInfo = model.GetSymbolInfo(node);
+        var boundMember = model.GetOperation(node) switch
         {
             IInvocationOperation call => call.TargetMethod,
             IObjectCreationOperation creation => creation.Constructor,
             IMemberReferenceOperation reference => reference.Member,
             _ => null,
         };
-        return named.Symbol is { } symbol
-            ? [symbol, used]
-            : [used, .. named.CandidateSymbols, .. model.GetMemberGroup(node)];
+        return symbolInfo.Symbol is { } symbol
+            ? [symbol, boundMember]
+            : [boundMember, .. symbolInfo.CandidateSymbols, .. model.GetMemberGroup(node)];
     }
 
-    private void Check(ISymbol? symbol, SyntaxNode node)
+    private void CheckSymbol(ISymbol? symbol, SyntaxNode node)
     {
         // An alias or a static import can hide a type among the arguments of another.
-        if (symbol is IArrayTypeSymbol array) Check(array.ElementType, node);
+        if (symbol is IArrayTypeSymbol array) CheckSymbol(array.ElementType, node);
         for (var outer = symbol; outer is not null; outer = outer.ContainingType)
         {
-            var arguments = (outer as INamedTypeSymbol)?.TypeArguments ?? (outer as IMethodSymbol)?.TypeArguments;
-            foreach (var argument in arguments ?? [])
+            foreach (var argument in TypeArgumentsOf(outer))
             {
-                if (argument is not ITypeParameterSymbol) Check(argument, node);
+                if (argument is not ITypeParameterSymbol) CheckSymbol(argument, node);
             }
         }
 
-        if (symbol is IDynamicTypeSymbol) throw Tampering(node, "dynamic");
-        if (symbol is null or INamespaceSymbol or { ContainingAssembly: null } || IsOwn(symbol)) return;
-        if (_assemblies.Contains(symbol.ContainingAssembly.Name)) CheckTool(symbol, node);
-        else CheckFramework(symbol, node);
+        if (symbol is IDynamicTypeSymbol) throw CreateTamperingError(node, "dynamic");
+        if (symbol is null or INamespaceSymbol) return;
+        if (symbol.ContainingAssembly is null || IsStudentCode(symbol)) return;
+
+        if (_libraryAssemblyNames.Contains(symbol.ContainingAssembly.Name)) CheckLibrarySymbol(symbol, node);
+        else CheckFrameworkSymbol(symbol, node);
     }
 
-    private void CheckTool(ISymbol symbol, SyntaxNode node)
+    private static IEnumerable<ITypeSymbol> TypeArgumentsOf(ISymbol symbol) => symbol switch
+    {
+        INamedTypeSymbol type => type.TypeArguments,
+        IMethodSymbol method => method.TypeArguments,
+        _ => [],
+    };
+
+    private void CheckLibrarySymbol(ISymbol symbol, SyntaxNode node)
     {
         while (symbol.ContainingType is { } outer) symbol = outer;
-        if (_tools.Contains($"{symbol.ContainingNamespace}.{symbol.MetadataName}")) return;
-        throw Refusal(
+        if (_toolNames.Contains($"{symbol.ContainingNamespace}.{symbol.MetadataName}")) return;
+        throw CreateRefusal(
             node,
             symbol.OriginalDefinition.ToDisplayString(),
             "belongs to the workbook's own solution or to its tests; write that part yourself");
     }
 
-    private void CheckFramework(ISymbol symbol, SyntaxNode node)
+    private void CheckFrameworkSymbol(ISymbol symbol, SyntaxNode node)
     {
-        var name = FullName(symbol);
-        var isAllowed = BeginsWith(Harmless)
-            || name is "System.Type" or "System.Reflection.MethodBase" or "System.Reflection.MethodInfo"
-            || (Namespaces.Contains(symbol.ContainingNamespace.ToDisplayString()) && !BeginsWith(Intrusive));
-        if (!isAllowed || TakesAddress(symbol)) throw Tampering(node, name);
-        if (BeginsWith(Threads))
-            throw Refusal(node, name, "starts a real thread or timer; use your process's own timers");
-        if (!mayUseFiles && BeginsWith(Files))
-            throw Refusal(node, name, "is allowed only in isolation; remove it, or grade on Linux");
+        var name = FullNameOf(symbol);
+        var isHarmless = BeginsWith(HarmlessPrefixes)
+            || name is "System.Type" or "System.Reflection.MethodBase" or "System.Reflection.MethodInfo";
+        var isAllowed = isHarmless || (IsInAllowedNamespace(symbol) && !BeginsWith(ForbiddenPrefixes));
+        if (!isAllowed || TakesAddress(symbol)) throw CreateTamperingError(node, name);
+        if (BeginsWith(ThreadPrefixes))
+            throw CreateRefusal(node, name, "starts a real thread or timer; use your process's own timers");
+        if (!mayUseFiles && BeginsWith(FilePrefixes))
+            throw CreateRefusal(node, name, "is allowed only in isolation; remove it, or grade on Linux");
 
-        bool BeginsWith(string[] starts) => starts.Any(start => $"{name}.".StartsWith(start, StringComparison.Ordinal));
+        // With the dot, a prefix such as "System.Diagnostics.Trace." also matches the type itself.
+        bool BeginsWith(string[] prefixes) =>
+            prefixes.Any(prefix => $"{name}.".StartsWith(prefix, StringComparison.Ordinal));
     }
+
+    private static bool IsInAllowedNamespace(ISymbol symbol) =>
+        AllowedNamespaces.Contains(symbol.ContainingNamespace.ToDisplayString());
 
     /// <summary>Such a member would turn a number into an address, or into an open file.</summary>
     private static bool TakesAddress(ISymbol symbol) => symbol switch
     {
         IMethodSymbol method => method.Parameters.Any(parameter => TakesAddress(parameter.Type)),
         IPropertySymbol property => TakesAddress(property.Type),
-        _ => symbol is IPointerTypeSymbol
-            or ITypeSymbol { SpecialType: SpecialType.System_IntPtr or SpecialType.System_UIntPtr },
+        IPointerTypeSymbol => true,
+        ITypeSymbol type => type.SpecialType is SpecialType.System_IntPtr or SpecialType.System_UIntPtr,
+        _ => false,
     };
 
-    private static SubmissionException Tampering(SyntaxNode node, string name) =>
-        Refusal(node, name, "could tamper with the tests; solve the lab without it");
+    private static SubmissionException CreateTamperingError(SyntaxNode node, string name) =>
+        CreateRefusal(node, name, "could tamper with the tests; solve the lab without it");
 
-    private static SubmissionException Refusal(SyntaxNode node, string name, string reason) =>
-        new($"The submission uses {name} ({SubmissionCompiler.Place(node.GetLocation())}), which {reason}.");
+    private static SubmissionException CreateRefusal(SyntaxNode node, string name, string reason) =>
+        new($"The submission uses {name} ({SubmissionCompiler.DescribeLocation(node.GetLocation())}), which {reason}.");
 
-    private static string FullName(ISymbol symbol) =>
+    private static string FullNameOf(ISymbol symbol) =>
         symbol.ContainingSymbol is null or INamespaceSymbol { IsGlobalNamespace: true }
             ? symbol.Name
-            : $"{FullName(symbol.ContainingSymbol)}.{symbol.Name}";
+            : $"{FullNameOf(symbol.ContainingSymbol)}.{symbol.Name}";
 
-    private static string[] In(string scope, string names) => [.. names.Split(' ').Select(name => $"{scope}.{name}")];
+    /// <summary>Puts the scope before each of the names, which are separated by spaces.</summary>
+    private static string[] Qualify(string scope, string names) =>
+        [.. names.Split(' ').Select(name => $"{scope}.{name}")];
 }

@@ -11,122 +11,158 @@ namespace Workbook.Cli.Grading;
 internal static class Archive
 {
     private const int MaxEntries = 200_000;
+    private const int CopyBufferBytes = 16 * 1024;
 
     /// <summary>A name can be a bomb, too: it may have any length, and it packs well.</summary>
-    private const int LongestPath = 1000;
+    private const int MaxPathLength = 1000;
 
-    /// <summary>Goes through the entries. Each can be opened only while it is taken.</summary>
-    /// <param name="name">The archive's name, for a sentence.</param>
+    /// <summary>Visits the entries. An entry can be opened only during its visit.</summary>
+    /// <param name="name">The archive's name, for a message.</param>
     /// <param name="stream">The archive. It must be able to seek.</param>
     /// <param name="maxBytes">Limits a tar.gz file, which must be unpacked whole.</param>
-    /// <param name="take">Takes each entry that isn't hidden.</param>
+    /// <param name="visitEntry">Is called for each entry that isn't hidden.</param>
     /// <exception cref="SubmissionException">The archive can't be read.</exception>
-    internal static void Read(string name, Stream stream, long maxBytes, Action<HandedFile> take)
+    internal static void Read(string name, Stream stream, long maxBytes, Action<FileEntry> visitEntry)
     {
         try
         {
-            var start = new byte[4];
-            stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
-            stream.Position = 0;
-            var entries = start switch
+            foreach (var (index, entry) in ReadEntries(name, stream, maxBytes).Index())
             {
-                [(byte)'P', (byte)'K', ..] => InZip(stream),
-                [0x1f, 0x8b, ..] => InTar(new TarBytes(name, stream, maxBytes)),
-                [0x52, 0x61, 0x72, 0x21] or [0x37, 0x7a, 0xbc, 0xaf] or [0xfd, 0x37, ..] or [0x42, 0x5a, 0x68, _] =>
-                    throw new SubmissionException($"{name} is no zip or tar.gz file; hand in one of those."),
-                _ when name.EndsWith(".tar", StringComparison.OrdinalIgnoreCase) => InTar(stream),
-                _ => throw new InvalidDataException(),
-            };
-            foreach (var (index, entry) in entries.Index())
-            {
-                if (index == MaxEntries) throw TooLarge(name, $"{MaxEntries} files");
-                if (Checked(name, entry) is { } file) take(file);
+                if (index == MaxEntries) throw CreateSizeError(name, $"{MaxEntries} files");
+                if (NormalizeEntry(name, entry) is { } file) visitEntry(file);
             }
         }
-        catch (Exception error) when (IsDamage(error))
+        catch (Exception error) when (IsDamageError(error))
         {
-            throw Damaged(name);
+            throw CreateDamageError(name);
         }
     }
 
     /// <summary>Copies a file, and gives its size.</summary>
-    /// <exception cref="SubmissionException">It has more bytes than that.</exception>
-    internal static long Copy(Stream from, Stream to, long maxBytes, Func<SubmissionException> tooLarge)
+    /// <exception cref="SubmissionException">The file exceeds the limit.</exception>
+    internal static long CopyWithLimit(Stream from, Stream to, long maxBytes, Func<SubmissionException> createSizeError)
     {
-        var buffer = new byte[1 << 14];
+        var buffer = new byte[CopyBufferBytes];
         var size = 0L;
-        for (int count; (count = from.Read(buffer)) > 0; to.Write(buffer, 0, count))
+        while (true)
         {
-            if ((size += count) > maxBytes) throw tooLarge();
-        }
+            var bytesRead = from.Read(buffer);
+            if (bytesRead == 0) return size;
 
-        return size;
+            size += bytesRead;
+            if (size > maxBytes) throw createSizeError();
+            to.Write(buffer, 0, bytesRead);
+        }
     }
 
     /// <summary>.NET's readers report a damaged archive in all these ways.</summary>
-    internal static bool IsDamage(Exception error) => error is InvalidDataException or EndOfStreamException
+    internal static bool IsDamageError(Exception error) => error is InvalidDataException or EndOfStreamException
         or FormatException or OverflowException or NotSupportedException or ArgumentException
         or InvalidOperationException or OutOfMemoryException;
 
-    internal static SubmissionException Damaged(string name) =>
+    internal static SubmissionException CreateDamageError(string name) =>
         new($"{name} is damaged or has a password; pack the files again.");
 
-    internal static SubmissionException TooLarge(string name, string limit) =>
+    internal static SubmissionException CreateSizeError(string name, string limit) =>
         new($"{name} holds more than {limit}; hand in only the lab's code.");
 
-    private static HandedFile? Checked(string name, HandedFile entry)
+    private static IEnumerable<FileEntry> ReadEntries(string name, Stream stream, long maxBytes)
     {
-        if (entry.Path.Length > LongestPath)
+        var signature = new byte[4];
+        stream.ReadAtLeast(signature, signature.Length, throwOnEndOfStream: false);
+        stream.Position = 0;
+
+        switch (signature)
         {
-            return HandedFile.Spoiled(
-                entry.Path[..LongestPath], TooLarge(name, $"{LongestPath} characters in a path").Message);
+            case [0x50, 0x4b, ..]: // zip
+                return ReadZipEntries(stream);
+            case [0x1f, 0x8b, ..]: // gzip
+                return ReadTarEntries(new TarGzipStream(name, stream, maxBytes));
+            case [0x52, 0x61, 0x72, 0x21]: // RAR
+            case [0x37, 0x7a, 0xbc, 0xaf]: // 7z
+            case [0xfd, 0x37, ..]: // xz
+            case [0x42, 0x5a, 0x68, ..]: // bzip2
+                throw new SubmissionException($"{name} is no zip or tar.gz file; hand in one of those.");
+        }
+
+        if (!name.EndsWith(".tar", StringComparison.OrdinalIgnoreCase)) throw new InvalidDataException();
+        return ReadTarEntries(stream);
+    }
+
+    /// <summary>Checks and normalizes an entry's path. Null for folders and hidden files.</summary>
+    private static FileEntry? NormalizeEntry(string name, FileEntry entry)
+    {
+        if (entry.Path.Length > MaxPathLength)
+        {
+            var error = CreateSizeError(name, $"{MaxPathLength} characters in a path");
+            return FileEntry.ForProblem(entry.Path[..MaxPathLength], error.Message);
         }
 
         var path = entry.Path.Replace('\\', '/');
-        var steps = path.Split('/', StringSplitOptions.RemoveEmptyEntries).Where(step => step != ".").ToList();
-        if (steps.Count == 0) return null;
-        if (steps.Contains("..") || path is ['/', _, ..] or [_, ':', '/', ..])
+        var segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries).ToList();
+        segments.RemoveAll(segment => segment == ".");
+        if (segments.Count == 0) return null;
+
+        var hasDriveLetter = path is [_, ':', '/', ..];
+        if (segments.Contains("..") || path.StartsWith('/') || hasDriveLetter)
         {
-            // The problem goes to the folder in which the path starts.
-            var home = steps.TakeWhile(step => step != "..").DefaultIfEmpty(steps[^1].Trim('.') + "/");
-            return HandedFile.Spoiled(
-                string.Join('/', home) + (steps is [not "..", ..] ? "/" : ""),
-                $"{name} has a path that leaves its folder ({entry.Path}); pack the files again.");
+            var problem = $"{name} has a path that leaves its folder ({entry.Path}); pack the files again.";
+            return FileEntry.ForProblem(ChooseFolderToBlame(segments), problem);
         }
 
-        return path.EndsWith('/') || steps.Any(HandedFile.IsSkipped)
-            ? null
-            : entry with { Path = string.Join('/', steps) };
+        if (path.EndsWith('/') || segments.Any(FileEntry.IsSkipped)) return null;
+        return entry with { Path = string.Join('/', segments) };
     }
 
-    private static IEnumerable<HandedFile> InZip(Stream stream)
+    /// <summary>
+    /// The folder in which an escaping path starts. A path that leaves the archive at once gets a
+    /// folder with the name of its file.
+    /// </summary>
+    private static string ChooseFolderToBlame(List<string> segments)
     {
-        const int UnixKind = 0xf000 << 16, UnixLink = 0xa000 << 16;
-        using var zip = new ZipArchive(stream, ZipArchiveMode.Read, leaveOpen: true, AnyEncoding.OfNames);
-        foreach (var entry in zip.Entries.Where(entry => (entry.ExternalAttributes & UnixKind) != UnixLink))
-            yield return new(entry.FullName, () => entry.IsEncrypted ? throw new InvalidDataException() : Open(entry));
+        if (segments[0] == "..") return segments[^1].Trim('.') + "/";
+        return string.Join('/', segments.TakeWhile(segment => segment != "..")) + "/";
+    }
+
+    private static IEnumerable<FileEntry> ReadZipEntries(Stream stream)
+    {
+        // The upper half of an entry's attributes holds its Unix file mode.
+        const int FileTypeMask = 0xf000 << 16;
+        const int SymbolicLinkType = 0xa000 << 16;
+
+        using var zip = new ZipArchive(stream, ZipArchiveMode.Read, leaveOpen: true, GuessingEncoding.ForFileNames);
+        foreach (var entry in zip.Entries)
+        {
+            var isLink = (entry.ExternalAttributes & FileTypeMask) == SymbolicLinkType;
+            if (!isLink) yield return new(entry.FullName, () => VerifyAndOpen(entry));
+        }
     }
 
     /// <summary>.NET doesn't compare the checksum, and damaged code must not be graded.</summary>
-    private static Stream Open(ZipArchiveEntry entry)
+    private static Stream VerifyAndOpen(ZipArchiveEntry entry)
     {
-        // Its reader refuses such an entry anyway.
-        if (entry.Length > Submission.MaxPacked) return entry.Open();
+        if (entry.IsEncrypted) throw new InvalidDataException();
+        // The caller will refuse so large an entry anyway.
+        if (entry.Length > Submission.MaxNestedBytes) return entry.Open();
+
         var checksum = new System.IO.Hashing.Crc32();
         using (var content = entry.Open()) checksum.Append(content);
-        return checksum.GetCurrentHashAsUInt32() == entry.Crc32 ? entry.Open() : throw new InvalidDataException();
+        if (checksum.GetCurrentHashAsUInt32() != entry.Crc32) throw new InvalidDataException();
+        return entry.Open();
     }
 
-    private static IEnumerable<HandedFile> InTar(Stream stream)
+    private static IEnumerable<FileEntry> ReadTarEntries(Stream stream)
     {
-        using var unpacked = stream as TarBytes;
+        using var gzip = stream as TarGzipStream;
         using var tar = new TarReader(stream, leaveOpen: true);
         while (tar.GetNextEntry() is { } entry)
         {
-            unpacked?.Expect(entry.Length);
+            gzip?.BeginEntryData(entry.Length);
             if (entry.EntryType is not (TarEntryType.RegularFile or TarEntryType.V7RegularFile)) continue;
-            var path = (entry.Name.Contains('\ufffd') ? unpacked?.NameInHeader() : null) ?? entry.Name;
-            yield return new(path, () => entry.DataStream ?? Stream.Null);
+
+            var isNameGarbled = entry.Name.Contains('\ufffd');
+            var recoveredName = isNameGarbled ? gzip?.DecodeNameInHeader() : null;
+            yield return new(recoveredName ?? entry.Name, () => entry.DataStream ?? Stream.Null);
         }
     }
 
@@ -134,33 +170,44 @@ internal static class Archive
     /// Counts the unpacked bytes. It also keeps the last header, because .NET reads the names in a
     /// tar file as UTF-8 only.
     /// </summary>
-    private sealed class TarBytes(string name, Stream packed, long maxBytes)
-        : GZipStream(packed, CompressionMode.Decompress, leaveOpen: true)
+    private sealed class TarGzipStream(string name, Stream compressedStream, long maxBytes)
+        : GZipStream(compressedStream, CompressionMode.Decompress, leaveOpen: true)
     {
-        private const int NameLength = 100;
+        private const int NameFieldBytes = 100;
 
         /// <summary>.NET keeps a header in memory, however long it is.</summary>
-        private const int LongestHeader = 16 << 20;
+        private const int MaxHeaderBytes = 16 << 20;
 
-        private readonly byte[] _header = new byte[512];
-        private long _count;
-        private long _nextHeader;
+        private const int BlockBytes = 512;
+
+        /// <summary>A ring buffer of the last bytes. After a header, it holds the header.</summary>
+        private readonly byte[] _header = new byte[BlockBytes];
+
+        private long _position;
+        private long _nextHeaderPosition;
 
         public override int Read(byte[] buffer, int offset, int count)
         {
-            var read = base.Read(buffer, offset, count);
-            for (var at = Math.Max(0, read - _header.Length); at < read; at++)
-                _header[(_count + at) % _header.Length] = buffer[offset + at];
-            if ((_count += read) > maxBytes) throw TooLarge(name, ByteSize.Text(maxBytes));
-            return _count - _nextHeader <= LongestHeader ? read : throw new InvalidDataException();
+            var bytesRead = base.Read(buffer, offset, count);
+            for (var index = Math.Max(0, bytesRead - BlockBytes); index < bytesRead; index++)
+                _header[(_position + index) % BlockBytes] = buffer[offset + index];
+
+            _position += bytesRead;
+            if (_position > maxBytes) throw CreateSizeError(name, ByteSize.Text(maxBytes));
+            if (_position - _nextHeaderPosition > MaxHeaderBytes) throw new InvalidDataException();
+            return bytesRead;
         }
 
         /// <summary>Notes that a header has ended, and that so many bytes of data follow.</summary>
-        internal void Expect(long length) => _nextHeader = _count + length;
+        internal void BeginEntryData(long length) => _nextHeaderPosition = _position + length;
 
         /// <summary>Null when the name is too long for the header.</summary>
-        internal string? NameInHeader() => Array.IndexOf(_header, (byte)0) is > 0 and < NameLength and var end
-            ? AnyEncoding.Name(_header.AsSpan(0, end))
-            : null;
+        internal string? DecodeNameInHeader()
+        {
+            var length = Array.IndexOf(_header, (byte)0);
+            return length is > 0 and < NameFieldBytes
+                ? GuessingEncoding.DecodeFileName(_header.AsSpan(0, length))
+                : null;
+        }
     }
 }

@@ -10,8 +10,9 @@ internal sealed partial class Download : IDisposable
 {
     private const long MaxBytes = 32L << 30;
 
-    private readonly Lazy<string> _scratch = new(() => Directory.CreateTempSubdirectory("workbook-grade-").FullName);
-    private int _scratchFiles;
+    private readonly Lazy<string> _scratchFolder =
+        new(() => Directory.CreateTempSubdirectory("workbook-grade-").FullName);
+    private int _scratchFileCount;
 
     private Download()
     {
@@ -21,7 +22,7 @@ internal sealed partial class Download : IDisposable
     internal IReadOnlyList<Submission> Submissions { get; private set; } = [];
 
     /// <summary>The files that belong to no student.</summary>
-    internal IReadOnlyList<string> Strays { get; private set; } = [];
+    internal IReadOnlyList<string> StrayFiles { get; private set; } = [];
 
     /// <summary>Whether this is one student's work, and not a class.</summary>
     internal bool IsOneStudent { get; private set; }
@@ -47,133 +48,203 @@ internal sealed partial class Download : IDisposable
 
     public void Dispose()
     {
-        if (_scratch.IsValueCreated) BusyFiles.Discard(_scratch.Value);
+        if (_scratchFolder.IsValueCreated) BusyFiles.Discard(_scratchFolder.Value);
     }
 
     private void Read(string path, bool isOneStudent)
     {
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
-        var isFolder = Directory.Exists(path);
-        if (!isFolder && !File.Exists(path))
-            throw new SiteException($"{path} does not exist; name a notebook, or the folder or archive of a class.");
-        var files = isFolder ? new DiskFolder(NewScratchPath).Files(path) : [new(name, () => File.OpenRead(path))];
-        if (!isFolder && files[0].Kind is FileKind.Other or FileKind.Project)
+        if (Directory.Exists(path)) ReadFolder(path, name, isOneStudent);
+        else if (File.Exists(path)) ReadFile(path, name, isOneStudent);
+        else throw new SiteException($"{path} does not exist; name a notebook, or the folder or archive of a class.");
+    }
+
+    private void ReadFolder(string path, string name, bool isOneStudent)
+    {
+        var files = new FolderScanner(NewScratchPath).ListFiles(path);
+        if (!isOneStudent)
+        {
+            files = UnwrapClassDownload(files);
+            if (IsWholeClass(files, isInArchive: false))
+            {
+                AssignToStudents(path, files);
+                return;
+            }
+        }
+
+        files.RemoveAll(file => FileEntry.IsSkipped(file.TopName));
+        AssignToOneStudent(name, files);
+    }
+
+    private void ReadFile(string path, string name, bool isOneStudent)
+    {
+        var file = new FileEntry(name, () => File.OpenRead(path));
+        if (file.Kind is FileKind.Other or FileKind.Project)
             throw new SiteException($"{path} is no notebook, .cs file or archive; name one of those, or a folder.");
-        IsOneStudent = isOneStudent || (!isFolder && files[0].Kind != FileKind.Archive);
-        if (!IsOneStudent)
+
+        List<FileEntry> files = [file];
+        if (!isOneStudent && file.Kind == FileKind.Archive)
         {
-            files = ClassAmong(isFolder ? files : Inside(Unpack(files[0])));
-            IsOneStudent = files.Any(file => !file.Path.Contains('/') && IsOwnWork(file, isInArchive: !isFolder))
-                && !files.Any(file => CourseNames.Read(file.Top) is not null);
+            var contents = StripCommonFolders(Unpack(file));
+            files = UnwrapClassDownload(contents);
+            if (IsWholeClass(files, isInArchive: true))
+            {
+                AssignToStudents(path, files);
+                return;
+            }
         }
 
-        if (IsOneStudent)
-        {
-            var own = files.Where(file => !isFolder || !HandedFile.IsSkipped(file.Top)).ToList();
-            if (!isFolder && own is [{ Kind: FileKind.Notebook } notebook]) own.AddRange(LoadedBy(notebook, path));
-            Submissions = [new(new(isFolder ? name : HandedFile.Stem(name)), own)];
-            return;
-        }
+        if (files is [{ Kind: FileKind.Notebook } notebook]) files.AddRange(FindLoadedFiles(notebook, path));
+        AssignToOneStudent(FileEntry.StemOf(name), files);
+    }
 
-        (Submissions, Strays) = Roster.Of(files);
+    private void AssignToOneStudent(string name, List<FileEntry> files)
+    {
+        IsOneStudent = true;
+        Submissions = [new Submission(new Student(name), files)];
+    }
+
+    private void AssignToStudents(string path, List<FileEntry> files)
+    {
+        (Submissions, StrayFiles) = Roster.GroupByStudent(files);
         if (Submissions.Count == 0)
             throw new SiteException($"{path} holds no submissions; put each student's file or folder into it.");
     }
 
-    private static bool IsOwnWork(HandedFile file, bool isInArchive) =>
+    /// <summary>Whether the files come from a whole class, and not from one student.</summary>
+    private static bool IsWholeClass(List<FileEntry> files, bool isInArchive)
+    {
+        var hasProjectAtTop = files.Any(file => file.IsTopLevel && IsSignOfSingleProject(file, isInArchive));
+        return !hasProjectAtTop || files.Any(IsNamedByCourseSystem);
+    }
+
+    private static bool IsNamedByCourseSystem(FileEntry file) => DownloadNames.Parse(file.TopName) is not null;
+
+    private static bool IsSignOfSingleProject(FileEntry file, bool isInArchive) =>
         Path.GetExtension(file.Path) is ".csproj" or ".sln" or ".slnx"
-        || (isInArchive && GradedLabs.Classes.Contains(HandedFile.Stem(file.Path)));
+        || (isInArchive && GradedLabs.ClassNames.Contains(FileEntry.StemOf(file.Path)));
 
     /// <summary>A student who grades a notebook also means the files that it loads.</summary>
-    private static List<HandedFile> LoadedBy(HandedFile notebook, string path)
+    private static List<FileEntry> FindLoadedFiles(FileEntry notebook, string path)
     {
-        List<(HandedFile File, string Path)> found = [(notebook, Path.GetFullPath(path))];
-        for (var at = 0; at < found.Count; at++)
+        var notebookPath = Path.GetFullPath(path);
+        var notebookFolder = Path.GetDirectoryName(notebookPath)!;
+        HashSet<string> visitedPaths = [notebookPath];
+        List<FileEntry> loadedFiles = [];
+        var pending = new Queue<(FileEntry File, string Folder)>();
+        pending.Enqueue((notebook, notebookFolder));
+
+        while (pending.TryDequeue(out var current))
         {
-            foreach (Match line in LoadLine().Matches(Roster.Text(found[at].File)))
+            foreach (Match line in LoadDirectivePattern().Matches(Roster.ReadTextOrEmpty(current.File)))
             {
-                var loaded = Path.GetFullPath(line.Groups[1].Value, Path.GetDirectoryName(found[at].Path)!);
-                var name = Path.GetRelativePath(Path.GetDirectoryName(found[0].Path)!, loaded).Replace('\\', '/');
-                if (File.Exists(loaded) && found.TrueForAll(known => known.Path != loaded))
-                    found.Add((new(name, () => File.OpenRead(loaded)), loaded));
+                var loadedPath = Path.GetFullPath(line.Groups[1].Value, current.Folder);
+                if (!File.Exists(loadedPath) || visitedPaths.Contains(loadedPath)) continue;
+
+                var name = Path.GetRelativePath(notebookFolder, loadedPath).Replace('\\', '/');
+                var file = new FileEntry(name, () => File.OpenRead(loadedPath));
+                visitedPaths.Add(loadedPath);
+                loadedFiles.Add(file);
+                pending.Enqueue((file, Path.GetDirectoryName(loadedPath)!));
             }
         }
 
-        return [.. found.Skip(1).Select(known => known.File)];
+        return loadedFiles;
     }
 
     /// <summary>
     /// A folder may hold just the course system's archive, or the folder that came out of it.
     /// </summary>
-    private List<HandedFile> ClassAmong(List<HandedFile> files)
+    private List<FileEntry> UnwrapClassDownload(List<FileEntry> files)
     {
-        List<HandedFile> inner;
+        List<FileEntry> innerFiles;
         try
         {
-            inner = files is [{ Kind: FileKind.Archive } only] && CourseNames.Read(only.Path) is null
-                ? Inside(Unpack(only))
-                : Inside(files);
+            var isSingleArchive = files.Count == 1 && files[0].Kind == FileKind.Archive;
+            var mayBeClassArchive = isSingleArchive && DownloadNames.Parse(files[0].Path) is null;
+            var contents = mayBeClassArchive ? Unpack(files[0]) : files;
+            innerFiles = StripCommonFolders(contents);
         }
         catch (SubmissionException)
         {
-            // It counts as a student's archive, and that student gets the sentence.
+            // It counts as a student's archive, and that student gets the error.
             return files;
         }
 
-        return inner.Any(file => CourseNames.Read(file.Top) is not null) ? inner : files;
+        return innerFiles.Any(IsNamedByCourseSystem) ? innerFiles : files;
     }
 
     /// <summary>The files without the folders that hold all of them.</summary>
-    private static List<HandedFile> Inside(List<HandedFile> files)
+    private static List<FileEntry> StripCommonFolders(List<FileEntry> files)
+    {
+        while (true)
+        {
+            if (FindCommonFolder(files) is not { } folder) return files;
+
+            files = files.FindAll(file => file.Path != $"{folder}/");
+            files = files.ConvertAll(file => file.TopName == folder ? file with { Path = file.PathBelowTop } : file);
+        }
+    }
+
+    /// <summary>Null unless one folder holds all files, and it is not a student's.</summary>
+    private static string? FindCommonFolder(List<FileEntry> files)
     {
         // A path that leaves the archive lies in no folder.
-        while (files.Where(file => file.Problem is null).Select(file => file.Top).Distinct().ToList() is [var top]
-            && CourseNames.Read(top) is null && !files.Any(file => file.Path == top))
-        {
-            files = [.. files.Where(file => file.Path != $"{top}/")
-                .Select(file => file.Top == top ? file with { Path = file.Path[(top.Length + 1)..] } : file)];
-        }
+        var topNames = files.Where(file => file.Problem is null).Select(file => file.TopName).Distinct().ToList();
+        if (topNames is not [var topName]) return null;
 
-        return files;
+        var isStudentFolder = DownloadNames.Parse(topName) is not null;
+        var isFile = files.Any(file => file.Path == topName);
+        return isStudentFolder || isFile ? null : topName;
     }
 
     /// <summary>Unpacks a class. A bad entry spoils only its own submission.</summary>
-    private List<HandedFile> Unpack(HandedFile archive)
+    private List<FileEntry> Unpack(FileEntry archive)
     {
-        List<HandedFile> files = [];
-        var total = 0L;
-        using var packed = archive.Open();
-        Archive.Read(archive.Path, packed, MaxBytes, entry =>
+        List<FileEntry> files = [];
+        var totalBytes = 0L;
+        using var archiveStream = archive.Open();
+        Archive.Read(archive.Path, archiveStream, MaxBytes, entry =>
         {
-            var isWanted = entry.Kind != FileKind.Other || Roster.Describes(entry.Path.Split('/')[^1]);
-            files.Add(entry.Problem is not null ? entry : isWanted ? Saved(entry) : new(entry.Path, () => Stream.Null));
-            if (total > MaxBytes) throw Archive.TooLarge(archive.Path, ByteSize.Text(MaxBytes));
+            var fileName = entry.Path.Split('/')[^1];
+            var isWanted = entry.Kind != FileKind.Other || Roster.IsMetadataFile(fileName);
+            if (entry.Problem is not null) files.Add(entry);
+            else if (isWanted) files.Add(ExtractEntry(entry));
+            else files.Add(new(entry.Path, () => Stream.Null));
+
+            if (totalBytes > MaxBytes) throw Archive.CreateSizeError(archive.Path, ByteSize.Text(MaxBytes));
         });
         return files;
 
-        HandedFile Saved(HandedFile entry)
+        FileEntry ExtractEntry(FileEntry entry)
         {
             var path = NewScratchPath();
-            var limit = entry.Kind == FileKind.Archive ? Submission.MaxPacked : Submission.MaxCode;
+            var limit = entry.Kind == FileKind.Archive ? Submission.MaxNestedBytes : Submission.MaxCodeBytes;
             try
             {
                 using var content = entry.Open();
                 using var copy = File.Create(path);
-                total += Archive.Copy(content, copy, limit, () => Archive.TooLarge(entry.Path, ByteSize.Text(limit)));
+                totalBytes += Archive.CopyWithLimit(
+                    content, copy, limit, () => Archive.CreateSizeError(entry.Path, ByteSize.Text(limit)));
                 return new(entry.Path, () => File.OpenRead(path));
             }
-            catch (Exception error) when (error is SubmissionException || Archive.IsDamage(error))
+            catch (Exception error) when (error is SubmissionException || Archive.IsDamageError(error))
             {
                 File.Delete(path);
-                var problem = error as SubmissionException ?? Archive.Damaged(entry.Path);
-                return HandedFile.Spoiled(entry.Path, problem.Message);
+                var problem = error as SubmissionException ?? Archive.CreateDamageError(entry.Path);
+                return FileEntry.ForProblem(entry.Path, problem.Message);
             }
         }
     }
 
-    private string NewScratchPath() => Path.Combine(_scratch.Value, $"{_scratchFiles++}");
+    private string NewScratchPath()
+    {
+        var path = Path.Combine(_scratchFolder.Value, $"{_scratchFileCount}");
+        _scratchFileCount++;
+        return path;
+    }
 
-    /// <summary>In a notebook's JSON, the quotes are escaped.</summary>
+    /// <summary><c>#load "file.cs"</c>. In a notebook's JSON, the quotes are escaped.</summary>
     [GeneratedRegex("""#load\s+(?:\\?"|\\u0022)([^"\0\n]+?\.csx?)(?:\\?"|\\u0022)""")]
-    private static partial Regex LoadLine();
+    private static partial Regex LoadDirectivePattern();
 }

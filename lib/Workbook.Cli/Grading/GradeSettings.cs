@@ -9,7 +9,7 @@ namespace Workbook.Cli.Grading;
 /// <param name="Classes">The student's classes that the tests run on.</param>
 internal sealed record GradedPart(string Name, IReadOnlyList<string> Tests, IReadOnlyList<string> Classes);
 
-/// <summary>A test, by the names of its part and its own.</summary>
+/// <summary>Identifies a test by its part and its name.</summary>
 internal sealed record GradedTest(string Part, string Name);
 
 /// <summary>Everything that decides a result, besides the submission.</summary>
@@ -25,26 +25,34 @@ internal sealed record GradeSettings(
     /// <summary>Enough to start and compile, or to shrink and draw a part's failures.</summary>
     private const int SpareRuns = 30;
 
-    /// <summary>The student's classes that any of the parts needs.</summary>
-    public IEnumerable<string> Classes() => Parts.SelectMany(part => part.Classes).Distinct();
+    private string PartNames => string.Join(", ", Parts.Select(part => part.Name));
 
-    internal IEnumerable<GradedTest> Tests() =>
+    /// <summary>The student's classes that any of the parts needs.</summary>
+    public IEnumerable<string> ListClasses() => Parts.SelectMany(part => part.Classes).Distinct();
+
+    internal IEnumerable<GradedTest> ListTests() =>
         Parts.SelectMany(part => part.Tests, (part, test) => new GradedTest(part.Name, test));
 
     /// <summary>Two sentences that say what was graded.</summary>
-    internal string Scope() => $"Lab {Lab} ({string.Join(", ", Parts.Select(part => part.Name))}), "
-        + $"{Seeds} {(Seeds == 1 ? "seed" : "seeds")} per test. "
-        + "A test earns its points when it passes from every seed.";
+    internal string DescribeScope()
+    {
+        var seeds = Seeds == 1 ? "1 seed" : $"{Seeds} seeds";
+        return $"Lab {Lab} ({PartNames}), {seeds} per test. A test earns its points when it passes from every seed.";
+    }
 
     /// <summary>The CPU time for a part; for compiling when the part is null.</summary>
-    internal TimeSpan TimeFor(GradedPart? part) => RunTime * (SpareRuns + (double)(part?.Tests.Count ?? 0) * Seeds);
+    internal TimeSpan CpuLimitFor(GradedPart? part)
+    {
+        double testCount = part?.Tests.Count ?? 0;
+        return RunTime * (SpareRuns + testCount * Seeds);
+    }
 
     /// <summary>Each setting in words, so that a sentence can name the one that differs.</summary>
-    internal string[] InWords() =>
+    internal string[] DescribeSettings() =>
     [
         $"--lab {Lab}",
-        $"the parts {string.Join(", ", Parts.Select(part => part.Name))}",
-        $"the classes {string.Join(", ", Classes())}",
+        $"the parts {PartNames}",
+        $"the classes {string.Join(", ", ListClasses())}",
         $"--seeds {Seeds}",
         $"--run-time {Durations.Seconds(RunTime)}",
         $"--memory {ByteSize.Text(MemoryBytes)}",
@@ -57,19 +65,21 @@ internal sealed record GradeSettings(
 /// <param name="Count">The number of shares.</param>
 internal sealed record Shard(int Number, int Count)
 {
-    private const int Most = 10_000;
+    private const int MaxCount = 10_000;
 
     /// <summary>The only shard of a class that is not split.</summary>
     public static Shard WholeClass { get; } = new(Number: 1, Count: 1);
 
     /// <summary>Reads <c>3/20</c>; null when the text names no shard.</summary>
-    public static Shard? Parse(string text) =>
-        text.Split('/') is [var first, var second]
-        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && int.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-        && number >= 1 && number <= count && count <= Most
-            ? new Shard(number, count)
-            : null;
+    public static Shard? Parse(string text)
+    {
+        if (text.Split('/') is not [var numberText, var countText]) return null;
+        if (!int.TryParse(numberText, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return null;
+        if (!int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var count)) return null;
+
+        var isInRange = number >= 1 && number <= count && count <= MaxCount;
+        return isInRange ? new Shard(number, count) : null;
+    }
 
     /// <summary><c>3/20</c></summary>
     public override string ToString() => $"{Number}/{Count}";

@@ -6,74 +6,94 @@ namespace Workbook.Cli.Grading;
 internal sealed class GradeTables(GradeSettings settings, Points points, IReadOnlyList<StudentResult> results)
 {
     /// <summary>The course system that <c>upload.csv</c> is for; null when there is none.</summary>
-    internal CourseSystem? Target => results.Select(result => (CourseSystem?)result.Student.System)
+    internal CourseSystem? UploadTarget => results.Select(result => (CourseSystem?)result.Student.System)
         .FirstOrDefault(system => system is CourseSystem.Canvas or CourseSystem.Moodle or CourseSystem.Blackboard);
 
     internal void Write(string folder)
     {
         // Excel reads a file as UTF-8 only when it starts with a byte order mark.
-        File.WriteAllText(Path.Combine(folder, "grades.csv"), Csv(Everything()), new UTF8Encoding(true));
-        var upload = Path.Combine(folder, "upload.csv");
-        if (Target is null) File.Delete(upload);
-        else File.WriteAllText(upload, Csv(ForUpload()));
+        var utf8WithMark = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true);
+        File.WriteAllText(Path.Combine(folder, "grades.csv"), FormatCsv(BuildGradeRows()), utf8WithMark);
+
+        var uploadPath = Path.Combine(folder, "upload.csv");
+        if (UploadTarget is null) File.Delete(uploadPath);
+        else File.WriteAllText(uploadPath, FormatCsv(BuildUploadRows()));
     }
 
-    private IEnumerable<string[]> Everything()
+    private IEnumerable<string[]> BuildGradeRows()
     {
-        var parts = settings.Tests().GroupBy(test => test.Part).ToList();
+        var parts = settings.ListTests().GroupBy(test => test.Part).ToList();
         yield return
         [
             "student", "number", "late", "points", "possible points", .. parts.Select(part => $"points in {part.Key}"),
-            "seeds", .. settings.Tests().Select(test => test.Name), "likely missing rule", "problem", "notes",
+            "seeds", .. settings.ListTests().Select(test => test.Name), "likely missing rule", "problem", "notes",
         ];
         foreach (var (student, work) in results)
         {
-            yield return
-            [
-                student.Name, student.Number, student.IsLate ? "yes" : "", Points.Text(points.Earned(work)),
-                Points.Text(points.Possible()), .. parts.Select(part => Points.Text(points.Earned(work, part))),
-                $"{settings.Seeds}", .. settings.Tests().Select(test => $"{work.Of(test)?.Passed}"),
-                work.Rule?.Name ?? "", work.Problem ?? "", string.Join(' ', work.Notes),
-            ];
+            string[] identity = [student.Name, student.Number, student.IsLate ? "yes" : ""];
+            string[] totals = [Points.Format(points.SumEarned(work)), Points.Format(points.SumPossible())];
+            var pointsPerPart = parts.Select(part => Points.Format(points.SumEarned(work, part)));
+            var passesPerTest = settings.ListTests().Select(test => $"{work.ResultOf(test)?.Passed}");
+            string[] remarks = [work.Rule?.Name ?? "", work.Problem ?? "", string.Join(' ', work.Notes)];
+            yield return [.. identity, .. totals, .. pointsPerPart, $"{settings.Seeds}", .. passesPerTest, .. remarks];
         }
     }
 
-    /// <summary>Each system finds its students by the number in its own files' names.</summary>
-    private IEnumerable<string[]> ForUpload()
+    private IEnumerable<string[]> BuildUploadRows()
+    {
+        var rows = results.Where(result => result.Student.System == UploadTarget).Select(BuildUploadRow);
+        return BuildUploadHeader().Concat(rows);
+    }
+
+    private string[][] BuildUploadHeader()
     {
         var title = $"Lab {settings.Lab}";
-        var possible = Points.Text(points.Possible());
-        var rows = results.Where(result => result.Student.System == Target)
-            .Select(row => (row.Student.Name, row.Student.Number, Earned: Points.Text(points.Earned(row.Work))));
-        return Target switch
+        return UploadTarget switch
         {
             CourseSystem.Canvas =>
             [
                 ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", title],
-                ["Points Possible", "", "", "", "", possible],
-                .. rows.Select(row => (string[])[row.Name, row.Number, "", "", "", row.Earned]),
+                ["Points Possible", "", "", "", "", Points.Format(points.SumPossible())],
             ],
-            CourseSystem.Moodle =>
-            [
-                ["Identifier", "Full name", "Grade", "Last modified (grade)"],
-                .. rows.Select(row => (string[])[$"Participant {row.Number}", row.Name, row.Earned, ""]),
-            ],
-            _ => [["Username", title], .. rows.Select(row => (string[])[row.Number, row.Earned])],
+            CourseSystem.Moodle => [["Identifier", "Full name", "Grade", "Last modified (grade)"]],
+            _ => [["Username", title]],
         };
     }
 
-    private static string Csv(IEnumerable<string[]> rows) =>
-        string.Concat(rows.Select(row => string.Join(',', row.Select(Field)) + "\r\n"));
+    /// <summary>Each system finds its students by the number in its own files' names.</summary>
+    private string[] BuildUploadRow(StudentResult result)
+    {
+        var student = result.Student;
+        var grade = Points.Format(points.SumEarned(result.Work));
+        return student.System switch
+        {
+            CourseSystem.Canvas => [student.Name, student.Number, "", "", "", grade],
+            CourseSystem.Moodle => [$"Participant {student.Number}", student.Name, grade, ""],
+            _ => [student.Number, grade],
+        };
+    }
+
+    private static string FormatCsv(IEnumerable<string[]> rows) =>
+        string.Concat(rows.Select(row => string.Join(',', row.Select(EscapeField)) + "\r\n"));
 
     /// <summary>
     /// A spreadsheet computes a field that starts with =, +, - or @, so an apostrophe goes in
     /// front. In many countries it also splits fields at semicolons, so the same holds after those.
     /// </summary>
-    private static string Field(string text)
+    private static string EscapeField(string text)
     {
-        var pieces = SubmissionProcess.Line(text).Split(';')
-            .Select(piece => piece.TrimStart().TrimStart('"') is ['=' or '+' or '-' or '@', ..] ? $"'{piece}" : piece);
-        var safe = string.Join(';', pieces);
-        return safe.AsSpan().ContainsAny(",;\"") ? $"\"{safe.Replace("\"", "\"\"")}\"" : safe;
+        var pieces = SubmissionProcess.ToSafeLine(text).Split(';')
+            .Select(piece => IsFormula(piece) ? $"'{piece}" : piece);
+        var field = string.Join(';', pieces);
+
+        const string Quote = "\"";
+        var needsQuotes = field.AsSpan().ContainsAny(',', ';', '"');
+        return needsQuotes ? Quote + field.Replace(Quote, Quote + Quote) + Quote : field;
+    }
+
+    private static bool IsFormula(string text)
+    {
+        var firstCharacter = text.TrimStart().TrimStart('"').FirstOrDefault();
+        return firstCharacter is '=' or '+' or '-' or '@';
     }
 }

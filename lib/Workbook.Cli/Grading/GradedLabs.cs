@@ -13,20 +13,21 @@ using Regex = System.Text.RegularExpressions.Regex;
 namespace Workbook.Cli.Grading;
 
 /// <summary>A part of a lab, and the way to run it on a student's classes.</summary>
-internal sealed record RunnablePart(GradedPart Graded, Func<StudentClasses, int, LabReport> Run);
+internal sealed record RunnablePart(GradedPart Definition, Func<StudentClasses, int, LabReport> Run);
 
 /// <summary>A lab as the grader sees it.</summary>
 /// <param name="Name">Its name on the command line.</param>
-/// <param name="Tests">The name of the library's class that runs its tests.</param>
-/// <param name="Folders">The library's namespaces that its notebook imports.</param>
-/// <param name="Sign">Matches the declaration of a class that only this lab asks for.</param>
+/// <param name="TestClassName">The name of the library's class that runs its tests.</param>
+/// <param name="Namespaces">The library's namespaces that its notebook imports.</param>
+/// <param name="ClassPattern">Matches a class that only this lab asks for.</param>
 /// <param name="Parts">Its parts.</param>
-internal sealed record GradedLab(string Name, string Tests, string[] Folders, Regex Sign, RunnablePart[] Parts)
+internal sealed record GradedLab(
+    string Name, string TestClassName, string[] Namespaces, Regex ClassPattern, RunnablePart[] Parts)
 {
     /// <summary>The classes that come from the library, unless they are asked for.</summary>
-    internal string[] Optional { get; init; } = [];
+    internal string[] OptionalClasses { get; init; } = [];
 
-    internal IEnumerable<string> Imports => Folders.Select(folder => $"Workbook.{folder}");
+    internal IEnumerable<string> Imports => Namespaces.Select(name => $"Workbook.{name}");
 }
 
 /// <summary>
@@ -34,9 +35,9 @@ internal sealed record GradedLab(string Name, string Tests, string[] Folders, Re
 /// </summary>
 internal static class GradedLabs
 {
-    private const string Raft = "MyRaft";
-    private const string Clerk = "MyClerk";
-    private const string Server = "MyServer";
+    private const string RaftClass = "MyRaft";
+    private const string ClerkClass = "MyClerk";
+    private const string ServerClass = "MyServer";
 
     /// <summary>
     /// The library's types that a solution is written with, besides messages and enums. None of
@@ -61,77 +62,53 @@ internal static class GradedLabs
     private static readonly Assembly[] Assemblies = [typeof(Lab1).Assembly, typeof(Message).Assembly];
 
     internal static IReadOnlyList<GradedLab> All { get; } =
-    [
-        new("1", nameof(Lab1), ["Sim", "Labs"], Declares(@"MyCoordinator\b[^{]*\bLabCoordinator\b"),
-            [Of(Lab1.All, ["MyCoordinator", "MyWorker"], MapReduce, "mine")]),
-        new("2", nameof(Lab2), ["Sim", "Raft", "Labs"], Declares(@"MyRaft\b"),
-            [.. new[] { Lab2.A, Lab2.B, Lab2.C, Lab2.D }
-                .Select(part => Of(part, [Raft], Peer, "servers => new MyRaft(servers)"))]),
-        new("3", nameof(Lab3), ["Sim", "Clusters", "Raft", "Labs"],
-            Declares(@"MyServer\s*(\(\s*long\b[^{]*)?:\s*ReplicatedService\b(?![\s\S]*\bGroupId\b)"),
-            [Of(Lab3.A, [Server], Store, "mine"), Of(Lab3.B, [Server], Store, "mine")])
-        { Optional = [Clerk, Raft] },
-        new("4", nameof(Lab4), ["Sim", "Clusters", "Raft", "KeyValue", "ShardedKeyValue", "Labs"],
-            Declares(@"(MyController\b|MyServer\b[\s\S]*\bGroupId\b)"),
-            [
-                Of(Lab4.A, ["MyController"], Shards, "new() { Controller = () => new MyController() }"),
-                Of(Lab4.B, [Server], Shards, "mine"),
-                Of(Lab4.Challenges, [Server], Shards, "mine", name: "challenges"),
-            ])
-        { Optional = [Clerk, Raft] },
-        new("lock", nameof(LockLab), ["Sim", "Rpc", "Labs"],
-            Declares(@"(MyLock\b|MyServer\s*(\(\))?\s*:\s*Process\b|MyClerk\b[^{]*\bVersionClerk\b)"),
-            [
-                Of(LockLab.A, [Server], student => student.Make<Func<Process>>(Server), "() => new MyServer()", "A"),
-                Of(LockLab.B, [Clerk], student => student.Make<Func<VersionClerk>>(Clerk), "() => new MyClerk()", "B"),
-                Of(LockLab.C, ["MyLock"], student => student.Make<Func<VersionClerk, string, LabLock>>("MyLock"),
-                    "(clerk, name) => new MyLock(clerk, name)", "C"),
-            ]),
-        new("commit", nameof(CommitLab), ["Sim", "Transactions", "Labs"],
-            Declares(@"(MyParticipant\b|MyCoordinator\b[^{]*\bBankServer\b)"),
-            [
-                Of(CommitLab.A, ["MyParticipant", "MyCoordinator"], Bank, "mine", "A"),
-                Of(CommitLab.B, ["MyParticipant", "MyCoordinator"], Bank, "mine", "B"),
-            ]),
-    ];
+        [DefineLab1(), DefineLab2(), DefineLab3(), DefineLab4(), DefineLockLab(), DefineCommitLab()];
 
-    internal static LabLibrary Library { get; } = new(
-        Assemblies,
-        [
-            .. Tools,
-            .. Assemblies.SelectMany(assembly => assembly.GetExportedTypes())
-                .Where(type => type.IsEnum || type.IsAssignableTo(typeof(Message))),
-        ]);
+    internal static LabLibrary Library { get; } = new(Assemblies, [.. Tools, .. FindMessagesAndEnums()]);
 
     /// <summary>The names of the classes that any lab tests.</summary>
-    internal static IEnumerable<string> Classes =>
-        All.SelectMany(lab => lab.Parts.SelectMany(part => part.Graded.Classes).Concat(lab.Optional)).Distinct();
+    internal static IEnumerable<string> ClassNames => All
+        .SelectMany(lab => lab.Parts.SelectMany(part => part.Definition.Classes).Concat(lab.OptionalClasses))
+        .Distinct();
 
-    internal static Guid Build => new(SHA256.HashData([.. Assemblies.Append(typeof(GradedLabs).Assembly)
-        .SelectMany(assembly => assembly.ManifestModule.ModuleVersionId.ToByteArray())])[..16]);
+    /// <summary>A hash that changes with the library, the engine and the grader.</summary>
+    internal static Guid BuildId
+    {
+        get
+        {
+            const int GuidBytes = 16;
+            var versionIds = Assemblies.Append(typeof(GradedLabs).Assembly)
+                .SelectMany(assembly => assembly.ManifestModule.ModuleVersionId.ToByteArray());
+            var hash = SHA256.HashData([.. versionIds]);
+            return new(hash[..GuidBytes]);
+        }
+    }
 
     /// <exception cref="SiteException">There is no such lab.</exception>
-    internal static GradedLab Named(string name) =>
+    internal static GradedLab GetByName(string name) =>
         All.FirstOrDefault(lab => lab.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-        ?? throw new SiteException($"There is no lab {name}; the labs are {Names(All)}.");
+        ?? throw new SiteException($"There is no lab {name}; the labs are {JoinNames(All)}.");
 
     /// <summary>The lab that one student's work is for.</summary>
     /// <exception cref="SiteException">The work fits no lab, or several.</exception>
-    internal static GradedLab Of(IReadOnlyList<SubmittedFile> files)
+    internal static GradedLab DetectLab(IReadOnlyList<SubmittedFile> files)
     {
-        var code = files.SelectMany(file => file.Kind == FileKind.Notebook ? Copies.CellsOf(file) : [file]).ToList();
-        var labs = All.Where(lab => code.Any(file => lab.Sign.IsMatch(file.Text))).ToList();
-        // The work for lab 3 may hold the student's Raft, too.
-        var tested = labs.FindAll(lab =>
-            code.Any(file => file.Text.Contains($"{lab.Tests}.", StringComparison.Ordinal)));
-        return (tested.Count > 0 ? tested : labs) switch
-        {
-            [var only] => only,
-            [] => throw new SiteException(
-                "The work has no class with a skeleton's name, such as MyRaft; rename yours, or name the lab with --lab."),
-            var several => throw new SiteException(
-                $"The work has classes for the labs {Names(several)}; choose one, as in --lab {several[0].Name}."),
-        };
+        var code = files
+            .SelectMany(file => file.Kind == FileKind.Notebook ? ClassCopies.CellsOf(file) : [file])
+            .ToList();
+        var labs = All.Where(lab => code.Any(file => lab.ClassPattern.IsMatch(file.Text))).ToList();
+        // The work for lab 3 may hold the student's Raft, too. The tests that it calls decide.
+        var testedLabs = labs.FindAll(lab =>
+            code.Any(file => file.Text.Contains($"{lab.TestClassName}.", StringComparison.Ordinal)));
+        if (testedLabs.Count > 0) labs = testedLabs;
+
+        if (labs.Count == 0)
+            throw new SiteException("The work has no class with a skeleton's name, such as MyRaft; "
+                + "rename yours, or name the lab with --lab.");
+        if (labs.Count > 1)
+            throw new SiteException(
+                $"The work has classes for the labs {JoinNames(labs)}; choose one, as in --lab {labs[0].Name}.");
+        return labs[0];
     }
 
     /// <summary>
@@ -139,93 +116,188 @@ internal static class GradedLabs
     /// </summary>
     /// <exception cref="SiteException">The lab has no such part, or no such optional
     /// class.</exception>
-    internal static List<GradedPart> Parts(GradedLab lab, string[] names, string[] with)
+    internal static List<GradedPart> SelectParts(GradedLab lab, string[] names, string[] requestedClasses)
     {
-        if (with.Except(lab.Optional).FirstOrDefault() is { } extra)
-            throw new SiteException(lab.Optional.Length == 0
+        if (requestedClasses.Except(lab.OptionalClasses).FirstOrDefault() is { } unknownClass)
+            throw new SiteException(lab.OptionalClasses.Length == 0
                 ? $"Lab {lab.Name} has no optional classes; leave --with out."
-                : $"--with takes {string.Join(" or ", lab.Optional)}, not '{extra}'.");
-        var parts = lab.Parts.Select(part => part.Graded).ToList();
-        if (names.FirstOrDefault(name => !parts.Any(part => IsNamed(part, name))) is { } unknown)
-            throw new SiteException(
-                $"Lab {lab.Name} has no part {unknown}; its parts are {string.Join(", ", parts.Select(part => part.Name))}.");
-        return [.. parts.Where(part => names.Length == 0 || names.Any(name => IsNamed(part, name)))
-            .Select(part => part with { Classes = [.. part.Classes.Union(lab.Optional.Intersect(with))] })];
+                : $"--with takes {string.Join(" or ", lab.OptionalClasses)}, not '{unknownClass}'.");
 
-        static bool IsNamed(GradedPart part, string name) => part.Name.Equals(name, StringComparison.OrdinalIgnoreCase);
+        var parts = lab.Parts.Select(part => part.Definition).ToList();
+        var knownNames = parts.ConvertAll(part => part.Name);
+        if (names.Except(knownNames, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknownName)
+            throw new SiteException(
+                $"Lab {lab.Name} has no part {unknownName}; its parts are {string.Join(", ", knownNames)}.");
+
+        if (names.Length > 0)
+            parts = parts.FindAll(part => names.Contains(part.Name, StringComparer.OrdinalIgnoreCase));
+        var extraClasses = lab.OptionalClasses.Intersect(requestedClasses);
+        return parts.ConvertAll(part => part with { Classes = [.. part.Classes.Union(extraClasses)] });
     }
 
     /// <summary>Runs the parts one after another, in the submission's process.</summary>
-    internal static IEnumerable<GradeReport> Test(GradeSettings settings, CompiledWork work)
+    internal static IEnumerable<GradeReport> RunTests(GradeSettings settings, CompiledWork work)
     {
         var reports = new List<LabReport>();
         foreach (var part in settings.Parts)
         {
-            var run = Named(settings.Lab).Parts.First(known => known.Graded.Name == part.Name).Run;
-            reports.Add(run(new StudentClasses(work.Classes), settings.Seeds));
-            var tests = reports[^1].Outcomes.Select(outcome => Result(part, outcome, settings.Seeds)).ToList();
+            var runnablePart = GetByName(settings.Lab).Parts.First(candidate => candidate.Definition.Name == part.Name);
+            var report = runnablePart.Run(new StudentClasses(work.Classes), settings.Seeds);
+            reports.Add(report);
+
+            var tests = report.Outcomes.Select(outcome => ToTestResult(part, outcome, settings.Seeds)).ToList();
             var diagnosis = LabReport.Of($"Lab {settings.Lab}", reports).Diagnosis;
-            yield return new GradeReport(tests, diagnosis is null ? null : new(diagnosis.Rule, diagnosis.Message));
+            var missingRule = diagnosis is null ? null : new MissingRule(diagnosis.Rule, diagnosis.Message);
+            yield return new GradeReport(tests, missingRule);
         }
     }
 
-    internal static string Names(IEnumerable<GradedLab> labs) => string.Join(", ", labs.Select(lab => lab.Name));
+    internal static string JoinNames(IEnumerable<GradedLab> labs) => string.Join(", ", labs.Select(lab => lab.Name));
 
-    private static Regex Declares(string pattern) => new($@"\bclass\s+{pattern}");
+    private static IEnumerable<Type> FindMessagesAndEnums() => Assemblies
+        .SelectMany(assembly => assembly.GetExportedTypes())
+        .Where(type => type.IsEnum || type.IsAssignableTo(typeof(Message)));
 
-    private static RunnablePart Of<TMake>(
-        LabPart<TMake> part, string[] classes, Func<StudentClasses, TMake> make, string inNotebook, string? name = null)
-        where TMake : class => new(
-            new(name ?? part.Name, part.Tests, classes),
-            (student, seeds) => part.Run(make(student), seeds, inNotebook));
-
-    private static LabMapReduce MapReduce(StudentClasses student) => new()
+    private static GradedLab DefineLab1()
     {
-        Coordinator = student.Instead(LabMapReduce.Library.Coordinator, "MyCoordinator"),
-        Worker = student.Instead(LabMapReduce.Library.Worker, "MyWorker"),
+        var pattern = CreateClassPattern(@"MyCoordinator\b[^{]*\bLabCoordinator\b");
+        var part = DefinePart(Lab1.All, ["MyCoordinator", "MyWorker"], CreateMapReduce);
+        return new("1", nameof(Lab1), ["Sim", "Labs"], pattern, [part]);
+    }
+
+    private static GradedLab DefineLab2()
+    {
+        var parts = new[] { Lab2.A, Lab2.B, Lab2.C, Lab2.D }
+            .Select(part => DefinePart(part, [RaftClass], CreateRaftFactory, "servers => new MyRaft(servers)"));
+        return new("2", nameof(Lab2), ["Sim", "Raft", "Labs"], CreateClassPattern(@"MyRaft\b"), [.. parts]);
+    }
+
+    private static GradedLab DefineLab3()
+    {
+        // Lab 4 has a MyServer, too, but that one mentions GroupId.
+        const string WithoutGroupId = @"(?![\s\S]*\bGroupId\b)";
+        var pattern = CreateClassPattern(@"MyServer\s*(\(\s*long\b[^{]*)?:\s*ReplicatedService\b" + WithoutGroupId);
+        RunnablePart[] parts =
+            [DefinePart(Lab3.A, [ServerClass], CreateStore), DefinePart(Lab3.B, [ServerClass], CreateStore)];
+        return new("3", nameof(Lab3), ["Sim", "Clusters", "Raft", "Labs"], pattern, parts)
+        {
+            OptionalClasses = [ClerkClass, RaftClass],
+        };
+    }
+
+    private static GradedLab DefineLab4()
+    {
+        var pattern = CreateClassPattern(@"(MyController\b|MyServer\b[\s\S]*\bGroupId\b)");
+        RunnablePart[] parts =
+        [
+            DefinePart(Lab4.A, ["MyController"], CreateShards, "new() { Controller = () => new MyController() }"),
+            DefinePart(Lab4.B, [ServerClass], CreateShards),
+            DefinePart(Lab4.Challenges, [ServerClass], CreateShards, name: "challenges"),
+        ];
+        string[] namespaces = ["Sim", "Clusters", "Raft", "KeyValue", "ShardedKeyValue", "Labs"];
+        return new("4", nameof(Lab4), namespaces, pattern, parts) { OptionalClasses = [ClerkClass, RaftClass] };
+    }
+
+    private static GradedLab DefineLockLab()
+    {
+        var pattern = CreateClassPattern(
+            @"(MyLock\b|MyServer\s*(\(\))?\s*:\s*Process\b|MyClerk\b[^{]*\bVersionClerk\b)");
+        RunnablePart[] parts =
+        [
+            DefineOneClassPart(LockLab.A, ServerClass, "() => new MyServer()", name: "A"),
+            DefineOneClassPart(LockLab.B, ClerkClass, "() => new MyClerk()", name: "B"),
+            DefineOneClassPart(LockLab.C, "MyLock", "(clerk, name) => new MyLock(clerk, name)", name: "C"),
+        ];
+        return new("lock", nameof(LockLab), ["Sim", "Rpc", "Labs"], pattern, parts);
+    }
+
+    private static GradedLab DefineCommitLab()
+    {
+        var pattern = CreateClassPattern(@"(MyParticipant\b|MyCoordinator\b[^{]*\bBankServer\b)");
+        RunnablePart[] parts =
+        [
+            DefinePart(CommitLab.A, ["MyParticipant", "MyCoordinator"], CreateBank, name: "A"),
+            DefinePart(CommitLab.B, ["MyParticipant", "MyCoordinator"], CreateBank, name: "B"),
+        ];
+        return new("commit", nameof(CommitLab), ["Sim", "Transactions", "Labs"], pattern, parts);
+    }
+
+    private static Regex CreateClassPattern(string pattern) => new($@"\bclass\s+{pattern}");
+
+    /// <param name="part">The library's tests.</param>
+    /// <param name="classes">The student's classes that the tests run on.</param>
+    /// <param name="createFactory">Turns those classes into the argument of the tests.</param>
+    /// <param name="factoryCode">That argument as the lab's notebook spells it.</param>
+    /// <param name="name">The part's name on the command line, if it is not the library's.</param>
+    private static RunnablePart DefinePart<TFactory>(
+        LabPart<TFactory> part,
+        string[] classes,
+        Func<StudentClasses, TFactory> createFactory,
+        string factoryCode = "mine",
+        string? name = null)
+        where TFactory : class
+    {
+        var definition = new GradedPart(name ?? part.Name, part.Tests, classes);
+        return new(definition, (student, seeds) => part.Run(createFactory(student), seeds, factoryCode));
+    }
+
+    private static RunnablePart DefineOneClassPart<TFactory>(
+        LabPart<TFactory> part, string className, string factoryCode, string name)
+        where TFactory : Delegate =>
+        DefinePart(part, [className], student => student.CreateFactory<TFactory>(className), factoryCode, name);
+
+    private static LabMapReduce CreateMapReduce(StudentClasses student) => new()
+    {
+        Coordinator = student.CreateFactoryOrDefault(LabMapReduce.Library.Coordinator, "MyCoordinator"),
+        Worker = student.CreateFactoryOrDefault(LabMapReduce.Library.Worker, "MyWorker"),
     };
 
-    private static Func<IReadOnlyList<NodeId>, RaftPeer> Peer(StudentClasses student) =>
-        student.Instead(LabStore.Library.Raft, Raft);
+    private static Func<IReadOnlyList<NodeId>, RaftPeer> CreateRaftFactory(StudentClasses student) =>
+        student.CreateFactoryOrDefault(LabStore.Library.Raft, RaftClass);
 
-    private static LabStore Store(StudentClasses student) => new()
+    private static LabStore CreateStore(StudentClasses student) => new()
     {
-        Server = student.Instead(LabStore.Library.Server, Server),
-        Clerk = student.Instead(LabStore.Library.Clerk, Clerk),
-        Raft = Peer(student),
+        Server = student.CreateFactoryOrDefault(LabStore.Library.Server, ServerClass),
+        Clerk = student.CreateFactoryOrDefault(LabStore.Library.Clerk, ClerkClass),
+        Raft = CreateRaftFactory(student),
     };
 
-    private static LabShards Shards(StudentClasses student) => new()
+    private static LabShards CreateShards(StudentClasses student) => new()
     {
-        Controller = student.Instead(LabShards.Library.Controller, "MyController"),
-        Server = student.Instead(LabShards.Library.Server, Server),
-        Clerk = student.Instead(LabShards.Library.Clerk, Clerk),
-        Raft = student.Instead(LabShards.Library.Raft, Raft),
+        Controller = student.CreateFactoryOrDefault(LabShards.Library.Controller, "MyController"),
+        Server = student.CreateFactoryOrDefault(LabShards.Library.Server, ServerClass),
+        Clerk = student.CreateFactoryOrDefault(LabShards.Library.Clerk, ClerkClass),
+        Raft = student.CreateFactoryOrDefault(LabShards.Library.Raft, RaftClass),
     };
 
-    private static LabBank Bank(StudentClasses student) => new()
+    private static LabBank CreateBank(StudentClasses student) => new()
     {
-        Participant = student.Instead(LabBank.Library.Participant, "MyParticipant"),
-        Coordinator = student.Instead(LabBank.Library.Coordinator, "MyCoordinator"),
+        Participant = student.CreateFactoryOrDefault(LabBank.Library.Participant, "MyParticipant"),
+        Coordinator = student.CreateFactoryOrDefault(LabBank.Library.Coordinator, "MyCoordinator"),
     };
 
-    private static TestResult Result(GradedPart part, LabOutcome outcome, int seeds)
+    private static TestResult ToTestResult(GradedPart part, LabOutcome outcome, int seeds)
     {
         // The lab abandons such a run by the real clock, but its thread keeps running. Later
         // results would then depend on the machine.
         if (outcome.Runs < seeds || outcome.Counterexample?.Failure is { IsAbandoned: true })
             throw new SubmissionException(
                 $"The submission never ends: in {outcome.Test.Name}, its code loops or blocks without awaiting.");
-        var result =
-            new TestResult(part.Name, outcome.Test.Name, outcome.Test.Requirement, outcome.Runs - outcome.Failed);
+
+        var passedSeeds = outcome.Runs - outcome.Failed;
+        var result = new TestResult(part.Name, outcome.Test.Name, outcome.Test.Requirement, passedSeeds);
         if (outcome.Counterexample is not { } run) return result;
+
         var diagram = run.Scenario.Run.Trace.Retained > 0 ? run.SpaceTime() : null;
         var events = diagram?.ToText() ?? "";
-        var captions = diagram?.Callouts.OrderBy(callout => callout.At).Select(callout => callout.Text)
-            .Where(sentence => events.Contains(sentence, StringComparison.Ordinal));
+        var captions = diagram?.Callouts
+            .OrderBy(callout => callout.At)
+            .Select(callout => callout.Text)
+            .Where(sentence => events.Contains(sentence, StringComparison.Ordinal))
+            .ToList();
         return result with
         {
-            Counterexample = new($"{run}", outcome.ReproCode!, diagram?.ToSvg(), [.. captions ?? []], events),
+            Counterexample = new($"{run}", outcome.ReproCode!, diagram?.ToSvg(), captions ?? [], events),
         };
     }
 }

@@ -6,8 +6,8 @@ namespace Workbook.Cli.Grading;
 /// <summary>Grades submissions, several at a time.</summary>
 /// <param name="settings">The lab, the tests and their limits.</param>
 /// <param name="sandbox">Starts the processes.</param>
-/// <param name="progress">Keeps finished results for a later run; or null.</param>
-internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? progress)
+/// <param name="cache">Keeps finished results for a later run; or null.</param>
+internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCache? cache)
 {
     /// <summary>Each copy costs a run of the tests.</summary>
     private const int MaxCopies = 5;
@@ -18,18 +18,21 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? 
     /// <param name="submissions">The whole class.</param>
     /// <param name="shard">The share.</param>
     /// <param name="jobs">The number of submissions that run at once.</param>
-    /// <param name="tell">Takes each result when it is ready, on any thread.</param>
+    /// <param name="onResult">Takes each result when it is ready, on any thread.</param>
     /// <param name="stop">Ends all processes.</param>
-    public async Task<ShardFile> GradeAsync(
-        IReadOnlyList<Submission> submissions, Shard shard, int jobs, Action<StudentResult> tell,
+    public async Task<ShardFile> GradeShardAsync(
+        IReadOnlyList<Submission> submissions, Shard shard, int jobs, Action<StudentResult> onResult,
         CancellationToken stop)
     {
-        var fingerprint = shard.Count > 1 ? Fingerprint(submissions) : "";
+        var fingerprint = shard.Count > 1 ? HashSubmissions(submissions) : "";
         var share = submissions.Where((_, index) => index % shard.Count == shard.Number - 1).ToList();
         var results = new StudentResult[share.Count];
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = stop };
-        await Parallel.ForAsync(0, share.Count, parallel, async (index, cancellation) =>
-            tell(results[index] = await GradeAsync(share[index], cancellation)));
+        var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = stop };
+        await Parallel.ForAsync(0, share.Count, options, async (index, cancellation) =>
+        {
+            results[index] = await GradeAsync(share[index], cancellation);
+            onResult(results[index]);
+        });
         return new ShardFile(shard, settings, fingerprint, results);
     }
 
@@ -40,69 +43,88 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? 
         try
         {
             var work = submission.Read();
-            var request = new GradeRequest(settings, work.Files, sandbox.Isolation != Isolation.None);
-            if (progress?.Find(request) is not { } result)
+            var request = new GradeRequest(settings, work.Files, IsIsolated: sandbox.Isolation != Isolation.None);
+            var result = cache?.Find(request);
+            if (result is null)
             {
-                result = await GradeAsync(request, stop);
+                result = await GradePartsAsync(request, stop);
                 // Ctrl-C also reaches the processes, and their deaths must not count.
                 stop.ThrowIfCancellationRequested();
-                if (!result.IsDoubtful) progress?.Save(request, result);
+                if (!result.HasProcessDied) cache?.Save(request, result);
             }
 
-            return new(submission.Student, result with
-            {
-                Notes = [.. notes.Concat(work.Problems).Concat(result.Notes).Select(SubmissionProcess.Line)],
-            });
+            string[] allNotes = [.. notes, .. work.Problems, .. result.Notes];
+            result = result with { Notes = [.. allNotes.Select(SubmissionProcess.ToSafeLine)] };
+            return new(submission.Student, result);
         }
         catch (SubmissionException error)
         {
-            return new(submission.Student, new([], null, error.Message, notes));
+            return new(submission.Student, new WorkResult(Tests: [], Rule: null, error.Message, notes));
         }
     }
 
     /// <summary>Parts with other classes run apart, so one class can't spoil another.</summary>
-    private async Task<WorkResult> GradeAsync(GradeRequest request, CancellationToken stop)
+    private async Task<WorkResult> GradePartsAsync(GradeRequest request, CancellationToken stop)
     {
         List<WorkResult> results = [];
         foreach (var parts in settings.Parts.GroupBy(part => string.Join(' ', part.Classes)))
-            results.Add(await BestCopyAsync(request with { Settings = settings with { Parts = [.. parts] } }, stop));
+        {
+            var groupSettings = settings with { Parts = [.. parts] };
+            var result = await GradeBestCopyAsync(request with { Settings = groupSettings }, stop);
+            results.Add(result);
+        }
+
+        return CombineResults(results);
+    }
+
+    private static WorkResult CombineResults(List<WorkResult> results)
+    {
+        var tests = results.SelectMany(result => result.Tests).ToList();
+        var firstRule = results.Select(result => result.Rule).FirstOrDefault(rule => rule is not null);
         var problems = results.Select(result => result.Problem).OfType<string>().Distinct().ToList();
-        return new(
-            [.. results.SelectMany(result => result.Tests)],
-            results.Select(result => result.Rule).FirstOrDefault(rule => rule is not null),
-            problems.Count > 0 ? string.Join(' ', problems) : null,
-            [.. results.SelectMany(result => result.Notes).Distinct()])
-        { IsDoubtful = results.Any(result => result.IsDoubtful) };
+        var problem = problems.Count > 0 ? string.Join(' ', problems) : null;
+        var notes = results.SelectMany(result => result.Notes).Distinct().ToList();
+        return new(tests, firstRule, problem, notes) { HasProcessDied = results.Any(result => result.HasProcessDied) };
     }
 
     /// <summary>The copy that passes the most tests counts. In a tie, the first one does.</summary>
-    private async Task<WorkResult> BestCopyAsync(GradeRequest request, CancellationToken stop)
+    private async Task<WorkResult> GradeBestCopyAsync(GradeRequest request, CancellationToken stop)
     {
-        var (best, copies) = await SubmissionProcess.GradeAsync(request, toBeat: -1, sandbox, stop);
-        var chosen = 0;
-        var isDoubtful = best.IsDoubtful;
+        var (best, copies) = await SubmissionProcess.GradeAsync(request, scoreToBeat: -1, sandbox, stop);
+        var bestIndex = 0;
+        var hasProcessDied = best.HasProcessDied;
         var firstProblem = best.Problem;
-        var tests = request.Settings.Tests().Count();
-        for (var copy = 1; copy < Math.Min(copies.Count, MaxCopies) && best.Passed(settings) < tests; copy++)
+        var testCount = request.Settings.ListTests().Count();
+
+        for (var copy = 1; copy < Math.Min(copies.Count, MaxCopies); copy++)
         {
-            var toBeat = best.Passed(settings);
-            var (other, _) = await SubmissionProcess.GradeAsync(request with { Copy = copy }, toBeat, sandbox, stop);
-            isDoubtful |= other.IsDoubtful;
-            if (other.Passed(settings) > toBeat) (best, chosen) = (other, copy);
+            var scoreToBeat = best.CountPassedTests(settings);
+            if (scoreToBeat >= testCount) break;
+
+            var copyRequest = request with { Copy = copy };
+            var (result, _) = await SubmissionProcess.GradeAsync(copyRequest, scoreToBeat, sandbox, stop);
+            hasProcessDied |= result.HasProcessDied;
+            if (result.CountPassedTests(settings) > scoreToBeat)
+            {
+                best = result;
+                bestIndex = copy;
+            }
         }
 
         if (copies.Count < 2) return best;
-        var others = string.Join("; ", copies.Where((_, index) => index != chosen));
-        var choice = $"The class {request.Settings.Classes().First()} has {copies.Count} copies. "
-            + $"The one in {copies[chosen]} counted (not {others}).";
-        string[] why = chosen > 0 && firstProblem is not null ? [$"About the one in {copies[0]}: {firstProblem}"] : [];
-        return best with { Notes = [choice, .. why, .. best.Notes], IsDoubtful = isDoubtful };
+
+        var otherPlaces = string.Join("; ", copies.Where((_, index) => index != bestIndex));
+        var choice = $"The class {request.Settings.ListClasses().First()} has {copies.Count} copies. "
+            + $"The one in {copies[bestIndex]} counted (not {otherPlaces}).";
+        List<string> notes = [choice];
+        if (bestIndex > 0 && firstProblem is not null) notes.Add($"About the one in {copies[0]}: {firstProblem}");
+        return best with { Notes = [.. notes, .. best.Notes], HasProcessDied = hasProcessDied };
     }
 
     /// <summary>
     /// A hash of all submissions, so that a merge notices when shards saw different ones.
     /// </summary>
-    private static string Fingerprint(IEnumerable<Submission> submissions)
+    private static string HashSubmissions(IEnumerable<Submission> submissions)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var submission in submissions)

@@ -9,10 +9,11 @@ namespace Workbook.Cli.Grading;
 /// </summary>
 internal sealed class Points
 {
-    private const int Most = 1_000_000;
+    private const int MaxPoints = 1_000_000;
+    private const int DefaultPoints = 1;
 
     private readonly GradeSettings _settings;
-    private readonly Dictionary<GradedTest, decimal> _weights;
+    private readonly Dictionary<GradedTest, decimal> _pointsByTest;
 
     /// <param name="settings">The tests.</param>
     /// <param name="rules">
@@ -23,47 +24,76 @@ internal sealed class Points
     internal Points(GradeSettings settings, params IEnumerable<string> rules)
     {
         _settings = settings;
-        var given = new Dictionary<string, decimal>(StringComparer.OrdinalIgnoreCase);
-        var names = GradedLabs.Named(settings.Lab).Parts.Select(part => part.Graded).Concat(settings.Parts)
-            .SelectMany(part => part.Tests.Append(part.Name)).ToHashSet(given.Comparer);
-        foreach (var rule in rules.SelectMany(list => list.Split(',', StringSplitOptions.RemoveEmptyEntries)))
-        {
-            if (rule.Split('=', StringSplitOptions.TrimEntries) is not [var name, var text]
-                || !decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
-                || value > Most)
-            {
-                throw new SiteException($"--points takes a part or a test with its points, as in 2A=20, not '{rule}'.");
-            }
+        var pointsByName = ParseRules(settings, rules);
+        _pointsByTest = settings.ListTests()
+            .ToDictionary(test => test, test => pointsByName.GetValueOrDefault(test.Name, DefaultPoints));
 
-            if (!names.Contains(name))
-                throw new SiteException(
-                    $"Lab {settings.Lab} has no part or test {name}; check its spelling in --points.");
-            given[name] = value;
-        }
-
-        _weights = settings.Tests().ToDictionary(test => test, test => given.GetValueOrDefault(test.Name, 1));
-        foreach (var part in settings.Tests().GroupBy(test => test.Part).Where(part => given.ContainsKey(part.Key)))
+        foreach (var part in settings.ListTests().GroupBy(test => test.Part))
         {
-            var others = part.Where(test => !given.ContainsKey(test.Name)).ToList();
-            var left = given[part.Key] - part.Except(others).Sum(test => _weights[test]);
-            if (left < 0 || (left > 0 && others.Count == 0))
+            if (!pointsByName.TryGetValue(part.Key, out var partPoints)) continue;
+
+            var testsWithoutRule = part.Where(test => !pointsByName.ContainsKey(test.Name)).ToList();
+            var assignedPoints = part.Except(testsWithoutRule).Sum(test => _pointsByTest[test]);
+            var remainder = partPoints - assignedPoints;
+            if (remainder < 0 || (remainder > 0 && testsWithoutRule.Count == 0))
                 throw new SiteException(
                     $"The points of the tests of {part.Key} don't add up to its own; change --points.");
-            foreach (var test in others) _weights[test] = left / others.Count;
+
+            foreach (var test in testsWithoutRule) _pointsByTest[test] = remainder / testsWithoutRule.Count;
         }
     }
 
     /// <summary>The points of these tests, or of all.</summary>
-    internal decimal Possible(IEnumerable<GradedTest>? tests = null) =>
-        Math.Round((tests ?? _weights.Keys).Sum(test => _weights[test]), 2, MidpointRounding.AwayFromZero);
+    internal decimal SumPossible(IEnumerable<GradedTest>? tests = null)
+    {
+        tests ??= _pointsByTest.Keys;
+        var sum = tests.Sum(test => _pointsByTest[test]);
+        return Math.Round(sum, decimals: 2, MidpointRounding.AwayFromZero);
+    }
 
     /// <summary>A test earns its points when it passes from every seed.</summary>
-    internal decimal Earned(WorkResult work, IEnumerable<GradedTest>? tests = null) =>
-        Possible((tests ?? _weights.Keys).Where(test => work.Of(test)?.Passed == _settings.Seeds));
+    internal decimal SumEarned(WorkResult work, IEnumerable<GradedTest>? tests = null)
+    {
+        tests ??= _pointsByTest.Keys;
+        var passedTests = tests.Where(test => work.ResultOf(test)?.Passed == _settings.Seeds);
+        return SumPossible(passedTests);
+    }
 
     /// <summary><c>12.5 of 20</c></summary>
-    internal string Score(WorkResult work, IEnumerable<GradedTest>? tests = null) =>
-        $"{Text(Earned(work, tests))} of {Text(Possible(tests))}";
+    internal string FormatScore(WorkResult work, IEnumerable<GradedTest>? tests = null) =>
+        $"{Format(SumEarned(work, tests))} of {Format(SumPossible(tests))}";
 
-    internal static string Text(decimal points) => points.ToString("0.##", CultureInfo.InvariantCulture);
+    internal static string Format(decimal points) => points.ToString("0.##", CultureInfo.InvariantCulture);
+
+    private static Dictionary<string, decimal> ParseRules(GradeSettings settings, IEnumerable<string> rules)
+    {
+        var labParts = GradedLabs.GetByName(settings.Lab).Parts.Select(part => part.Definition);
+        var knownNames = labParts.Concat(settings.Parts)
+            .SelectMany(part => part.Tests.Append(part.Name))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+        var pointsByName = new Dictionary<string, decimal>(StringComparer.OrdinalIgnoreCase);
+        foreach (var rule in rules.SelectMany(list => list.Split(',', StringSplitOptions.RemoveEmptyEntries)))
+        {
+            var (name, points) = ParseRule(rule);
+            if (!knownNames.Contains(name))
+                throw new SiteException(
+                    $"Lab {settings.Lab} has no part or test {name}; check its spelling in --points.");
+            pointsByName[name] = points;
+        }
+
+        return pointsByName;
+    }
+
+    private static (string Name, decimal Points) ParseRule(string rule)
+    {
+        if (rule.Split('=', StringSplitOptions.TrimEntries) is [var name, var text]
+            && decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var points)
+            && points <= MaxPoints)
+        {
+            return (name, points);
+        }
+
+        throw new SiteException($"--points takes a part or a test with its points, as in 2A=20, not '{rule}'.");
+    }
 }

@@ -12,10 +12,10 @@ namespace Workbook.Cli.Grading;
 /// </summary>
 internal static class ReportLines
 {
-    private const int LongestLine = 16 << 20;
+    private const int MaxLineBytes = 16 << 20;
 
     private static readonly JsonSerializerOptions Options =
-        new(GradeJson.Default.Options) { Converters = { new Base64Text() } };
+        new(GradeJson.Default.Options) { Converters = { new Base64TextConverter() } };
 
     /// <summary>Uses no array of the shared pool, because a submission may have kept it.</summary>
     internal static void Write(Stream stream, GradeReport report)
@@ -31,10 +31,13 @@ internal static class ReportLines
     internal static GradeReport? Read(Stream stream)
     {
         var line = new MemoryStream();
-        for (int next; (next = stream.ReadByte()) != '\n'; line.WriteByte((byte)next))
+        while (true)
         {
-            if (next < 0) return null;
-            if (line.Length > LongestLine) throw new InvalidDataException();
+            var nextByte = stream.ReadByte();
+            if (nextByte == '\n') break;
+            if (nextByte < 0) return null;
+            if (line.Length > MaxLineBytes) throw new InvalidDataException();
+            line.WriteByte((byte)nextByte);
         }
 
         try
@@ -48,7 +51,7 @@ internal static class ReportLines
     }
 
     /// <summary>JSON's writer would escape a plain string in an array of the pool.</summary>
-    private sealed class Base64Text : JsonConverter<string>
+    private sealed class Base64TextConverter : JsonConverter<string>
     {
         public override string Read(ref Utf8JsonReader json, Type type, JsonSerializerOptions options) =>
             Encoding.UTF8.GetString(json.GetBytesFromBase64());

@@ -7,100 +7,159 @@ namespace Workbook.Cli.Grading;
 /// <summary>Decides which files of a download belong to which student.</summary>
 internal static partial class Roster
 {
-    private const string GradescopeList = "submission_metadata.yml";
+    private const string GradescopeMetadata = "submission_metadata.yml";
 
     /// <summary>Whether a file says who the students are.</summary>
-    internal static bool Describes(string name) => name == GradescopeList || IsReceipt(CourseNames.Read(name));
+    internal static bool IsMetadataFile(string name) =>
+        name == GradescopeMetadata || IsReceipt(DownloadNames.Parse(name));
 
     /// <summary>The submissions, and the names of the files that belong to nobody.</summary>
-    internal static (List<Submission> Submissions, List<string> Strays) Of(List<HandedFile> files)
+    internal static (List<Submission> Submissions, List<string> StrayFiles) GroupByStudent(List<FileEntry> files)
     {
-        var known = Submitters(files.Find(file => file.Path == GradescopeList));
-        var prefixes = files.Where(file => file.Path == file.Top).Select(file => Prefix(file.Path)).OfType<string>()
-            .OrderByDescending(prefix => prefix.Length).ToList();
-        var system = CourseNames.Likeliest([.. files.Select(file => file.Top).Distinct()]);
-        var groups = files
-            .Where(file => file.Path != GradescopeList && (!HandedFile.IsSkipped(file.Top) || HasCode(file)))
-            .Select(file => (File: file, Name: CourseNames.Read(file.Top, system) ?? Plain(file, prefixes)))
-            .GroupBy(entry => (Student: entry.Name.Student with { IsLate = false }, entry.Name.Sender))
-            .ToLookup(group =>
-                group.Key.Student.System != CourseSystem.None || group.Any(entry => IsWork(entry.File)));
-        return (
-            [
-                .. groups[true].Select(group => Latest([.. group], known))
-                    .OrderBy(submission => $"{submission.Student}", StringComparer.Ordinal),
-            ],
-            [.. groups[false].SelectMany(group => group, (_, entry) => entry.File.Path)]);
+        var studentsByFolder = ReadSubmitters(files.Find(file => file.Path == GradescopeMetadata));
+        // A student may have handed in some files on time, and others late.
+        var filesByStudent = ParseNames(files)
+            .GroupBy(entry => (Student: entry.Name.Student with { IsLate = false }, entry.Name.Sender));
 
-        // A student may be called Bin.
-        static bool HasCode(HandedFile file) => file.Kind is FileKind.Code or FileKind.Notebook;
-
-        static bool IsWork(HandedFile file) =>
-            file.Path != file.Top || file.Kind is FileKind.Code or FileKind.Notebook or FileKind.Archive;
-    }
-
-    private static Submission Latest(
-        List<(HandedFile File, CourseName Name)> entries, Dictionary<string, Student> known)
-    {
-        var attempts = entries.GroupBy(entry => entry.Name.Attempt)
-            .OrderBy(attempt => attempt.Key, StringComparer.Ordinal).ToList();
-        var last = attempts[^1];
-        var student = entries[0].Name.Student with { IsLate = last.Any(entry => entry.Name.Student.IsLate) };
-        student = known.GetValueOrDefault(student.Name, student);
-        if (last.FirstOrDefault(entry => IsReceipt(entry.Name)).File is { } receipt
-            && NameOnReceipt().Match(Text(receipt)) is { Success: true } line)
+        List<Submission> submissions = [];
+        List<string> strayFiles = [];
+        foreach (var group in filesByStudent)
         {
-            student = student with { Name = line.Groups["name"].Value, Number = line.Groups["user"].Value };
+            var isFromCourseSystem = group.Key.Student.System != CourseSystem.None;
+            if (isFromCourseSystem || group.Any(entry => MayHoldWork(entry.File)))
+                submissions.Add(SelectLastAttempt([.. group], studentsByFolder));
+            else
+                strayFiles.AddRange(group.Select(entry => entry.File.Path));
         }
 
-        // Files keep the names that the student gave them, unless two would then have the same.
-        var paths = last.CountBy(entry => OwnPath(entry.File, entry.Name)).ToDictionary();
-        var files = last.Select(entry => OwnPath(entry.File, entry.Name) is var path && paths[path] == 1
-            ? entry.File with { Path = path }
-            : entry.File);
-        return new(student, [.. files])
+        submissions = [.. submissions.OrderBy(submission => submission.Student.ToString(), StringComparer.Ordinal)];
+        return (submissions, strayFiles);
+    }
+
+    private static IEnumerable<NamedFile> ParseNames(List<FileEntry> files)
+    {
+        var prefixes = files
+            .Where(file => file.IsTopLevel)
+            .Select(file => FindAuthorPrefix(file.Path))
+            .OfType<string>()
+            .OrderByDescending(prefix => prefix.Length)
+            .ToList();
+        var system = DownloadNames.GuessSystem([.. files.Select(file => file.TopName).Distinct()]);
+
+        foreach (var file in files)
         {
-            Note = attempts.Count > 1 ? $"The last of {attempts.Count} attempts counted ({last.Key})." : null,
+            if (file.Path == GradescopeMetadata) continue;
+            // Code counts even in a folder "bin", because a student may be called Bin.
+            if (FileEntry.IsSkipped(file.TopName) && !HasCode(file)) continue;
+
+            var name = DownloadNames.Parse(file.TopName, system);
+            if (name is null)
+            {
+                var student = DownloadNames.ParsePlainName(GuessAuthor(file, prefixes));
+                name = new DownloadName(student, File: "", Attempt: "");
+            }
+
+            yield return new(file, name);
+        }
+    }
+
+    private static bool HasCode(FileEntry file) => file.Kind is FileKind.Code or FileKind.Notebook;
+
+    private static bool MayHoldWork(FileEntry file) =>
+        !file.IsTopLevel || HasCode(file) || file.Kind == FileKind.Archive;
+
+    private static Submission SelectLastAttempt(List<NamedFile> entries, Dictionary<string, Student> studentsByFolder)
+    {
+        var attempts = entries
+            .GroupBy(entry => entry.Name.Attempt)
+            .OrderBy(attempt => attempt.Key, StringComparer.Ordinal)
+            .ToList();
+        var lastAttempt = attempts[^1];
+
+        var isLate = lastAttempt.Any(entry => entry.Name.Student.IsLate);
+        var student = entries[0].Name.Student with { IsLate = isLate };
+        student = studentsByFolder.GetValueOrDefault(student.Name, student);
+        var receipt = lastAttempt.FirstOrDefault(entry => IsReceipt(entry.Name));
+        if (receipt is not null) student = WithNameFromReceipt(student, receipt.File);
+
+        return new(student, RestoreOriginalPaths([.. lastAttempt]))
+        {
+            Note = attempts.Count > 1 ? $"The last of {attempts.Count} attempts counted ({lastAttempt.Key})." : null,
         };
     }
 
-    private static string OwnPath(HandedFile file, CourseName name) =>
-        file.Path != file.Top ? file.Path[(file.Top.Length + 1)..] : name.File.Length > 0 ? name.File : file.Path;
+    private static Student WithNameFromReceipt(Student student, FileEntry receipt)
+    {
+        var match = NameOnReceiptPattern().Match(ReadTextOrEmpty(receipt));
+        if (!match.Success) return student;
+        return student with { Name = match.Groups["name"].Value, Number = match.Groups["user"].Value };
+    }
+
+    /// <summary>Files get the names that the student gave them, unless two would clash.</summary>
+    private static List<FileEntry> RestoreOriginalPaths(List<NamedFile> entries)
+    {
+        var countByPath = entries.CountBy(OriginalPathOf).ToDictionary();
+        return entries.ConvertAll(entry =>
+        {
+            var path = OriginalPathOf(entry);
+            return countByPath[path] == 1 ? entry.File with { Path = path } : entry.File;
+        });
+    }
+
+    private static string OriginalPathOf(NamedFile entry)
+    {
+        var (file, name) = entry;
+        if (!file.IsTopLevel) return file.PathBelowTop;
+        return name.File.Length > 0 ? name.File : file.Path;
+    }
 
     /// <summary>
     /// <c>ada_MyRaft.cs</c> and <c>ada_Times.cs</c> are Ada's. But <c>ada_b.cs</c> is somebody
     /// else's if it declares a graded class, too.
     /// </summary>
-    private static CourseName Plain(HandedFile file, List<string> prefixes)
+    private static string GuessAuthor(FileEntry file, List<string> prefixes)
     {
-        var name = file.Path != file.Top ? file.Top : Prefix(file.Path) ?? prefixes.Find(prefix =>
-                file.Kind is FileKind.Code or FileKind.Project
-                && file.Path.StartsWith(prefix, StringComparison.Ordinal)
-                && file.Path[prefix.Length..] is ['_' or '-' or ' ', ..]
-                && !DeclaresGradedClass(Text(file)))
-            ?? HandedFile.Stem(file.Path);
-        return new(CourseNames.Plain(name), "", "");
+        if (!file.IsTopLevel) return file.TopName;
+        if (FindAuthorPrefix(file.Path) is { } ownPrefix) return ownPrefix;
+
+        if (file.Kind is FileKind.Code or FileKind.Project)
+        {
+            var sharedPrefix = prefixes.Find(prefix => StartsWithWord(file.Path, prefix));
+            if (sharedPrefix is not null && !DeclaresGradedClass(ReadTextOrEmpty(file))) return sharedPrefix;
+        }
+
+        return FileEntry.StemOf(file.Path);
+    }
+
+    private static bool StartsWithWord(string name, string word)
+    {
+        var nextCharacter = name.ElementAtOrDefault(word.Length);
+        return name.StartsWith(word, StringComparison.Ordinal) && nextCharacter is '_' or '-' or ' ';
     }
 
     private static bool DeclaresGradedClass(string code) =>
-        !code.Contains("partial class", StringComparison.Ordinal) && GradedLabs.All.Any(lab => lab.Sign.IsMatch(code));
+        !code.Contains("partial class", StringComparison.Ordinal)
+        && GradedLabs.All.Any(lab => lab.ClassPattern.IsMatch(code));
 
     /// <summary>The part of a file's name before that of a graded class; or null.</summary>
-    private static string? Prefix(string name) =>
-        ClassAtEnd().Match(HandedFile.Stem(name)) is { Success: true, Groups: var parts }
-        && GradedLabs.Classes.Contains(parts["class"].Value)
-            ? parts["prefix"].Value
-            : null;
+    private static string? FindAuthorPrefix(string name)
+    {
+        var match = ClassAtEndPattern().Match(FileEntry.StemOf(name));
+        var endsWithGradedClass = match.Success && GradedLabs.ClassNames.Contains(match.Groups["class"].Value);
+        return endsWithGradedClass ? match.Groups["prefix"].Value : null;
+    }
 
-    private static bool IsReceipt(CourseName? name) => name is { Student.System: CourseSystem.Blackboard, File: "" };
+    /// <summary>Blackboard adds a text file with the student's full name to each attempt.</summary>
+    private static bool IsReceipt(DownloadName? name) =>
+        name is { Student.System: CourseSystem.Blackboard, File: "" };
 
     /// <summary>The students behind Gradescope's folders. A team is one submission.</summary>
-    private static Dictionary<string, Student> Submitters(HandedFile? list)
+    private static Dictionary<string, Student> ReadSubmitters(FileEntry? metadata)
     {
         var yaml = new YamlStream();
         try
         {
-            if (list is not null) yaml.Load(new StringReader(Text(list)));
+            if (metadata is not null) yaml.Load(new StringReader(ReadTextOrEmpty(metadata)));
         }
         catch (Exception error) when (error is YamlException or InvalidOperationException or ArgumentException)
         {
@@ -108,32 +167,46 @@ internal static partial class Roster
             return [];
         }
 
-        return (
-            from document in yaml.Documents.Take(1)
-            from entry in document.RootNode as YamlMappingNode ?? []
-            let team = Field(entry.Value, ":submitters") as YamlSequenceNode ?? []
-            where team.Any()
-            select (Folder: $"{entry.Key}", Student: new Student(
-                All(team, ":name"), All(team, ":sid"), System: CourseSystem.Gradescope)))
-            .Where(pair => pair.Student.Name.Length > 0).DistinctBy(pair => pair.Folder).ToDictionary();
+        if (yaml.Documents.FirstOrDefault()?.RootNode is not YamlMappingNode root) return [];
 
-        static YamlNode? Field(YamlNode node, string name) =>
-            node is YamlMappingNode map && map.Children.TryGetValue(name, out var value) ? value : null;
+        Dictionary<string, Student> studentsByFolder = [];
+        foreach (var (folder, submission) in root)
+        {
+            if (GetField(submission, ":submitters") is not YamlSequenceNode team) continue;
 
-        static string All(YamlSequenceNode team, string name) => string.Join(
-            " & ",
-            team.Select(member => (Field(member, name) as YamlScalarNode)?.Value).Where(text => text?.Length > 0));
+            var names = JoinFields(team, ":name");
+            if (names.Length == 0) continue;
+
+            var student = new Student(names, JoinFields(team, ":sid"), System: CourseSystem.Gradescope);
+            studentsByFolder.TryAdd($"{folder}", student);
+        }
+
+        return studentsByFolder;
+    }
+
+    private static YamlNode? GetField(YamlNode node, string name) =>
+        node is YamlMappingNode map && map.Children.TryGetValue(name, out var value) ? value : null;
+
+    private static string JoinFields(YamlSequenceNode team, string name)
+    {
+        var values = team
+            .Select(member => GetField(member, name))
+            .OfType<YamlScalarNode>()
+            .Select(field => field.Value)
+            .Where(value => !string.IsNullOrEmpty(value));
+        return string.Join(" & ", values);
     }
 
     /// <summary>Empty if the file can't be read. Grading reports that later.</summary>
-    internal static string Text(HandedFile file)
+    internal static string ReadTextOrEmpty(FileEntry file)
     {
         try
         {
             using var content = file.Open();
             var bytes = new MemoryStream();
-            Archive.Copy(content, bytes, Submission.MaxCode, () => new(""));
-            return AnyEncoding.Text(bytes.ToArray());
+            Archive.CopyWithLimit(
+                content, bytes, Submission.MaxCodeBytes, () => new SubmissionException("The file is too large."));
+            return GuessingEncoding.DecodeText(bytes.ToArray());
         }
         catch (Exception error) when (error is SubmissionException or IOException or UnauthorizedAccessException)
         {
@@ -142,9 +215,11 @@ internal static partial class Roster
     }
 
     [GeneratedRegex(@"^(?<prefix>.+?)[-_ ]+(?<class>My[A-Za-z]+)$")]
-    private static partial Regex ClassAtEnd();
+    private static partial Regex ClassAtEndPattern();
 
     /// <summary><c>Name: Ada Lovelace (alovelace)</c></summary>
     [GeneratedRegex(@"\A[^:：\n]+[:：] ?(?<name>[^\n]+?) ?\((?<user>[^()\n]+)\)\r?\n")]
-    private static partial Regex NameOnReceipt();
+    private static partial Regex NameOnReceiptPattern();
+
+    private sealed record NamedFile(FileEntry File, DownloadName Name);
 }

@@ -27,14 +27,14 @@ internal sealed class Sandbox
         ["usr/bin", "usr/sbin", "usr/lib", "usr/lib64", "bin", "sbin", "lib", "lib64"];
 
     /// <summary>Limits the threads and programs, and forbids crash dumps.</summary>
-    private static readonly string[] Limited = ["prlimit", "--nproc=256", "--core=0"];
+    private static readonly string[] LimitCommand = ["prlimit", "--nproc=256", "--core=0"];
 
     /// <summary>
     /// Builds a new, read-only root with the system's programs and libraries, .NET and the
     /// workbook. It is built on /sys, which always exists, so nothing is left to delete. The shell
     /// stays as the first process of the namespace: when it ends, Linux kills all the others.
     /// A real /proc would offer a process's memory and pipes as files. So it is covered by a folder
-    /// with the two entries that .NET needs to start: its own path, and its list of addresses.
+    /// with the two entries that .NET needs to start: its own path, and its memory map.
     /// </summary>
     private const string UnshareScript = """
         set -eu
@@ -76,8 +76,12 @@ internal sealed class Sandbox
     /// <param name="isolation">The program that isolates.</param>
     /// <param name="hasOwnUser">Whether each submission gets a user; that needs root.</param>
     /// <param name="program">The path of <c>Workbook.Cli.dll</c>.</param>
-    internal Sandbox(Isolation isolation, bool hasOwnUser, string program) =>
-        (Isolation, _hasOwnUser, _program) = (isolation, hasOwnUser, program);
+    internal Sandbox(Isolation isolation, bool hasOwnUser, string program)
+    {
+        Isolation = isolation;
+        _hasOwnUser = hasOwnUser;
+        _program = program;
+    }
 
     /// <summary>Why submissions can't be isolated here; null when they can.</summary>
     public string? WhyNotIsolated { get; private init; }
@@ -90,29 +94,40 @@ internal sealed class Sandbox
     public static async Task<Sandbox> FindAsync()
     {
         var program = typeof(SubmissionProgram).Assembly.Location;
-        var why = "isolation needs Linux";
-        // A user of its own matters more than the program that makes the namespaces.
-        bool[] ownUsers = !OperatingSystem.IsLinux() ? [] : Environment.IsPrivilegedProcess ? [true, false] : [false];
-        var choices =
-            from hasOwnUser in ownUsers
-            from isolation in (Isolation[])[Isolation.Bubblewrap, Isolation.Unshare]
-            select new Sandbox(isolation, hasOwnUser, program);
-        foreach (var sandbox in choices)
+        var reason = "isolation needs Linux";
+        foreach (var sandbox in ListCandidates(program))
         {
-            if (await sandbox.WhyNotStartingAsync() is not { } failure) return sandbox;
-            why = failure;
+            var failure = await sandbox.FindStartErrorAsync();
+            if (failure is null) return sandbox;
+            reason = failure;
         }
 
-        return new Sandbox(Isolation.None, hasOwnUser: false, program) { WhyNotIsolated = why };
+        return new Sandbox(Isolation.None, hasOwnUser: false, program) { WhyNotIsolated = reason };
+    }
+
+    /// <summary>The sandboxes that may work here, the best one first.</summary>
+    private static IEnumerable<Sandbox> ListCandidates(string program)
+    {
+        if (!OperatingSystem.IsLinux()) yield break;
+
+        // A user of its own matters more than the program that makes the namespaces.
+        if (Environment.IsPrivilegedProcess)
+        {
+            yield return new(Isolation.Bubblewrap, hasOwnUser: true, program);
+            yield return new(Isolation.Unshare, hasOwnUser: true, program);
+        }
+
+        yield return new(Isolation.Bubblewrap, hasOwnUser: false, program);
+        yield return new(Isolation.Unshare, hasOwnUser: false, program);
     }
 
     /// <summary>The process for one submission.</summary>
-    internal ProcessStartInfo StartInfo(RunOptions limits)
+    internal ProcessStartInfo CreateStartInfo(RunOptions limits)
     {
         string[] command = Isolation == Isolation.None
             ? [DotNet.Path, "exec", _program]
             : ["/dotnet/dotnet", "exec", $"/workbook/{Path.GetFileName(_program)}"];
-        var info = Around([.. command, SubmissionProgram.Command]);
+        var info = WrapCommand([.. command, SubmissionProgram.Command]);
         HostStart.Quicken(info, limits);
         info.Environment[HostStart.HeapLimitVariable] = $"{limits.MemoryLimitBytes:X}";
         // With one core the seeds run in order, so even static fields behave alike on every
@@ -122,12 +137,12 @@ internal sealed class Sandbox
     }
 
     /// <summary>Any command, isolated, and without the grader's environment.</summary>
-    internal ProcessStartInfo Around(params string[] command)
+    internal ProcessStartInfo WrapCommand(params string[] command)
     {
         command = Isolation switch
         {
-            Isolation.Bubblewrap => [.. Bubblewrap(), .. command],
-            Isolation.Unshare => [.. Unshare(), .. command],
+            Isolation.Bubblewrap => [.. BuildBubblewrapCommand(), .. command],
+            Isolation.Unshare => [.. BuildUnshareCommand(), .. command],
             _ => command,
         };
         var info = new ProcessStartInfo(command[0], command[1..])
@@ -145,39 +160,52 @@ internal sealed class Sandbox
     }
 
     /// <summary>
-    /// Makes the same root as <see cref="UnshareScript"/>. The list of addresses is that of the
+    /// Makes the same root as <see cref="UnshareScript"/>. The memory map is that of the
     /// process which builds the root, so the command must take over that process: the first one.
     /// </summary>
-    private string[] Bubblewrap() =>
-    [
+    private string[] BuildBubblewrapCommand()
+    {
         // Bubblewrap dies with the thread that started it. A shell's thread lasts; ours may not.
-        "/bin/sh", "-c", "\"$@\"; exit $?", "sandbox",
-        .. _hasOwnUser ? ["setpriv", .. OwnUser()] : Array.Empty<string>(),
-        OnGradersPath("bwrap"), "--unshare-all", "--unshare-user", "--as-pid-1", "--die-with-parent",
-        "--new-session", "--cap-drop", "ALL",
-        .. SystemFolders.Append("etc/ld.so.cache")
-            .SelectMany(path => (string[])["--ro-bind-try", $"/{path}", $"/{path}"]),
-        "--ro-bind", Path.GetDirectoryName(DotNet.Path)!, "/dotnet",
-        "--ro-bind", Path.GetDirectoryName(_program)!, "/workbook",
-        "--dev-bind", "/dev/null", "/dev/null",
-        "--dev-bind", "/dev/urandom", "/dev/urandom",
-        "--ro-bind", "/proc/self/maps", "/proc/self/maps",
-        "--symlink", "/dotnet/dotnet", "/proc/self/exe",
-        "--remount-ro", "/", "--chdir", "/", .. Limited,
-    ];
+        List<string> command = ["/bin/sh", "-c", "\"$@\"; exit $?", "sandbox"];
+        if (_hasOwnUser) command.AddRange(["setpriv", .. CreateUserOptions()]);
 
-    private string[] Unshare() =>
-    [
-        "unshare", .. _hasOwnUser ? Array.Empty<string>() : ["--map-root-user"],
-        "--mount", "--pid", "--net", "--ipc", "--uts", "--fork", "--kill-child",
-        "/bin/sh", "-c", UnshareScript, "sandbox",
-        Path.GetDirectoryName(DotNet.Path)!, Path.GetDirectoryName(_program)!, string.Join(' ', SystemFolders),
-        .. Limited,
-        "setpriv", .. _hasOwnUser ? OwnUser() : [], "--no-new-privs", "--bounding-set=-all", "--inh-caps=-all",
-    ];
+        command.Add(FindOnPath("bwrap"));
+        command.AddRange("--unshare-all", "--unshare-user", "--as-pid-1", "--die-with-parent");
+        command.AddRange("--new-session", "--cap-drop", "ALL");
+
+        foreach (var path in SystemFolders.Append("etc/ld.so.cache"))
+            command.AddRange("--ro-bind-try", $"/{path}", $"/{path}");
+        command.AddRange("--ro-bind", Path.GetDirectoryName(DotNet.Path)!, "/dotnet");
+        command.AddRange("--ro-bind", Path.GetDirectoryName(_program)!, "/workbook");
+        command.AddRange("--dev-bind", "/dev/null", "/dev/null");
+        command.AddRange("--dev-bind", "/dev/urandom", "/dev/urandom");
+        command.AddRange("--ro-bind", "/proc/self/maps", "/proc/self/maps");
+        command.AddRange("--symlink", "/dotnet/dotnet", "/proc/self/exe");
+        command.AddRange("--remount-ro", "/", "--chdir", "/");
+        return [.. command, .. LimitCommand];
+    }
+
+    private string[] BuildUnshareCommand()
+    {
+        List<string> command = ["unshare"];
+        if (!_hasOwnUser) command.Add("--map-root-user");
+        command.AddRange("--mount", "--pid", "--net", "--ipc", "--uts", "--fork", "--kill-child");
+
+        // The script takes three arguments, and then runs the rest of the command.
+        command.AddRange("/bin/sh", "-c", UnshareScript, "sandbox");
+        command.Add(Path.GetDirectoryName(DotNet.Path)!);
+        command.Add(Path.GetDirectoryName(_program)!);
+        command.Add(string.Join(' ', SystemFolders));
+
+        command.AddRange(LimitCommand);
+        command.Add("setpriv");
+        if (_hasOwnUser) command.AddRange(CreateUserOptions());
+        command.AddRange("--no-new-privs", "--bounding-set=-all", "--inh-caps=-all");
+        return [.. command];
+    }
 
     /// <summary>The options of <c>setpriv</c> for a new user.</summary>
-    private static string[] OwnUser()
+    private static string[] CreateUserOptions()
     {
         // No account has such a number, and two submissions practically never draw the same one.
         var user = RandomNumberGenerator.GetInt32(2_000_000_000, 2_100_000_000);
@@ -185,19 +213,23 @@ internal sealed class Sandbox
     }
 
     /// <summary>On a cluster, users install programs into their own folders.</summary>
-    private static string OnGradersPath(string program) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted)
-            .Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists) ?? program;
+    private static string FindOnPath(string program)
+    {
+        var searchPath = Environment.GetEnvironmentVariable("PATH") ?? "";
+        var folders = searchPath.Split(Path.PathSeparator).Where(Path.IsPathRooted);
+        return folders.Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists) ?? program;
+    }
 
-    private async Task<string?> WhyNotStartingAsync()
+    /// <summary>Starts the program once. Returns the error's first line, or null.</summary>
+    private async Task<string?> FindStartErrorAsync()
     {
         try
         {
-            using var process = Process.Start(StartInfo(new RunOptions()))!;
+            using var process = Process.Start(CreateStartInfo(new RunOptions()))!;
             process.StandardInput.Close();
-            var said = await process.StandardError.ReadToEndAsync();
+            var errorOutput = await process.StandardError.ReadToEndAsync();
             await process.WaitForExitAsync();
-            return process.ExitCode == 0 ? null : said.Trim().Split('\n')[0].TrimEnd('.');
+            return process.ExitCode == 0 ? null : errorOutput.Trim().Split('\n')[0].TrimEnd('.');
         }
         catch (Win32Exception)
         {

@@ -12,7 +12,7 @@ namespace Workbook.Cli.Grading;
 internal sealed record ShardFile(
     Shard Shard, GradeSettings Settings, string Submissions, IReadOnlyList<StudentResult> Students)
 {
-    private const string Pattern = "shard-*-of-*.json";
+    private const string FileNamePattern = "shard-*-of-*.json";
 
     /// <summary>
     /// Writes the file, and gives its path. A job that is killed leaves no half file.
@@ -30,29 +30,38 @@ internal sealed record ShardFile(
     /// different.</exception>
     public static ShardFile Merge(string folder)
     {
-        var paths = Directory.Exists(folder) ? Directory.GetFiles(folder, Pattern, SearchOption.AllDirectories) : [];
+        var paths = Directory.Exists(folder)
+            ? Directory.GetFiles(folder, FileNamePattern, SearchOption.AllDirectories)
+            : [];
         if (paths.Length == 0)
             throw new SiteException($"{folder} holds no shards; name the folder that `grade --shard` wrote to.");
+
         var files = paths.Order(StringComparer.Ordinal).Select(Read).OrderBy(file => file.Shard.Number).ToList();
         var first = files[0];
-        foreach (var file in files) first.RefuseDifferent(file);
-        var byNumber = files.ToLookup(file => file.Shard.Number);
-        if (byNumber.FirstOrDefault(copies => copies.Count() > 1) is { } doubled)
-            throw new SiteException($"Shard {doubled.First().Shard} is in {folder} twice; delete one of its files.");
-        var missing = Enumerable.Range(1, first.Shard.Count).Where(number => !byNumber.Contains(number)).ToList();
-        if (missing.Count > 0)
-            throw new SiteException(missing is [var only]
-                ? $"Shard {only} of {first.Shard.Count} is missing in {folder}; grade it, and merge again."
-                : $"Shards {string.Join(", ", missing)} of {first.Shard.Count} are missing in {folder}; grade them, and merge again.");
-        return first with { Shard = new(1, 1), Students = [.. files.SelectMany(file => file.Students)] };
+        foreach (var file in files) first.EnsureCompatible(file);
+
+        var filesByNumber = files.ToLookup(file => file.Shard.Number);
+        if (filesByNumber.FirstOrDefault(copies => copies.Count() > 1) is { } duplicates)
+            throw new SiteException($"Shard {duplicates.First().Shard} is in {folder} twice; delete one of its files.");
+
+        var shardCount = first.Shard.Count;
+        var missingNumbers = Enumerable.Range(1, shardCount).Where(number => !filesByNumber.Contains(number)).ToList();
+        if (missingNumbers.Count == 1)
+            throw new SiteException(
+                $"Shard {missingNumbers[0]} of {shardCount} is missing in {folder}; grade it, and merge again.");
+        if (missingNumbers.Count > 1)
+            throw new SiteException($"Shards {string.Join(", ", missingNumbers)} of {shardCount} are missing "
+                + $"in {folder}; grade them, and merge again.");
+
+        return first with { Shard = Shard.WholeClass, Students = [.. files.SelectMany(file => file.Students)] };
     }
 
-    private void RefuseDifferent(ShardFile other)
+    private void EnsureCompatible(ShardFile other)
     {
         if (other.Shard.Count != Shard.Count)
             throw new SiteException(
                 $"Shards {Shard} and {other.Shard} split the class differently; delete the shards of the older run.");
-        foreach (var (ours, theirs) in Settings.InWords().Zip(other.Settings.InWords()))
+        foreach (var (ours, theirs) in Settings.DescribeSettings().Zip(other.Settings.DescribeSettings()))
         {
             if (ours != theirs)
                 throw new SiteException(
@@ -69,7 +78,11 @@ internal sealed record ShardFile(
         try
         {
             var file = JsonSerializer.Deserialize(File.ReadAllBytes(path), GradeJson.Default.ShardFile);
-            return file is not null && Shard.Parse($"{file.Shard}") is not null ? file : throw new JsonException();
+            if (file is null) throw new JsonException();
+
+            var isShardValid = Shard.Parse(file.Shard.ToString()) is not null;
+            if (!isShardValid) throw new JsonException();
+            return file;
         }
         catch (JsonException error)
         {

@@ -21,7 +21,7 @@ internal abstract partial record Sources(IReadOnlyList<SubmittedFile> Files)
     internal abstract List<CSharpCompilation> Compile(IReadOnlyList<MetadataReference> references);
 
     /// <summary>The same sources, with each text changed.</summary>
-    internal virtual Sources Change(Func<SubmittedFile, string> change) =>
+    internal virtual Sources MapTexts(Func<SubmittedFile, string> change) =>
         this with { Files = [.. Files.Select(file => file with { Text = change(file) })] };
 
     /// <summary>
@@ -30,22 +30,31 @@ internal abstract partial record Sources(IReadOnlyList<SubmittedFile> Files)
     /// </summary>
     internal Sources Without(IEnumerable<SyntaxNodeOrToken> pieces)
     {
-        var byFile = pieces.ToLookup(piece => piece.SyntaxTree!.FilePath);
-        return Change(file =>
+        var piecesByFile = pieces.ToLookup(piece => piece.SyntaxTree!.FilePath);
+        return MapTexts(file =>
+            piecesByFile.Contains(file.Name) ? ErasePieces(file.Text, piecesByFile[file.Name]) : file.Text);
+    }
+
+    private static string ErasePieces(string original, IEnumerable<SyntaxNodeOrToken> pieces)
+    {
+        var text = original.ToCharArray();
+        foreach (var piece in pieces)
         {
-            if (!byFile.Contains(file.Name)) return file.Text;
-            var text = file.Text.ToCharArray();
-            foreach (var piece in byFile[file.Name])
+            for (var index = piece.Span.Start; index < piece.Span.End; index++)
             {
-                for (var at = piece.Span.Start; at < piece.Span.End; at++)
-                    text[at] = SyntaxFacts.IsNewLine(text[at]) ? text[at] : ' ';
-                var trivia = piece.AsNode() is { ContainsDirectives: true } node ? node.DescendantTrivia() : [];
-                foreach (var span in trivia.Where(found => found.IsDirective).Select(found => found.FullSpan))
-                    file.Text.CopyTo(span.Start, text, span.Start, span.Length);
+                if (!SyntaxFacts.IsNewLine(text[index])) text[index] = ' ';
             }
 
-            return new string(text);
-        });
+            // Directives are copied back.
+            if (piece.AsNode() is not { ContainsDirectives: true } node) continue;
+            foreach (var directive in node.DescendantTrivia().Where(trivia => trivia.IsDirective))
+            {
+                var span = directive.FullSpan;
+                original.CopyTo(span.Start, text, span.Start, span.Length);
+            }
+        }
+
+        return new string(text);
     }
 
     /// <summary>
@@ -53,58 +62,68 @@ internal abstract partial record Sources(IReadOnlyList<SubmittedFile> Files)
     /// <c>#r</c>, <c>#:project</c> and the like.
     /// </summary>
     internal static string WithoutReferences(string text) =>
-        ReferenceLine().Replace(text, line => new string(' ', line.Length));
+        ReferenceLinePattern().Replace(text, line => new string(' ', line.Length));
 
     [GeneratedRegex("""^[ \t]*#([ri][ \t]*"|![a-z/]|:[a-z])[^\r\n]*""", RegexOptions.Multiline)]
-    private static partial Regex ReferenceLine();
+    private static partial Regex ReferenceLinePattern();
 }
 
 /// <summary>The files of an ordinary project, which are one compilation.</summary>
-internal sealed record ProjectSources(IReadOnlyList<SubmittedFile> Files, CSharpParseOptions Parsing) : Sources(Files)
+internal sealed record ProjectSources(IReadOnlyList<SubmittedFile> Files, CSharpParseOptions ParseOptions)
+    : Sources(Files)
 {
     /// <summary>A project may have hundreds of files, and few of them ever change.</summary>
-    private readonly Dictionary<SubmittedFile, SyntaxTree> _parsed = [];
+    private readonly Dictionary<SubmittedFile, SyntaxTree> _treesByFile = [];
 
-    internal IEnumerable<SyntaxTree> Trees => Files.Select(file => _parsed.TryGetValue(file, out var tree)
-        ? tree
-        : _parsed[file] = CSharpSyntaxTree.ParseText(file.Text, Parsing, file.Name, Encoding.UTF8));
+    internal IEnumerable<SyntaxTree> Trees => Files.Select(GetOrParseTree);
 
     internal override List<CSharpCompilation> Compile(IReadOnlyList<MetadataReference> references) =>
         [CSharpCompilation.Create(AssemblyName, Trees, references, Options)];
+
+    private SyntaxTree GetOrParseTree(SubmittedFile file)
+    {
+        if (_treesByFile.TryGetValue(file, out var tree)) return tree;
+
+        tree = CSharpSyntaxTree.ParseText(file.Text, ParseOptions, file.Name, Encoding.UTF8);
+        _treesByFile[file] = tree;
+        return tree;
+    }
 }
 
 /// <summary>Cells, each of which continues from the one before, as in the kernel.</summary>
 /// <param name="Files">The cells.</param>
-/// <param name="Loadable">The files that <c>#load</c> can name.</param>
-internal sealed record CellSources(IReadOnlyList<SubmittedFile> Files, IReadOnlyList<SubmittedFile> Loadable)
+/// <param name="LoadableFiles">The files that <c>#load</c> can name.</param>
+internal sealed record CellSources(IReadOnlyList<SubmittedFile> Files, IReadOnlyList<SubmittedFile> LoadableFiles)
     : Sources(Files)
 {
-    private static readonly CSharpParseOptions Script = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
+    private static readonly CSharpParseOptions ScriptOptions = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
 
     /// <summary>The namespaces that need no using directive, besides the kernel's.</summary>
     internal IEnumerable<string> Imports { get; init; } = [];
 
-    internal override Sources Change(Func<SubmittedFile, string> change) => (CellSources)base.Change(change) with
+    internal override Sources MapTexts(Func<SubmittedFile, string> change)
     {
-        Loadable = [.. Loadable.Select(file => file with { Text = change(file) })],
-    };
+        var sources = (CellSources)base.MapTexts(change);
+        return sources with { LoadableFiles = [.. LoadableFiles.Select(file => file with { Text = change(file) })] };
+    }
 
     internal override List<CSharpCompilation> Compile(IReadOnlyList<MetadataReference> references)
     {
-        var options = Options.WithUsings(CellLanguage.Imports.Append(typeof(SilentOutput).FullName!).Concat(Imports))
-            .WithSourceReferenceResolver(new Loader(Loadable));
+        string[] usings = [.. CellLanguage.Imports, typeof(SilentOutput).FullName!, .. Imports];
+        var options = Options.WithUsings(usings).WithSourceReferenceResolver(new LoadResolver(LoadableFiles));
+
         List<CSharpCompilation> chain = [];
         foreach (var cell in Files.Where(cell => !string.IsNullOrWhiteSpace(cell.Text)))
         {
             var script = CSharpCompilation.CreateScriptCompilation(
                 $"{AssemblyName}{chain.Count}",
-                CSharpSyntaxTree.ParseText(cell.Text, Script, cell.Name, Encoding.UTF8),
+                CSharpSyntaxTree.ParseText(cell.Text, ScriptOptions, cell.Name, Encoding.UTF8),
                 chain.Count == 0 ? references : null,
                 options.WithScriptClassName($"{AssemblyName}#{chain.Count}"),
                 returnType: typeof(object));
             // Given the earlier cell at once, Roslyn would bind all of it, and refuse any error.
-            chain.Add(script.WithScriptCompilationInfo(
-                script.ScriptCompilationInfo!.WithPreviousScriptCompilation(chain.LastOrDefault())));
+            var scriptInfo = script.ScriptCompilationInfo!.WithPreviousScriptCompilation(chain.LastOrDefault());
+            chain.Add(script.WithScriptCompilationInfo(scriptInfo));
         }
 
         return chain;
@@ -114,17 +133,23 @@ internal sealed record CellSources(IReadOnlyList<SubmittedFile> Files, IReadOnly
     /// Course systems drop folders, so a file is found by the end of its path. A missing file is
     /// empty, because the graded classes may not need it.
     /// </summary>
-    private sealed class Loader(IReadOnlyList<SubmittedFile> files) : SourceReferenceResolver
+    private sealed class LoadResolver(IReadOnlyList<SubmittedFile> files) : SourceReferenceResolver
     {
         public override string NormalizePath(string path, string? baseFilePath) => path;
 
         public override string ResolveReference(string path, string? baseFilePath)
         {
-            var steps = path.Split('/', '\\').Reverse().ToList();
-            return files.Where(file => Shared(file) > 0).MaxBy(Shared)?.Name ?? path;
+            var segmentsFromEnd = path.Split('/', '\\').Reverse().ToList();
+            var bestMatch = files.Where(file => CountMatchingSegments(file) > 0).MaxBy(CountMatchingSegments);
+            return bestMatch?.Name ?? path;
 
-            int Shared(SubmittedFile file) => file.Name.Split('/').Reverse().Zip(steps)
-                .TakeWhile(pair => pair.First.Equals(pair.Second, StringComparison.OrdinalIgnoreCase)).Count();
+            int CountMatchingSegments(SubmittedFile file)
+            {
+                var pairs = file.Name.Split('/').Reverse().Zip(segmentsFromEnd);
+                return pairs
+                    .TakeWhile(pair => pair.First.Equals(pair.Second, StringComparison.OrdinalIgnoreCase))
+                    .Count();
+            }
         }
 
         public override SourceText ReadText(string resolvedPath) =>

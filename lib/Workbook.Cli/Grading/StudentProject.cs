@@ -13,14 +13,8 @@ namespace Workbook.Cli.Grading;
 internal sealed class StudentProject
 {
     /// <summary>As <c>dotnet test</c> compiles by default.</summary>
-    internal static readonly CSharpParseOptions Parsing = new(
-        LanguageVersion.Latest,
-        DocumentationMode.None,
-        preprocessorSymbols:
-        [
-            "DEBUG", "TRACE", "NET", "NETCOREAPP", $"NET{Environment.Version.Major}_0",
-            .. Enumerable.Range(5, Environment.Version.Major - 4).Select(major => $"NET{major}_0_OR_GREATER"),
-        ]);
+    internal static readonly CSharpParseOptions ParseOptions =
+        new(LanguageVersion.Latest, DocumentationMode.None, preprocessorSymbols: ListDefaultSymbols());
 
     /// <summary>The namespaces that .NET's templates import.</summary>
     internal static readonly string[] ImplicitUsings =
@@ -30,46 +24,38 @@ internal sealed class StudentProject
     ];
 
     private readonly List<SubmittedFile> _projects;
-    private readonly List<(BaseTypeDeclarationSyntax Counted, BaseTypeDeclarationSyntax Other)> _doubles = [];
+    private readonly List<(BaseTypeDeclarationSyntax Winner, BaseTypeDeclarationSyntax Duplicate)> _duplicates = [];
 
-    /// <param name="start">The file that declares the graded class.</param>
+    /// <param name="mainFile">The file that declares the graded class.</param>
     /// <param name="files">The whole submission.</param>
     /// <param name="library">The library, whose own sources are not compiled again.</param>
-    internal StudentProject(SubmittedFile start, IReadOnlyList<SubmittedFile> files, LabLibrary library)
+    internal StudentProject(SubmittedFile mainFile, IReadOnlyList<SubmittedFile> files, LabLibrary library)
     {
         _projects = [.. files.Where(file => file.Name.EndsWith(".csproj", StringComparison.OrdinalIgnoreCase))];
-        var own = _projects.Where(project => Folder(project) == HomeOf(start)).ToList();
-        var projects = WithReferences(own, library);
-        var settings = files.Where(file => file.Kind == FileKind.Project).Except(_projects)
-            .Where(file => start.Name.StartsWith(Folder(file), StringComparison.Ordinal))
-            .Concat(projects).SelectMany(Elements).ToLookup(element => element.Name.LocalName);
-        var homes = projects.Select(Folder).ToHashSet<string?>();
-        // A project may link files that lie in no project.
-        if (own.Count == 0 || settings["Compile"].Any(item => item.Attribute("Include") is not null)) homes.Add(null);
-        var symbols = settings["DefineConstants"].SelectMany(list => list.Value.Split(';', ','))
-            .Select(symbol => symbol.Trim()).Where(SyntaxFacts.IsValidIdentifier);
-        var code = files.Where(file => file.Kind == FileKind.Code && homes.Contains(HomeOf(file)))
-            .OrderByDescending(file => file == start)
-            .ThenByDescending(file => Folder(file) == Folder(start))
-            .ThenByDescending(file => Folder(file).AsSpan().CommonPrefixLength(Folder(start)))
-            // "Times.cs" comes before "Times - Copy.cs" and "old/Times.cs".
-            .ThenBy(file => file.Name.Length)
+        var ownProjects = _projects.FindAll(project => FolderOf(project) == ProjectFolderOf(mainFile));
+        var hasProjectFile = ownProjects.Count > 0;
+        var projects = WithReferences(ownProjects, library);
+        var settings = ReadSettings(mainFile, files, projects);
+
+        var projectFolders = projects.Select(FolderOf).ToHashSet<string?>();
+        // A project may link files that lie in no project. Their project folder is null.
+        var hasLinkedFiles = settings["Compile"].Any(item => item.Attribute("Include") is not null);
+        if (!hasProjectFile || hasLinkedFiles) projectFolders.Add(null);
+
+        var codeFiles = files
+            .Where(file => file.Kind == FileKind.Code && projectFolders.Contains(ProjectFolderOf(file)));
+        var code = SortNearestFirst(codeFiles, mainFile)
             .Select(file => file with { Text = Sources.WithoutReferences(file.Text) });
-        var all = new ProjectSources(
-            [.. code], Parsing.WithPreprocessorSymbols(Parsing.PreprocessorSymbolNames.Concat(symbols)));
-        var surplus = Surplus(all, own.Any(project => IsLibrary(project, library)) ? library : null);
+        var sources = new ProjectSources([.. code], ReadParseOptions(settings));
+
+        var isInLibrary = ownProjects.Any(project => IsLibrary(project, library));
+        var redundantCode = FindRedundantTypes(sources, isInLibrary ? library : null);
         // The workbook's own projects have module initializers, which are not the student's.
-        if (own.Any(project => FileName(project.Name).StartsWith("Workbook.", StringComparison.Ordinal)))
-            surplus.AddRange(ModuleInitializers(all));
-        Code = (ProjectSources)all.Without(surplus);
-        var hasImplicit = own.Count == 0
-            || settings["ImplicitUsings"].LastOrDefault()?.Value.Trim().ToLowerInvariant() is "enable" or "true";
-        Usings =
-        [
-            .. (hasImplicit ? ImplicitUsings : [])
-                .Except(settings["Using"].Select(item => (string?)item.Attribute("Remove")).OfType<string>()),
-            .. settings["Using"].SelectMany(Imported),
-        ];
+        if (ownProjects.Any(project => FileNameOf(project.Name).StartsWith("Workbook.", StringComparison.Ordinal)))
+            redundantCode.AddRange(FindModuleInitializers(sources));
+
+        Code = (ProjectSources)sources.Without(redundantCode);
+        Usings = ReadUsings(settings, hasProjectFile);
     }
 
     /// <summary>The files, in which each type is declared once.</summary>
@@ -79,92 +65,169 @@ internal sealed class StudentProject
     internal IReadOnlyList<string> Usings { get; }
 
     /// <summary>A sentence for each of these types that has two different copies.</summary>
-    internal IEnumerable<string> NotesOn(IReadOnlySet<string> types) =>
-        from pair in _doubles
-        let name = pair.Counted.Identifier.ValueText
-        where types.Contains(name) && !pair.Counted.IsEquivalentTo(pair.Other, topLevel: false)
-        select $"{name} in {pair.Counted.SyntaxTree.FilePath} counted, not the one in {pair.Other.SyntaxTree.FilePath}.";
+    internal IEnumerable<string> DescribeDuplicates(IReadOnlySet<string> types)
+    {
+        foreach (var (winner, duplicate) in _duplicates)
+        {
+            var name = winner.Identifier.ValueText;
+            if (!types.Contains(name) || winner.IsEquivalentTo(duplicate, topLevel: false)) continue;
+
+            yield return
+                $"{name} in {winner.SyntaxTree.FilePath} counted, not the one in {duplicate.SyntaxTree.FilePath}.";
+        }
+    }
+
+    private static List<string> ListDefaultSymbols()
+    {
+        const int FirstNetVersion = 5;
+        var currentVersion = Environment.Version.Major;
+        List<string> symbols = ["DEBUG", "TRACE", "NET", "NETCOREAPP", $"NET{currentVersion}_0"];
+        for (var version = FirstNetVersion; version <= currentVersion; version++)
+            symbols.Add($"NET{version}_0_OR_GREATER");
+        return symbols;
+    }
+
+    /// <summary>The XML elements of the projects and of the .props files above, by name.</summary>
+    private ILookup<string, XElement> ReadSettings(
+        SubmittedFile mainFile, IReadOnlyList<SubmittedFile> files, List<SubmittedFile> projects)
+    {
+        var propsFiles = files.Where(file => file.Kind == FileKind.Project).Except(_projects);
+        var propsAbove = propsFiles.Where(file => mainFile.Name.StartsWith(FolderOf(file), StringComparison.Ordinal));
+        return propsAbove.Concat(projects).SelectMany(ReadElements).ToLookup(element => element.Name.LocalName);
+    }
+
+    private static CSharpParseOptions ReadParseOptions(ILookup<string, XElement> settings)
+    {
+        var symbols = settings["DefineConstants"]
+            .SelectMany(list => list.Value.Split(';', ','))
+            .Select(symbol => symbol.Trim())
+            .Where(SyntaxFacts.IsValidIdentifier);
+        return ParseOptions.WithPreprocessorSymbols(ParseOptions.PreprocessorSymbolNames.Concat(symbols));
+    }
+
+    private static List<string> ReadUsings(ILookup<string, XElement> settings, bool hasProjectFile)
+    {
+        var addedUsings = settings["Using"].SelectMany(ReadUsingItem);
+        var implicitSetting = settings["ImplicitUsings"].LastOrDefault()?.Value.Trim().ToLowerInvariant();
+        var hasImplicitUsings = !hasProjectFile || implicitSetting is "enable" or "true";
+        if (!hasImplicitUsings) return [.. addedUsings];
+
+        var removedUsings = settings["Using"].Attributes("Remove").Select(attribute => attribute.Value);
+        return [.. ImplicitUsings.Except(removedUsings), .. addedUsings];
+    }
+
+    private static IEnumerable<SubmittedFile> SortNearestFirst(IEnumerable<SubmittedFile> files, SubmittedFile mainFile)
+    {
+        var mainFolder = FolderOf(mainFile);
+        return files
+            .OrderByDescending(file => file == mainFile)
+            .ThenByDescending(file => FolderOf(file) == mainFolder)
+            .ThenByDescending(file => FolderOf(file).AsSpan().CommonPrefixLength(mainFolder))
+            // "Times.cs" comes before "Times - Copy.cs" and "old/Times.cs".
+            .ThenBy(file => file.Name.Length);
+    }
 
     /// <summary>The declarations that a nearer file has, too, or that are the library's.</summary>
-    private List<SyntaxNodeOrToken> Surplus(ProjectSources all, LabLibrary? library)
+    private List<SyntaxNodeOrToken> FindRedundantTypes(ProjectSources sources, LabLibrary? library)
     {
-        List<SyntaxNodeOrToken> surplus = [];
-        var types = all.Trees.SelectMany(tree => tree.GetRoot()
-                .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax))
-            .OfType<BaseTypeDeclarationSyntax>().Where(type => !type.Modifiers.Any(SyntaxKind.FileKeyword));
-        foreach (var namesakes in types.GroupBy(FullName))
+        List<SyntaxNodeOrToken> redundantCode = [];
+        var types = sources.Trees
+            .SelectMany(FindTopLevelTypes)
+            .Where(type => !type.Modifiers.Any(SyntaxKind.FileKeyword));
+        foreach (var sameNameTypes in types.GroupBy(FullNameOf))
         {
-            var isLibrarys = library?.Assemblies.Any(assembly => assembly.GetType(namesakes.Key) is not null) == true;
-            List<BaseTypeDeclarationSyntax> counted = [];
-            foreach (var type in namesakes)
+            var isLibraryType = library is not null
+                && library.Assemblies.Any(assembly => assembly.GetType(sameNameTypes.Key) is not null);
+            List<BaseTypeDeclarationSyntax> winners = [];
+            foreach (var type in sameNameTypes)
             {
-                var rival = counted.FirstOrDefault(nearer => Clash(nearer, type));
-                if (rival is not null) _doubles.Add((rival, type));
-                if (rival is not null || isLibrarys) surplus.Add(type);
-                else counted.Add(type);
+                var winner = winners.FirstOrDefault(nearer => AreInConflict(nearer, type));
+                if (winner is not null) _duplicates.Add((winner, type));
+                if (winner is not null || isLibraryType) redundantCode.Add(type);
+                else winners.Add(type);
             }
         }
 
-        return surplus;
+        return redundantCode;
     }
 
-    private static IEnumerable<SyntaxNodeOrToken> ModuleInitializers(ProjectSources all) => all.Trees
+    private static IEnumerable<BaseTypeDeclarationSyntax> FindTopLevelTypes(SyntaxTree tree) => tree.GetRoot()
+        .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)
+        .OfType<BaseTypeDeclarationSyntax>();
+
+    private static IEnumerable<SyntaxNodeOrToken> FindModuleInitializers(ProjectSources sources) => sources.Trees
         .SelectMany(tree => tree.GetRoot().DescendantNodes(node => node is not MethodDeclarationSyntax))
         .OfType<MethodDeclarationSyntax>().Where(ReachableCode.IsModuleInitializer)
         .Select(method => (SyntaxNodeOrToken)method);
 
     /// <summary>The parts of a partial class belong together, unless they share a member.</summary>
-    private static bool Clash(BaseTypeDeclarationSyntax first, BaseTypeDeclarationSyntax second) =>
-        first.SyntaxTree != second.SyntaxTree
-        && (!first.Modifiers.Any(SyntaxKind.PartialKeyword) || !second.Modifiers.Any(SyntaxKind.PartialKeyword)
-            || Members(first).Intersect(Members(second)).Any());
-
-    private static IEnumerable<string> Members(BaseTypeDeclarationSyntax type) => type.ChildNodes()
-        .Where(child => child is not MemberDeclarationSyntax member || !member.Modifiers.Any(SyntaxKind.PartialKeyword))
-        .Select(child => child switch
-        {
-            ParameterListSyntax => "(",
-            MethodDeclarationSyntax { ExplicitInterfaceSpecifier: null } method =>
-                $"{method.Identifier}{method.TypeParameterList}{method.ParameterList}",
-            PropertyDeclarationSyntax { ExplicitInterfaceSpecifier: null } property => property.Identifier.Text,
-            FieldDeclarationSyntax field => field.Declaration.Variables[0].Identifier.Text,
-            _ => null,
-        }).OfType<string>();
-
-    private static string FullName(BaseTypeDeclarationSyntax type) =>
-        string.Concat(type.Ancestors().OfType<BaseNamespaceDeclarationSyntax>().Reverse()
-            .Select(space => $"{space.Name}."))
-        + type.Identifier.ValueText + (type is TypeDeclarationSyntax { Arity: > 0 and var arity } ? $"`{arity}" : "");
-
-    private List<SubmittedFile> WithReferences(List<SubmittedFile> own, LabLibrary library)
+    private static bool AreInConflict(BaseTypeDeclarationSyntax first, BaseTypeDeclarationSyntax second)
     {
-        List<SubmittedFile> found = [.. own];
-        for (var at = 0; at < found.Count; at++)
+        if (first.SyntaxTree == second.SyntaxTree) return false;
+        if (!IsPartial(first) || !IsPartial(second)) return true;
+        return ListMemberSignatures(first).Intersect(ListMemberSignatures(second)).Any();
+    }
+
+    private static bool IsPartial(SyntaxNode node) =>
+        node is MemberDeclarationSyntax member && member.Modifiers.Any(SyntaxKind.PartialKeyword);
+
+    private static IEnumerable<string> ListMemberSignatures(BaseTypeDeclarationSyntax type) =>
+        type.ChildNodes().Where(child => !IsPartial(child)).Select(SignatureOf).OfType<string>();
+
+    private static string? SignatureOf(SyntaxNode member) => member switch
+    {
+        ParameterListSyntax => "primary constructor",
+        MethodDeclarationSyntax { ExplicitInterfaceSpecifier: null } method =>
+            $"{method.Identifier}{method.TypeParameterList}{method.ParameterList}",
+        PropertyDeclarationSyntax { ExplicitInterfaceSpecifier: null } property => property.Identifier.Text,
+        FieldDeclarationSyntax field => field.Declaration.Variables[0].Identifier.Text,
+        _ => null,
+    };
+
+    /// <summary>The name that reflection uses: <c>Workbook.Sim.Journal`1</c>.</summary>
+    private static string FullNameOf(BaseTypeDeclarationSyntax type)
+    {
+        var name = type.Identifier.ValueText;
+        if (type is TypeDeclarationSyntax { Arity: > 0 } genericType) name += $"`{genericType.Arity}";
+        foreach (var outer in type.Ancestors().OfType<BaseNamespaceDeclarationSyntax>()) name = $"{outer.Name}.{name}";
+        return name;
+    }
+
+    /// <summary>These projects and all that they refer to, directly or not.</summary>
+    private List<SubmittedFile> WithReferences(List<SubmittedFile> ownProjects, LabLibrary library)
+    {
+        List<SubmittedFile> projects = [.. ownProjects];
+        for (var index = 0; index < projects.Count; index++)
         {
-            var names = Elements(found[at]).Where(element => element.Name.LocalName == "ProjectReference")
-                .Select(reference => FileName((string?)reference.Attribute("Include") ?? "")).ToList();
-            found.AddRange(
-                [.. _projects.Except(found).Where(other => names.Contains(FileName(other.Name)))
-                    .Where(other => !IsLibrary(other, library))]);
+            var referencedNames = ReadElements(projects[index])
+                .Where(element => element.Name.LocalName == "ProjectReference")
+                .Attributes("Include")
+                .Select(path => FileNameOf(path.Value))
+                .ToList();
+            var newProjects = _projects.Except(projects)
+                .Where(project => referencedNames.Contains(FileNameOf(project.Name)) && !IsLibrary(project, library))
+                .ToList();
+            projects.AddRange(newProjects);
         }
 
-        return found;
+        return projects;
     }
 
     private static bool IsLibrary(SubmittedFile project, LabLibrary library) =>
-        library.Assemblies.Any(assembly => FileName(project.Name) == $"{assembly.GetName().Name}.csproj");
+        library.Assemblies.Any(assembly => FileNameOf(project.Name) == $"{assembly.GetName().Name}.csproj");
 
-    private static IEnumerable<string> Imported(XElement item)
+    private static IEnumerable<string> ReadUsingItem(XElement item)
     {
-        var prefix = Setting("Alias") is { } alias ? $"{alias} = "
-            : bool.TryParse(Setting("Static"), out var isStatic) && isStatic ? "static " : "";
-        return (Setting("Include") ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries)
-            .Select(name => prefix + name);
+        var names = (GetSetting("Include") ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries);
+        if (GetSetting("Alias") is { } alias) return names.Select(name => $"{alias} = {name}");
+        if (bool.TryParse(GetSetting("Static"), out var isStatic) && isStatic)
+            return names.Select(name => $"static {name}");
+        return names;
 
-        string? Setting(string name) => (string?)item.Attribute(name) ?? (string?)item.Element(name);
+        string? GetSetting(string name) => (string?)item.Attribute(name) ?? (string?)item.Element(name);
     }
 
-    private static IEnumerable<XElement> Elements(SubmittedFile project)
+    private static IEnumerable<XElement> ReadElements(SubmittedFile project)
     {
         try
         {
@@ -178,10 +241,10 @@ internal sealed class StudentProject
     }
 
     /// <summary>The folder of the nearest project above a file; null without one.</summary>
-    private string? HomeOf(SubmittedFile file) => _projects.Select(Folder)
+    private string? ProjectFolderOf(SubmittedFile file) => _projects.Select(FolderOf)
         .Where(folder => file.Name.StartsWith(folder, StringComparison.Ordinal)).MaxBy(folder => folder.Length);
 
-    private static string Folder(SubmittedFile file) => file.Name[..(file.Name.LastIndexOf('/') + 1)];
+    private static string FolderOf(SubmittedFile file) => file.Name[..(file.Name.LastIndexOf('/') + 1)];
 
-    private static string FileName(string path) => path.Split('/', '\\')[^1];
+    private static string FileNameOf(string path) => path.Split('/', '\\')[^1];
 }

@@ -53,14 +53,22 @@ internal sealed record WorkResult(
     /// Whether a process died. A signal that stops the grader may have hit it first, so the next
     /// run must try again.
     /// </summary>
-    internal bool IsDoubtful { get; init; }
+    internal bool HasProcessDied { get; init; }
 
     /// <summary>The number of tests that passed from every seed.</summary>
-    public int Passed(GradeSettings settings) => Tests.Count(test => test.Passed == settings.Seeds);
+    public int CountPassedTests(GradeSettings settings) => Tests.Count(test => test.Passed == settings.Seeds);
+
+    /// <summary>The problem and the missing rule, if there are any, and then the notes.</summary>
+    internal IEnumerable<string> ListRemarks()
+    {
+        if (Problem is not null) yield return Problem;
+        if (Rule is not null) yield return Rule.Sentence;
+        foreach (var note in Notes) yield return note;
+    }
 
     /// <summary>Null when the test did not run.</summary>
-    internal TestResult? Of(GradedTest test) =>
-        Tests.FirstOrDefault(result => (result.Part, result.Name) == (test.Part, test.Name));
+    internal TestResult? ResultOf(GradedTest test) =>
+        Tests.FirstOrDefault(result => result.Part == test.Part && result.Name == test.Name);
 }
 
 /// <summary>One row of the table.</summary>

@@ -13,23 +13,27 @@ namespace Workbook.Cli.Grading;
 internal sealed class SubmissionProcess : IAsyncDisposable
 {
     private const int MaxPrograms = 16;
-    private const int LongestSentence = 400;
-    private const string Tampered = "The submission wrote into the grader's own reports, so none of its results count.";
+    private const int MaxLineLength = 400;
+    private const string TamperingMessage =
+        "The submission wrote into the grader's own reports, so none of its results count.";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestFarewell = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// Code that only waits uses no CPU time, so it needs a limit in real time.
     /// </summary>
-    private static readonly TimeSpan LongestIdle = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
+
+    /// <summary>A process that uses no more CPU time than this counts as idle.</summary>
+    private static readonly TimeSpan IdleCpuTime = IdleTimeout / 100;
 
     private readonly GradeRequest _request;
     private readonly Process _process;
     private readonly Stream _reports;
     private readonly NativeOutput _errors;
     private readonly RunLimits _limits;
-    private readonly CancellationToken _exceeded;
+    private readonly CancellationToken _limitExceeded;
     private bool _hasDied;
 
     private SubmissionProcess(Sandbox sandbox, GradeRequest request, CancellationToken stop)
@@ -41,35 +45,41 @@ internal sealed class SubmissionProcess : IAsyncDisposable
             CellTimeout = Timeout.InfiniteTimeSpan,
         };
         _request = request;
-        _process = Process.Start(sandbox.StartInfo(options))!;
+        _process = Process.Start(sandbox.CreateStartInfo(options))!;
         _reports = new BufferedStream(_process.StandardOutput.BaseStream);
         _errors = new NativeOutput(_process.StandardError.BaseStream, Guid.NewGuid().ToString(), _ => { });
         _limits = new RunLimits(() => ProcessTree.Of(_process), options, stop);
-        _exceeded = _limits.ForCell();
+        _limitExceeded = _limits.ForCell();
     }
 
     /// <summary>Tests one copy. Whatever it does, there is a result.</summary>
     /// <param name="request">The submission, and the copy's number.</param>
-    /// <param name="toBeat">The tests stop when no more than this many can pass.</param>
+    /// <param name="scoreToBeat">The tests stop when no more than this many can pass.</param>
     /// <param name="sandbox">Starts the process.</param>
     /// <param name="stop">Ends the process.</param>
     /// <returns>The result, and the places of all copies.</returns>
     internal static async Task<(WorkResult Result, IReadOnlyList<string> Copies)> GradeAsync(
-        GradeRequest request, int toBeat, Sandbox sandbox, CancellationToken stop)
+        GradeRequest request, int scoreToBeat, Sandbox sandbox, CancellationToken stop)
     {
-        var result = new WorkResult([], null, null, []);
+        var result = new WorkResult(Tests: [], Rule: null, Problem: null, Notes: []);
         var settings = request.Settings;
         IReadOnlyList<string> copies = [];
         await using var process = new SubmissionProcess(sandbox, request, stop);
         try
         {
-            await process.AskAsync();
-            copies = (await process.CheckedAsync(null)).Lines ?? [];
-            result = result with { Notes = (await process.CheckedAsync(null)).Lines ?? [] };
+            await process.SendRequestAsync();
+            var copiesReport = await process.ReadValidReportAsync(part: null);
+            copies = copiesReport.Lines ?? [];
+            var compileReport = await process.ReadValidReportAsync(part: null);
+            result = result with { Notes = compileReport.Lines ?? [] };
+
             foreach (var part in settings.Parts)
             {
-                if (settings.Tests().Count() - result.Tests.Count + result.Passed(settings) <= toBeat) break;
-                var report = await process.CheckedAsync(part);
+                var testsLeft = settings.ListTests().Count() - result.Tests.Count;
+                var bestPossibleScore = result.CountPassedTests(settings) + testsLeft;
+                if (bestPossibleScore <= scoreToBeat) break;
+
+                var report = await process.ReadValidReportAsync(part);
                 result = result with { Tests = [.. result.Tests, .. report.Tests], Rule = report.Rule };
             }
 
@@ -77,11 +87,11 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         }
         catch (SubmissionException error)
         {
-            return (result with { Problem = error.Message, IsDoubtful = process._hasDied }, copies);
+            return (result with { Problem = error.Message, HasProcessDied = process._hasDied }, copies);
         }
         catch (InvalidDataException)
         {
-            return (new WorkResult([], null, Tampered, []), []);
+            return (new WorkResult(Tests: [], Rule: null, TamperingMessage, Notes: []), Copies: []);
         }
     }
 
@@ -105,15 +115,22 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     /// One line of limited length, without characters that would steer a terminal or reverse the
     /// text behind them.
     /// </summary>
-    internal static string Line(string text) =>
-        string.Concat(text.EnumerateRunes().Take(LongestSentence)
-            .Select(letter => Steers(letter) ? " " : letter.ToString()))
-        + (text.EnumerateRunes().Skip(LongestSentence).Any() ? "…" : "");
+    internal static string ToSafeLine(string text)
+    {
+        var letters = text.EnumerateRunes().Take(MaxLineLength);
+        var line = string.Concat(letters.Select(letter => IsUnsafeToPrint(letter) ? " " : letter.ToString()));
+        var isTruncated = text.EnumerateRunes().Skip(MaxLineLength).Any();
+        return isTruncated ? line + "…" : line;
+    }
 
-    private static bool Steers(Rune letter) =>
-        Rune.IsControl(letter) || letter.Value is (>= 0x2028 and <= 0x202e) or (>= 0x2066 and <= 0x2069);
+    private static bool IsUnsafeToPrint(Rune letter)
+    {
+        var isLineBreak = letter.Value is 0x2028 or 0x2029;
+        var changesDirection = letter.Value is (>= 0x202a and <= 0x202e) or (>= 0x2066 and <= 0x2069);
+        return Rune.IsControl(letter) || isLineBreak || changesDirection;
+    }
 
-    private async Task AskAsync()
+    private async Task SendRequestAsync()
     {
         try
         {
@@ -126,66 +143,88 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         }
     }
 
-    private async Task<GradeReport> CheckedAsync(GradedPart? part)
+    private async Task<GradeReport> ReadValidReportAsync(GradedPart? part)
     {
-        var report = await NextAsync(part);
+        var report = await WaitForReportAsync(part);
         if (report.Problem is { } problem) throw new SubmissionException(problem);
-        return report.Tests.Select(test => test?.Name).SequenceEqual(part?.Tests ?? [])
-            && report.Tests.All(test => test.Part == part?.Name)
-            ? report
-            : throw new InvalidDataException();
+
+        var reportedNames = report.Tests.Select(test => test?.Name);
+        if (!reportedNames.SequenceEqual(part?.Tests ?? [])) throw new InvalidDataException();
+        if (report.Tests.Any(test => test.Part != part?.Name)) throw new InvalidDataException();
+        return report;
     }
 
     /// <summary>Waits for the report on a part, or on compiling when the part is null.</summary>
-    private async Task<GradeReport> NextAsync(GradedPart? part)
+    private async Task<GradeReport> WaitForReportAsync(GradedPart? part)
     {
-        var where = part is null ? "while it was compiled" : $"in part {part.Name}";
-        var allowed = _request.Settings.TimeFor(part);
+        var phase = part is null ? "while it was compiled" : $"in part {part.Name}";
+        var cpuLimit = _request.Settings.CpuLimitFor(part);
         var reading = Task.Factory.StartNew(() => ReportLines.Read(_reports), TaskCreationOptions.LongRunning);
-        var start = ProcessTree.Of(_process).CpuTime();
-        var progress = start;
-        var idle = TimeSpan.Zero;
-        while (await Task.WhenAny(reading, Task.Delay(PollInterval)) != reading)
+        var cpuAtStart = ProcessTree.Of(_process).CpuTime();
+        var cpuWhenLastActive = cpuAtStart;
+        var idleTime = TimeSpan.Zero;
+
+        while (true)
         {
-            RefuseExcess(where);
-            var used = ProcessTree.Of(_process).CpuTime();
-            if (used - start > allowed)
-                throw new SubmissionException(
-                    $"The submission was stopped {where}: it used more than {Durations.Seconds(allowed)} of CPU time.");
-            (progress, idle) = used - progress > LongestIdle / 100 ? (used, default) : (progress, idle + PollInterval);
-            if (idle > LongestIdle)
-                throw new SubmissionException($"The submission was stopped {where}: it waits and never goes on.");
+            var firstToFinish = await Task.WhenAny(reading, Task.Delay(PollInterval));
+            if (firstToFinish == reading) break;
+
+            ThrowIfOverLimit(phase);
+            var cpuNow = ProcessTree.Of(_process).CpuTime();
+            if (cpuNow - cpuAtStart > cpuLimit)
+                throw new SubmissionException($"The submission was stopped {phase}: "
+                    + $"it used more than {Durations.Seconds(cpuLimit)} of CPU time.");
+
+            idleTime += PollInterval;
+            if (cpuNow - cpuWhenLastActive > IdleCpuTime)
+            {
+                cpuWhenLastActive = cpuNow;
+                idleTime = TimeSpan.Zero;
+            }
+
+            if (idleTime > IdleTimeout)
+                throw new SubmissionException($"The submission was stopped {phase}: it waits and never goes on.");
         }
 
-        return await reading ?? throw await DeathAsync(where);
+        var report = await reading;
+        if (report is null) throw await ExplainExitAsync(phase);
+        return report;
     }
 
-    private void RefuseExcess(string where)
+    private void ThrowIfOverLimit(string phase)
     {
         _limits.Stop.ThrowIfCancellationRequested();
-        if (!_exceeded.IsCancellationRequested) return;
+        if (!_limitExceeded.IsCancellationRequested) return;
         throw _limits.Verdict()?.Name == "ProgramLimit"
-            ? new SubmissionException($"The submission was stopped {where}: it started too many programs.")
-            : OutOfMemory(where);
+            ? new SubmissionException($"The submission was stopped {phase}: it started too many programs.")
+            : CreateMemoryError(phase);
     }
 
-    private async Task<SubmissionException> DeathAsync(string where)
+    private async Task<SubmissionException> ExplainExitAsync(string phase)
     {
-        await Task.WhenAny(Task.WhenAll(_process.WaitForExitAsync(), _errors.Ended), Task.Delay(LongestFarewell));
-        RefuseExcess(where);
+        var exit = Task.WhenAll(_process.WaitForExitAsync(), _errors.Ended);
+        await Task.WhenAny(exit, Task.Delay(ExitTimeout));
+        ThrowIfOverLimit(phase);
+
         var exitCode = _process.HasExited ? _process.ExitCode : 0;
-        _hasDied = exitCode != SubmissionProgram.OutOfMemory;
-        var death = ProcessDeath.Explain(null, exitCode, _errors.Ended.IsCompleted ? _errors.LastOutput : "");
-        return death.Name switch
+        if (exitCode == SubmissionProgram.OutOfMemoryExitCode) return CreateMemoryError(phase);
+
+        _hasDied = true;
+        var lastOutput = _errors.Ended.IsCompleted ? _errors.LastOutput : "";
+        var cause = ProcessDeath.Explain(lastReport: null, exitCode, lastOutput);
+        return cause.Name switch
         {
-            _ when exitCode == SubmissionProgram.OutOfMemory => OutOfMemory(where),
-            "OutOfMemory" => OutOfMemory(where),
-            "StackOverflow" or "Crash" =>
-                new($"The submission crashed {where}: {char.ToLowerInvariant(death.Message[0])}{death.Message[1..]}"),
-            _ => new($"The submission's process ended {where}, before the tests were over."),
+            "OutOfMemory" => CreateMemoryError(phase),
+            "StackOverflow" or "Crash" => new($"The submission crashed {phase}: {Uncapitalize(cause.Message)}"),
+            _ => new($"The submission's process ended {phase}, before the tests were over."),
         };
+
+        static string Uncapitalize(string sentence) => char.ToLowerInvariant(sentence[0]) + sentence[1..];
     }
 
-    private SubmissionException OutOfMemory(string where) => new(
-        $"The submission was stopped {where}: it used more than {ByteSize.Text(_request.Settings.MemoryBytes)} of memory.");
+    private SubmissionException CreateMemoryError(string phase)
+    {
+        var limit = ByteSize.Text(_request.Settings.MemoryBytes);
+        return new($"The submission was stopped {phase}: it used more than {limit} of memory.");
+    }
 }

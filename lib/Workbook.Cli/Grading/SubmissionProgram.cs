@@ -10,7 +10,7 @@ internal static class SubmissionProgram
     public const string Command = "grade-submission";
 
     /// <summary>The exit code when the heap is full.</summary>
-    internal const int OutOfMemory = 86;
+    internal const int OutOfMemoryExitCode = 86;
 
     /// <summary>Serves one request.</summary>
     /// <returns>The exit code.</returns>
@@ -22,17 +22,19 @@ internal static class SubmissionProgram
         // Without a request, the grader only wants to know that this process can start.
         if (input.ReadLine() is not { } line) return 0;
         var request = JsonSerializer.Deserialize(line, GradeJson.Default.GradeRequest)!;
+
         Console.SetIn(TextReader.Null);
         Console.SetOut(TextWriter.Null);
         Console.SetError(TextWriter.Null);
         // A failed Debug.Assert would end the process. In a notebook, it does nothing.
         System.Diagnostics.Trace.Listeners.Clear();
-        EndWithGrader(input);
+        ExitWhenGraderExits(input);
         // The lab would catch this exception, and blame whichever server happened to allocate last.
         AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
         {
-            if (thrown.Exception is OutOfMemoryException) Environment.Exit(OutOfMemory);
+            if (thrown.Exception is OutOfMemoryException) Environment.Exit(OutOfMemoryExitCode);
         };
+
         try
         {
             var compiler = new SubmissionCompiler(request);
@@ -40,23 +42,28 @@ internal static class SubmissionProgram
             ReportLines.Write(output, new GradeReport([], Lines: [.. copies.Select(copy => copy.Place)]));
             var work = compiler.Load(copies[request.Copy]);
             ReportLines.Write(output, new GradeReport([], Lines: work.Notes));
-            foreach (var report in GradedLabs.Test(request.Settings, work)) ReportLines.Write(output, report);
+            foreach (var report in GradedLabs.RunTests(request.Settings, work)) ReportLines.Write(output, report);
         }
-        catch (SubmissionException refused)
+        catch (SubmissionException error)
         {
-            ReportLines.Write(output, new GradeReport([], Problem: refused.Message));
+            ReportLines.Write(output, new GradeReport([], Problem: error.Message));
         }
 
         return 0;
     }
 
     /// <summary>The input ends when the grader is gone, even if it was killed.</summary>
-    private static void EndWithGrader(TextReader input) => new Thread(() =>
+    private static void ExitWhenGraderExits(TextReader input)
     {
-        input.ReadToEnd();
-        // Under bubblewrap, this is the first process of its namespace, which can't kill itself.
-        if (OperatingSystem.IsLinux() && Environment.ProcessId == 1) Environment.Exit(1);
-        OwnProcessGroup.End();
-    })
-    { IsBackground = true }.Start();
+        var watcher = new Thread(WaitAndExit) { IsBackground = true };
+        watcher.Start();
+
+        void WaitAndExit()
+        {
+            input.ReadToEnd();
+            // Under bubblewrap, this is the namespace's first process, which can't kill itself.
+            if (OperatingSystem.IsLinux() && Environment.ProcessId == 1) Environment.Exit(1);
+            OwnProcessGroup.End();
+        }
+    }
 }

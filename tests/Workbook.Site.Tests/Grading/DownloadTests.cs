@@ -121,7 +121,7 @@ public sealed class DownloadTests : IDisposable
     {
         var flipped = Zip(("a.cs", Code));
         flipped[flipped.AsSpan().IndexOf(Code)] ^= 1;
-        var bomb = new byte[Submission.MaxCode + 1];
+        var bomb = new byte[Submission.MaxCodeBytes + 1];
         File.WriteAllBytes(PathOf("class.zip"), Zip(
             ("ada.cs", Code),
             ("bomb.zip", Zip(("a.cs", bomb))),
@@ -218,7 +218,8 @@ public sealed class DownloadTests : IDisposable
     {
         var encoding = CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.GetEncoding(codePage);
 
-        Assert.Equal(code, AnyEncoding.Text([.. hasMark ? encoding.Preamble : [], .. encoding.GetBytes(code)]));
+        Assert.Equal(
+            code, GuessingEncoding.DecodeText([.. hasMark ? encoding.Preamble : [], .. encoding.GetBytes(code)]));
     }
 
     [Fact, Slow]

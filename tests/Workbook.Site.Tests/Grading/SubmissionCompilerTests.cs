@@ -289,8 +289,8 @@ public sealed class SubmissionCompilerTests
     public void The_notebook_of_each_lab_is_recognized_and_its_skeleton_compiles() => Assert.All(GradedLabs.All, lab =>
     {
         var notebook = Classroom.Skeleton(lab.Name);
-        Assert.Same(lab, GradedLabs.Of([new("mine.ipynb", notebook)]));
-        foreach (var classes in lab.Parts.Select(part => part.Graded.Classes).DistinctBy(classes => classes[0]))
+        Assert.Same(lab, GradedLabs.DetectLab([new("mine.ipynb", notebook)]));
+        foreach (var classes in lab.Parts.Select(part => part.Definition.Classes).DistinctBy(classes => classes[0]))
         {
             var compiler = Classroom.Compiler(lab.Name, classes, isIsolated: false, ("mine.ipynb", notebook));
             Assert.Equal(classes.Order(), compiler.Load(Assert.Single(compiler.FindCopies())).Classes.Keys.Order());
@@ -305,7 +305,7 @@ public sealed class SubmissionCompilerTests
                 "IEnumerable<NodeId> servers, bool isVerbose = true, Role role = Role.Leader")));
 
         var make = new StudentClasses(new Dictionary<string, Type> { ["MyRaft"] = raft })
-            .Instead(Labs.LabStore.Library.Raft, "MyRaft");
+            .CreateFactoryOrDefault(Labs.LabStore.Library.Raft, "MyRaft");
 
         Assert.IsType(raft, make([]));
     }

@@ -10,13 +10,15 @@ namespace Workbook.Cli.Grading;
 /// the build. So a stopped run goes on where it was, and a changed submission is graded again.
 /// </summary>
 /// <param name="output">The folder for the results.</param>
-internal sealed class Progress(string output)
+internal sealed class ResultCache(string output)
 {
+    private const int HashBytesInName = 16;
+
     private readonly string _folder = Path.Combine(output, "progress");
-    private readonly ConcurrentDictionary<string, bool> _isFromEarlierRun = [];
+    private readonly ConcurrentDictionary<string, bool> _isReusedByPath = [];
 
     /// <summary>The number of results that an earlier run has left for this one.</summary>
-    internal int Reused => _isFromEarlierRun.Count(file => file.Value);
+    internal int ReusedCount => _isReusedByPath.Count(file => file.Value);
 
     /// <summary>Null when this work has not been graded with these settings.</summary>
     internal WorkResult? Find(GradeRequest request)
@@ -26,7 +28,7 @@ internal sealed class Progress(string output)
         {
             if (!File.Exists(path)) return null;
             var result = JsonSerializer.Deserialize(File.ReadAllBytes(path), GradeJson.Default.WorkResult);
-            _isFromEarlierRun.TryAdd(path, true);
+            _isReusedByPath.TryAdd(path, true);
             return result;
         }
         catch (JsonException)
@@ -39,16 +41,16 @@ internal sealed class Progress(string output)
     internal void Save(GradeRequest request, WorkResult result)
     {
         var path = PathOf(request);
-        var half = $"{path}.{Guid.NewGuid():N}.part";
-        _isFromEarlierRun[path] = false;
+        var temporaryPath = $"{path}.{Guid.NewGuid():N}.part";
+        _isReusedByPath[path] = false;
         Directory.CreateDirectory(_folder);
-        File.WriteAllBytes(half, JsonSerializer.SerializeToUtf8Bytes(result, GradeJson.Default.WorkResult));
-        BusyFiles.MoveFile(half, path);
+        File.WriteAllBytes(temporaryPath, JsonSerializer.SerializeToUtf8Bytes(result, GradeJson.Default.WorkResult));
+        BusyFiles.MoveFile(temporaryPath, path);
     }
 
     private string PathOf(GradeRequest request)
     {
         var hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(request, GradeJson.Default.GradeRequest));
-        return Path.Combine(_folder, $"{Convert.ToHexStringLower(hash, 0, 16)}.json");
+        return Path.Combine(_folder, $"{Convert.ToHexStringLower(hash, 0, HashBytesInName)}.json");
     }
 }

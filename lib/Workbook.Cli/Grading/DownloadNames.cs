@@ -31,34 +31,38 @@ internal sealed record Student(
 /// <param name="Sender">
 /// Blackboard's name up to the user name's end. It tells <c>ann_li</c> from <c>wei_li</c>.
 /// </param>
-internal sealed record CourseName(Student Student, string File, string Attempt, string Sender = "");
+internal sealed record DownloadName(Student Student, string File, string Attempt, string Sender = "");
 
 /// <summary>Reads the names that course systems give to files and folders.</summary>
 /// <remarks>
 /// A student chooses the end of such a name, and could make it look like another student's. So each
 /// pattern takes the shortest beginning that fits.
 /// </remarks>
-internal static partial class CourseNames
+internal static partial class DownloadNames
 {
     private static readonly (CourseSystem System, Regex Pattern)[] Patterns =
     [
-        (CourseSystem.Moodle, Moodle()), (CourseSystem.Blackboard, Blackboard()),
-        (CourseSystem.Brightspace, Brightspace()), (CourseSystem.Gradescope, Gradescope()),
-        (CourseSystem.Canvas, Canvas()),
+        (CourseSystem.Moodle, MoodlePattern()), (CourseSystem.Blackboard, BlackboardPattern()),
+        (CourseSystem.Brightspace, BrightspacePattern()), (CourseSystem.Gradescope, GradescopePattern()),
+        (CourseSystem.Canvas, CanvasPattern()),
     ];
 
     /// <summary>The system whose pattern fits the most names of a download.</summary>
-    internal static CourseSystem Likeliest(IReadOnlyList<string> names) =>
-        Patterns.MaxBy(known => names.Count(known.Pattern.IsMatch)).System;
+    internal static CourseSystem GuessSystem(IReadOnlyList<string> names) =>
+        Patterns.MaxBy(format => names.Count(format.Pattern.IsMatch)).System;
 
     /// <summary>Null when no course system made this name.</summary>
     /// <param name="name">The name of a file or a folder.</param>
-    /// <param name="likeliest">The system that counts if the name fits several.</param>
-    internal static CourseName? Read(string name, CourseSystem likeliest = CourseSystem.None)
+    /// <param name="preferredSystem">The system that counts if the name fits several.</param>
+    internal static DownloadName? Parse(string name, CourseSystem preferredSystem = CourseSystem.None)
     {
-        foreach (var (system, pattern) in Patterns.OrderBy(known => known.System != likeliest))
+        var preferredFirst = Patterns.OrderByDescending(format => format.System == preferredSystem);
+        foreach (var (system, pattern) in preferredFirst)
         {
-            if (pattern.Match(name) is not { Success: true, Groups: var parts }) continue;
+            var match = pattern.Match(name);
+            if (!match.Success) continue;
+
+            var parts = match.Groups;
             var student = new Student(parts["name"].Value, parts["number"].Value, parts["late"].Success, system);
             return new(student, parts["file"].Value, parts["attempt"].Value, parts["sender"].Value);
         }
@@ -67,34 +71,41 @@ internal static partial class CourseNames
     }
 
     /// <summary>The author of a file with a name such as <c>20261234_Ada_LATE</c>.</summary>
-    internal static Student Plain(string name) =>
-        new(name, StudentNumber().Match(name).Value, LateMark().IsMatch(name));
+    internal static Student ParsePlainName(string name) =>
+        new(name, StudentNumberPattern().Match(name).Value, LateMarkPattern().IsMatch(name));
 
     /// <summary><c>ada_LATE_1001_5001_MyRaft.cs</c>, but not <c>lab2_2026_1234_a.cs</c>.</summary>
     [GeneratedRegex(
-        @"^(?!(?i:lab|hw|cs|mit|raft)[-_\d.]*_\d)(?<name>.*?[^\d_].*?)_(?<late>(?i:LATE)_)?(?<number>\d{2,})_\d{3,}_(?<file>.+)$")]
-    private static partial Regex Canvas();
+        @"^(?!(?i:lab|hw|cs|mit|raft)[-_\d.]*_\d)" // The name of a lab or a course is no student.
+        + @"(?<name>.*?[^\d_].*?)_" // A name has more than digits.
+        + @"(?<late>(?i:LATE)_)?"
+        + @"(?<number>\d{2,})_\d{3,}_(?<file>.+)$")]
+    private static partial Regex CanvasPattern();
 
     /// <summary><c>Ada King_7_assignsubmission_file_</c>, as a folder or before a file.</summary>
     [GeneratedRegex(@"^(?<name>.+?)_(?<number>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$")]
-    private static partial Regex Moodle();
+    private static partial Regex MoodlePattern();
 
     /// <summary><c>Lab_ada_attempt_2026-03-01-23-59-00_MyRaft.cs</c>, and its receipt.</summary>
     [GeneratedRegex(
-        @"^(?<sender>.+?_(?<number>(?<name>[^_]+)))_[^_]+_(?<attempt>\d{4}(?:-\d\d){5})(?:_(?<file>.+)|\.txt)$")]
-    private static partial Regex Blackboard();
+        @"^(?<sender>.+?_(?<number>(?<name>[^_]+)))" // The user name is both name and number.
+        + @"_[^_]+_" // The word "attempt", in any language
+        + @"(?<attempt>\d{4}(?:-\d\d){5})"
+        + @"(?:_(?<file>.+)|\.txt)$")]
+    private static partial Regex BlackboardPattern();
 
     /// <summary><c>1001-77 - Ada Lovelace - Mar 1, 2026 1159 PM - MyRaft.cs</c></summary>
     [GeneratedRegex(@"^(?<number>\d+)-\d+ - (?<name>.+?) - .*?\d{4}.*?(?: - (?<file>.+))?$")]
-    private static partial Regex Brightspace();
+    private static partial Regex BrightspacePattern();
 
     /// <summary>The name is in the file <c>submission_metadata.yml</c>.</summary>
     [GeneratedRegex(@"^(?<name>submission_\d+)$")]
-    private static partial Regex Gradescope();
+    private static partial Regex GradescopePattern();
 
+    /// <summary>Five or more digits, perhaps after one or two letters: <c>s1234567</c>.</summary>
     [GeneratedRegex(@"(?:(?<![A-Za-z])[A-Za-z]{1,2})?[0-9]{5,}")]
-    private static partial Regex StudentNumber();
+    private static partial Regex StudentNumberPattern();
 
     [GeneratedRegex("(?<![A-Za-z])LATE(?![A-Za-z])")]
-    private static partial Regex LateMark();
+    private static partial Regex LateMarkPattern();
 }
