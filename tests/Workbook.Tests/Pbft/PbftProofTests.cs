@@ -7,12 +7,13 @@ namespace Workbook.Tests.Pbft;
 /// <summary>Each false message differs from a true one in a single flaw (§4.2 to §4.4).</summary>
 public sealed class PbftProofTests
 {
-    private static readonly Func<NodeId, SigningKey> KeyOf = SigningKey.NewSet(new Rng(1));
-    private static readonly Proofs Checks = new(PbftCluster.GroupOf(1, 4), KeyOf("r3"), PbftRules.All, new());
+    private static readonly Func<NodeId, SigningKey> KeyOf = SigningKey.CreateKeySet(new Rng(1));
+    private static readonly Proofs Checks = new(PbftCluster.CreateGroup(1, 4), KeyOf("r3"), PbftRules.All, new());
     private static readonly Request A = By("c1", new Request(new Put("c1", 1, "x", "a")));
     private static readonly Request B = By("c2", new Request(new Put("c2", 1, "x", "b")));
     private static readonly Snapshot State = new(4, [new("x", "a")], []);
-    private static readonly StableCheckpoint Stable = new(4, All(new Checkpoint(4, State.Digest()), "r0", "r1", "r2"));
+    private static readonly StableCheckpoint Stable =
+        new(4, All(new Checkpoint(4, State.ComputeDigest()), "r0", "r1", "r2"));
     private static readonly PreparedCertificate ForA = Certificate(view: 0, number: 1, A);
     private static readonly CommitCertificate Decision = new(All(new Commit(0, 1, A), "r0", "r1", "r2"));
     private static readonly ViewChange[] Changes = [Change("r0"), Change("r1"), Change("r2", ForA)];
@@ -67,13 +68,13 @@ public sealed class PbftProofTests
     [Fact]
     public void A_primary_may_count_its_own_view_change_that_a_crash_kept_it_from_sending()
     {
-        var audit = new QuorumAudit(PbftCluster.GroupOf(1, 4), liars: []);
-        audit.See("r0", Change("r0"));
-        audit.See("r2", Change("r2"));
+        var audit = new QuorumAudit(PbftCluster.CreateGroup(1, 4), liars: []);
+        audit.Observe("r0", Change("r0"));
+        audit.Observe("r2", Change("r2"));
 
-        audit.See("r1", new EnteredView(Start([Change("r0"), Change("r1"), Change("r2")])));
+        audit.Observe("r1", new EnteredView(Start([Change("r0"), Change("r1"), Change("r2")])));
 
-        Assert.Null(audit.Broken);
+        Assert.Null(audit.Violation);
     }
 
     [Fact]
@@ -89,7 +90,7 @@ public sealed class PbftProofTests
 
     [Fact]
     public void A_key_of_another_run_is_of_no_use() =>
-        Assert.False(Checks.IsValid(SigningKey.NewSet(new Rng(2))("c1").Sign(A)));
+        Assert.False(Checks.IsValid(SigningKey.CreateKeySet(new Rng(2))("c1").Sign(A)));
 
     private static T By<T>(NodeId signer, T message) where T : SignedMessage => KeyOf(signer).Sign(message);
 

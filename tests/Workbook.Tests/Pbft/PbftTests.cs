@@ -25,7 +25,7 @@ public sealed class PbftTests
         sale.Cluster.Run.Network.Hold(held => held.Message is Vote { View: 0 });
         sale.Cluster.Crash("r2").Restart("r2").Crash("r3").Restart("r3");
 
-        sale.Complain(Bob).Wait(200.Milliseconds());
+        sale.BroadcastRequest(Bob).Wait(200.Milliseconds());
 
         Assert.Equal(Alice, sale.Cluster["r1"].Store[Seat]);
     }
@@ -35,7 +35,7 @@ public sealed class PbftTests
     {
         var sale = new SeatSale();
         sale.Cluster.Partition("r1", Alice);
-        sale.Complain(Alice).Wait(150.Milliseconds()).Cluster.Crash("r1").Restart("r1").Heal();
+        sale.BroadcastRequest(Alice).Wait(150.Milliseconds()).Cluster.Crash("r1").Restart("r1").Heal();
 
         sale.Propose(Bob, "r1", "r2");
 
@@ -49,7 +49,7 @@ public sealed class PbftTests
         var pbft = new PbftCluster();
         pbft.Run.Network.Hold(held => held.To == "r3" && held.Message is not Request);
         pbft.Do("c1", client => client.Put("x", "1")).RunFor(1.Milliseconds());
-        pbft.Invoke<PbftClient>("c1", client => client.Complain()).RunFor(2.Seconds());
+        pbft.Invoke<PbftClient>("c1", client => client.BroadcastRequest()).RunFor(2.Seconds());
 
         pbft.Run.Network.Hold(null);
         pbft.Put("x", "2").RunFor(100.Milliseconds());

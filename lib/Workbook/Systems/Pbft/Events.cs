@@ -23,7 +23,7 @@ internal sealed record Executed(long Number, Request Request, bool IsSkipped) : 
 /// <summary>A replica has computed or fetched the state after this number.</summary>
 internal sealed record ReachedState(long Number, string Digest, bool IsFetched) : TraceEvent
 {
-    public override string Text => $"{(IsFetched ? "fetches" : "takes")} checkpoint {Number}";
+    public override string Text => IsFetched ? $"fetches checkpoint {Number}" : $"takes checkpoint {Number}";
 }
 
 /// <summary>A replica asks for this view, after a timeout or because others have.</summary>

@@ -61,8 +61,10 @@ public sealed record Answer(string ClientId, long Sequence, KeyValueReply Result
 /// <summary>A replica answers a client (§4.1). The view tells the client who is primary.</summary>
 public sealed record Reply(long View, Answer Answer, Signature Signature = default) : SignedMessage(Signature)
 {
-    internal override Fingerprint Contents => Fingerprint.Of(this).And(View).And(Answer.ClientId)
-        .And(Answer.Sequence).And((long)Answer.Result.Err).And(Answer.Result.Value).And(Answer.Result.Leader?.Name);
+    internal override Fingerprint Contents => Fingerprint.Of(this)
+        .And(View)
+        .And(Answer.ClientId).And(Answer.Sequence)
+        .And((long)Answer.Result.Err).And(Answer.Result.Value).And(Answer.Result.Leader?.Name);
 }
 
 /// <summary>A key of the store, with its value.</summary>
@@ -73,7 +75,8 @@ public sealed record Snapshot(long Number, IReadOnlyList<StoredValue> Values, IR
     : PbftMessage
 {
     /// <summary>Its SHA-256 hash.</summary>
-    public string Digest() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(RecordText.Of(this))));
+    public string ComputeDigest() =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(RecordText.Of(this))));
 }
 
 /// <summary>A replica tells all others the digest of its state after this number (§4.3).</summary>
@@ -94,9 +97,16 @@ public sealed record ViewChange(
     long View, StableCheckpoint Stable, IReadOnlyList<PreparedCertificate> Certificates, Signature Signature = default)
     : SignedMessage(Signature)
 {
-    internal override Fingerprint Contents => Certificates.Aggregate(
-        Fingerprint.Of(this).And(View).And(Stable.Number).And(Stable.Proof),
-        (hash, certificate) => hash.And(certificate.PrePrepare).And(certificate.Prepares));
+    internal override Fingerprint Contents
+    {
+        get
+        {
+            var hash = Fingerprint.Of(this).And(View).And(Stable.Number).And(Stable.Proof);
+            foreach (var certificate in Certificates)
+                hash = hash.And(certificate.PrePrepare).And(certificate.Prepares);
+            return hash;
+        }
+    }
 }
 
 /// <summary>
@@ -110,6 +120,8 @@ public sealed record NewView(
 }
 
 /// <summary>A replica says how far it is, so that the others can resend what it lacks.</summary>
+/// <param name="Stable">The number of its stable checkpoint.</param>
+/// <param name="Executed">The number up to which it has executed all requests.</param>
 public sealed record Status(long View, bool IsChangingView, long Stable, long Executed) : PbftMessage;
 
 /// <summary>

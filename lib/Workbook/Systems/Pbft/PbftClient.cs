@@ -11,16 +11,20 @@ public sealed class PbftClient(PbftGroup group, SigningKey key, PbftRules rules,
     : StoreClient(new() { RetryAfter = options.RetryAfter })
 {
     private readonly Proofs _proofs = new(group, key, rules, options);
-    private readonly Dictionary<NodeId, Reply> _replies = [];
-    private TaskCompletionSource<KeyValueReply?>? _try;
-    private Request? _open;
+    private readonly Dictionary<NodeId, Reply> _replyByReplica = [];
+    private TaskCompletionSource<KeyValueReply?>? _currentAttempt;
+
+    /// <summary>The request that has no result yet, if any.</summary>
+    private Request? _pendingRequest;
+
+    /// <summary>The highest view that f + 1 replies have vouched for.</summary>
     private long _view;
 
-    /// <summary>Sends the open request to all replicas, which then watch the primary.</summary>
-    internal void Complain()
+    /// <summary>Sends the pending request to all replicas, which then watch the primary.</summary>
+    internal void BroadcastRequest()
     {
-        if (_open is null) return;
-        foreach (var replica in group.Replicas) Send(replica, _open);
+        if (_pendingRequest is null) return;
+        foreach (var replica in group.Replicas) Send(replica, _pendingRequest);
     }
 
     /// <summary>
@@ -28,17 +32,19 @@ public sealed class PbftClient(PbftGroup group, SigningKey key, PbftRules rules,
     /// </summary>
     protected override async Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
     {
-        if (_open?.Operation == request)
+        if (_pendingRequest?.Operation == request)
         {
-            Complain();
+            BroadcastRequest();
         }
         else
         {
-            _replies.Clear();
-            Send(group.PrimaryOf(_view), _open = key.Sign(new Request(request)));
+            _replyByReplica.Clear();
+            _pendingRequest = key.Sign(new Request(request));
+            Send(group.PrimaryOf(_view), _pendingRequest);
         }
 
-        var thisAttempt = _try = new();
+        var thisAttempt = new TaskCompletionSource<KeyValueReply?>();
+        _currentAttempt = thisAttempt;
         var timer = After(atMost, () => thisAttempt.TrySetResult(null));
         var result = await thisAttempt.Task;
         timer.Cancel();
@@ -48,15 +54,18 @@ public sealed class PbftClient(PbftGroup group, SigningKey key, PbftRules rules,
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is not Reply reply || !_proofs.IsValid(reply) || _open?.Operation is not { } asked) return;
-        if ((reply.Answer.ClientId, reply.Answer.Sequence) != (asked.ClientId, asked.Sequence)) return;
-        _replies[reply.Signer] = reply;
+        if (message is not Reply reply || !_proofs.IsValid(reply)) return;
+        if (_pendingRequest?.Operation is not { } operation) return;
+        if ((reply.Answer.ClientId, reply.Answer.Sequence) != (operation.ClientId, operation.Sequence)) return;
+        _replyByReplica[reply.Signer] = reply;
 
         // One of f + 1 replicas is honest, and it replies only after the request has committed.
-        var equal = _replies.Values.Where(other => other.Answer == reply.Answer).ToList();
-        if (equal.Count < (rules.MatchingReplies ? group.F + 1 : 1)) return;
-        _view = Math.Max(_view, equal.Min(other => other.View));
-        _open = null;
-        _try!.TrySetResult(reply.Answer.Result);
+        var matchingReplies = _replyByReplica.Values.Where(other => other.Answer == reply.Answer).ToList();
+        var neededCount = rules.MatchingReplies ? group.F + 1 : 1;
+        if (matchingReplies.Count < neededCount) return;
+
+        _view = Math.Max(_view, matchingReplies.Min(other => other.View));
+        _pendingRequest = null;
+        _currentAttempt!.TrySetResult(reply.Answer.Result);
     }
 }

@@ -2,21 +2,26 @@ using Workbook.Sim;
 
 namespace Workbook.Pbft;
 
-// Checkpoints (§4.3) keep the log short, and bring a replica up to date that has fallen behind.
+// Checkpoints (§4.3) keep the log short, and let a replica that has fallen behind catch up. Every
+// few numbers, each replica saves its state and sends the state's digest to all. A quorum of equal
+// digests makes the checkpoint stable, and the log up to its number can be dropped.
 public partial class PbftReplica
 {
-    /// <summary>Its own states, from the stable checkpoint on.</summary>
+    /// <summary>Its own states by number, from the stable checkpoint on.</summary>
     private readonly SortedDictionary<long, Snapshot> _snapshots = [];
-    private readonly SortedDictionary<long, Dictionary<NodeId, Checkpoint>> _checkpoints = [];
+
+    /// <summary>The checkpoints that are not stable yet, by number and signer.</summary>
+    private readonly SortedDictionary<long, Dictionary<NodeId, Checkpoint>> _checkpointVotes = [];
 
     /// <summary>The state goes to the disk first, because others may have to fetch it.</summary>
     private void TakeCheckpoint()
     {
         var values = _store.Select(entry => new StoredValue(entry.Key, entry.Value));
-        var state = new Snapshot(LastExecuted, [.. values], [.. _lastAnswers.Values]);
+        var state = new Snapshot(LastExecuted, [.. values], [.. _lastAnswerByClient.Values]);
         Persist(state);
-        var checkpoint = key.Sign(new Checkpoint(state.Number, state.Digest()));
-        Report(new ReachedState(state.Number, checkpoint.Digest, IsFetched: false));
+
+        var checkpoint = key.Sign(new Checkpoint(state.Number, state.ComputeDigest()));
+        ReportEvent(new ReachedState(state.Number, checkpoint.Digest, IsFetched: false));
         Multicast(checkpoint);
         OnCheckpoint(checkpoint);
     }
@@ -25,14 +30,16 @@ public partial class PbftReplica
     {
         var number = checkpoint.Number;
         if (!_proofs.IsInWindow(number, Stable)) return;
-        if (!_checkpoints.TryGetValue(number, out var votes)) votes = _checkpoints[number] = [];
+
+        _checkpointVotes.TryAdd(number, []);
+        var votes = _checkpointVotes[number];
         votes[checkpoint.Signer] = checkpoint;
 
         // A replica that is just a little slow keeps its log, and gets there by itself.
-        if (LastExecuted < number || !votes.TryGetValue(Self, out var own)) return;
-        var proof = votes.Values.Where(vote => vote.Digest == own.Digest).ToList();
+        if (LastExecuted < number || !votes.TryGetValue(Self, out var ownVote)) return;
+        var proof = votes.Values.Where(vote => vote.Digest == ownVote.Digest).ToList();
         if (proof.Count < Quorum) return;
-        Stabilize(new StableCheckpoint(number, proof));
+        AdoptStableCheckpoint(new StableCheckpoint(number, proof));
         PersistAll();
     }
 
@@ -40,41 +47,46 @@ public partial class PbftReplica
     private void OnStateTransfer(StateTransfer transfer)
     {
         var (stable, state) = transfer;
-        var isNeeded = state?.Number == stable.Number && stable.Number >= Stable.Number && stable.Number > LastExecuted;
-        if (!isNeeded && stable.Number <= Stable.Number) return;
-        if (isNeeded)
+        var isStateNeeded = state?.Number == stable.Number
+            && stable.Number >= Stable.Number
+            && stable.Number > LastExecuted;
+        if (!isStateNeeded && stable.Number <= Stable.Number) return;
+
+        if (isStateNeeded)
         {
             Apply(state!);
-            Report(new ReachedState(stable.Number, state!.Digest(), IsFetched: true));
+            ReportEvent(new ReachedState(stable.Number, state!.ComputeDigest(), IsFetched: true));
         }
 
-        Stabilize(stable);
+        AdoptStableCheckpoint(stable);
         PersistAll();
     }
 
     /// <summary>Raises the water marks, and drops all that the checkpoint covers.</summary>
-    private void Stabilize(StableCheckpoint stable)
+    private void AdoptStableCheckpoint(StableCheckpoint stable)
     {
         Assert(stable.Number >= Stable.Number);
         Stable = stable;
         DropUpTo(stable.Number, _log);
-        DropUpTo(stable.Number, _checkpoints);
+        DropUpTo(stable.Number, _checkpointVotes);
         DropUpTo(stable.Number - 1, _snapshots);
-        if (LastExecuted < stable.Number && _snapshots.TryGetValue(stable.Number, out var state)) Install(state);
+        if (LastExecuted < stable.Number && _snapshots.TryGetValue(stable.Number, out var state))
+            InstallSnapshot(state);
     }
 
-    private void Install(Snapshot state)
+    private void InstallSnapshot(Snapshot state)
     {
         LastExecuted = state.Number;
         _store.Clear();
-        _lastAnswers.Clear();
+        _lastAnswerByClient.Clear();
         foreach (var (name, value) in state.Values) _store[name] = value;
-        foreach (var answer in state.Answers) _lastAnswers[answer.ClientId] = answer;
-        _waiting.RemoveAll(request => IsExecuted(request.Operation!));
+        foreach (var answer in state.Answers) _lastAnswerByClient[answer.ClientId] = answer;
+        _pendingRequests.RemoveAll(request => IsExecuted(request.Operation!));
     }
 
-    private static void DropUpTo<T>(long last, SortedDictionary<long, T> table)
+    private static void DropUpTo<T>(long lastNumber, SortedDictionary<long, T> table)
     {
-        foreach (var number in table.Keys.TakeWhile(number => number <= last).ToList()) table.Remove(number);
+        var obsoleteNumbers = table.Keys.TakeWhile(number => number <= lastNumber).ToList();
+        foreach (var number in obsoleteNumbers) table.Remove(number);
     }
 }

@@ -3,11 +3,14 @@ using Workbook.Sim;
 
 namespace Workbook.Pbft;
 
-// The normal case (§4.2): request, pre-prepare, prepare, commit, reply.
+// The normal case (§4.2): request, pre-prepare, prepare, commit, reply. The primary proposes a
+// number for each request, and each backup tells all others which proposal it has accepted. A
+// replica with a quorum of matching votes is prepared, and sends a commit. A quorum of commits
+// decides the number. Replicas execute the decided requests in the order of their numbers.
 public partial class PbftReplica
 {
     /// <summary>The requests that it has received and not executed, the oldest first.</summary>
-    private readonly List<Request> _waiting = [];
+    private readonly List<Request> _pendingRequests = [];
 
     private void OnRequest(Request request, NodeId from)
     {
@@ -15,26 +18,31 @@ public partial class PbftReplica
         if (IsExecuted(operation))
         {
             // The client may have missed the reply.
-            SendReply(_lastAnswers[operation.ClientId]);
+            SendReply(_lastAnswerByClient[operation.ClientId]);
             return;
         }
 
-        if (!_waiting.Contains(request)) _waiting.Add(request);
-        if (!IsPrimary && from == request.Signer) Post(group.PrimaryOf(View), request);
+        if (!_pendingRequests.Contains(request)) _pendingRequests.Add(request);
+        if (!IsPrimary && from == request.Signer) SendMessage(group.PrimaryOf(View), request);
     }
 
     /// <summary>The primary gives the next number to the oldest request that has none.</summary>
-    private bool ProposeNext()
+    /// <returns>Whether it has proposed a request.</returns>
+    private bool TryProposeNextRequest()
     {
-        if (!IsPrimary || IsChangingView || _waiting.Count == 0) return false;
+        if (!IsPrimary || IsChangingView || _pendingRequests.Count == 0) return false;
+
         var proposals = _log.Values.Select(ProposalIn).OfType<PrePrepare>().ToList();
-        var request = _waiting.Find(waiting => !proposals.Exists(proposal => proposal.Request == waiting));
-        var number = (proposals.LastOrDefault()?.Number ?? Stable.Number) + 1;
+        var proposedRequests = proposals.Select(proposal => proposal.Request);
+        var request = _pendingRequests.Find(candidate => !proposedRequests.Contains(candidate));
+        var lastNumber = proposals.LastOrDefault()?.Number ?? Stable.Number;
+        var number = lastNumber + 1;
         if (request is null || !_proofs.IsInWindow(number, Stable)) return false;
-        var next = key.Sign(new PrePrepare(View, number, request));
-        Persist(next);
-        Multicast(next);
-        Advance(SlotOf(number));
+
+        var newProposal = key.Sign(new PrePrepare(View, number, request));
+        Persist(newProposal);
+        Multicast(newProposal);
+        AdvanceSlot(SlotOf(number));
         return true;
     }
 
@@ -47,18 +55,19 @@ public partial class PbftReplica
         // Only a primary that lies proposes two requests for one number.
         if (rules.OneRequestPerNumber && ProposalIn(slot) is not null) return;
         Persist(proposal);
-        Advance(slot);
+        AdvanceSlot(slot);
     }
 
     private void OnVote(Vote vote)
     {
         if (vote.View < View || !_proofs.IsInWindow(vote.Number, Stable)) return;
-        SlotOf(vote.Number).Add(vote);
-        Advance(SlotOf(vote.Number));
+        var slot = SlotOf(vote.Number);
+        slot.Add(vote);
+        AdvanceSlot(slot);
     }
 
     /// <summary>Takes every step that the votes allow. They may have come in any order.</summary>
-    private void Advance(Slot slot)
+    private void AdvanceSlot(Slot slot)
     {
         if (ProposalIn(slot) is not { } proposal) return;
         if (!rules.WaitForVotes)
@@ -68,13 +77,14 @@ public partial class PbftReplica
         }
 
         // Prepared: a quorum has accepted this proposal, so no rival can be prepared in this view.
-        if (!IsPrimary) Cast(slot.Prepares, new Prepare(View, proposal.Number, proposal.Request));
+        if (!IsPrimary) CastVote(slot.Prepares, new Prepare(View, proposal.Number, proposal.Request));
         if (slot.Prepared?.PrePrepare != proposal)
         {
+            // The pre-prepare counts as one more vote, that of the primary.
             var prepares = slot.Prepares.Values.Where(proposal.Matches).ToList();
             if (1 + prepares.Count < Quorum) return;
             Persist(new PreparedCertificate(proposal, prepares));
-            Report(new Prepared(proposal));
+            ReportEvent(new Prepared(proposal));
         }
 
         if (!rules.CommitPhase)
@@ -84,7 +94,7 @@ public partial class PbftReplica
         }
 
         // Committed: a quorum is prepared, so every later view will hear of this request.
-        Cast(slot.Commits, new Commit(View, proposal.Number, proposal.Request));
+        CastVote(slot.Commits, new Commit(View, proposal.Number, proposal.Request));
         var commits = slot.Commits.Values.Where(proposal.Matches).ToList();
         if (commits.Count >= Quorum) Decide(slot, new CommitCertificate(commits));
     }
@@ -96,12 +106,15 @@ public partial class PbftReplica
         !IsChangingView && slot.PrePrepare?.View == View ? slot.PrePrepare : null;
 
     /// <summary>Counts its own vote, and sends it to all, unless it has done so.</summary>
-    private void Cast<T>(Dictionary<NodeId, T> votes, T vote) where T : Vote
+    private void CastVote<T>(Dictionary<NodeId, T> votes, T vote) where T : Vote
     {
-        var earlier = votes.GetValueOrDefault(Self);
-        if (earlier?.Matches(vote) == true) return;
-        Assert(_isRuleOff || earlier is null || earlier.View < vote.View);
-        Multicast(votes[Self] = key.Sign(vote));
+        var earlierVote = votes.GetValueOrDefault(Self);
+        if (earlierVote?.Matches(vote) == true) return;
+        Assert(_isAnyRuleOff || earlierVote is null || earlierVote.View < vote.View);
+
+        var signedVote = key.Sign(vote);
+        votes[Self] = signedVote;
+        Multicast(signedVote);
     }
 
     private static void Decide(Slot slot, CommitCertificate certificate)
@@ -117,9 +130,10 @@ public partial class PbftReplica
             LastExecuted++;
 
             // A liar, or the primaries of two views, may have given one request two numbers.
-            var operation = request.Operation is { } asked && !(rules.ExecuteOnce && IsExecuted(asked)) ? asked : null;
-            Report(new Executed(LastExecuted, request, IsSkipped: operation is null));
-            if (operation is not null) Execute(operation);
+            var operation = request.Operation;
+            var isSkipped = operation is null || (rules.ExecuteOnce && IsExecuted(operation));
+            ReportEvent(new Executed(LastExecuted, request, isSkipped));
+            if (!isSkipped) Execute(operation!);
             if (LastExecuted % options.CheckpointEvery == 0) TakeCheckpoint();
         }
     }
@@ -128,13 +142,18 @@ public partial class PbftReplica
     {
         var (value, result) = operation.On(_store.GetValueOrDefault(operation.Key));
         if (value is not null) _store[operation.Key] = value;
-        SendReply(_lastAnswers[operation.ClientId] = new Answer(operation.ClientId, operation.Sequence, result));
-        _waiting.RemoveAll(request => IsExecuted(request.Operation!));
+
+        var answer = new Answer(operation.ClientId, operation.Sequence, result);
+        _lastAnswerByClient[operation.ClientId] = answer;
+        SendReply(answer);
+
+        _pendingRequests.RemoveAll(request => IsExecuted(request.Operation!));
         if (!IsChangingView) _timeoutsInARow = 0;
     }
 
     private bool IsExecuted(KeyValueRequest operation) =>
-        _lastAnswers.GetValueOrDefault(operation.ClientId)?.Sequence >= operation.Sequence;
+        _lastAnswerByClient.GetValueOrDefault(operation.ClientId)?.Sequence >= operation.Sequence;
 
-    private void SendReply(Answer answer) => Post(Proofs.NodeOf(answer.ClientId), key.Sign(new Reply(View, answer)));
+    private void SendReply(Answer answer) =>
+        SendMessage(Proofs.NodeOf(answer.ClientId), key.Sign(new Reply(View, answer)));
 }

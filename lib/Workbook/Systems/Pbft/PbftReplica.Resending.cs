@@ -5,18 +5,21 @@ namespace Workbook.Pbft;
 // The paper leaves out lost messages. Here each replica says how far it is, and the others resend.
 public partial class PbftReplica
 {
-    private void Announce()
+    private void MulticastStatus()
     {
         Multicast(new Status(View, IsChangingView, Stable.Number, LastExecuted));
-        After(options.StatusEvery, Announce);
+        After(options.StatusEvery, MulticastStatus);
     }
 
     private void OnStatus(Status status, NodeId peer)
     {
-        if (status.View < View || (status.View == View && status.IsChangingView)) Resend(_viewMessage);
+        var isPeerBehindInView = status.View < View || (status.View == View && status.IsChangingView);
+        if (isPeerBehindInView) Resend(_viewMessage);
+
         var state = status.Executed < Stable.Number ? _snapshots.GetValueOrDefault(Stable.Number) : null;
         if (status.Stable < Stable.Number || state is not null) Resend(new StateTransfer(Stable, state));
-        foreach (var (number, votes) in _checkpoints)
+
+        foreach (var (number, votes) in _checkpointVotes)
         {
             if (number > status.Stable) Resend(votes.GetValueOrDefault(Self));
         }
@@ -25,14 +28,15 @@ public partial class PbftReplica
         {
             if (number <= status.Executed) continue;
             Resend(slot.Committed);
-            if (slot.Committed is not null || status.View != View || ProposalIn(slot) is not { } proposal) continue;
+            if (slot.Committed is not null || status.View != View) continue;
+            if (ProposalIn(slot) is not { } proposal) continue;
             Resend(IsPrimary ? proposal : slot.Prepares.GetValueOrDefault(Self));
             Resend(slot.Commits.GetValueOrDefault(Self));
         }
 
         void Resend(PbftMessage? message)
         {
-            if (message is not null) Post(peer, message);
+            if (message is not null) SendMessage(peer, message);
         }
     }
 

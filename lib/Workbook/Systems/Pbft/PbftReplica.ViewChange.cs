@@ -2,7 +2,10 @@ using Workbook.Sim;
 
 namespace Workbook.Pbft;
 
-// View changes (§4.4, §4.5.2) replace a primary that makes no progress.
+// View changes (§4.4, §4.5.2) replace a primary that makes no progress. A replica whose oldest
+// request waits too long stops voting, and sends its prepared certificates to all. The next primary
+// collects a quorum of these view changes. It starts its view by proposing again every request that
+// may have committed, under the same number.
 public partial class PbftReplica
 {
     /// <summary>
@@ -15,15 +18,23 @@ public partial class PbftReplica
 
     /// <summary>Its own view change, or the new view that it has entered; null in view 0.</summary>
     private SignedMessage? _viewMessage;
-    private Request? _watched;
+
+    /// <summary>The request for which the timer runs; null during a view change.</summary>
+    private Request? _timedRequest;
     private TimerHandle? _timer;
     private int _timeoutsInARow;
 
     /// <summary>
     /// Each view that fails doubles this, until it outlasts the network's delays.
     /// </summary>
-    public TimeSpan Timeout =>
-        options.ViewTimeout * (rules.DoubleTimeout ? 1 << Math.Clamp(_timeoutsInARow - 1, 0, MaxDoublings) : 1);
+    public TimeSpan Timeout
+    {
+        get
+        {
+            var doublings = rules.DoubleTimeout ? Math.Clamp(_timeoutsInARow - 1, 0, MaxDoublings) : 0;
+            return options.ViewTimeout * (1 << doublings);
+        }
+    }
 
     /// <summary>The start and the length of the timer that is running, if any.</summary>
     internal (Instant Since, TimeSpan Length)? Countdown { get; private set; }
@@ -34,10 +45,10 @@ public partial class PbftReplica
     /// </summary>
     private void WatchOldestRequest()
     {
-        if (IsChangingView || _watched == _waiting.FirstOrDefault()) return;
+        if (IsChangingView || _timedRequest == _pendingRequests.FirstOrDefault()) return;
         StopTimer();
-        _watched = _waiting.FirstOrDefault();
-        if (_watched is not null) StartTimer();
+        _timedRequest = _pendingRequests.FirstOrDefault();
+        if (_timedRequest is not null) StartTimer();
     }
 
     private void StartTimer()
@@ -47,14 +58,16 @@ public partial class PbftReplica
         _timer = After(Timeout, () =>
         {
             AskForView(View + 1, hasTimedOut: true);
-            Proceed();
+            MakeProgress();
         });
     }
 
     private void StopTimer()
     {
         _timer?.Cancel();
-        (_timer, _watched, Countdown) = (null, null, null);
+        _timer = null;
+        _timedRequest = null;
+        Countdown = null;
     }
 
     /// <summary>Stops voting in the old view, so that its report stays complete.</summary>
@@ -63,12 +76,13 @@ public partial class PbftReplica
         Assert(view > View);
         StopTimer();
         if (hasTimedOut) _timeoutsInARow++;
+
         var certificates = _log.Values.Select(slot => slot.Prepared).OfType<PreparedCertificate>();
         var change = key.Sign(new ViewChange(view, Stable, rules.CarryCertificates ? [.. certificates] : []));
         Persist(change);
-        Report(new LeftView(view, hasTimedOut));
+        ReportEvent(new LeftView(view, hasTimedOut));
         Multicast(change);
-        CountViewChanges();
+        ContinueViewChange();
     }
 
     private void OnViewChange(ViewChange change)
@@ -76,42 +90,49 @@ public partial class PbftReplica
         if (_viewChanges.GetValueOrDefault(change.Signer)?.View >= change.View) return;
         _viewChanges[change.Signer] = change;
 
-        // Of f + 1 replicas that want a later view, at least one is honest.
-        var needed = rules.JoinOnlyAfterMany ? group.F + 1 : 1;
-        var later = _viewChanges.Values.Select(other => other.View).Where(view => view > View).Order().ToList();
-        if (later.Count >= needed) AskForView(later[^needed], hasTimedOut: false);
-        else CountViewChanges();
+        // Of f + 1 replicas that want a later view, at least one is honest. This replica joins the
+        // highest view that so many have reached.
+        var neededCount = rules.JoinOnlyAfterMany ? group.F + 1 : 1;
+        var requestedViews = _viewChanges.Values.Select(other => other.View);
+        var laterViews = requestedViews.Where(view => view > View).Order().ToList();
+        if (laterViews.Count >= neededCount) AskForView(laterViews[^neededCount], hasTimedOut: false);
+        else ContinueViewChange();
     }
 
-    private void CountViewChanges()
+    private void ContinueViewChange()
     {
         if (!IsChangingView) return;
 
         // A replica waits for a quorum before it starts the timer, or it would run ahead alone.
         // Those that have moved on count, too: they no longer repeat their request for this view.
         if (_timer is null && _viewChanges.Values.Count(change => change.View >= View) >= Quorum) StartTimer();
+
         var changes = _viewChanges.Values.Where(change => change.View == View).ToList();
         if (!IsPrimary || changes.Count < Quorum) return;
-        var (stable, requests) = Proofs.CarriedOver(changes, rules);
-        var proposals = requests.Select((request, place) => new PrePrepare(View, stable.Number + 1 + place, request));
-        OnNewView(key.Sign(new NewView(View, changes, [.. proposals.Select(key.Sign)])));
+        
+        var proposals = Proofs.ComputeNewViewProposals(View, changes, rules);
+        var newView = new NewView(View, changes, [.. proposals.Select(key.Sign)]);
+        OnNewView(key.Sign(newView));
     }
 
     /// <summary>
     /// Enters the view. The replica votes again even for requests that it has executed, because
     /// others may still need its vote.
     /// </summary>
-    private void OnNewView(NewView start)
+    private void OnNewView(NewView newView)
     {
-        if (start.View < View || (start.View == View && !IsChangingView)) return;
+        if (newView.View < View || (newView.View == View && !IsChangingView)) return;
         StopTimer();
-        Apply(start);
-        var stable = start.ViewChanges.Select(change => change.Stable).MaxBy(checkpoint => checkpoint.Number)!;
-        if (stable.Number > Stable.Number) Stabilize(stable);
-        foreach (var proposal in start.PrePrepares.Where(proposal => proposal.Number > Stable.Number)) Apply(proposal);
+        Apply(newView);
+
+        var stable = Proofs.FindNewestCheckpoint(newView.ViewChanges);
+        if (stable.Number > Stable.Number) AdoptStableCheckpoint(stable);
+        foreach (var proposal in newView.PrePrepares.Where(proposal => proposal.Number > Stable.Number))
+            Apply(proposal);
         PersistAll();
-        Report(new EnteredView(start));
-        if (IsPrimary) Multicast(start);
-        foreach (var slot in _log.Values) Advance(slot);
+
+        ReportEvent(new EnteredView(newView));
+        if (IsPrimary) Multicast(newView);
+        foreach (var slot in _log.Values) AdvanceSlot(slot);
     }
 }

@@ -12,13 +12,16 @@ namespace Workbook.Pbft;
 /// <param name="options">The timeouts and sizes.</param>
 public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rules, PbftOptions options) : Process
 {
-    private const string LogFile = "log", NextLogFile = "log.next";
+    private const string LogFile = "log";
+    private const string NextLogFile = "log.next";
 
     private readonly Proofs _proofs = new(group, key, rules, options);
+
+    /// <summary>The slots by number. All numbers lie between the water marks.</summary>
     private readonly SortedDictionary<long, Slot> _log = [];
     private readonly SortedDictionary<string, string> _store = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, Answer> _lastAnswers = new(StringComparer.Ordinal);
-    private readonly bool _isRuleOff = rules != PbftRules.All;
+    private readonly SortedDictionary<string, Answer> _lastAnswerByClient = new(StringComparer.Ordinal);
+    private readonly bool _isAnyRuleOff = rules != PbftRules.All;
 
     /// <summary>The view that it is in, or that it wants to enter.</summary>
     public long View { get; private set; }
@@ -40,8 +43,8 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
 
     internal IReadOnlyDictionary<long, Slot> Log => _log;
 
-    /// <summary>Hears of each step that the properties speak of.</summary>
-    internal Action<NodeId, TraceEvent>? Witness { get; init; }
+    /// <summary>Called for each event that matters to the properties.</summary>
+    internal Action<NodeId, TraceEvent>? OnEvent { get; init; }
 
     private int Quorum => _proofs.Quorum;
 
@@ -52,10 +55,10 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     protected override void Start()
     {
         foreach (var record in new Journal<PbftMessage>(Disk, LogFile).Read()) Apply(record);
-        if (_snapshots.TryGetValue(Stable.Number, out var state)) Install(state);
-        foreach (var slot in _log.Values) Advance(slot);
-        Proceed();
-        After(options.StatusEvery, Announce);
+        if (_snapshots.TryGetValue(Stable.Number, out var state)) InstallSnapshot(state);
+        foreach (var slot in _log.Values) AdvanceSlot(slot);
+        MakeProgress();
+        After(options.StatusEvery, MulticastStatus);
     }
 
     /// <inheritdoc/>
@@ -75,39 +78,43 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
             case Checkpoint checkpoint: OnCheckpoint(checkpoint); break;
             case StateTransfer transfer: OnStateTransfer(transfer); break;
             case ViewChange change: OnViewChange(change); break;
-            case NewView start: OnNewView(start); break;
+            case NewView newView: OnNewView(newView); break;
             case Status status: OnStatus(status, from.Node); break;
             case CommitCertificate certificate: OnCommitCertificate(certificate); break;
         }
 
-        Proceed();
+        MakeProgress();
     }
 
     /// <summary>Every message leaves through here. A liar changes it on the way.</summary>
-    private protected virtual void Post(NodeId to, PbftMessage message) => Send(to, message);
+    private protected virtual void SendMessage(NodeId to, PbftMessage message) => Send(to, message);
 
     private void Multicast(PbftMessage message)
     {
         foreach (var replica in group.Replicas)
         {
-            if (replica != Self) Post(replica, message);
+            if (replica != Self) SendMessage(replica, message);
         }
     }
 
     /// <summary>Does the work that the last event has made possible.</summary>
-    private void Proceed()
+    private void MakeProgress()
     {
-        do ExecuteInOrder();
-        while (ProposeNext());
+        ExecuteInOrder();
+        while (TryProposeNextRequest()) ExecuteInOrder();
         WatchOldestRequest();
     }
 
-    private Slot SlotOf(long number) => _log.TryGetValue(number, out var slot) ? slot : _log[number] = new Slot();
-
-    private void Report(TraceEvent step)
+    private Slot SlotOf(long number)
     {
-        Note(step);
-        Witness?.Invoke(Self, step);
+        if (!_log.ContainsKey(number)) _log[number] = new Slot();
+        return _log[number];
+    }
+
+    private void ReportEvent(TraceEvent traceEvent)
+    {
+        Note(traceEvent);
+        OnEvent?.Invoke(Self, traceEvent);
     }
 
     /// <summary>Writes a record to the disk, before any message can reveal it.</summary>
@@ -122,8 +129,11 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     {
         PbftMessage?[] records =
         [
-            Stable, .. _snapshots.Values, _viewMessage,
-            .. _log.Values.Select(slot => slot.PrePrepare), .. _log.Values.Select(slot => slot.Prepared),
+            Stable,
+            .. _snapshots.Values,
+            _viewMessage,
+            .. _log.Values.Select(slot => slot.PrePrepare),
+            .. _log.Values.Select(slot => slot.Prepared),
         ];
         Disk.Delete(NextLogFile);
         new Journal<PbftMessage>(Disk, NextLogFile).Append(records.OfType<PbftMessage>());
@@ -135,12 +145,27 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     {
         switch (record)
         {
-            case PrePrepare proposal: SlotOf(proposal.Number).PrePrepare = proposal; break;
-            case PreparedCertificate prepared: SlotOf(prepared.PrePrepare.Number).Prepared = prepared; break;
-            case Snapshot state: _snapshots[state.Number] = state; break;
-            case StableCheckpoint stable: Stable = stable; break;
-            case ViewChange change: (View, _viewMessage, _viewChanges[Self]) = (change.View, change, change); break;
-            case NewView start: (View, _viewMessage) = (start.View, start); break;
+            case PrePrepare proposal:
+                SlotOf(proposal.Number).PrePrepare = proposal;
+                break;
+            case PreparedCertificate certificate:
+                SlotOf(certificate.PrePrepare.Number).Prepared = certificate;
+                break;
+            case Snapshot state:
+                _snapshots[state.Number] = state;
+                break;
+            case StableCheckpoint stable:
+                Stable = stable;
+                break;
+            case ViewChange change:
+                View = change.View;
+                _viewMessage = change;
+                _viewChanges[Self] = change;
+                break;
+            case NewView newView:
+                View = newView.View;
+                _viewMessage = newView;
+                break;
         }
     }
 }

@@ -20,24 +20,39 @@ internal sealed class Proofs(PbftGroup group, SigningKey key, PbftRules rules, P
     /// A request that has committed is prepared at f + 1 honest replicas. Every quorum includes one
     /// of them, so these view changes contain its certificate.
     /// </summary>
-    public static (StableCheckpoint Stable, List<Request> Requests) CarriedOver(
+    public static (StableCheckpoint Stable, List<Request> Requests) FindRequestsToCarryOver(
         IReadOnlyList<ViewChange> viewChanges, PbftRules rules)
     {
-        var stable = viewChanges.Select(change => change.Stable).MaxBy(checkpoint => checkpoint.Number)!;
-        var prepared = viewChanges.SelectMany(change => change.Certificates)
-            .Select(certificate => certificate.PrePrepare).ToLookup(proposal => proposal.Number);
-        var last = prepared.Select(rivals => rivals.Key).DefaultIfEmpty().Max();
+        var stable = FindNewestCheckpoint(viewChanges);
+        var proposalsByNumber = viewChanges
+            .SelectMany(change => change.Certificates)
+            .Select(certificate => certificate.PrePrepare)
+            .ToLookup(proposal => proposal.Number);
+        var lastNumber = proposalsByNumber.Select(rivals => rivals.Key).DefaultIfEmpty().Max();
+
         List<Request> requests = [];
-        for (var number = stable.Number + 1; number <= last; number++)
+        for (var number = stable.Number + 1; number <= lastNumber; number++)
         {
             var winner = rules.HighestViewWins
-                ? prepared[number].MaxBy(proposal => proposal.View)
-                : prepared[number].MinBy(proposal => proposal.View);
+                ? proposalsByNumber[number].MaxBy(proposal => proposal.View)
+                : proposalsByNumber[number].MinBy(proposal => proposal.View);
             requests.Add(winner?.Request ?? Request.Null);
         }
 
         return (stable, requests);
     }
+
+    /// <summary>The pre-prepares with which a view must begin, still unsigned (§4.4).</summary>
+    public static IEnumerable<PrePrepare> ComputeNewViewProposals(
+        long view, IReadOnlyList<ViewChange> viewChanges, PbftRules rules)
+    {
+        var (stable, requests) = FindRequestsToCarryOver(viewChanges, rules);
+        var firstNumber = stable.Number + 1;
+        return requests.Select((request, index) => new PrePrepare(view, firstNumber + index, request));
+    }
+
+    public static StableCheckpoint FindNewestCheckpoint(IReadOnlyList<ViewChange> viewChanges) =>
+        viewChanges.Select(change => change.Stable).MaxBy(checkpoint => checkpoint.Number)!;
 
     /// <summary>Whether a number lies between the water marks of that checkpoint (§4.3).</summary>
     public bool IsInWindow(long number, StableCheckpoint stable) =>
@@ -46,39 +61,59 @@ internal sealed class Proofs(PbftGroup group, SigningKey key, PbftRules rules, P
     /// <summary>Whether the right nodes have signed a message, and all the proofs in it.</summary>
     public bool IsValid(Message message) => message switch
     {
-        Request { Operation: { } operation } request => IsGenuine(request)
-            && request.Signer == NodeOf(operation.ClientId) && !group.Replicas.Contains(request.Signer),
+        Request { Operation: { } operation } request => IsByClient(request, operation.ClientId),
         Request request => request == Request.Null,
         PrePrepare proposal => IsByPrimary(proposal, proposal.View) && IsValid(proposal.Request),
         Prepare prepare => IsByReplica(prepare) && prepare.Signer != group.PrimaryOf(prepare.View),
         Commit or Checkpoint or Reply => IsByReplica((SignedMessage)message),
         PreparedCertificate(var proposal, var prepares) =>
-            IsValid(proposal) && AreEnough(prepares, Quorum - 1, proposal.Matches),
-        CommitCertificate(var commits) => AreEnough(commits, Quorum, commit => commit.Matches(commits[0])),
-        StableCheckpoint(var number, var proof) => number == 0
-            || AreEnough(proof, Quorum, vote => (vote.Number, vote.Digest) == (number, proof[0].Digest)),
-        ViewChange change => IsByReplica(change) && IsValid(change.Stable) && change.Certificates.All(certificate =>
-            IsValid(certificate) && certificate.PrePrepare.View < change.View
-            && IsInWindow(certificate.PrePrepare.Number, change.Stable)),
-        NewView start => IsByPrimary(start, start.View) && start.PrePrepares.All(IsValid)
-            && AreEnough(start.ViewChanges, Quorum, change => change.View == start.View)
-            && (!rules.CheckNewView || FollowsFromItsViewChanges(start)),
-        StateTransfer(var stable, var state) => stable.Number > 0 && IsValid(stable)
-            && (state is null || !rules.CheckState || state.Digest() == stable.Proof[0].Digest),
+            IsValid(proposal) && HasEnoughVotes(prepares, Quorum - 1, proposal.Matches),
+        CommitCertificate(var commits) => HasEnoughVotes(commits, Quorum, commit => commit.Matches(commits[0])),
+        StableCheckpoint(var number, var proof) => number == 0 || IsProofOfCheckpoint(proof, number),
+        ViewChange change => IsValidViewChange(change),
+        NewView newView => IsValidNewView(newView),
+        StateTransfer(var stable, var state) => stable.Number > 0 && IsValid(stable) && IsStateProven(state, stable),
         _ => message is Status,
     };
 
+    private bool IsProofOfCheckpoint(IReadOnlyList<Checkpoint> proof, long number) =>
+        HasEnoughVotes(proof, Quorum, vote => (vote.Number, vote.Digest) == (number, proof[0].Digest));
+
+    private bool IsStateProven(Snapshot? state, StableCheckpoint stable) =>
+        state is null || !rules.CheckState || state.ComputeDigest() == stable.Proof[0].Digest;
+
+    private bool IsValidViewChange(ViewChange change) =>
+        IsByReplica(change)
+        && IsValid(change.Stable)
+        && change.Certificates.All(certificate => IsValidInViewChange(certificate, change));
+
+    private bool IsValidInViewChange(PreparedCertificate certificate, ViewChange change) =>
+        IsValid(certificate)
+        && certificate.PrePrepare.View < change.View
+        && IsInWindow(certificate.PrePrepare.Number, change.Stable);
+
+    private bool IsValidNewView(NewView newView) =>
+        IsByPrimary(newView, newView.View)
+        && newView.PrePrepares.All(IsValid)
+        && HasEnoughVotes(newView.ViewChanges, Quorum, change => change.View == newView.View)
+        && (!rules.CheckNewView || FollowsFromItsViewChanges(newView));
+
     /// <summary>A backup repeats the new primary's computation, and compares (§4.4).</summary>
-    private bool FollowsFromItsViewChanges(NewView start)
+    private bool FollowsFromItsViewChanges(NewView newView)
     {
-        var (stable, requests) = CarriedOver(start.ViewChanges, rules);
-        return start.PrePrepares.Select(proposal => (proposal.View, proposal.Number, proposal.Request))
-            .SequenceEqual(requests.Select((request, place) => (start.View, stable.Number + 1 + place, request)));
+        var expectedProposals = ComputeNewViewProposals(newView.View, newView.ViewChanges, rules);
+        var unsignedProposals = newView.PrePrepares.Select(proposal => proposal with { Signature = default });
+        return unsignedProposals.SequenceEqual(expectedProposals);
     }
 
     /// <summary>Counts signers, not messages: a liar may sign any number of those.</summary>
-    private bool AreEnough<T>(IReadOnlyList<T> votes, int needed, Func<T, bool> matches) where T : SignedMessage =>
-        votes.All(vote => matches(vote) && IsValid(vote)) && votes.DistinctBy(vote => vote.Signer).Count() >= needed;
+    private bool HasEnoughVotes<T>(IReadOnlyList<T> votes, int neededCount, Func<T, bool> matches)
+        where T : SignedMessage =>
+        votes.All(vote => matches(vote) && IsValid(vote))
+        && votes.DistinctBy(vote => vote.Signer).Count() >= neededCount;
+
+    private bool IsByClient(Request request, string clientId) =>
+        IsGenuine(request) && request.Signer == NodeOf(clientId) && !group.Replicas.Contains(request.Signer);
 
     private bool IsByPrimary(SignedMessage message, long view) =>
         message.Signer == group.PrimaryOf(view) && IsGenuine(message);

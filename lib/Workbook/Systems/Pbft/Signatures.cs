@@ -10,6 +10,13 @@ public readonly record struct Signature(NodeId Signer, ulong Code)
 {
     /// <summary>The signer's name.</summary>
     public override string ToString() => Signer.ToString();
+
+    /// <summary>Copies a message, and replaces its signature.</summary>
+    internal static T Attach<T>(T message, Signature signature) where T : SignedMessage
+    {
+        SignedMessage original = message;
+        return (T)(original with { Signature = signature });
+    }
 }
 
 /// <summary>
@@ -25,31 +32,37 @@ public sealed class SigningKey
     private readonly NodeId _owner;
     private readonly ulong _secret;
 
-    private SigningKey(NodeId owner, ulong secret) => (_owner, _secret) = (owner, secret);
+    private SigningKey(NodeId owner, ulong secret)
+    {
+        _owner = owner;
+        _secret = secret;
+    }
 
     /// <summary>The message with the owner's signature, in place of any other.</summary>
     public T Sign<T>(T message) where T : SignedMessage =>
-        (T)((SignedMessage)message with { Signature = new(_owner, Code(message, _owner)) });
+        Signature.Attach(message, new Signature(_owner, ComputeCode(message, _owner)));
 
     /// <summary>
     /// Whether the node that the signature names has signed exactly this message.
     /// </summary>
-    public bool IsGenuine(SignedMessage message) => message.Signature.Code == Code(message, message.Signer);
+    public bool IsGenuine(SignedMessage message) => message.Signature.Code == ComputeCode(message, message.Signer);
 
     /// <summary>Makes a new set of keys. Only the caller can hand them out.</summary>
-    internal static Func<NodeId, SigningKey> NewSet(Rng random)
+    internal static Func<NodeId, SigningKey> CreateKeySet(Rng random)
     {
         var secret = random.NextUInt64();
         return owner => new(owner, secret);
     }
 
-    private ulong Code(SignedMessage message, NodeId signer) =>
+    private ulong ComputeCode(SignedMessage message, NodeId signer) =>
         message.Contents.And(signer.Name).And((long)_secret).Value;
 }
 
 /// <summary>A quick hash that takes in the parts of a message, one after the other.</summary>
 internal readonly record struct Fingerprint(ulong Value)
 {
+    private const long NullMarker = -1;
+
     /// <summary>
     /// Begins with the message's kind, so that a prepare can't pass for a commit.
     /// </summary>
@@ -58,7 +71,7 @@ internal readonly record struct Fingerprint(ulong Value)
     public Fingerprint And(long number) => new(StableHash.OfWord((ulong)number, sizeof(long), Value));
 
     public Fingerprint And(string? text) =>
-        text is null ? And(-1) : new(StableHash.Of(MemoryMarshal.AsBytes(text.AsSpan()), Value));
+        text is null ? And(NullMarker) : new(StableHash.Of(MemoryMarshal.AsBytes(text.AsSpan()), Value));
 
     public Fingerprint And(SignedMessage part) =>
         And((long)part.Contents.Value).And(part.Signer.Name).And((long)part.Signature.Code);
@@ -68,8 +81,10 @@ internal readonly record struct Fingerprint(ulong Value)
 
     public Fingerprint And(KeyValueRequest? operation)
     {
-        if (operation is null) return And(-1);
-        var hash = And((long)Of(operation).Value).And(operation.ClientId).And(operation.Sequence).And(operation.Key);
+        if (operation is null) return And(NullMarker);
+
+        var kindHash = (long)Of(operation).Value;
+        var hash = And(kindHash).And(operation.ClientId).And(operation.Sequence).And(operation.Key);
         return operation switch
         {
             Put put => hash.And(put.Value),

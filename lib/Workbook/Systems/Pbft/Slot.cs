@@ -32,6 +32,7 @@ internal sealed class Slot
 
     private static void Add<T>(Dictionary<NodeId, T> votes, T vote) where T : Vote
     {
-        if (!votes.TryGetValue(vote.Signer, out var known) || known.View <= vote.View) votes[vote.Signer] = vote;
+        if (!votes.TryGetValue(vote.Signer, out var loggedVote) || loggedVote.View <= vote.View)
+            votes[vote.Signer] = vote;
     }
 }

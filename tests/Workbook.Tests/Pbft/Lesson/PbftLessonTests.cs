@@ -66,7 +66,7 @@ public sealed class PbftLessonTests
         var sale = new SeatSale(5, quorum, PbftRules.All with { WaitForVotes = hasRule })
             .Propose("Alice", "r1", "r2").VoteFor("Alice", "r1").Propose("Bob", "r3", "r4").VoteFor("Bob", "r3");
 
-        Assert.NotNull(sale.Broken);
+        Assert.NotNull(sale.Violation);
         Assert.Equal(isRight, PbftExercises.CheckDoubleSale(sale).IsRight);
     }
 
@@ -87,13 +87,14 @@ public sealed class PbftLessonTests
     [InlineData(1, 29)]
     [InlineData(2, 92)]
     public void A_request_takes_two_n_squared_minus_n_plus_one_messages(int f, int messages) =>
-        Assert.Equal(messages, PbftFigures.OneRequest(f).Run.Network.Sent);
+        Assert.Equal(messages, PbftFigures.RunOneRequest(f).Run.Network.Sent);
 
     [Fact]
     public void A_request_takes_five_message_delays() =>
-        Assert.Equal(5.Milliseconds().Ticks, PbftFigures.OneRequest(1).History.Operations.Single().Returned);
+        Assert.Equal(5.Milliseconds().Ticks, PbftFigures.RunOneRequest(1).History.Operations.Single().Returned);
 
     [Fact]
     public void The_table_of_costs_needs_a_number() =>
-        Assert.Contains("at least one number", Assert.Throws<ArgumentException>(() => PbftFigures.Cost()).Message);
+        Assert.Contains(
+            "at least one number", Assert.Throws<ArgumentException>(() => PbftFigures.TabulateCost()).Message);
 }

@@ -10,11 +10,11 @@ namespace Workbook.Pbft;
 public static class PbftExercises
 {
     /// <summary>The view changes of exercise 2. Each request is named by its key.</summary>
-    private static readonly ViewChange[] Reports =
+    private static readonly ViewChange[] ViewChanges =
     [
-        Report(4, (5, "A", 0), (8, "D", 1)),
-        Report(4, (5, "A", 0), (6, "C", 1)),
-        Report(0, (3, "X", 0), (6, "B", 0)),
+        CreateViewChange(checkpoint: 4, CreateCertificate(5, "A", view: 0), CreateCertificate(8, "D", view: 1)),
+        CreateViewChange(checkpoint: 4, CreateCertificate(5, "A", view: 0), CreateCertificate(6, "C", view: 1)),
+        CreateViewChange(checkpoint: 0, CreateCertificate(3, "X", view: 0), CreateCertificate(6, "B", view: 0)),
     ];
 
     /// <summary>Exercise 1: the smallest numbers that tolerate two liars.</summary>
@@ -38,24 +38,26 @@ public static class PbftExercises
     /// Test yourself: sell the seat twice among five replicas with a quorum of three.
     /// </summary>
     /// <param name="sale">The sale, after the reader's moves.</param>
-    public static ExerciseResult CheckDoubleSale(SeatSale sale) => sale switch
+    public static ExerciseResult CheckDoubleSale(SeatSale sale)
     {
-        { Cluster.Group: not { Replicas.Count: 5, Quorum: 3 } } =>
-            ExerciseResult.NotYet("Use five replicas and a quorum of three."),
-        _ when sale.Cluster.Rules != PbftRules.All => ExerciseResult.NotYet("Leave all rules on."),
-        { Broken: { } broken } => ExerciseResult.Right(
-            $"{broken.Message} The two majorities shared only you, so five replicas need a quorum of four."),
-        _ => ExerciseResult.NotYet($"{sale}. Each client needs two backups of its own, and your commit."),
-    };
+        var group = sale.Cluster.Group;
+        if (group.Replicas.Count != 5 || group.Quorum != 3)
+            return ExerciseResult.NotYet("Use five replicas and a quorum of three.");
+        if (sale.Cluster.Rules != PbftRules.All) return ExerciseResult.NotYet("Leave all rules on.");
+        if (sale.Violation is not { } violation)
+            return ExerciseResult.NotYet($"{sale}. Each client needs two backups of its own, and your commit.");
+
+        return ExerciseResult.Right(
+            $"{violation.Message} The two majorities shared only you, so five replicas need a quorum of four.");
+    }
 
     /// <summary>Exercise 2: the pre-prepares with which the new view begins.</summary>
     /// <param name="proposals">Numbers with their requests: <c>1:A 2:null</c>.</param>
     public static ExerciseResult CheckNewView(string proposals)
     {
-        var (stable, requests) = Proofs.CarriedOver(Reports, PbftRules.All);
-        Dictionary<long, string> given = [];
-        var tight = string.Join(':', proposals.Split(':', StringSplitOptions.TrimEntries));
-        foreach (var entry in tight.Split([' ', ',', ';', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
+        var (stable, requests) = Proofs.FindRequestsToCarryOver(ViewChanges, PbftRules.All);
+        Dictionary<long, string> answerByNumber = [];
+        foreach (var entry in SplitEntries(proposals))
         {
             if (entry.Split(':') is not [var digits, var name] || !long.TryParse(digits, out var number))
                 return ExerciseResult.NotYet($"Write “{entry}” as a number, a colon and a request, such as 5:A.");
@@ -63,13 +65,14 @@ public static class PbftExercises
                 return ExerciseResult.NotYet($"Checkpoint {stable.Number} is stable, so number {number} is settled.");
             if (number > stable.Number + requests.Count)
                 return ExerciseResult.NotYet($"No certificate reaches number {number}, so it stays free.");
-            if (!given.TryAdd(number, name)) return ExerciseResult.NotYet($"Number {number} has two requests.");
+            if (!answerByNumber.TryAdd(number, name))
+                return ExerciseResult.NotYet($"Number {number} has two requests.");
         }
 
-        foreach (var (place, request) in requests.Index())
+        foreach (var (index, request) in requests.Index())
         {
-            var number = stable.Number + 1 + place;
-            if (!given.TryGetValue(number, out var name))
+            var number = stable.Number + 1 + index;
+            if (!answerByNumber.TryGetValue(number, out var name))
                 return ExerciseResult.NotYet($"Number {number} is missing, and nothing after a gap can be executed.");
             if (name.Equals(request.Operation?.Key ?? "null", StringComparison.OrdinalIgnoreCase)) continue;
             return ExerciseResult.NotYet(request == Request.Null
@@ -80,9 +83,19 @@ public static class PbftExercises
         return ExerciseResult.Right("Every request that may have committed keeps its number, and no gap is left.");
     }
 
-    private static ViewChange Report(long stable, params (long Number, string Name, long View)[] prepared) => new(
-        2,
-        new StableCheckpoint(stable, []),
-        [.. prepared.Select(entry => new PreparedCertificate(
-            new PrePrepare(entry.View, entry.Number, new Request(new Get("c1", entry.Number, entry.Name))), []))]);
+    /// <summary>Splits the reader's answer. Spaces around a colon don't end an entry.</summary>
+    private static string[] SplitEntries(string proposals)
+    {
+        var trimmedText = string.Join(':', proposals.Split(':', StringSplitOptions.TrimEntries));
+        return trimmedText.Split([' ', ',', ';', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    private static ViewChange CreateViewChange(long checkpoint, params PreparedCertificate[] certificates) =>
+        new(View: 2, new StableCheckpoint(checkpoint, Proof: []), certificates);
+
+    private static PreparedCertificate CreateCertificate(long number, string requestName, long view)
+    {
+        var request = new Request(new Get("c1", number, requestName));
+        return new PreparedCertificate(new PrePrepare(view, number, request), Prepares: []);
+    }
 }

@@ -11,20 +11,22 @@ namespace Workbook.Pbft;
 /// </summary>
 public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.Table)
 {
+    private const int PrimaryHue = 2;
+
     /// <summary>The groups that the reader can choose from.</summary>
-    private static readonly (string Name, int Replicas, int Quorum, NodeId[] Liars)[] Groups =
+    private static readonly GroupChoice[] Groups =
     [
-        ("4 replicas, quorum 3", 4, 3, ["r0"]),
-        ("4 replicas, 2 liars", 4, 3, ["r0", "r1"]),
-        ("3 replicas, quorum 2", 3, 2, ["r0"]),
-        ("3 replicas, quorum 3", 3, 3, ["r0"]),
+        new("4 replicas, quorum 3", Replicas: 4, Quorum: 3, Liars: ["r0"]),
+        new("4 replicas, 2 liars", Replicas: 4, Quorum: 3, Liars: ["r0", "r1"]),
+        new("3 replicas, quorum 2", Replicas: 3, Quorum: 2, Liars: ["r0"]),
+        new("3 replicas, quorum 3", Replicas: 3, Quorum: 3, Liars: ["r0"]),
     ];
 
     /// <summary>The request that the reader has last proposed to each backup.</summary>
-    private readonly Dictionary<NodeId, Request> _told = [];
+    private readonly Dictionary<NodeId, Request> _proposalByBackup = [];
     private Request[] _requests = [];
     private SeatSale _sale = null!;
-    private int _group;
+    private int _groupIndex;
 
     protected internal override string Title => "Can a liar sell one seat twice?";
 
@@ -43,15 +45,16 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         ($"{_sale.Buyers.Count}", "sold"));
 
     protected internal override StageView Picture =>
-        new BallotSheets(Cluster, _requests, _told).Draw(Broken is not null);
+        new BallotSheets(Cluster, _requests, _proposalByBackup).Draw(isSoldTwice: Broken is not null);
 
     protected internal override StageView Controls => StackView.Column(
-        new SliderView("group", "Replicas", _group, 0, [.. Groups.Select(group => group.Name)]),
-        StackView.Row(
-            new ButtonView($"{Alice} complains") { Move = $"{Alice} complain", IsSmall = true },
-            new ButtonView($"{Bob} complains") { Move = $"{Bob} complain", IsSmall = true },
-            new ButtonView("Ask for a new primary") { Move = "r0 ask for a view", IsSmall = true }) with
-        { Wraps = true });
+        new SliderView("group", "Replicas", _groupIndex, 0, [.. Groups.Select(group => group.Name)]),
+        ViewChangeButtons with { Wraps = true });
+
+    private static StackView ViewChangeButtons => StackView.Row(
+        new ButtonView($"{Alice} complains") { Move = $"{Alice} complain", IsSmall = true },
+        new ButtonView($"{Bob} complains") { Move = $"{Bob} complain", IsSmall = true },
+        new ButtonView("Ask for a new primary") { Move = "r0 ask for a view", IsSmall = true });
 
     protected internal override string VisibleMachines => $"{Alice} {string.Join(' ', Cluster.Servers)} {Bob}";
 
@@ -69,24 +72,22 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected internal override IEnumerable<ClientOperation> PictureMoves =>
     [
-        .. Cluster.Clients.Select(client => Button<PbftClient>(client, "complain", Complain)),
+        .. Cluster.Clients.Select(client => Button<PbftClient>(client, "complain", BroadcastRequest)),
         Button<Puppet>("r0", "ask for a view", RequestNextView),
-        .. from backup in Backups
-           from request in _requests
-           select Button<Puppet>("r0", $"tell {backup} {request.Signer}", you => Propose(you, backup, request)),
-        .. Backups.Select(backup => Button<Puppet>("r0", $"commit to {backup}", you => SendCommit(you, backup))),
+        .. Backups.SelectMany(CreateProposeButtons),
+        .. Backups.Select(backup => Button<Puppet>("r0", $"commit to {backup}", liar => SendCommit(liar, backup))),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("get yourself replaced", () => IsReplaced)
+        new("get yourself replaced", () => IsPrimaryReplaced)
         {
             Hint = "The backups don't know yet that anybody is waiting. Who could tell them?",
             Lesson = "The backups can't tell whether you lie, have crashed, or are just slow. They don't need to. "
                 + "A request has waited too long, so the next replica takes over.",
             Solution = "seed 1 until 0.08s; 2ms Alice complain — Alice sends her request to all. Then you stay silent.",
         },
-        new("sell the seat behind one backup's back", IsOneInTheDark)
+        new("sell the seat behind one backup's back", IsSoldWithoutOneBackup)
         {
             Hint = "A quorum is three, and you count as one of them.",
             Lesson = "Nobody waits for the fourth replica, because it might have crashed. So up to f honest replicas "
@@ -100,7 +101,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
                 """,
         },
         new("make a new view sell the seat again", () =>
-            BreaksWithout(nameof(PbftRules.CommitPhase)) && Cluster.Honest.Any(replica => replica.View > 0))
+            BreaksWithout(nameof(PbftRules.CommitPhase)) && Cluster.HonestReplicas.Any(replica => replica.View > 0))
         {
             Hint = "Let only r3 become prepared. Then help r1 to form a view before it hears from r3.",
             Lesson = "One certificate is not enough, because a view change may miss it. In real PBFT a replica waits "
@@ -113,11 +114,10 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
                 16ms r0 ask for a view — With your help, r1 won't need r3.
                 20ms Alice complain — Now the backups' timers start.
                 """,
-            Stopped = record => record.Event is EnteredView { Start.PrePrepares: [] } && Without == ""
-                && Cluster.Honest.Any(replica => replica.Log.GetValueOrDefault(1)?.Prepared is not null)
-                    ? "The new view has missed a certificate. But its owner was still waiting for commits, "
-                        + "so nothing is undone."
-                    : null,
+            Stopped = record => IsNewViewMissingCertificate(record) && AreAllRulesOn
+                ? "The new view has missed a certificate. But its owner was still waiting for commits, "
+                    + "so nothing is undone."
+                : null,
         },
         new("sell the seat twice with a second liar", () => Cluster.Liars.Count > 1 && BreaksWithout(""))
         {
@@ -137,7 +137,10 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     private IEnumerable<NodeId> Backups => Cluster.Servers.Except(Cluster.Liars);
 
-    private bool IsReplaced => Cluster.Honest.Any(replica => replica is { View: > 0, IsChangingView: false });
+    private bool AreAllRulesOn => Without == "";
+
+    private bool IsPrimaryReplaced =>
+        Cluster.HonestReplicas.Any(replica => replica is { View: > 0, IsChangingView: false });
 
     protected internal override string NameOfRule(string rule) => rule switch
     {
@@ -152,12 +155,13 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected override PbftCluster Boot(Schedule schedule, PbftRules rules)
     {
-        _group = Input("group", 0, 0, Groups.Length - 1);
-        var (_, replicas, quorum, liars) = Groups[_group];
+        _groupIndex = Input("group", 0, 0, Groups.Length - 1);
+        var choice = Groups[_groupIndex];
+        var group = PbftCluster.CreateGroup(f: 1, choice.Replicas, choice.Quorum);
 
         // The clients have long timeouts, so that the reader has time to think.
         var options = new PbftOptions { RetryAfter = 40 * Pace, ViewTimeout = 3 * Pace, StatusEvery = 4 * Pace };
-        var pbft = SeatSale.Boot(schedule, PbftCluster.GroupOf(1, replicas, quorum), rules, liars, options);
+        var pbft = SeatSale.BootCluster(schedule, group, rules, choice.Liars, options);
         pbft.Run.View = pbft.Run.View with { Colors = [], ColorBy = ColorOf };
         _sale = new SeatSale(pbft).Open();
         _requests = [_sale.RequestOf(Alice), _sale.RequestOf(Bob)];
@@ -166,17 +170,12 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
-        PbftReplica replica => new(
-            replica.IsChangingView ? $"wants view {replica.View}" : $"view {replica.View}",
-            replica.IsChangingView ? Emphasis.Candidate : replica.IsPrimary ? Emphasis.Leader : Emphasis.None, 2)
-        {
-            Countdown = replica.Countdown,
-        },
+        PbftReplica replica => DescribeReplica(replica) with { Countdown = replica.Countdown },
         PbftClient { IsWaiting: true } => new("waits"),
         PbftClient { Answered: 0 } => new("has left"),
         PbftClient client => new(client.Seen.ContainsKey(Seat) ? "has the seat" : "too late"),
         _ when process.Self != "r0" => new("your accomplice", Emphasis.Alarm),
-        _ => new("(you)", IsReplaced ? Emphasis.None : Emphasis.Leader, 2),
+        _ => new("(you)", IsPrimaryReplaced ? Emphasis.None : Emphasis.Leader, PrimaryHue),
     };
 
     protected internal override string? Label(Message message) => message switch
@@ -188,7 +187,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         CommitCertificate { Commits: [{ Number: 1 }, ..] } => "signed commits",
         ViewChange { Certificates: [_, ..] } => "certificate",
         ViewChange change => $"view {change.View}?",
-        NewView start => $"new view {start.View}",
+        NewView newView => $"new view {newView.View}",
         Reply reply => reply.Answer.Result.Value == "true" ? "yours" : "sold out",
         _ => "",
     };
@@ -200,14 +199,12 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         Executed { Number: 1 } executed => $"{record.Node} sells the seat to {NameOf(executed.Request)}.",
         Executed { IsSkipped: false } executed =>
             Once($"{NameOf(executed.Request)} gets number {executed.Number}, and by then the seat is gone."),
-        LeftView { HasTimedOut: true } left => $"{record.Node} has waited too long, and asks for view {left.Next}.",
-        LeftView left => $"Two others ask for view {left.Next}. One of them must be honest, so {record.Node} joins in.",
-        EnteredView(var start) when start.Signer == record.Node => start.PrePrepares is [var first, ..]
-            ? $"{record.Node} starts view {start.View}. It has seen a certificate for {NameOf(first.Request)}, "
-                + "so it must propose that request again."
-            : $"{record.Node} starts view {start.View}. It has seen no certificate, so it may choose the order.",
+        LeftView(var view, HasTimedOut: true) => $"{record.Node} has waited too long, and asks for view {view}.",
+        LeftView(var view, HasTimedOut: false) =>
+            $"Two others ask for view {view}. One of them must be honest, so {record.Node} joins in.",
+        EnteredView(var newView) when newView.Signer == record.Node => ExplainNewView(newView),
         _ when record.Kind == TraceKind.Delivered && Run[record.Node].Process is PbftReplica replica =>
-            Explain(record.Message!, replica),
+            ExplainDelivery(record.Message!, replica),
         _ => null,
     };
 
@@ -220,7 +217,25 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         _ => null,
     };
 
-    private string? Explain(Message arrived, PbftReplica replica) => arrived switch
+    private static MachineAppearance DescribeReplica(PbftReplica replica)
+    {
+        if (replica.IsChangingView) return new($"wants view {replica.View}", Emphasis.Candidate, PrimaryHue);
+        return new($"view {replica.View}", replica.IsPrimary ? Emphasis.Leader : Emphasis.None, PrimaryHue);
+    }
+
+    private static string ExplainNewView(NewView newView)
+    {
+        var opening = $"{newView.Signer} starts view {newView.View}.";
+        if (newView.PrePrepares.Count == 0) return $"{opening} It has seen no certificate, so it may choose the order.";
+
+        var client = NameOf(newView.PrePrepares[0].Request);
+        return $"{opening} It has seen a certificate for {client}, so it must propose that request again.";
+    }
+
+    private IEnumerable<ClientOperation> CreateProposeButtons(NodeId backup) => _requests.Select(request =>
+        Button<Puppet>("r0", $"tell {backup} {request.Signer}", liar => Propose(liar, backup, request)));
+
+    private string? ExplainDelivery(Message message, PbftReplica replica) => message switch
     {
         PrePrepare { View: 0 } when replica.View > 0 => $"{replica.Self} has left view 0, and ignores you.",
         PrePrepare { View: 0 } proposal when replica.Log[1].PrePrepare is { } accepted && accepted != proposal =>
@@ -230,47 +245,61 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         _ => null,
     };
 
-    private string Complain(PbftClient client)
+    private string BroadcastRequest(PbftClient client)
     {
         if (!client.IsWaiting) return $"{client.Self} is not waiting for anything.";
-        client.Complain();
+        client.BroadcastRequest();
         return $"{client.Self} sends the request to all replicas. Each of them starts a timer.";
     }
 
-    private string Propose(Puppet you, NodeId backup, Request request)
+    private string Propose(Puppet liar, NodeId backup, Request request)
     {
         // An accomplice returns each vote to its sender, with its own signature.
         if (Run["r1"].Process is Puppet accomplice)
         {
-            accomplice.OnHearing = message =>
+            accomplice.OnMessage = message =>
             {
-                if (message is Vote vote) accomplice.Say(vote, vote.Signer);
+                if (message is Vote vote) accomplice.SignAndSend(vote, vote.Signer);
             };
         }
 
-        you.Say(new PrePrepare(0, 1, _told[backup] = request), backup);
+        _proposalByBackup[backup] = request;
+        liar.SignAndSend(new PrePrepare(View: 0, Number: 1, request), backup);
         return $"You tell {backup} that {request.Signer} has number 1.";
     }
 
-    private string SendCommit(Puppet you, NodeId backup)
+    private string SendCommit(Puppet liar, NodeId backup)
     {
-        if (!_told.TryGetValue(backup, out var request)) return $"First tell {backup} who has number 1.";
-        you.Say(new Commit(0, 1, request), backup);
+        if (!_proposalByBackup.TryGetValue(backup, out var request)) return $"First tell {backup} who has number 1.";
+        liar.SignAndSend(new Commit(View: 0, Number: 1, request), backup);
         return $"You send {backup} your commit for {request.Signer}.";
     }
 
-    private string RequestNextView(Puppet you)
+    private string RequestNextView(Puppet liar)
     {
-        var view = Cluster.Honest.Select(replica => replica.View + (replica.IsChangingView ? 0 : 1))
-            .DefaultIfEmpty(1).Min();
-        you.Say(new ViewChange(view, StableCheckpoint.Initial, []), Backups);
+        var nextViews = Cluster.HonestReplicas
+            .Select(replica => replica.IsChangingView ? replica.View : replica.View + 1);
+        var view = nextViews.DefaultIfEmpty(1).Min();
+        liar.SignAndSend(new ViewChange(view, StableCheckpoint.Initial, []), Backups);
         return $"You ask for view {view}, and claim to have no certificate. One such wish alone moves nobody.";
     }
 
     private bool IsWaiting(NodeId client) => Run[client].Process is PbftClient { IsWaiting: true };
 
-    private bool IsOneInTheDark() => Without == "" && _group == 0
-        && Cluster.Clients.Any(client => Run[client].Process is PbftClient { Answered: > 0 })
-        && Cluster.Honest.All(replica => replica.View == 0)
-        && Backups.Any(backup => !_told.ContainsKey(backup));
+    private bool IsNewViewMissingCertificate(TraceRecord record) =>
+        record.Event is EnteredView { Start.PrePrepares: [] }
+        && Cluster.HonestReplicas.Any(replica => replica.Log.GetValueOrDefault(WinningNumber)?.Prepared is not null);
+
+    private bool IsSoldWithoutOneBackup()
+    {
+        var isStandardSetup = AreAllRulesOn && _groupIndex == 0;
+        if (!isStandardSetup) return false;
+
+        var isSold = Cluster.Clients.Any(client => Run[client].Process is PbftClient { Answered: > 0 });
+        var isFirstView = Cluster.HonestReplicas.All(replica => replica.View == 0);
+        var isBackupLeftOut = Backups.Any(backup => !_proposalByBackup.ContainsKey(backup));
+        return isSold && isFirstView && isBackupLeftOut;
+    }
+
+    private sealed record GroupChoice(string Name, int Replicas, int Quorum, NodeId[] Liars);
 }

@@ -6,7 +6,8 @@ namespace Workbook.Pbft;
 /// <summary>The scenarios of a <see cref="PbftStage"/>. A message takes 1 ms.</summary>
 internal static class PbftStageScenarios
 {
-    private const string TellBob = "1ms r0 tell r2 Bob; 1.1ms r0 tell r3 Bob", TellAlice = "7ms r0 tell r1 Alice";
+    private const string ProposeBobScript = "1ms r0 tell r2 Bob; 1.1ms r0 tell r3 Bob";
+    private const string ProposeAliceScript = "7ms r0 tell r1 Alice";
 
     public static IReadOnlyList<StageScenario> All { get; } = [TwoStories, ThreeReplicas];
 
@@ -22,7 +23,7 @@ internal static class PbftStageScenarios
             "They have your word for it, with your signature. You have not told r1 anything yet.")
         {
             Button = "Tell r2 and r3: Bob is first",
-            Script = TellBob,
+            Script = ProposeBobScript,
             Until = 6.Milliseconds(),
         },
         new("The seat is sold twice.",
@@ -33,7 +34,7 @@ internal static class PbftStageScenarios
             Guess = new(
                 "r1 is honest, and follows every rule. You tell it that Alice is first. What does it do?",
                 ["It sells to Alice", "It sells to Bob", "It catches your lie"], "It sells to Alice"),
-            Script = TellAlice,
+            Script = ProposeAliceScript,
             Until = 12.Milliseconds(),
         },
         new("The same attack fails.",
@@ -42,7 +43,7 @@ internal static class PbftStageScenarios
             + "Bob only two commits.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {TellBob}; {TellAlice}",
+            Script = $"seed 1; {ProposeBobScript}; {ProposeAliceScript}",
             Until = 14.Milliseconds(),
             Seconds = 9,
         },

@@ -10,7 +10,7 @@ namespace Workbook.Pbft;
 /// </summary>
 public static class AgreementAttacks
 {
-    private static readonly ViewChange NothingPrepared = new(1, StableCheckpoint.Initial, []);
+    private static readonly ViewChange EmptyViewChange = new(View: 1, StableCheckpoint.Initial, Certificates: []);
 
     /// <summary>The primary tells two stories.</summary>
     /// <param name="schedule">The seed, or a whole schedule.</param>
@@ -19,13 +19,13 @@ public static class AgreementAttacks
     {
         var attack = new SeatAttack(schedule, rules);
         return attack
-            .Step("Alice and Bob ask for the last seat. The primary, r0, is a liar.", _ => { })
+            .Step("Alice and Bob ask for the last seat. The primary, r0, is a liar.")
             .Step(
                 attack.Rules.WaitForVotes,
                 "r0 tells r1 that Alice has number 1. r1 obeys, and sells her the seat.",
                 "r1 waits for matching votes, and nobody else has heard of Alice.",
                 sale => sale.Propose(Alice, "r1"))
-            .Step("r2 and r3 know nothing of that sale, because backups don't talk to each other.", _ => { })
+            .Step("r2 and r3 know nothing of that sale, because backups don't talk to each other.")
             .Step("r0 tells r2 and r3 that Bob has number 1.", sale => sale.Propose(Bob, "r2", "r3"))
             .End();
     }
@@ -68,8 +68,8 @@ public static class AgreementAttacks
     /// <inheritdoc cref="TwoStories"/>
     public static ScenarioRun LoneCertificate(Schedule schedule, PbftRules? rules = null)
     {
-        var attack = new SeatAttack(schedule, rules).Holding(
-            held => held.From == "r3" && held.Message is Prepare { View: 0 } or ViewChange);
+        var attack = new SeatAttack(schedule, rules).HoldMessages(
+            held => held.From == "r3" && held.Message is (Prepare { View: 0 } or ViewChange));
         return attack
             .Step("The liar r0 proposes Alice to r2.", sale => sale.Propose(Alice, "r2"))
             .Step(
@@ -81,10 +81,10 @@ public static class AgreementAttacks
                 "Bob complains, and r0, r1 and r2 form view 1. None of them has a certificate, so r1 proposes Bob.",
                 sale =>
                 {
-                    sale.Complain(Bob).Say(NothingPrepared, "r1");
-                    attack.AwaitView("r1", 1);
+                    sale.BroadcastRequest(Bob).SendAsLiar(EmptyViewChange, "r1");
+                    attack.AwaitView("r1", view: 1);
                 })
-            .Step("The backups accept that, and r1 is prepared for Bob.", sale => sale.Settle())
+            .Step("The backups accept that, and r1 is prepared for Bob.", sale => sale.DeliverMessages())
             .End();
     }
 
@@ -102,10 +102,10 @@ public static class AgreementAttacks
                 "The view changes carry Alice's certificate, so r1 proposes her again.",
                 sale =>
                 {
-                    sale.Complain(Bob);
-                    attack.AwaitView("r1", 1);
+                    sale.BroadcastRequest(Bob);
+                    attack.AwaitView("r1", view: 1);
                 })
-            .Step("It is a new view, so the backups vote again.", sale => sale.Settle())
+            .Step("It is a new view, so the backups vote again.", sale => sale.DeliverMessages())
             .End();
     }
 
@@ -113,23 +113,28 @@ public static class AgreementAttacks
     /// <inheritdoc cref="TwoStories"/>
     public static ScenarioRun FalseNewView(Schedule schedule, PbftRules? rules = null)
     {
-        var attack = new SeatAttack(schedule, rules, liar: "r1").Holding(held =>
-            held.Message is Vote { View: 0, Number: 2 } || (held.Message is Commit { View: 0 } && held.To != "r3"));
+        var attack = new SeatAttack(schedule, rules, liar: "r1").HoldMessages(held => held.Message switch
+        {
+            Vote { View: 0, Number: 2 } => true,
+            Commit { View: 0 } => held.To != "r3",
+            _ => false,
+        });
         var liar = attack.Pbft.Run.Process<Puppet>("r1");
         return attack
-            .Step("r0 is honest, and proposes Alice. The network is slow, so only r3 gets the commits.", _ => { })
-            .Step("Bob gets no answer, and complains to all. Their timers start.", sale => sale.Complain(Bob))
+            .Step("r0 is honest, and proposes Alice. The network is slow, so only r3 gets the commits.")
+            .Step("Bob gets no answer, and complains to all. Their timers start.", sale => sale.BroadcastRequest(Bob))
             .Step(
                 "All three time out, and send their certificates for Alice to the next primary, the liar r1.",
-                sale => sale.Wait(500.Milliseconds(), () => liar.Heard<ViewChange>().Count() == 3))
+                sale => sale.Wait(500.Milliseconds(), () => liar.GetReceived<ViewChange>().Count() == 3))
             .Step(
                 attack.Rules.CheckNewView,
                 "r1 starts view 1 with Bob at number 1. The backups trust it, and vote for Bob.",
                 "The backups see that the certificates call for Alice, and reject the new view.",
                 sale =>
                 {
-                    var proposal = liar.Sign(new PrePrepare(1, 1, sale.RequestOf(Bob)));
-                    sale.Say(new NewView(1, [.. liar.Heard<ViewChange>()], [proposal]), "r0", "r2", "r3");
+                    var proposal = liar.Sign(new PrePrepare(View: 1, Number: 1, sale.RequestOf(Bob)));
+                    var newView = new NewView(View: 1, [.. liar.GetReceived<ViewChange>()], [proposal]);
+                    sale.SendAsLiar(newView, "r0", "r2", "r3");
                 })
             .End();
     }
@@ -138,34 +143,34 @@ public static class AgreementAttacks
     /// <inheritdoc cref="TwoStories"/>
     public static ScenarioRun TwoCertificates(Schedule schedule, PbftRules? rules = null)
     {
-        var attack = new SeatAttack(schedule, rules).Holding(held => held.From == "r3");
+        var attack = new SeatAttack(schedule, rules).HoldMessages(held => held.From == "r3");
         return attack
             .Step(
                 "The liar r0 proposes Alice to r2 and r3. The messages of r3 are slow, so only r3 is prepared.",
                 sale => sale.Propose(Alice, "r2", "r3"))
             .Step("View 1 forms without r3, and its primary r1 proposes Bob. r1 and r2 are prepared.", sale =>
             {
-                attack.Holding(held => held.From == "r3" || held.To == "r3");
-                sale.Complain(Bob).Say(NothingPrepared, "r1");
-                attack.AwaitView("r1", 1);
-                sale.Say(new Prepare(1, 1, sale.RequestOf(Bob)), "r1", "r2");
+                attack.HoldMessages(held => held.From == "r3" || held.To == "r3");
+                sale.BroadcastRequest(Bob).SendAsLiar(EmptyViewChange, "r1");
+                attack.AwaitView("r1", view: 1);
+                sale.SendAsLiar(new Prepare(View: 1, Number: 1, sale.RequestOf(Bob)), "r1", "r2");
             })
             .Step(
                 "r0 sends its commit only to r1, which sells the seat to Bob.",
-                sale => sale.Say(new Commit(1, 1, sale.RequestOf(Bob)), "r1"))
+                sale => sale.SendAsLiar(new Commit(View: 1, Number: 1, sale.RequestOf(Bob)), "r1"))
             .Step(
                 attack.Rules.HighestViewWins,
                 "View 2 forms without r1. Its primary r2 sees both certificates, and picks the older one.",
                 "r2 picks the certificate from view 1, and proposes Bob again.",
                 sale =>
                 {
-                    attack.Holding(held => held.From == "r1" || held.To == "r1");
-                    sale.Say(NothingPrepared with { View = 2 }, "r2", "r3");
-                    attack.AwaitView("r3", 2);
+                    attack.HoldMessages(held => held.From == "r1" || held.To == "r1");
+                    sale.SendAsLiar(EmptyViewChange with { View = 2 }, "r2", "r3");
+                    attack.AwaitView("r3", view: 2);
                 })
             .Step("r0 votes for Alice, and so do r2 and r3.", sale => sale
-                .Say(new Prepare(2, 1, sale.RequestOf(Alice)), "r2", "r3")
-                .Say(new Commit(2, 1, sale.RequestOf(Alice)), "r2", "r3"))
+                .SendAsLiar(new Prepare(View: 2, Number: 1, sale.RequestOf(Alice)), "r2", "r3")
+                .SendAsLiar(new Commit(View: 2, Number: 1, sale.RequestOf(Alice)), "r2", "r3"))
             .End();
     }
 }

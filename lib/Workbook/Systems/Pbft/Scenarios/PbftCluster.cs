@@ -14,6 +14,7 @@ namespace Workbook.Pbft;
 public sealed class PbftCluster : StoreCluster<PbftCluster>
 {
     private const int MaxReplicas = 31;
+    private const int MaxFaults = MaxReplicas / 3;
 
     /// <summary>Boots replicas r0, r1… and clients c1, c2…, at virtual time 0.</summary>
     /// <param name="f">The number of faulty replicas to tolerate, 0 to 10.</param>
@@ -34,16 +35,17 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         IReadOnlyList<NodeId>? liars = null,
         int? replicas = null)
         : this(
-            new Simulation(seed ?? 1UL, network), GroupOf(f, replicas), ClientNames(clients), rules, options,
+            new Simulation(seed ?? 1UL, network), CreateGroup(f, replicas), ClientNames(clients), rules, options,
             liars ?? [], arePuppets: false)
     {
         if (Liars.Count > f)
             throw new ArgumentException($"At most f = {f} replicas may lie: raise f, or name fewer liars.");
 
         // A script with puppets lacks these early checks, because it goes on until the harm shows.
-        Run.Always(() => Witness.TwoOrders);
-        var audit = Witness.Audit = new QuorumAudit(Group, Liars);
-        Run.Network.Sending += sent => audit.See(sent.From.Id, sent.Message);
+        Run.Always(() => Monitor.OrderViolation);
+        var audit = new QuorumAudit(Group, Liars);
+        Monitor.Audit = audit;
+        Run.Network.Sending += sent => audit.Observe(sent.From.Id, sent.Message);
     }
 
     /// <summary>Boots any group. Its liars act at random, or are puppets for a script.</summary>
@@ -52,22 +54,28 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         IReadOnlyList<NodeId> liars, bool arePuppets)
         : base(run)
     {
-        (rules, options) = (rules ?? PbftRules.All, options ?? new PbftOptions());
+        rules ??= PbftRules.All;
+        options ??= new PbftOptions();
         CheckWaits(options.RetryAfter, options.ViewTimeout, options.StatusEvery);
         if (options.CheckpointEvery < 1) throw new ArgumentException("Set CheckpointEvery to 1 or more.");
-        (Group, Rules) = (group, rules);
-        Liars = [.. liars.Select(Known).Distinct()];
-        var keyOf = SigningKey.NewSet(run.Random.Fork("keys"));
-        Witness = new PbftWitness(keyOf("witness"), options);
+
+        Group = group;
+        Rules = rules;
+        Liars = [.. liars.Select(RequireReplica).Distinct()];
+        var keyOf = SigningKey.CreateKeySet(run.Random.Fork("keys"));
+        Monitor = new PbftMonitor(keyOf("witness"), options);
         run.View = PbftDiagrams.View;
-        run.Always(() => Witness.Broken);
+        run.Always(() => Monitor.Violation);
+
         foreach (var name in clients) AddClient(name, () => new PbftClient(group, keyOf(name), rules, options));
-        foreach (var name in group.Replicas)
+        foreach (var name in group.Replicas) run.Add(name, () => CreateReplica(name));
+
+        Process CreateReplica(NodeId name)
         {
-            run.Add(name, () =>
-                !Liars.Contains(name) ? new PbftReplica(group, keyOf(name), rules, options) { Witness = Witness.See }
-                : arePuppets ? new Puppet(keyOf(name))
-                : new RandomLiar(group, keyOf(name), rules, options, run.Random.Fork("plot")));
+            var key = keyOf(name);
+            if (!Liars.Contains(name)) return new PbftReplica(group, key, rules, options) { OnEvent = Monitor.Observe };
+            if (arePuppets) return new Puppet(key);
+            return new RandomLiar(group, key, rules, options, run.Random.Fork("plot"));
         }
     }
 
@@ -82,27 +90,37 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
 
     internal PbftRules Rules { get; }
 
-    internal PbftWitness Witness { get; }
+    internal PbftMonitor Monitor { get; }
 
     /// <summary>The honest replicas that are up.</summary>
-    internal IEnumerable<PbftReplica> Honest =>
+    internal IEnumerable<PbftReplica> HonestReplicas =>
         Servers.Except(Liars).Select(name => Run[name].Process).OfType<PbftReplica>();
 
     /// <summary>The next f primaries may lie, and each of them doubles the timeout again.</summary>
-    protected override TimeSpan LivenessTimeout =>
-        5.Seconds() + Honest.Select(replica => replica.Timeout).DefaultIfEmpty().Max() * (8 << Group.F);
+    protected override TimeSpan LivenessTimeout
+    {
+        get
+        {
+            const int safetyFactor = 8;
+            var longestTimeout = HonestReplicas.Select(replica => replica.Timeout).DefaultIfEmpty().Max();
+            var backoffFactor = 1 << Group.F;
+            return 5.Seconds() + longestTimeout * (safetyFactor * backoffFactor);
+        }
+    }
 
     /// <summary>The replica of that name, which must be up.</summary>
     public PbftReplica this[NodeId name] => Run.Process<PbftReplica>(name);
 
     /// <summary>One line per replica, with its view and its progress.</summary>
-    public override string ToString() => string.Join('\n', Servers.Select(name => $"{name}: " + Run[name].Process switch
+    public override string ToString() => string.Join('\n', Servers.Select(name => $"{name}: {DescribeReplica(name)}"));
+
+    private string DescribeReplica(NodeId name)
     {
-        _ when Liars.Contains(name) => "lies",
-        PbftReplica replica => $"{PbftDiagrams.RoleOf(replica)}, executed up to {replica.LastExecuted}, "
-            + $"stable checkpoint {replica.Stable.Number}",
-        _ => "down",
-    }));
+        if (Liars.Contains(name)) return "lies";
+        if (Run[name].Process is not PbftReplica replica) return "down";
+        return $"{PbftDiagrams.RoleOf(replica)}, executed up to {replica.LastExecuted}, "
+            + $"stable checkpoint {replica.Stable.Number}";
+    }
 
     /// <summary>Checks the clients' history, and that every quorum was real.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
@@ -110,14 +128,15 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         played = base.WithFinalChecks(played);
 
         // If a false quorum has already done harm, that makes the better story.
-        return played.Broken is { Kind: PropertyKind.Safety } ? played : played.WithViolation(Witness.Audit?.Broken);
+        if (played.Broken is { Kind: PropertyKind.Safety }) return played;
+        return played.WithViolation(Monitor.Audit?.Violation);
     }
 
     /// <summary>A quorum is n − f, unless an experiment names another size.</summary>
     /// <exception cref="ArgumentException">The numbers don't fit together.</exception>
-    internal static PbftGroup GroupOf(int f, int? replicas, int? quorum = null)
+    internal static PbftGroup CreateGroup(int f, int? replicas, int? quorum = null)
     {
-        if (f is < 0 or > MaxReplicas / 3) throw new ArgumentException($"Give an f from 0 to {MaxReplicas / 3}.");
+        if (f is < 0 or > MaxFaults) throw new ArgumentException($"Give an f from 0 to {MaxFaults}.");
         var count = replicas ?? 3 * f + 1;
         if (count > MaxReplicas) throw new ArgumentException($"Give at most {MaxReplicas} replicas.");
         if (quorum is null && count <= 3 * f)
@@ -125,11 +144,13 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         if (count <= f) throw new ArgumentException("Give more replicas than liars.");
         if (quorum < 1 || quorum > count)
             throw new ArgumentException($"Give a quorum of at least 1, and at most the number of replicas, {count}.");
-        return new([.. Enumerable.Range(0, count).Select(number => (NodeId)$"r{number}")], f, quorum ?? count - f);
+
+        var names = Enumerable.Range(0, count).Select(number => (NodeId)$"r{number}");
+        return new PbftGroup([.. names], f, quorum ?? count - f);
     }
 
     /// <exception cref="ArgumentException">There is no such replica.</exception>
-    internal NodeId Known(NodeId replica) => Servers.Contains(replica)
+    internal NodeId RequireReplica(NodeId replica) => Servers.Contains(replica)
         ? replica
         : throw new ArgumentException($"There is no replica {replica}: name one of r0 to {Servers[^1]}.");
 }

@@ -12,9 +12,7 @@ internal static class PbftDiagrams
         Title = "PBFT",
         Shows = message => message is not Status,
         Label = LabelOf,
-        Describes = record => record.Message is { } message
-            ? $"{record.Node} sends its {KindOf(message)} to {record.Peer}"
-            : record.Kind == TraceKind.Note ? $"{record.Node} {record.Text}" : null,
+        Describes = DescribeRecord,
         Colors =
         [
             ("pre-prepare", message => message is PrePrepare),
@@ -34,7 +32,7 @@ internal static class PbftDiagrams
     /// <summary>
     /// A request inside a sentence: <c>Alice's request</c>, <c>c1's put x “1”</c>.
     /// </summary>
-    public static string Phrase(Request request) => request.Operation switch
+    public static string DescribeRequest(Request request) => request.Operation switch
     {
         null => "the null request",
         { Key: SeatSale.Seat } operation => $"{operation.ClientId}'s request",
@@ -47,21 +45,30 @@ internal static class PbftDiagrams
     /// <summary>
     /// A sentence for each step that one of these replicas takes for this number.
     /// </summary>
-    public static string? StepOf(TraceRecord record, long number, params NodeId[] replicas) => record switch
+    public static string? ExplainStep(TraceRecord record, long number, params NodeId[] replicas) => record switch
     {
         _ when !replicas.Contains(record.Node) => null,
         { Kind: TraceKind.Delivered, Message: PrePrepare proposal } when proposal.Number == number =>
-            $"In view {proposal.View}, {proposal.Signer} proposes {Phrase(proposal.Request)} to {record.Node}.",
+            $"In view {proposal.View}, {proposal.Signer} proposes "
+            + $"{DescribeRequest(proposal.Request)} to {record.Node}.",
         { Event: Prepared(var proposal) } when proposal.Number == number =>
-            $"In view {proposal.View}, {record.Node} is prepared for {Phrase(proposal.Request)}.",
+            $"In view {proposal.View}, {record.Node} is prepared for {DescribeRequest(proposal.Request)}.",
         { Event: Executed executed } when executed.Number == number => $"{record.Node} executes number {number}.",
         _ => null,
     };
 
-    public static string RoleOf(PbftReplica replica) =>
-        replica.IsChangingView ? $"asks for view {replica.View}"
-        : replica.IsPrimary ? $"primary of view {replica.View}"
-        : $"backup in view {replica.View}";
+    public static string RoleOf(PbftReplica replica) => replica switch
+    {
+        { IsChangingView: true } => $"asks for view {replica.View}",
+        { IsPrimary: true } => $"primary of view {replica.View}",
+        _ => $"backup in view {replica.View}",
+    };
+
+    private static string? DescribeRecord(TraceRecord record)
+    {
+        if (record.Message is { } message) return $"{record.Node} sends its {KindOf(message)} to {record.Peer}";
+        return record.Kind == TraceKind.Note ? $"{record.Node} {record.Text}" : null;
+    }
 
     private static string LabelOf(Message message) => message switch
     {
@@ -69,7 +76,7 @@ internal static class PbftDiagrams
         PrePrepare proposal => $"pre-prepare {proposal.Number}",
         Reply reply => StoreWords.Of(reply.Answer.Result),
         ViewChange change => $"view change {change.View}",
-        NewView start => $"new view {start.View}",
+        NewView newView => $"new view {newView.View}",
         _ => KindOf(message),
     };
 }

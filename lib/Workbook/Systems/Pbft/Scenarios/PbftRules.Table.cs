@@ -7,7 +7,7 @@ namespace Workbook.Pbft;
 public sealed partial record PbftRules
 {
     /// <summary>Each rule, with an attack that succeeds without it.</summary>
-    public static RuleTable<PbftRules> Table { get; } = new("PBFT", scripted: Scripted)
+    public static RuleTable<PbftRules> Table { get; } = new("PBFT", scripted: CreateStory)
     {
         { nameof(WaitForVotes), "§4.2", "a lying primary makes honest replicas execute different requests",
             AgreementAttacks.TwoStories },
@@ -69,6 +69,12 @@ public sealed partial record PbftRules
         },
     };
 
-    private static Story Scripted(string rule) =>
-        Table[rule].Scenario!(Schedule.FromSeed(1), false).Story(Table[rule].Scenario!(Schedule.FromSeed(1), true));
+    private static Story CreateStory(string rule)
+    {
+        var runWithoutRule = RunAttack(isRuleOn: false);
+        var runWithRule = RunAttack(isRuleOn: true);
+        return runWithoutRule.Story(runWithRule);
+
+        ScenarioRun RunAttack(bool isRuleOn) => Table[rule].Scenario!(Schedule.FromSeed(1), isRuleOn);
+    }
 }

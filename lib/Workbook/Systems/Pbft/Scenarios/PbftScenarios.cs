@@ -16,7 +16,14 @@ public static class PbftScenarios
     public static ScenarioRun Hard(Schedule schedule, PbftRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var (f, replicas) = random.Next(12) switch { 0 => (2, 7), 1 => (1, 5), _ => (1, 4) };
+        var replicas = random.Next(12) switch
+        {
+            0 => 7,
+            1 => 5,
+            _ => 4,
+        };
+        var f = (replicas - 1) / 3;
+
         var timeout = random.Pick([15, 30, 60]).Milliseconds();
         var options = new PbftOptions
         {
@@ -29,14 +36,15 @@ public static class PbftScenarios
         };
 
         // The first primary has the best chances to do harm.
-        var first = random.Chance(0.5) ? 0 : random.Next(replicas);
-        NodeId[] liars = [.. Enumerable.Range(first, f).Select(number => (NodeId)$"r{number % replicas}")];
-        var pbft = new PbftCluster(f, 3, schedule, rules, options, liars: liars, replicas: replicas);
+        var firstLiar = random.Chance(0.5) ? 0 : random.Next(replicas);
+        NodeId[] liars = [.. Enumerable.Range(firstLiar, f).Select(number => (NodeId)$"r{number % replicas}")];
+        var pbft = new PbftCluster(f, clients: 3, schedule, rules, options, liars: liars, replicas: replicas);
+
         string[] keys = random.Fork("keys").Chance(0.3) ? ["x", "y"] : ["x"];
         pbft.Run.Operations = [.. keys.SelectMany(key => pbft.RequestsOn(key))];
         pbft.Run
-            .SometimesInTheEnd("a new view proposes a request again", () => pbft.Witness.HasSeenCarryOver)
-            .SometimesInTheEnd("a replica fetches a state", () => pbft.Witness.HasSeenStateTransfer);
+            .SometimesInTheEnd("a new view proposes a request again", () => pbft.Monitor.HasSeenCarryOver)
+            .SometimesInTheEnd("a replica fetches a state", () => pbft.Monitor.HasSeenStateTransfer);
         if (random.Chance(0.5)) LoseVotes(pbft.Run, random.Pick([0.2, 0.35, 0.5]), random.Fork("votes"));
         return HardScenario.Play(pbft, new Swarm(5.Milliseconds(), timeout) { ClockDrift = 0.1 });
     }
@@ -45,8 +53,20 @@ public static class PbftScenarios
     /// The network helps the liars until the faults end: it keeps whole phases from some replicas.
     /// Views then change while only a few replicas are prepared, or only one has executed.
     /// </summary>
-    private static void LoseVotes(Simulation run, double share, Rng plot) => run.Network.Hold(held =>
-        run.Now < run.FaultsEnd
-        && (held.Message is CommitCertificate([var first, ..]) ? first : held.Message) is Vote vote
-        && plot.Fork($"{held.To} {vote.GetType().Name}").Fork(vote.View).Fork(vote.Number).Chance(share));
+    private static void LoseVotes(Simulation run, double lossRate, Rng random) => run.Network.Hold(held =>
+    {
+        var areFaultsOn = run.Now < run.FaultsEnd;
+        if (!areFaultsOn || VoteIn(held.Message) is not { } vote) return false;
+
+        // All votes of one phase for one receiver get the same generator, and so the same fate.
+        var phaseRandom = random.Fork($"{held.To} {vote.GetType().Name}").Fork(vote.View).Fork(vote.Number);
+        return phaseRandom.Chance(lossRate);
+    });
+
+    private static Vote? VoteIn(Message message) => message switch
+    {
+        Vote vote => vote,
+        CommitCertificate certificate => certificate.Commits.FirstOrDefault(),
+        _ => null,
+    };
 }

@@ -15,80 +15,131 @@ internal sealed class QuorumAudit(PbftGroup group, IReadOnlyList<NodeId> liars)
         "A replica prepares, executes or enters a view only after a quorum has really voted for that.",
         "A replica acts without a real quorum");
 
-    private readonly Dictionary<(long Number, Request Request), HashSet<(long View, NodeId Voter)>>
-        _accepted = [], _prepared = [];
+    /// <summary>The replicas that have accepted each proposal.</summary>
+    private readonly VoteTally _acceptedTally = new();
 
-    private readonly HashSet<ViewChange> _viewChanges = [];
-    private readonly HashSet<Request> _requests = [];
+    /// <summary>The replicas that are prepared for each proposal.</summary>
+    private readonly VoteTally _preparedTally = new();
+
+    private readonly HashSet<ViewChange> _sentViewChanges = [];
+    private readonly HashSet<Request> _sentRequests = [];
 
     /// <summary>The first step that had too few votes, or no real request.</summary>
-    public Violation? Broken { get; private set; }
+    public Violation? Violation { get; private set; }
 
-    public void See(NodeId sender, Message message)
+    public void Observe(NodeId sender, Message message)
     {
-        if (message is Vote vote and not Commit && vote.Signer == sender) Add(_accepted, vote, sender);
-        if (message is Request request && request.Signer == sender) _requests.Add(request);
-        if (message is ViewChange change && change.Signer == sender) _viewChanges.Add(change);
+        if (message is not SignedMessage signedMessage || signedMessage.Signer != sender) return;
+
+        if (message is PrePrepare or Prepare) _acceptedTally.Add((Vote)message, sender);
+        if (message is Request request) _sentRequests.Add(request);
+        if (message is ViewChange change) _sentViewChanges.Add(change);
     }
 
-    public void See(NodeId replica, TraceEvent step)
+    public void Observe(NodeId replica, TraceEvent step)
     {
         switch (step)
         {
-            case Prepared(var proposal):
-                Add(_accepted, proposal, replica);
-                Add(_prepared, proposal, replica);
-                if (!HasQuorum(_accepted, proposal.Number, proposal.Request, proposal.View))
-                    Blame($"has prepared {Phrase(proposal)}, but no quorum has accepted that in view {proposal.View}");
-                break;
-            case Executed(_, var request, false) when !_requests.Contains(request):
-                Broken ??= new(
-                    PbftWitness.Validity, $"{replica} has executed {PbftDiagrams.Phrase(request)}, which is forged.");
-                break;
-            case Executed(var number, var request, _) when !HasQuorum(_prepared, number, request):
-                Blame($"has executed {PbftDiagrams.Phrase(request)} at number {number}, but no quorum is prepared");
-                break;
-            case EnteredView(var start):
-                // A primary may have saved its own view change, and crashed before it sent it.
-                if (replica == group.PrimaryOf(start.View))
-                    _viewChanges.UnionWith(start.ViewChanges.Where(change => change.Signer == replica));
-                var askers = start.ViewChanges.Where(change => change.View >= start.View && WasSent(change));
-                if (!IsQuorum(askers.Select(change => change.Signer)))
-                    Blame($"has entered view {start.View}, but no quorum has sent the view changes that it was shown");
-                if (Claims(start).Any(claim => !HasQuorum(_accepted, claim.Number, claim.Request, claim.View)))
-                    Blame($"has entered view {start.View}, which takes a request from a false certificate");
-                if (replica != group.PrimaryOf(start.View)) break;
-                foreach (var carried in start.PrePrepares) Add(_accepted, carried, replica);
-                break;
+            case Prepared(var proposal): CheckPrepared(replica, proposal); break;
+            case Executed execution: CheckExecution(replica, execution); break;
+            case EnteredView(var newView): CheckNewView(replica, newView); break;
         }
-
-        void Blame(string what) => Broken ??= new(RealQuorums, $"{replica} {what}.");
-
-        static string Phrase(Vote vote) => $"{PbftDiagrams.Phrase(vote.Request)} for number {vote.Number}";
     }
+
+    private void CheckPrepared(NodeId replica, PrePrepare proposal)
+    {
+        _acceptedTally.Add(proposal, replica);
+        _preparedTally.Add(proposal, replica);
+        if (IsAcceptedByQuorum(proposal)) return;
+
+        var description = $"{PbftDiagrams.DescribeRequest(proposal.Request)} for number {proposal.Number}";
+        Blame(replica, $"has prepared {description}, but no quorum has accepted that in view {proposal.View}");
+    }
+
+    private void CheckExecution(NodeId replica, Executed execution)
+    {
+        var (number, request, isSkipped) = execution;
+        if (!isSkipped && !_sentRequests.Contains(request))
+        {
+            var description = PbftDiagrams.DescribeRequest(request);
+            Violation ??= new(PbftMonitor.Validity, $"{replica} has executed {description}, which is forged.");
+        }
+        else if (!_preparedTally.GetVotersByView(number, request).Any(IsQuorum))
+        {
+            var description = PbftDiagrams.DescribeRequest(request);
+            Blame(replica, $"has executed {description} at number {number}, but no quorum is prepared");
+        }
+    }
+
+    private void CheckNewView(NodeId replica, NewView newView)
+    {
+        var view = newView.View;
+        var isPrimary = replica == group.PrimaryOf(view);
+
+        // A primary may have saved its own view change, and crashed before it sent it.
+        if (isPrimary) _sentViewChanges.UnionWith(newView.ViewChanges.Where(change => change.Signer == replica));
+
+        var realChanges = newView.ViewChanges.Where(change => change.View >= view && WasSent(change));
+        if (!IsQuorum(realChanges.Select(change => change.Signer)))
+            Blame(replica, $"has entered view {view}, but no quorum has sent the view changes that it was shown");
+        if (!FindSourceProposals(newView).All(IsAcceptedByQuorum))
+            Blame(replica, $"has entered view {view}, which takes a request from a false certificate");
+
+        if (!isPrimary) return;
+        foreach (var proposal in newView.PrePrepares) _acceptedTally.Add(proposal, replica);
+    }
+
+    private void Blame(NodeId replica, string mistake) => Violation ??= new(RealQuorums, $"{replica} {mistake}.");
 
     /// <summary>The certified proposals that decide what a new view proposes again.</summary>
-    private static IEnumerable<PrePrepare> Claims(NewView start) => start.PrePrepares.Select(again => start.ViewChanges
-        .SelectMany(change => change.Certificates, (_, certificate) => certificate.PrePrepare)
-        .Where(claim => (claim.Number, claim.Request) == (again.Number, again.Request))
-        .MaxBy(claim => claim.View)).OfType<PrePrepare>();
-
-    private static void Add(Dictionary<(long, Request), HashSet<(long, NodeId)>> votes, Vote vote, NodeId voter)
+    private static IEnumerable<PrePrepare> FindSourceProposals(NewView newView)
     {
-        votes.TryAdd((vote.Number, vote.Request), []);
-        votes[(vote.Number, vote.Request)].Add((vote.View, voter));
+        var certifiedProposals = newView.ViewChanges
+            .SelectMany(change => change.Certificates)
+            .Select(certificate => certificate.PrePrepare);
+        foreach (var newProposal in newView.PrePrepares)
+        {
+            var source = certifiedProposals
+                .Where(proposal => proposal.Number == newProposal.Number && proposal.Request == newProposal.Request)
+                .MaxBy(proposal => proposal.View);
+            if (source is not null) yield return source;
+        }
     }
 
-    private bool HasQuorum(
-        Dictionary<(long, Request), HashSet<(long View, NodeId Voter)>> votes, long number, Request request,
-        long? view = null) => votes.GetValueOrDefault((number, request), [])
-        .GroupBy(vote => vote.View, vote => vote.Voter)
-        .Any(voters => voters.Key == (view ?? voters.Key) && IsQuorum(voters));
+    private bool IsAcceptedByQuorum(PrePrepare proposal)
+    {
+        var votersByView = _acceptedTally.GetVotersByView(proposal.Number, proposal.Request);
+        return votersByView.Contains(proposal.View) && IsQuorum(votersByView[proposal.View]);
+    }
 
     private bool IsQuorum(IEnumerable<NodeId> voters) => voters.Union(liars).Count() >= group.Quorum;
 
+    private bool WasSent(ViewChange change) =>
+        _sentViewChanges.Contains(change) || _sentViewChanges.Any(original => IsFaithfulCopy(change, original));
+
     /// <summary>A copy may have other proofs, but must not hide a claim.</summary>
-    private bool WasSent(ViewChange shown) => _viewChanges.Contains(shown) || _viewChanges.Any(sent =>
-        (sent.Signer, sent.View) == (shown.Signer, shown.View) && sent.Stable.Number <= shown.Stable.Number
-        && sent.Certificates.All(real => shown.Certificates.Any(copy => copy.PrePrepare.Matches(real.PrePrepare))));
+    private static bool IsFaithfulCopy(ViewChange copy, ViewChange original) =>
+        copy.Signer == original.Signer
+        && copy.View == original.View
+        && copy.Stable.Number >= original.Stable.Number
+        && original.Certificates.All(certificate => HasCertificateFor(copy, certificate.PrePrepare));
+
+    private static bool HasCertificateFor(ViewChange change, PrePrepare proposal) =>
+        change.Certificates.Any(certificate => certificate.PrePrepare.Matches(proposal));
+
+    /// <summary>Records who has voted to give a request a number, and in which view.</summary>
+    private sealed class VoteTally
+    {
+        private readonly Dictionary<(long Number, Request Request), HashSet<(long View, NodeId Voter)>> _votes = [];
+
+        public void Add(Vote vote, NodeId voter)
+        {
+            var key = (vote.Number, vote.Request);
+            _votes.TryAdd(key, []);
+            _votes[key].Add((vote.View, voter));
+        }
+
+        public ILookup<long, NodeId> GetVotersByView(long number, Request request) =>
+            _votes.GetValueOrDefault((number, request), []).ToLookup(vote => vote.View, vote => vote.Voter);
+    }
 }

@@ -10,7 +10,7 @@ internal enum Lie
     Equivocation,
 
     /// <summary>It votes for whatever a replica wants to hear, even for two rivals.</summary>
-    Flattery,
+    Echoes,
 
     /// <summary>It keeps messages from some nodes.</summary>
     Silence,
@@ -38,7 +38,7 @@ internal enum Lie
     Replays,
 
     /// <summary>It asks for the next view as soon as a view begins or a request arrives.</summary>
-    Impatience,
+    EarlyViewChanges,
 
     /// <summary>As primary, it proposes numbers far ahead.</summary>
     FarNumbers,
@@ -53,36 +53,40 @@ internal enum Lie
 /// </summary>
 internal sealed class RandomLiar : PbftReplica
 {
-    private const int MaxAltered = 300;
+    private const int MaxAlteredMessages = 300;
 
     private readonly PbftGroup _group;
     private readonly SigningKey _key;
     private readonly Proofs _proofs;
-    private readonly Rng _plot;
-    private readonly Dictionary<Lie, double> _chances;
-    private readonly TimeSpan _interval;
+    private readonly Rng _sharedRandom;
+    private readonly Dictionary<Lie, double> _chanceByLie;
+    private readonly TimeSpan _lieInterval;
 
     // It answers each vote and view change once, or two liars would echo each other forever.
-    private readonly HashSet<(NodeId Asker, long View)> _seconded = [];
-    private readonly HashSet<(NodeId Voter, long View, long Number, Request Request)> _flattered = [];
-    private readonly Dictionary<(long View, long Number), Request> _rivals = [];
-    private readonly HashSet<PbftMessage> _altered = [];
+    private readonly HashSet<(NodeId Asker, long View)> _echoedViewChanges = [];
+    private readonly HashSet<(NodeId Voter, long View, long Number, Request Request)> _echoedVotes = [];
+    private readonly Dictionary<(long View, long Number), Request> _rivalRequests = [];
+    private readonly HashSet<PbftMessage> _alteredMessages = [];
     private Forger _forger = null!;
 
     /// <param name="group">The replicas.</param>
     /// <param name="key">Its own key. It gets no other.</param>
     /// <param name="rules">The rules of the honest replicas.</param>
     /// <param name="options">The timeouts and sizes.</param>
-    /// <param name="plot">
+    /// <param name="sharedRandom">
     /// Decides which lies are told, and to whom. All liars of a run share it, so they collude.
     /// </param>
-    public RandomLiar(PbftGroup group, SigningKey key, PbftRules rules, PbftOptions options, Rng plot)
+    public RandomLiar(PbftGroup group, SigningKey key, PbftRules rules, PbftOptions options, Rng sharedRandom)
         : base(group, key, rules, options)
     {
-        (_group, _key, _plot, _proofs) = (group, key, plot, new(group, key, rules, options));
-        var taste = plot.Fork("taste");
-        _chances = Enum.GetValues<Lie>().ToDictionary(lie => lie, _ => taste.Pick([0, 0, 0.1, 0.5, 1]));
-        _interval = options.RetryAfter * taste.NextLogUniform(0.5, 4);
+        _group = group;
+        _key = key;
+        _sharedRandom = sharedRandom;
+        _proofs = new Proofs(group, key, rules, options);
+
+        var setupRandom = sharedRandom.Fork("taste");
+        _chanceByLie = Enum.GetValues<Lie>().ToDictionary(lie => lie, _ => setupRandom.Pick([0, 0, 0.1, 0.5, 1]));
+        _lieInterval = options.RetryAfter * setupRandom.NextLogUniform(0.5, 4);
     }
 
     private IEnumerable<NodeId> Others => _group.Replicas.Where(replica => replica != Self);
@@ -91,7 +95,7 @@ internal sealed class RandomLiar : PbftReplica
     {
         _forger = new Forger(Self, _group, _key, _proofs, Random);
         base.Start();
-        After(_interval, MakeMischief);
+        After(_lieInterval, SendUnpromptedLies);
     }
 
     protected override void Receive(Message message, Sender from)
@@ -99,140 +103,175 @@ internal sealed class RandomLiar : PbftReplica
         // Another liar may replay this one's lies, which must not confuse its honest core.
         if (message is SignedMessage signed && signed.Signer == Self) return;
         if (!_proofs.IsValid(message)) return;
-        _forger.Remember(message);
-        SendAltered((PbftMessage)message, Others);
-        switch (message)
-        {
-            case Request { Operation: { } operation } when Tells(Lie.FalseReplies):
-                AnswerFalsely(operation);
-                break;
-            case PrePrepare { Request.Operation: { } operation } when Tells(Lie.FalseReplies):
-                AnswerFalsely(operation);
-                break;
-            case Vote vote when Tells(Lie.Flattery):
-                Flatter(from.Node, vote);
-                break;
-            case ViewChange change when Tells(Lie.Flattery) && _seconded.Add((from.Node, change.View)):
-                Send(from.Node, _key.Sign(new ViewChange(change.View, StableCheckpoint.Initial, [])));
-                break;
-            case Status status when status.Executed < Stable.Number && Tells(Lie.FalseStates):
-                Send(from.Node, _forger.FalseState(Stable));
-                break;
-        }
 
-        var view = View;
+        _forger.Remember(message);
+        SendAlteredCopy((PbftMessage)message, Others);
+        RespondWithLie(message, from);
+
+        var oldView = View;
         base.Receive(message, from);
-        if ((View > view || message is Request) && Tells(Lie.Impatience)) AskForNextView();
+        if ((View > oldView || message is Request) && ShouldTell(Lie.EarlyViewChanges)) AskForNextView();
     }
 
-    private protected override void Post(NodeId to, PbftMessage message)
+    private void RespondWithLie(Message message, Sender from)
+    {
+        switch (message)
+        {
+            case Request { Operation: { } operation } when ShouldTell(Lie.FalseReplies):
+                AnswerFalsely(operation);
+                break;
+            case PrePrepare { Request.Operation: { } operation } when ShouldTell(Lie.FalseReplies):
+                AnswerFalsely(operation);
+                break;
+            case Vote vote when ShouldTell(Lie.Echoes):
+                EchoVote(from.Node, vote);
+                break;
+            case ViewChange change when ShouldTell(Lie.Echoes):
+                EchoViewChange(from.Node, change.View);
+                break;
+            case Status status when status.Executed < Stable.Number && ShouldTell(Lie.FalseStates):
+                Send(from.Node, _forger.ForgeStateTransfer(Stable));
+                break;
+        }
+    }
+
+    private protected override void SendMessage(NodeId to, PbftMessage message)
     {
         _forger.Remember(message);
-        SendAltered(message, [to]);
-        if (message is PrePrepare proposal) Propose(to, proposal);
-        else if (!IsLeftOut(to, message)) Send(to, Falsified(message));
+        SendAlteredCopy(message, [to]);
+        if (message is PrePrepare proposal) SendProposal(to, proposal);
+        else if (!IsLeftOut(to, message)) Send(to, Falsify(message));
     }
 
     /// <summary>
     /// Alters each message at most once, because lies cause answers, which would cause more lies.
     /// </summary>
-    private void SendAltered(PbftMessage real, IEnumerable<NodeId> victims)
+    private void SendAlteredCopy(PbftMessage original, IEnumerable<NodeId> victims)
     {
-        if (_altered.Count >= MaxAltered || !Tells(Lie.Alterations) || !_altered.Add(real)) return;
-        if (_forger.Altered(real) is not { } lie) return;
+        if (_alteredMessages.Count >= MaxAlteredMessages || !ShouldTell(Lie.Alterations)) return;
+        var isNew = _alteredMessages.Add(original);
+        if (!isNew) return;
+
+        if (_forger.AlterMessage(original) is not { } lie) return;
         foreach (var victim in victims) Send(victim, lie);
     }
 
-    private bool Tells(Lie lie) => Random.Chance(_chances[lie]);
+    private bool ShouldTell(Lie lie) => Random.Chance(_chanceByLie[lie]);
 
     /// <summary>
     /// A coin that falls the same way for all liars, and each time that they ask.
     /// </summary>
-    private bool Plots(double chance, string topic, long view, long number) =>
-        _plot.Fork(topic).Fork(view).Fork(number).Chance(chance);
+    private bool FlipSharedCoin(double chance, string topic, long view, long number) =>
+        _sharedRandom.Fork(topic).Fork(view).Fork(number).Chance(chance);
 
     /// <summary>A victim stays a victim for a while, or resending would undo the harm.</summary>
-    private bool IsLeftOut(NodeId to, PbftMessage message) => message switch
+    private bool IsLeftOut(NodeId to, PbftMessage message)
     {
-        Vote vote => Plots(0.7 * _chances[Lie.Silence], $"{to} {vote.GetType().Name}", vote.View, vote.Number),
-        _ => Plots(_chances[Lie.Silence], $"{to} {message.GetType().Name}", View, 0),
-    };
+        var topic = $"{to} {message.GetType().Name}";
+        var chance = _chanceByLie[Lie.Silence];
+        return message is Vote vote
+            ? FlipSharedCoin(0.7 * chance, topic, vote.View, vote.Number)
+            : FlipSharedCoin(chance, topic, View, number: 0);
+    }
 
-    private PbftMessage Falsified(PbftMessage message) => message switch
+    private PbftMessage Falsify(PbftMessage message) => message switch
     {
-        ViewChange change when Tells(Lie.FalseViewChanges) => _forger.FalseViewChange(change),
-        NewView start when start.Signer == Self && Tells(Lie.FalseNewViews) => _forger.FalseNewView(start),
-        Reply(_, var (client, sequence, result), _) when Tells(Lie.FalseReplies) =>
-            _forger.FalseReply(client, sequence, isYesOrNo: result.Value is "true" or "false"),
-        Checkpoint checkpoint when Tells(Lie.FalseStates) => _forger.FalseCheckpoint(checkpoint.Number),
-        StateTransfer transfer when Tells(Lie.FalseStates) =>
-            _forger.AlteredState(transfer) ?? _forger.FalseState(transfer.Stable),
-        CommitCertificate(var commits) when Tells(Lie.Forgery) => _forger.FalseDecision(commits),
+        ViewChange change when ShouldTell(Lie.FalseViewChanges) => _forger.ForgeViewChange(change),
+        NewView newView when newView.Signer == Self && ShouldTell(Lie.FalseNewViews) =>
+            _forger.ForgeNewView(newView),
+        Reply { Answer: var answer } when ShouldTell(Lie.FalseReplies) =>
+            _forger.ForgeReply(answer.ClientId, answer.Sequence, isBoolean: answer.Result.Value is "true" or "false"),
+        Checkpoint checkpoint when ShouldTell(Lie.FalseStates) => _forger.ForgeCheckpoint(checkpoint.Number),
+        StateTransfer transfer when ShouldTell(Lie.FalseStates) =>
+            _forger.AlterState(transfer) ?? _forger.ForgeStateTransfer(transfer.Stable),
+        CommitCertificate(var commits) when ShouldTell(Lie.Forgery) => _forger.ForgeCommitCertificate(commits),
         _ => message,
     };
 
     /// <summary>
     /// Splits the backups into two camps. Later it may tell each the other story.
     /// </summary>
-    private void Propose(NodeId to, PrePrepare honest)
+    private void SendProposal(NodeId to, PrePrepare proposal)
     {
-        var (view, number) = (honest.View, honest.Number);
-        if (Plots(_chances[Lie.FarNumbers] / 4, "far", view, number))
-            Send(to, _key.Sign(honest with { Number = number + 100 }));
-        if (!Plots(_chances[Lie.Equivocation], "split", view, number))
+        var view = proposal.View;
+        var number = proposal.Number;
+        if (FlipSharedCoin(_chanceByLie[Lie.FarNumbers] / 4, "far", view, number))
+            Send(to, _key.Sign(proposal with { Number = number + Forger.FarJump }));
+        if (!FlipSharedCoin(_chanceByLie[Lie.Equivocation], "split", view, number))
         {
-            if (!IsLeftOut(to, honest)) Send(to, honest);
+            if (!IsLeftOut(to, proposal)) Send(to, proposal);
             return;
         }
 
-        if (!_rivals.TryGetValue((view, number), out var rival))
-            rival = _rivals[(view, number)] = _forger.RivalOf(honest.Request, mayForge: Tells(Lie.Forgery));
-        var (first, second) = (honest, _key.Sign(honest with { Request = rival }));
-        if (Plots(0.5, $"camp of {to}", view, number)) (first, second) = (second, first);
+        if (!_rivalRequests.TryGetValue((view, number), out var rival))
+        {
+            rival = _forger.PickRivalRequest(proposal.Request, mayForge: ShouldTell(Lie.Forgery));
+            _rivalRequests[(view, number)] = rival;
+        }
+
+        var first = proposal;
+        var second = _key.Sign(proposal with { Request = rival });
+        if (FlipSharedCoin(0.5, $"camp of {to}", view, number)) (first, second) = (second, first);
         Send(to, first);
         if (Random.Chance(0.5)) After(Random.Next(TimeSpan.Zero, 6.Milliseconds()), () => Send(to, second));
     }
 
-    private void Flatter(NodeId voter, Vote vote)
+    private void EchoVote(NodeId voter, Vote vote)
     {
         var (view, number, request, _) = vote;
-        if (!_flattered.Add((voter, view, number, request))) return;
+        var isNew = _echoedVotes.Add((voter, view, number, request));
+        if (!isNew) return;
+
         Vote[] votes = [new Prepare(view, number, request), new Commit(view, number, request)];
-        foreach (var mine in votes.Where(mine => !IsLeftOut(voter, mine)))
+        foreach (var ownVote in votes.Where(ownVote => !IsLeftOut(voter, ownVote)))
         {
-            Send(voter, _key.Sign(mine));
-            if (Tells(Lie.Forgery)) Send(voter, _forger.InTheNameOf(Random.Pick(_group.Replicas), mine));
+            Send(voter, _key.Sign(ownVote));
+            if (ShouldTell(Lie.Forgery)) Send(voter, _forger.ForgeSignature(Random.Pick(_group.Replicas), ownVote));
         }
+    }
+
+    private void EchoViewChange(NodeId asker, long view)
+    {
+        var isNew = _echoedViewChanges.Add((asker, view));
+        if (isNew) Send(asker, _key.Sign(new ViewChange(view, StableCheckpoint.Initial, [])));
     }
 
     private void AskForNextView()
     {
         var change = _key.Sign(new ViewChange(View + 1, Stable, []));
-        foreach (var replica in Others) Send(replica, Falsified(change));
+        foreach (var replica in Others) Send(replica, Falsify(change));
     }
 
     private void AnswerFalsely(KeyValueRequest operation)
     {
         var client = Proofs.NodeOf(operation.ClientId);
-        var reply = _forger.FalseReply(operation.ClientId, operation.Sequence, operation is CompareAndSet);
+        var reply = _forger.ForgeReply(operation.ClientId, operation.Sequence, isBoolean: operation is CompareAndSet);
         Send(client, reply);
-        Send(client, Tells(Lie.Forgery) ? _forger.InTheNameOf(Random.Pick(_group.Replicas), reply) : reply);
+
+        // A careless client might count the second copy as another replica's reply.
+        var copy = ShouldTell(Lie.Forgery) ? _forger.ForgeSignature(Random.Pick(_group.Replicas), reply) : reply;
+        Send(client, copy);
     }
 
     /// <summary>The lies that nobody has asked for.</summary>
-    private void MakeMischief()
+    private void SendUnpromptedLies()
     {
-        After(_interval, MakeMischief);
-        var next = View + 1;
+        After(_lieInterval, SendUnpromptedLies);
+        var nextView = View + 1;
         var victim = Random.Pick([.. Others]);
-        if (Tells(Lie.Replays) && _forger.AnyMessage() is { } old)
-            Send(old is Reply reply ? Proofs.NodeOf(reply.Answer.ClientId) : victim, old);
-        if (Tells(Lie.Forgery)) Send(victim, _forger.FalseOrder(View, LastExecuted + 1));
-        if (Tells(Lie.FalseNewViews))
+        if (ShouldTell(Lie.Replays) && _forger.PickSeenMessage() is { } oldMessage)
         {
-            var mine = next;
-            while (_group.PrimaryOf(mine) != Self) mine++;
-            Send(victim, _forger.FalseNewView(new NewView(Random.Pick([next, mine]), [], [])));
+            var receiver = oldMessage is Reply reply ? Proofs.NodeOf(reply.Answer.ClientId) : victim;
+            Send(receiver, oldMessage);
+        }
+
+        if (ShouldTell(Lie.Forgery)) Send(victim, _forger.ForgeProposalOrDecision(View, LastExecuted + 1));
+        if (ShouldTell(Lie.FalseNewViews))
+        {
+            var ownNextView = nextView;
+            while (_group.PrimaryOf(ownNextView) != Self) ownNextView++;
+            var emptyNewView = new NewView(Random.Pick([nextView, ownNextView]), ViewChanges: [], PrePrepares: []);
+            Send(victim, _forger.ForgeNewView(emptyNewView));
         }
     }
 }

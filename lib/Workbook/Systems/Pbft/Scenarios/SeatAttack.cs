@@ -11,58 +11,59 @@ namespace Workbook.Pbft;
 /// <param name="liar">The faulty replica.</param>
 internal sealed class SeatAttack(Schedule schedule, PbftRules? rules, string liar = "r0")
 {
-    private bool _isStopped;
+    private bool _isStoppedByRule;
 
-    public SeatSale Sale { get; } = new(SeatSale.Boot(schedule, PbftCluster.GroupOf(1, 4), rules, [liar]));
+    public SeatSale Sale { get; } =
+        new(SeatSale.BootCluster(schedule, PbftCluster.CreateGroup(f: 1, replicas: 4), rules, [liar]));
 
     public PbftRules Rules => Pbft.Rules;
 
     public PbftCluster Pbft => Sale.Cluster;
 
     /// <summary>From now on, the network holds back these messages and no others.</summary>
-    public SeatAttack Holding(Func<HeldMessage, bool> isHeld)
+    public SeatAttack HoldMessages(Func<HeldMessage, bool> isHeld)
     {
         Pbft.Run.Network.Hold(isHeld);
         return this;
     }
 
     /// <summary>Makes some moves, and draws the result.</summary>
-    public SeatAttack Step(string sentence, Action<SeatSale> moves)
+    public SeatAttack Step(string sentence, Action<SeatSale>? moves = null)
     {
         if (Pbft.History.Operations.Count == 0) Sale.Open();
-        moves(Sale);
-        if (!_isStopped) Pbft.Frame(sentence, Sale.Sheet("Number 1"));
+        moves?.Invoke(Sale);
+        if (!_isStoppedByRule) Pbft.Frame(sentence, Sale.DrawSheet("Number 1"));
         return this;
     }
 
     /// <summary>
     /// The step in which the rule acts. If it is on, the story ends here, and the attack goes on
-    /// untold.
+    /// without pictures.
     /// </summary>
-    public SeatAttack Step(bool isRuleOn, string without, string with, Action<SeatSale> moves)
+    public SeatAttack Step(bool isRuleOn, string textWithoutRule, string textWithRule, Action<SeatSale> moves)
     {
-        Step(isRuleOn ? with : without, moves);
-        _isStopped = isRuleOn;
+        Step(isRuleOn ? textWithRule : textWithoutRule, moves);
+        _isStoppedByRule = isRuleOn;
         return this;
     }
 
     /// <summary>Waits until a replica has entered a view.</summary>
     public void AwaitView(NodeId replica, long view) =>
-        Sale.Wait(500.Milliseconds(), () => Pbft[replica] is { IsChangingView: false } entered && entered.View >= view);
+        Sale.Wait(500.Milliseconds(), () => !Pbft[replica].IsChangingView && Pbft[replica].View >= view);
 
     /// <summary>
     /// Releases all messages. If the attack has failed, both clients must be answered.
     /// </summary>
     public ScenarioRun End()
     {
-        var played = Pbft.Play(pbft =>
+        var result = Pbft.Play(pbft =>
         {
-            if (Sale.Broken is not null) return;
+            if (Sale.Violation is not null) return;
             pbft.Run.Network.ReleaseAll();
             pbft.Quiesce([SeatSale.Seat], within: 10.Seconds());
         });
 
         // If the rule was on and something broke all the same, the steps don't explain it.
-        return _isStopped && played.Violation is not null ? played with { Frames = [] } : played;
+        return _isStoppedByRule && result.Violation is not null ? result with { Frames = [] } : result;
     }
 }

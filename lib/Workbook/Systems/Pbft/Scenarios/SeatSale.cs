@@ -13,12 +13,20 @@ namespace Workbook.Pbft;
 [TypeFormatterSource]
 public sealed class SeatSale : IDisplay
 {
-    internal const string Seat = "seat", Alice = "Alice", Bob = "Bob";
+    internal const string Seat = "seat";
+    internal const string Alice = "Alice";
+    internal const string Bob = "Bob";
+
+    /// <summary>The request with this sequence number gets the seat.</summary>
+    internal const long WinningNumber = 1;
+
+    /// <summary>The space on each side of a cell, as a fraction of its column.</summary>
+    private const double CellMargin = 0.04;
 
     /// <summary>
     /// Nobody sends anything again while a script runs, unless it waits for that.
     /// </summary>
-    private static readonly PbftOptions Patient = new() { RetryAfter = 1.Seconds(), StatusEvery = 1.Seconds() };
+    private static readonly PbftOptions LongTimeouts = new() { RetryAfter = 1.Seconds(), StatusEvery = 1.Seconds() };
 
     /// <summary>Boots the replicas, and lets both requests reach r0.</summary>
     /// <param name="replicas">The number of replicas, including the one liar.</param>
@@ -28,23 +36,30 @@ public sealed class SeatSale : IDisplay
     /// </param>
     /// <exception cref="ArgumentException">The numbers don't fit together.</exception>
     public SeatSale(int replicas = 4, int? quorum = null, PbftRules? rules = null)
-        : this(Boot(1UL, PbftCluster.GroupOf(1, replicas, quorum), rules, ["r0"])) => Open();
+        : this(BootCluster(schedule: 1UL, PbftCluster.CreateGroup(f: 1, replicas, quorum), rules, liars: ["r0"]))
+    {
+        Open();
+    }
 
     internal SeatSale(PbftCluster pbft) => Cluster = pbft;
 
     /// <summary>
     /// The violation of agreement that has ended the sale; null while there is none.
     /// </summary>
-    public Violation? Broken => Cluster.Witness.Broken;
+    public Violation? Violation => Cluster.Monitor.Violation;
 
     internal PbftCluster Cluster { get; }
 
     /// <summary>The clients to which some honest replica has sold the seat.</summary>
-    internal List<string> Buyers => [.. Cluster.Servers.Select(name => Cluster.Witness.ExecutedBy(name, 1))
-        .OfType<Request>().Select(PbftDiagrams.NameOf).Distinct()];
+    internal List<string> Buyers => Cluster.Servers
+        .Select(name => Cluster.Monitor.GetExecutedRequest(name, WinningNumber))
+        .OfType<Request>()
+        .Select(PbftDiagrams.NameOf)
+        .Distinct()
+        .ToList();
 
     /// <summary>The liar through which a script speaks.</summary>
-    private Puppet Speaker => Cluster.Run.Process<Puppet>(Cluster.Liars[0]);
+    private Puppet Liar => Cluster.Run.Process<Puppet>(Cluster.Liars[0]);
 
     /// <summary>
     /// Tells these backups that this client's request has number 1 (a pre-prepare).
@@ -53,26 +68,32 @@ public sealed class SeatSale : IDisplay
     /// <param name="backups">The replicas that hear it.</param>
     /// <exception cref="ArgumentException">There is no such client or replica.</exception>
     public SeatSale Propose(string client, params IReadOnlyList<NodeId> backups) =>
-        Say(new PrePrepare(0, 1, RequestOf(client)), backups);
+        SendAsLiar(new PrePrepare(View: 0, WinningNumber, RequestOf(client)), backups);
 
     /// <summary>Sends these backups r0's commit for this client's request.</summary>
     /// <inheritdoc cref="Propose"/>
     public SeatSale VoteFor(string client, params IReadOnlyList<NodeId> backups) =>
-        Say(new Commit(0, 1, RequestOf(client)), backups);
+        SendAsLiar(new Commit(View: 0, WinningNumber, RequestOf(client)), backups);
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => (Sheet(Outcome()) with { Note = Broken?.Message ?? "" }).ToMimeBundle();
+    public MimeBundle ToMimeBundle()
+    {
+        var sheet = DrawSheet(DescribeOutcome()) with { Note = Violation?.Message ?? "" };
+        return sheet.ToMimeBundle();
+    }
 
     /// <summary>The outcome so far, in a few words.</summary>
-    public override string ToString() => Outcome();
+    public override string ToString() => DescribeOutcome();
 
     /// <summary>
     /// A cluster of puppets and honest replicas, in which every message takes 1 ms.
     /// </summary>
-    internal static PbftCluster Boot(
-        Schedule schedule, PbftGroup group, PbftRules? rules, NodeId[] liars, PbftOptions? options = null) => new(
-        new Simulation(schedule, new() { Delay = Delay.Constant(1.Milliseconds()) }), group, [Alice, Bob], rules,
-        options ?? Patient, liars, arePuppets: true);
+    internal static PbftCluster BootCluster(
+        Schedule schedule, PbftGroup group, PbftRules? rules, NodeId[] liars, PbftOptions? options = null)
+    {
+        var run = new Simulation(schedule, new() { Delay = Delay.Constant(1.Milliseconds()) });
+        return new PbftCluster(run, group, [Alice, Bob], rules, options ?? LongTimeouts, liars, arePuppets: true);
+    }
 
     internal static int HueOf(Request request) => request.Signer == Alice ? 0 : 1;
 
@@ -80,27 +101,27 @@ public sealed class SeatSale : IDisplay
     internal SeatSale Open()
     {
         foreach (var name in Cluster.Clients) Cluster.Do(name, client => client.CompareAndSet(Seat, "", name.Name));
-        return Settle();
+        return DeliverMessages();
     }
 
     /// <summary>A liar can only pass on a request that it has received.</summary>
     internal Request RequestOf(string client) =>
-        Speaker.Heard<Request>().FirstOrDefault(request => request.Signer == client)
+        Liar.GetReceived<Request>().FirstOrDefault(request => request.Signer == client)
             ?? throw new ArgumentException($"Only {Alice} and {Bob} have signed a request, so name one of them.");
 
-    internal SeatSale Say(PbftMessage message, params IReadOnlyList<NodeId> listeners)
+    internal SeatSale SendAsLiar(PbftMessage message, params IReadOnlyList<NodeId> backups)
     {
-        if (listeners.Count == 0) throw new ArgumentException("Name at least one backup that hears it, such as r1.");
-        NodeId[] known = [.. listeners.Select(Cluster.Known)];
-        if (Broken is null) Cluster.Invoke<Puppet>(Speaker.Self, liar => liar.Say(message, known));
-        return Settle();
+        if (backups.Count == 0) throw new ArgumentException("Name at least one backup that hears it, such as r1.");
+        NodeId[] receivers = [.. backups.Select(Cluster.RequireReplica)];
+        if (Violation is null) Cluster.Invoke<Puppet>(Liar.Self, liar => liar.SignAndSend(message, receivers));
+        return DeliverMessages();
     }
 
     /// <summary>The client sends its request to all replicas, whose timers then start.</summary>
-    internal SeatSale Complain(string client)
+    internal SeatSale BroadcastRequest(string client)
     {
-        Cluster.Invoke<PbftClient>(client, waiting => waiting.Complain());
-        return Settle();
+        Cluster.Invoke<PbftClient>(client, process => process.BroadcastRequest());
+        return DeliverMessages();
     }
 
     /// <summary>Lets time pass, but only until agreement is broken.</summary>
@@ -108,7 +129,7 @@ public sealed class SeatSale : IDisplay
     {
         try
         {
-            if (Broken is null) Cluster.Run.RunUntil(isOver ?? (() => false), atMost);
+            if (Violation is null) Cluster.Run.RunUntil(isOver ?? (() => false), atMost);
         }
         catch (SimulationException failure) when (failure.Violation is not null)
         {
@@ -118,34 +139,48 @@ public sealed class SeatSale : IDisplay
         return this;
     }
 
-    internal SeatSale Settle() => Wait(5.Milliseconds());
+    internal SeatSale DeliverMessages() => Wait(5.Milliseconds());
 
     /// <summary>A row for each honest replica, with its three steps for number 1.</summary>
-    internal StripDiagram Sheet(string title) => new(title, Cluster.Honest.Select(Row))
+    internal StripDiagram DrawSheet(string title) => new(title, Cluster.HonestReplicas.Select(DrawRow))
     {
         Ticks = [(0.3, "accepted"), (1.5, "prepared"), (2.7, "executed")],
     };
 
-    private Strip Row(PbftReplica replica)
+    private Strip DrawRow(PbftReplica replica)
     {
-        var slot = replica.Log.GetValueOrDefault(1);
-        var executed = Cluster.Witness.ExecutedBy(replica.Self, 1);
+        var slot = replica.Log.GetValueOrDefault(WinningNumber);
         return new(replica.Self.Name,
         [
-            Cell(0, slot?.PrePrepare),
-            Cell(1, slot?.Prepared?.PrePrepare),
-            executed is null ? Cell(2, null) : new(2.04, 2.96, PbftDiagrams.NameOf(executed), HueOf(executed),
-                Broken is null ? Accent.Strong : Accent.Culprit),
+            DrawProposal(column: 0, slot?.PrePrepare),
+            DrawProposal(column: 1, slot?.Prepared?.PrePrepare),
+            DrawExecution(column: 2, Cluster.Monitor.GetExecutedRequest(replica.Self, WinningNumber)),
         ]);
-
-        StripCell Cell(int column, PrePrepare? proposal) => proposal is { Request: var request }
-            ? new(column + 0.04, column + 0.96, PbftDiagrams.NameOf(request) + ViewOf(proposal), HueOf(request))
-            : new(column + 0.04, column + 0.96, "–", Accent: Accent.Pale);
-
-        string ViewOf(PrePrepare proposal) => Cluster.Honest.Any(any => any.View > 0) ? $", view {proposal.View}" : "";
     }
 
-    private string Outcome() => Buyers switch
+    private StripCell DrawProposal(int column, PrePrepare? proposal)
+    {
+        if (proposal is null) return DrawEmptyCell(column);
+
+        var label = PbftDiagrams.NameOf(proposal.Request);
+        if (Cluster.HonestReplicas.Any(replica => replica.View > 0)) label += $", view {proposal.View}";
+        return DrawCell(column, label, HueOf(proposal.Request), Accent.Normal);
+    }
+
+    private StripCell DrawExecution(int column, Request? request)
+    {
+        if (request is null) return DrawEmptyCell(column);
+
+        var accent = Violation is null ? Accent.Strong : Accent.Culprit;
+        return DrawCell(column, PbftDiagrams.NameOf(request), HueOf(request), accent);
+    }
+
+    private static StripCell DrawEmptyCell(int column) => DrawCell(column, "–", hue: null, Accent.Pale);
+
+    private static StripCell DrawCell(int column, string label, int? hue, Accent accent) =>
+        new(column + CellMargin, column + (1 - CellMargin), label, hue, accent);
+
+    private string DescribeOutcome() => Buyers switch
     {
         [] => "Nobody has the seat",
         [var buyer] => $"{buyer} has the seat",
