@@ -92,8 +92,8 @@ public sealed class KnownMistakeTests
         ["A descending sort ascends"] = ("Spark/PairRdd.cs", "KeyOrder<TKey>.Descending", "KeyOrder<TKey>.Ascending"),
         ["A user forgets its last entry if it crashes in the next operation"] = (
             "Sundr/LogClient.cs",
-            "notes.OfType<AppendToLog>().LastOrDefault()",
-            "(notes.LastOrDefault() as AppendToLog)"),
+            "records.OfType<AppendToLog>().LastOrDefault()",
+            "(records.LastOrDefault() as AppendToLog)"),
         ["A payment to oneself makes ether"] = (
             "Ethereum/Machine/WorldState.cs",
             "SetBalance(from, BalanceOf(from) - value);",

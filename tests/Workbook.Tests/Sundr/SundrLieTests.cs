@@ -15,7 +15,7 @@ public sealed class SundrLieTests
     {
         var files = new SundrCluster().Write("B", "f", "1").RunFor(10.Milliseconds());
         var old = files.Server.Declarations[("B", 1)].Certificate;
-        var state = copies == 1 ? files.Server.ShownTo("C").With(old) : new SundrState().With(old).With(old);
+        var state = copies == 1 ? files.Server.StateFor("C").With(old) : new SundrState().With(old).With(old);
 
         Assert.Equal("C refuses: B-1 is not B's next operation.", files.Show(state, "C").Read("C", "B/f"));
     }
@@ -24,7 +24,7 @@ public sealed class SundrLieTests
     public void Two_pending_writes_cannot_change_places()
     {
         var files = new SundrCluster(groups: "g: A B").Write("A", "g/f", "old").Crash("A").Write("B", "g/f", "new");
-        var state = files.Server.ShownTo("C");
+        var state = files.Server.StateFor("C");
         files.Restart("A").Show(state with { Pending = state.Pending.Reverse() }, "C");
 
         Assert.Equal("C refuses: B has seen A-1, which is listed as later.", files.Read("C", "g/f"));
@@ -34,7 +34,7 @@ public sealed class SundrLieTests
     public void A_pending_change_cannot_take_the_number_of_a_dropped_directory()
     {
         var files = new SundrCluster(groups: "g: A B").Write("A", "g/x", "1").RunFor(1.Seconds());
-        var state = files.Server.ShownTo("C");
+        var state = files.Server.StateFor("C");
         var pending = files.Write("B", "g/y", "1").Server.Declarations[("B", 1)].Certificate;
         files.Show((state with { Latest = state.Latest.Remove("g") }).With(pending), "C");
 
@@ -59,7 +59,7 @@ public sealed class SundrLieTests
     public void A_user_is_not_shown_a_vector_that_is_ahead_of_its_own()
     {
         var files = new SundrCluster(users: "A B").Write("A", "f", "1");
-        var (state, open) = (files.Server.ShownTo("B"), files.Server.Declarations[("A", 1)]);
+        var (state, open) = (files.Server.StateFor("B"), files.Server.Declarations[("A", 1)]);
         var ahead = open with { Expected = open.Expected with { Vector = VersionVector.Parse("A-1 B-2") } };
 
         Assert.EndsWith("conflict.", files.Show(state with { Pending = [ahead] }, "B").Read("B", "B/f"));
@@ -69,7 +69,7 @@ public sealed class SundrLieTests
     public void A_pending_operation_must_name_what_the_others_have_signed()
     {
         var files = new SundrCluster(users: "A B").Write("B", "f", "1").RunFor(10.Milliseconds()).Write("A", "f", "1");
-        var (state, open) = (files.Server.ShownTo("B"), files.Server.Declarations[("A", 1)]);
+        var (state, open) = (files.Server.StateFor("B"), files.Server.Declarations[("A", 1)]);
         var wrong = open with { Expected = open.Expected with { Pending = [new("B", 1, "other")] } };
 
         Assert.EndsWith("something else.", files.Show(state with { Pending = [wrong] }, "B").Read("B", "B/f"));
@@ -87,7 +87,7 @@ public sealed class SundrLieTests
     public void A_signed_structure_cannot_be_cut_into_other_fields()
     {
         var files = new SundrCluster(groups: "g: A").Write("A", "f", "1").Write("A", "g/f", "1").RunFor(1.Seconds());
-        var (state, real) = (files.Server.ShownTo("B"), files.Server.Signatures[^1]);
+        var (state, real) = (files.Server.StateFor("B"), files.Server.SignedStructures[^1]);
         var tables = new Dictionary<string, string> { [$"A {real.Tables["A"]}, g"] = real.Tables["g"] };
         var recut = real with { Tables = tables };
         files.Show(state with { Latest = state.Latest.SetItem("A", recut) }, "B");
@@ -103,7 +103,7 @@ public sealed class SundrLieTests
     {
         var files = new SundrCluster(SundrDesign.StrawMan).Write("A", "f", "no entry");
         files.Read("A", "f");
-        var log = files.Server.ShownTo("B").Log;
+        var log = files.Server.StateFor("B").Log;
         files.Show(new() { Log = log.SetItem(line, log[line] with { Path = path, Contents = contents }) }, "B");
 
         Assert.StartsWith("B refuses: A's signature", files.Read("B", "A/f"));
@@ -126,11 +126,11 @@ public sealed class SundrLieTests
     {
         var files = new SundrCluster(SundrDesign.Serialized, "A B").Write("A", "f", "1").RunFor(1.Seconds());
         files.Show(new SundrState(), "A", "B").Do("A", user => user.Write("f", "2"));
-        files.Run.RunUntil(() => files.Server.LockHolder("A") == "A", 1.Seconds());
+        files.Run.RunUntil(() => files.Server.LockHolderFor("A") == "A", 1.Seconds());
         files.CutOneWay("A", "server");
         files.RunFor(100.Milliseconds()).Crash("A").Heal().Restart("A");
 
-        Assert.NotNull(files.User("A").Found);
+        Assert.NotNull(files.User("A").DetectedLie);
         Assert.StartsWith("B refuses", files.Read("B", "B/f"));
     }
 
@@ -152,7 +152,7 @@ public sealed class SundrLieTests
     {
         var files = new SundrCluster(users: "A B").Write("A", "f", "1").RunFor(1.Seconds());
         files.Show(new SundrState(), "A").Write("A", "f", "2").RunFor(1.Seconds());
-        files.Show(files.Server.ShownTo("B").With(files.Server.Declarations[("A", 2)].Certificate), "B");
+        files.Show(files.Server.StateFor("B").With(files.Server.Declarations[("A", 2)].Certificate), "B");
 
         Assert.Equal("B refuses: A has not signed its write.", files.Read("B", "A/f"));
     }

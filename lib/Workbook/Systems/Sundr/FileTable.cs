@@ -5,27 +5,34 @@ namespace Workbook.Sundr;
 /// (§3.3.1, Figure 2). The root's hash identifies the whole table. A change creates new blocks only
 /// on the path from the name to the root, and shares all others with the old table.
 /// </summary>
+/// <remarks>
+/// The tree is a hash trie. A leaf block has one line per entry: the name, a space, and the value.
+/// An inner block has a header line, and then one line per child: its hash, or nothing. At depth d,
+/// digit d of a name's hash selects the child.
+/// </remarks>
 internal static class FileTable
 {
     /// <summary>
     /// The maximum number of names per block. A fuller block splits into sixteen, by the next
     /// hexadecimal digit of each name's hash.
     /// </summary>
-    private const int Most = 8;
+    private const int MaxNamesPerBlock = 8;
 
-    private const string Pages = "pages";
+    private const int FanOut = 16;
+    private const string InnerBlockHeader = "pages";
 
     /// <summary>
     /// Returns a name's value, or null if the name is missing. An empty table has a null root.
     /// </summary>
-    public static async Task<string?> Find(Func<string, Task<string>> read, string? root, string name)
+    public static async Task<string?> Find(Func<string, Task<string>> readBlock, string? root, string name)
     {
-        for (var digit = 0; root is not null; digit++)
+        var blockHash = root;
+        for (var depth = 0; blockHash is not null; depth++)
         {
-            var lines = (await read(root)).Split('\n');
-            if (lines[0] != Pages)
-                return lines.Select(line => line.Split(' ')).FirstOrDefault(line => line[0] == name)?[1];
-            root = lines[1 + Digit(name, digit)] is { Length: > 0 } page ? page : null;
+            var block = await readBlock(blockHash);
+            var lines = block.Split('\n');
+            if (lines[0] != InnerBlockHeader) return FindInLeaf(lines, name);
+            blockHash = ParseChildHash(lines[ChildLineOf(name, depth)]);
         }
 
         return null;
@@ -33,43 +40,72 @@ internal static class FileTable
 
     /// <summary>
     /// Sets a name's value, and returns the new root's hash. Adds the new blocks to
-    /// <paramref name="made"/>.
+    /// <paramref name="newBlocks"/>.
     /// </summary>
     public static async Task<string> Set(
-        Func<string, Task<string>> read, List<string> made, string? root, string name, string value, int digit = 0)
+        Func<string, Task<string>> readBlock, List<string> newBlocks, string? root,
+        string name, string value, int depth = 0)
     {
-        var lines = root is null
-            ? []
-            : (made.Find(block => SundrKeys.HashOf(block) == root) ?? await read(root)).Split('\n');
-        if (lines is not [Pages, ..])
+        string[] lines = [];
+        if (root is not null)
         {
-            string[] names = [.. lines.Where(line => line.Split(' ')[0] != name)
-                .Append($"{name} {value}")
-                .Order(StringComparer.Ordinal)];
-            if (names.Length <= Most) return Make(made, names);
-            lines =
-            [
-                Pages,
-                .. Enumerable.Range(0, 16).Select(page => names.Where(line => Digit(line.Split(' ')[0], digit) == page))
-                    .Select(page => page.Any() ? Make(made, page) : ""),
-            ];
-        }
-        else
-        {
-            var page = 1 + Digit(name, digit);
-            lines[page] =
-                await Set(read, made, lines[page] is { Length: > 0 } old ? old : null, name, value, digit + 1);
+            var rootBlock = newBlocks.Find(block => SundrKeys.HashOf(block) == root) ?? await readBlock(root);
+            lines = rootBlock.Split('\n');
         }
 
-        return Make(made, lines);
+        if (lines is [InnerBlockHeader, ..])
+        {
+            var childLine = ChildLineOf(name, depth);
+            var childHash = ParseChildHash(lines[childLine]);
+            lines[childLine] = await Set(readBlock, newBlocks, childHash, name, value, depth + 1);
+            return AddBlock(newBlocks, lines);
+        }
+
+        var otherEntries = lines.Where(entry => NameOf(entry) != name);
+        var entries = otherEntries.Append($"{name} {value}").Order(StringComparer.Ordinal).ToArray();
+        if (entries.Length <= MaxNamesPerBlock) return AddBlock(newBlocks, entries);
+        return SplitLeaf(newBlocks, entries, depth);
     }
 
-    private static int Digit(string name, int place) => Convert.ToInt32(SundrKeys.HashOf(name)[place..(place + 1)], 16);
+    /// <summary>Spreads the entries over new leaves, and returns their parent's hash.</summary>
+    private static string SplitLeaf(List<string> newBlocks, string[] entries, int depth)
+    {
+        var entriesByDigit = entries.ToLookup(entry => HashDigitOf(NameOf(entry), depth));
+        List<string> lines = [InnerBlockHeader];
+        foreach (var digit in Enumerable.Range(0, FanOut))
+        {
+            var childHash = entriesByDigit.Contains(digit) ? AddBlock(newBlocks, entriesByDigit[digit]) : "";
+            lines.Add(childHash);
+        }
 
-    private static string Make(List<string> made, IEnumerable<string> lines)
+        return AddBlock(newBlocks, lines);
+    }
+
+    private static string? FindInLeaf(string[] entries, string name)
+    {
+        var match = entries.FirstOrDefault(entry => NameOf(entry) == name);
+        return match is null ? null : ValueOf(match);
+    }
+
+    private static string NameOf(string entry) => entry.Split(' ')[0];
+
+    private static string ValueOf(string entry) => entry.Split(' ')[1];
+
+    private static string? ParseChildHash(string line) => line == "" ? null : line;
+
+    /// <summary>The line of an inner block that leads to a name. Line 0 is the header.</summary>
+    private static int ChildLineOf(string name, int depth) => 1 + HashDigitOf(name, depth);
+
+    private static int HashDigitOf(string name, int depth)
+    {
+        var hexDigit = SundrKeys.HashOf(name).Substring(depth, 1);
+        return Convert.ToInt32(hexDigit, fromBase: 16);
+    }
+
+    private static string AddBlock(List<string> newBlocks, IEnumerable<string> lines)
     {
         var text = string.Join('\n', lines);
-        made.Add(text);
+        newBlocks.Add(text);
         return SundrKeys.HashOf(text);
     }
 }

@@ -3,10 +3,12 @@ namespace Workbook.Sundr;
 /// <summary>
 /// The straw man's client (§3.1). It reads the whole log, adds a line, and signs all of it.
 /// </summary>
-internal sealed class LogClient(SundrWorld world) : SundrClient(world)
+internal sealed class LogClient(SundrConfig config) : SundrClient(config)
 {
-    private LogEntry? _last;
-    private Task _ending = Task.CompletedTask;
+    private LogEntry? _lastEntry;
+
+    /// <summary>An upload that a crash has interrupted. The next operation waits for it.</summary>
+    private Task _pendingUpload = Task.CompletedTask;
 
     /// <summary>
     /// Finishes an operation that a crash interrupted, because other users may be waiting for the
@@ -15,24 +17,35 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
     protected override void Start()
     {
         base.Start();
-        var notes = Notes.Read();
-        _last = notes.OfType<AppendToLog>().LastOrDefault()?.Entry;
-        Number = notes.OfType<Acquire>().LastOrDefault()?.Number ?? 0;
-        if (notes.LastOrDefault() is AppendToLog append) Spawn(() => _ending = Ask<Done>(SundrWorld.Server, append));
-        else if (notes.Count > 0) Release();
+        var records = Journal.Read();
+        _lastEntry = records.OfType<AppendToLog>().LastOrDefault()?.Entry;
+        OperationNumber = records.OfType<Acquire>().LastOrDefault()?.Number ?? 0;
+        if (records.LastOrDefault() is AppendToLog append) Spawn(() => ResumeUpload(append));
+        else if (records.Count > 0) ReleaseLock();
     }
 
-    private protected override async Task<string?> Do(string path, string owner, string? text)
+    private Task ResumeUpload(AppendToLog request)
     {
-        await _ending;
-        var (rules, keys) = (World.Rules, World.Keys);
-        var acquire = new Acquire(Self.Name, ++Number);
-        Notes.Append([acquire]);
-        var log = (await Ask<SignedLog>(SundrWorld.Server, acquire)).Entries;
-        var before = "";
+        _pendingUpload = Ask<Done>(SundrConfig.Server, request);
+        return _pendingUpload;
+    }
+
+    private protected override async Task<string?> RunOperation(string path, string owner, string? text)
+    {
+        await _pendingUpload;
+        var rules = Config.Rules;
+        var keys = Config.Keys;
+
+        OperationNumber++;
+        var acquire = new Acquire(Self.Name, OperationNumber);
+        Journal.Append([acquire]);
+        var log = (await Ask<SignedLog>(SundrConfig.Server, acquire)).Entries;
+
+        var signedText = "";
         foreach (var entry in log)
         {
-            if (!keys.IsSigned(entry.User, before = TextOf(before, entry), entry.Signature))
+            signedText = TextOf(signedText, entry);
+            if (!keys.IsSigned(entry.User, signedText, entry.Signature))
             {
                 throw new LieException($"{entry.User}'s signature on “{entry}” does not match the lines before it")
                 {
@@ -40,23 +53,26 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
                 };
             }
 
-            if (entry.Contents is not null && World.Trespass(entry.User, OwnerOf(entry.Path)) is { } trespass)
-                throw new LieException(trespass);
+            var isWrite = entry.Contents is not null;
+            if (isWrite && Config.FindPermissionError(entry.User, OwnerOf(entry.Path)) is { } error)
+                throw new LieException(error);
         }
 
-        if (rules.RememberOwnLast && _last is not null && !log.Contains(_last))
-            throw new LieException($"“{_last}” is no longer in the log");
-        var mine = new LogEntry(Self.Name, path, text, "");
-        mine = mine with { Signature = keys.Sign(Self.Name, TextOf(before, mine)) };
+        if (rules.RememberOwnLast && _lastEntry is not null && !log.Contains(_lastEntry))
+            throw new LieException($"“{_lastEntry}” is no longer in the log");
+
+        var newEntry = new LogEntry(Self.Name, path, text, Signature: "");
+        newEntry = newEntry with { Signature = keys.Sign(Self.Name, TextOf(signedText, newEntry)) };
         if (text is null && !rules.SignFetches)
         {
-            Release();
+            ReleaseLock();
         }
         else
         {
-            var append = new AppendToLog(_last = mine, Number);
-            Notes.Append([append]);
-            await Ask<Done>(SundrWorld.Server, append);
+            _lastEntry = newEntry;
+            var append = new AppendToLog(newEntry, OperationNumber);
+            Journal.Append([append]);
+            await Ask<Done>(SundrConfig.Server, append);
         }
 
         return text is null
@@ -65,7 +81,9 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
     }
 
     /// <summary>The text that a user signs: this line, and the hash of all earlier lines.</summary>
-    internal string TextOf(string before, LogEntry entry) =>
-        (World.Rules.SignWholeHistory ? SundrKeys.HashOf(before) : "")
-        + $" {entry.User} {SundrKeys.TextOf(entry.Path, entry.Contents)}";
+    internal string TextOf(string previousText, LogEntry entry)
+    {
+        var historyHash = Config.Rules.SignWholeHistory ? SundrKeys.HashOf(previousText) : "";
+        return $"{historyHash} {entry.User} {SundrKeys.TextOf(entry.Path, entry.Contents)}";
+    }
 }

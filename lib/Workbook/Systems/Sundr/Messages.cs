@@ -10,7 +10,7 @@ namespace Workbook.Sundr;
 public sealed record LogEntry(string User, string Path, string? Contents, string Signature)
 {
     /// <summary><c>A wrote A/login.c</c></summary>
-    public override string ToString() => $"{User} {(Contents is null ? "read" : "wrote")} {Path}";
+    public override string ToString() => Contents is null ? $"{User} read {Path}" : $"{User} wrote {Path}";
 }
 
 /// <summary>Asks the server to lock the log and send it.</summary>
@@ -39,8 +39,14 @@ public sealed record UpdateCertificate(string User, int Number, Change? Change, 
     /// <summary>
     /// The group whose directory the operation changes, or null if it changes no group's directory.
     /// </summary>
-    public string? Group =>
-        Change is { Path: var path } && path.Split('/')[0] is var owner && owner != User ? owner : null;
+    public string? Group
+    {
+        get
+        {
+            var owner = Change?.Path.Split('/')[0];
+            return owner == User ? null : owner;
+        }
+    }
 }
 
 /// <summary>
@@ -75,20 +81,25 @@ public sealed record VersionStructure(
     IReadOnlyDictionary<string, string> Tables,
     string Signature = "")
 {
-    private static readonly Dictionary<string, string> None = [];
+    private static readonly Dictionary<string, string> NoTables = [];
 
     /// <summary>
     /// This structure without its tables and signature, as others can predict it.
     /// </summary>
-    public VersionStructure Unsigned => this with { Tables = None, Signature = "" };
+    public VersionStructure Unsigned => this with { Tables = NoTables, Signature = "" };
 
     /// <summary>The text that the user signs: every field except the signature.</summary>
-    public string Text =>
-        $"{User}: {Vector}; "
-        + string.Join(", ", Pending.Select(open => $"{open.User}-{open.Number} {open.Hash}"))
-        + "; "
-        + string.Join(", ", Tables.OrderBy(table => table.Key, StringComparer.Ordinal)
-            .Select(table => $"{table.Key} {table.Value}"));
+    public string Text
+    {
+        get
+        {
+            var operations = Pending.Select(operation => $"{operation.User}-{operation.Number} {operation.Hash}");
+            var tables = Tables
+                .OrderBy(table => table.Key, StringComparer.Ordinal)
+                .Select(table => $"{table.Key} {table.Value}");
+            return $"{User}: {Vector}; " + string.Join(", ", operations) + "; " + string.Join(", ", tables);
+        }
+    }
 
     /// <summary><c>A signs A-2 B-1</c></summary>
     public override string ToString() => $"{User} signs {Vector}";

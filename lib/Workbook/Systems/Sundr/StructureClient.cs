@@ -5,76 +5,82 @@ namespace Workbook.Sundr;
 /// structures that others have signed or declared, and signs a summary of them. An operation
 /// returns before its signature has reached the server.
 /// </summary>
-internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
+internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
 {
-    private readonly Dictionary<string, string> _blocks = [];
-    private VersionStructure? _last;
-    private Task _signing = Task.CompletedTask;
+    private readonly Dictionary<string, string> _blockCache = [];
+    private VersionStructure? _lastStructure;
+    private Task _signingTask = Task.CompletedTask;
 
-    /// <inheritdoc/>
+    /// <summary>Finishes an interrupted operation, because others may wait for it.</summary>
     protected override void Start()
     {
-        // After a crash, the client finishes its declared operation, because others may wait for
-        // it.
         base.Start();
-        var notes = Notes.Read();
-        _last = notes.OfType<Commit>().LastOrDefault()?.Structure;
-        var open = notes.OfType<Update>().LastOrDefault()?.Certificate;
-        if (open is null) return;
-        Number = open.Number;
-        if (Found is not null)
+        var records = Journal.Read();
+        _lastStructure = records.OfType<Commit>().LastOrDefault()?.Structure;
+        var certificate = records.OfType<Update>().LastOrDefault()?.Certificate;
+        if (certificate is null) return;
+
+        OperationNumber = certificate.Number;
+        if (DetectedLie is not null)
         {
-            Release();
+            ReleaseLock();
             return;
         }
 
-        BeginToSign(async () =>
+        SignInBackground(async () =>
         {
-            if (_last is not null) await Ask<Done>(SundrWorld.Server, new Commit(_last));
-            if (Number > (_last?.Vector[Self.Name] ?? 0))
-                await Sign(open, notes[^1] as VersionList ?? await Declare(open));
+            if (_lastStructure is not null) await Ask<Done>(SundrConfig.Server, new Commit(_lastStructure));
+            var lastSignedNumber = _lastStructure?.Vector[Self.Name] ?? 0;
+            if (OperationNumber > lastSignedNumber)
+            {
+                var savedReply = records[^1] as VersionList;
+                var versions = savedReply ?? await Declare(certificate);
+                await SignAndCommit(certificate, versions);
+            }
         });
     }
 
-    private protected override async Task<string?> Do(string path, string owner, string? text)
+    private protected override async Task<string?> RunOperation(string path, string owner, string? text)
     {
-        await _signing;
-        if (Found is not null) throw new LieException(Found);
+        await _signingTask;
+        if (DetectedLie is not null) throw new LieException(DetectedLie);
+
         var change = text is null ? null : new Change(path, SundrKeys.HashOf(text));
-        if (text is not null) await Keep([text]);
-        if (change is null && !World.Rules.SignFetches)
+        if (text is not null) await StoreBlocks([text]);
+        if (change is null && !Config.Rules.SignFetches)
         {
-            var seen = await Ask<VersionList>(SundrWorld.Server, new GetVersions(Self.Name));
-            Check(seen, null);
-            return await Find(path, owner, seen);
+            var reply = await Ask<VersionList>(SundrConfig.Server, new GetVersions(Self.Name));
+            CheckReply(reply, certificate: null);
+            return await ReadFile(path, owner, reply);
         }
 
-        var certificate = World.Keys.Sign(new UpdateCertificate(Self.Name, ++Number, change));
-        Notes.Append([new Update(certificate)]);
-        var shown = await Declare(certificate);
+        OperationNumber++;
+        var certificate = Config.Keys.Sign(new UpdateCertificate(Self.Name, OperationNumber, change));
+        Journal.Append([new Update(certificate)]);
+        var versions = await Declare(certificate);
 
         // A write returns before it is signed. If the client asked again after a crash, the server
         // could move the finished write behind later reads.
-        if (change is not null) Notes.Append([shown]);
-        BeginToSign(() => Sign(certificate, shown));
-        return change is null ? await Find(path, owner, shown) : null;
+        if (change is not null) Journal.Append([versions]);
+        SignInBackground(() => SignAndCommit(certificate, versions));
+        return change is null ? await ReadFile(path, owner, versions) : null;
     }
 
     /// <summary>Declares an operation, and checks the server's reply.</summary>
     private async Task<VersionList> Declare(UpdateCertificate certificate)
     {
-        var shown = await Ask<VersionList>(SundrWorld.Server, new Update(certificate));
-        Check(shown, certificate);
-        return shown;
+        var versions = await Ask<VersionList>(SundrConfig.Server, new Update(certificate));
+        CheckReply(versions, certificate);
+        return versions;
     }
 
     /// <summary>Signs in the background. Only the client's next operation waits for it.</summary>
-    private void BeginToSign(Func<Task> sign)
+    private void SignInBackground(Func<Task> sign)
     {
-        _signing = Begin();
-        Spawn(() => _signing);
+        _signingTask = SignOrReportLie();
+        Spawn(() => _signingTask);
 
-        async Task Begin()
+        async Task SignOrReportLie()
         {
             try
             {
@@ -82,7 +88,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             }
             catch (LieException lie)
             {
-                Accuse(lie);
+                ReportLie(lie);
             }
         }
     }
@@ -90,105 +96,113 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
     /// <summary>
     /// Applies the change to the tables, signs the new structure, and commits it.
     /// </summary>
-    private async Task Sign(UpdateCertificate certificate, VersionList shown)
+    private async Task SignAndCommit(UpdateCertificate certificate, VersionList versions)
     {
-        var tables = await Changed(certificate, shown);
-        var next = SundrState.Expect(shown.Latest, shown.Pending, certificate) with { Tables = tables };
-        if (World.HasAllRules && _last is not null)
+        var tables = await UpdateTables(certificate, versions);
+        var prediction = SundrState.PredictStructure(versions.Latest, versions.Pending, certificate);
+        var structure = prediction with { Tables = tables };
+        if (Config.HasAllRules && _lastStructure is not null)
         {
             // §3.3.2: a user's own vectors only grow, even if the server lies.
-            Assert(_last.Vector.IsWithin(next.Vector));
-            Assert(next.Vector[Self.Name] > _last.Vector[Self.Name]);
+            Assert(_lastStructure.Vector.IsWithin(structure.Vector));
+            Assert(structure.Vector[Self.Name] > _lastStructure.Vector[Self.Name]);
         }
 
-        _last = World.Keys.Sign(next);
-        Notes.Append([new Commit(_last)]);
-        await Ask<Done>(SundrWorld.Server, new Commit(_last));
+        _lastStructure = Config.Keys.Sign(structure);
+        Journal.Append([new Commit(_lastStructure)]);
+        await Ask<Done>(SundrConfig.Server, new Commit(_lastStructure));
     }
 
-    private void Check(VersionList shown, UpdateCertificate? certificate)
+    private void CheckReply(VersionList versions, UpdateCertificate? certificate)
     {
-        if (new ShownCheck(World, Self.Name, shown).FindLie(_last, certificate) is { } lie) throw new LieException(lie);
+        var lie = new ReplyCheck(Config, Self.Name, versions).FindLie(_lastStructure, certificate);
+        if (lie is not null) throw new LieException(lie);
     }
 
-    private async Task<string?> Find(string path, string owner, VersionList shown)
+    private async Task<string?> ReadFile(string path, string owner, VersionList versions)
     {
-        var open = shown.Pending.Where(declared => declared.Certificate.Change?.Path == path).ToList();
+        var pendingWrites = versions.Pending.Where(write => write.Certificate.Change?.Path == path).ToList();
+        var writer = owner;
+        if (Config.MembersByGroup.ContainsKey(owner))
+        {
+            // The group's table names the last writer, unless a later write is still pending.
+            var laterWrite = pendingWrites.FindLast(write => !SundrState.IsInDirectory(write, versions.Latest));
+            writer = laterWrite?.Certificate.User
+                ?? await FileTable.Find(FetchBlock, TableRootOf(versions, owner), path);
+        }
 
-        // The group's table names the file's last writer, unless a later write is still pending.
-        var last = !World.Members.ContainsKey(owner) ? owner
-            : open.FindLast(declared => !SundrState.IsContained(declared, shown.Latest))?.Certificate.User
-                ?? await FileTable.Find(Text, TableOf(shown, owner, owner), path);
-        if (last is null) return null;
-        if (open.Find(declared => declared.Certificate.User == last) is { } pending)
-            return await Text(await Signed(pending));
-        return await FileTable.Find(Text, TableOf(shown, last, last), path) is { } contents
-            ? await Text(contents)
-            : null;
+        if (writer is null) return null;
+
+        var pendingWrite = pendingWrites.Find(write => write.Certificate.User == writer);
+        var contentsHash = pendingWrite is null
+            ? await FileTable.Find(FetchBlock, TableRootOf(versions, writer), path)
+            : await AwaitPendingWrite(pendingWrite);
+        return contentsHash is null ? null : await FetchBlock(contentsHash);
     }
 
     /// <summary>
     /// Waits until a declared write is signed, and returns the hash of its contents.
     /// </summary>
-    private async Task<string> Signed(Declared open)
+    private async Task<string> AwaitPendingWrite(Declared write)
     {
-        if (World.Rules.WaitForPendingWrites)
+        if (Config.Rules.WaitForPendingWrites)
         {
-            var (writer, number) = (open.Certificate.User, open.Certificate.Number);
-            var signed = (await Ask<Signed>(SundrWorld.Server, new FetchPending(writer, number))).Structure;
-            if (!World.Keys.IsSigned(signed)) throw new LieException($"{writer} has not signed its write");
-            if (signed.Unsigned.Text != open.Expected.Text)
-                throw new LieException($"{writer} actually signed {signed.Vector}, not {open.Expected.Vector}");
+            var writer = write.Certificate.User;
+            var number = write.Certificate.Number;
+            var reply = await Ask<Signed>(SundrConfig.Server, new FetchPending(writer, number));
+            var structure = reply.Structure;
+            if (!Config.Keys.IsSigned(structure)) throw new LieException($"{writer} has not signed its write");
+            if (structure.Unsigned.Text != write.Expected.Text)
+                throw new LieException($"{writer} actually signed {structure.Vector}, not {write.Expected.Vector}");
         }
 
-        return open.Certificate.Change!.Contents;
+        return write.Certificate.Change!.Contents;
     }
 
-    private static string? TableOf(VersionList shown, string whose, string table) =>
-        shown.Latest.GetValueOrDefault(whose)?.Tables.GetValueOrDefault(table);
+    private static string? TableRootOf(VersionList versions, string owner) =>
+        versions.Latest.GetValueOrDefault(owner)?.Tables.GetValueOrDefault(owner);
 
-    private async Task<IReadOnlyDictionary<string, string>> Changed(UpdateCertificate certificate, VersionList shown)
+    /// <summary>Stores the changed tables, and returns their root hashes by owner.</summary>
+    private async Task<IReadOnlyDictionary<string, string>> UpdateTables(
+        UpdateCertificate certificate, VersionList versions)
     {
         var tables = new Dictionary<string, string>();
-        var made = new List<string>();
-        var own = TableOf(shown, Self.Name, Self.Name);
-        if (certificate.Change is { } change) own = await FileTable.Set(Text, made, own, change.Path, change.Contents);
-        if (own is not null) tables[Self.Name] = own;
+        var newBlocks = new List<string>();
+        var ownRoot = TableRootOf(versions, Self.Name);
+        if (certificate.Change is { } change)
+            ownRoot = await FileTable.Set(FetchBlock, newBlocks, ownRoot, change.Path, change.Contents);
+        if (ownRoot is not null) tables[Self.Name] = ownRoot;
+
         if (certificate.Group is { } group)
         {
-            // Others may be changing the same directory. Their declared changes go in first (Figure
-            // 6).
-            var table = TableOf(shown, group, group);
-            foreach (var declared in shown.Pending.Where(
-                declared => declared.Certificate.Group == group && !SundrState.IsContained(declared, shown.Latest)))
-            {
-                table = await FileTable.Set(
-                    Text, made, table, declared.Certificate.Change!.Path, declared.Certificate.User);
-            }
-
-            tables[group] = await FileTable.Set(Text, made, table, certificate.Change!.Path, Self.Name);
+            // Others may be changing the same directory. Their changes go in first (Figure 6).
+            var groupRoot = TableRootOf(versions, group);
+            foreach (var other in SundrState.FindUnappliedChanges(versions, group))
+                groupRoot = await FileTable.Set(FetchBlock, newBlocks, groupRoot, other.Change!.Path, other.User);
+            tables[group] = await FileTable.Set(FetchBlock, newBlocks, groupRoot, certificate.Change!.Path, Self.Name);
         }
 
-        if (made.Count > 0) await Keep(made);
+        if (newBlocks.Count > 0) await StoreBlocks(newBlocks);
         return tables;
     }
 
-    private async Task Keep(IReadOnlyList<string> texts)
+    private async Task StoreBlocks(IReadOnlyList<string> texts)
     {
-        await Ask<Done>(SundrWorld.Store, new Store(texts));
-        foreach (var text in texts) _blocks[SundrKeys.HashOf(text)] = text;
+        await Ask<Done>(SundrConfig.Store, new Store(texts));
+        foreach (var text in texts) _blockCache[SundrKeys.HashOf(text)] = text;
     }
 
     /// <summary>
     /// Fetches the block with this hash. The store can't substitute another block, because the
     /// client checks the hash.
     /// </summary>
-    private async Task<string> Text(string hash)
+    private async Task<string> FetchBlock(string hash)
     {
-        if (_blocks.TryGetValue(hash, out var known)) return known;
-        var text = (await Ask<Block>(SundrWorld.Store, new Retrieve(hash))).Text;
-        if (World.Rules.CheckBlockHashes && SundrKeys.HashOf(text) != hash)
+        if (_blockCache.TryGetValue(hash, out var cachedText)) return cachedText;
+        var text = (await Ask<Block>(SundrConfig.Store, new Retrieve(hash))).Text;
+        if (Config.Rules.CheckBlockHashes && SundrKeys.HashOf(text) != hash)
             throw new LieException("the file's contents do not match their hash");
-        return _blocks[hash] = text;
+        _blockCache[hash] = text;
+        return text;
     }
 }

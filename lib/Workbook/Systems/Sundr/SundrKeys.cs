@@ -11,38 +11,39 @@ namespace Workbook.Sundr;
 /// <param name="users">The users who get a key.</param>
 internal sealed class SundrKeys(IEnumerable<string> users)
 {
-    private readonly Dictionary<string, PrivateKey> _keys = users.ToDictionary(
+    private const int SignatureHexLength = 128;
+
+    private readonly Dictionary<string, PrivateKey> _keyByUser = users.ToDictionary(
         user => user, user => PrivateKey.FromText($"SUNDR: {user}"));
-    private readonly HashSet<(string User, string Text, string Signature)> _good = [];
+    private readonly HashSet<(string User, string Text, string Signature)> _validSignatures = [];
 
     /// <summary>SHA-256 of a text, in hexadecimal.</summary>
-    public static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    public static string HashOf(string text) => Convert.ToHexStringLower(ComputeDigest(text));
 
     /// <summary>Signs a text with a user's key.</summary>
     public string Sign(string user, string text)
     {
-        var signature = Convert.ToHexStringLower(_keys[user].Sign(SHA256.HashData(Encoding.UTF8.GetBytes(text)))
-            .ToCompact());
-        _good.Add((user, text, signature));
+        var signatureBytes = _keyByUser[user].Sign(ComputeDigest(text)).ToCompact();
+        var signature = Convert.ToHexStringLower(signatureBytes);
+        _validSignatures.Add((user, text, signature));
         return signature;
     }
 
     /// <summary>Whether the user has signed this text. Valid signatures are cached.</summary>
     public bool IsSigned(string user, string text, string signature)
     {
-        if (_good.Contains((user, text, signature))) return true;
-        if (!_keys.TryGetValue(user, out var key)
-            || signature.Length != 128
+        if (_validSignatures.Contains((user, text, signature))) return true;
+        if (!_keyByUser.TryGetValue(user, out var key)
+            || signature.Length != SignatureHexLength
             || !signature.All(char.IsAsciiHexDigitLower))
         {
             return false;
         }
 
-        var isGood = key.PublicKey.Verify(
-            SHA256.HashData(Encoding.UTF8.GetBytes(text)),
-            EcdsaSignature.ParseCompact(Convert.FromHexString(signature)));
-        if (isGood) _good.Add((user, text, signature));
-        return isGood;
+        var parsedSignature = EcdsaSignature.ParseCompact(Convert.FromHexString(signature));
+        var isValid = key.PublicKey.Verify(ComputeDigest(text), parsedSignature);
+        if (isValid) _validSignatures.Add((user, text, signature));
+        return isValid;
     }
 
     /// <summary>Returns the certificate with its user's signature.</summary>
@@ -61,12 +62,14 @@ internal sealed class SundrKeys(IEnumerable<string> users)
     /// Whether its user has signed it. Names and hashes must be plain words. Otherwise the server
     /// could cut the same signed text into other fields.
     /// </summary>
-    public bool IsSigned(VersionStructure structure) =>
-        structure.Vector.Numbers.Keys
-            .Concat(structure.Pending.Select(named => named.User + named.Hash))
-            .Concat(structure.Tables.Select(table => table.Key + table.Value))
-            .All(word => word.All(char.IsAsciiLetterOrDigit))
-        && IsSigned(structure.User, structure.Text, structure.Signature);
+    public bool IsSigned(VersionStructure structure)
+    {
+        var namesAndHashes = structure.Vector.Numbers.Keys
+            .Concat(structure.Pending.Select(operation => operation.User + operation.Hash))
+            .Concat(structure.Tables.Select(table => table.Key + table.Value));
+        var arePlainWords = namesAndHashes.All(word => word.All(char.IsAsciiLetterOrDigit));
+        return arePlainWords && IsSigned(structure.User, structure.Text, structure.Signature);
+    }
 
     /// <summary>
     /// An operation as a text that no other operation has. The contents are null for a read.
@@ -74,7 +77,11 @@ internal sealed class SundrKeys(IEnumerable<string> users)
     public static string TextOf(string path, string? contents) =>
         contents is null ? $"read {path}" : $"write {path.Length} {path} {contents}";
 
-    private static string TextOf(UpdateCertificate certificate) =>
-        $"{certificate.User}-{certificate.Number} "
-        + (certificate.Change is var (path, contents) ? TextOf(path, contents) : "read");
+    private static string TextOf(UpdateCertificate certificate)
+    {
+        var operation = certificate.Change is { } change ? TextOf(change.Path, change.Contents) : "read";
+        return $"{certificate.User}-{certificate.Number} {operation}";
+    }
+
+    private static byte[] ComputeDigest(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 }

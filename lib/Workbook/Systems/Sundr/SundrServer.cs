@@ -12,11 +12,17 @@ namespace Workbook.Sundr;
 /// <param name="rules">The rules in force.</param>
 public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 {
-    private readonly Dictionary<string, Fork> _forks = [];
-    private readonly OrderedDictionary<(string User, int Number), VersionStructure> _signed = [];
-    private readonly List<(FetchPending Wanted, Caller From)> _asking = [];
-    private readonly Dictionary<string, int> _ended = [];
-    private readonly Fork _first = new(new());
+    private readonly Dictionary<string, Fork> _forkByUser = [];
+    private readonly OrderedDictionary<(string User, int Number), VersionStructure> _structures = [];
+    private readonly List<(FetchPending Request, Caller From)> _waitingReaders = [];
+
+    /// <summary>The number of each user's last finished operation. It never decreases.</summary>
+    private readonly Dictionary<string, int> _finishedNumbers = [];
+
+    /// <summary>Every user sees this fork until the server lies to that user.</summary>
+    private readonly Fork _mainFork = new(new SundrState());
+
+    private sealed record LockRequest(string User, int Number, Action Answer);
 
     private sealed class Fork(SundrState state)
     {
@@ -26,17 +32,17 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         /// The queue for the lock, in the designs where one user works at a time. The first user
         /// holds the lock.
         /// </summary>
-        public List<(string User, int Number, Action Answer)> Turns { get; } = [];
+        public List<LockRequest> LockQueue { get; } = [];
 
         /// <summary>The last reply to each user. A user who retries gets the same reply.</summary>
-        public Dictionary<string, (int Number, VersionList Shown)> Told { get; } = [];
+        public Dictionary<string, (int Number, VersionList Reply)> LastReplyByUser { get; } = [];
     }
 
     /// <summary>Every state that the server has had, including the first.</summary>
-    public List<SundrState> Past { get; } = [new()];
+    public List<SundrState> PastStates { get; } = [new()];
 
     /// <summary>All structures that users have signed, in order of arrival.</summary>
-    public IReadOnlyList<VersionStructure> Signatures => [.. _signed.Values];
+    public IReadOnlyList<VersionStructure> SignedStructures => [.. _structures.Values];
 
     /// <summary>
     /// Chooses the state that a user sees next, or returns null to leave it unchanged. The property
@@ -48,12 +54,16 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     internal Dictionary<(string User, int Number), Declared> Declarations { get; } = [];
 
     /// <summary>The state that the server currently shows to a user.</summary>
-    public SundrState ShownTo(string user) => ForkOf(user).State;
+    public SundrState StateFor(string user) => ForkOf(user).State;
+
+    /// <summary>The structure that arrived last from a user, on any fork.</summary>
+    internal VersionStructure? LastStructureOf(string user) =>
+        _structures.Values.LastOrDefault(structure => structure.User == user);
 
     /// <summary>
     /// The user who holds the lock on the log that this user sees, or null if it is unlocked.
     /// </summary>
-    internal string? LockHolder(string user) => ForkOf(user).Turns is [var first, ..] ? first.User : null;
+    internal string? LockHolderFor(string user) => ForkOf(user).LockQueue is [var first, ..] ? first.User : null;
 
     /// <summary>
     /// Forks these users off: from now on they see only this state and their own operations.
@@ -63,11 +73,11 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         var fork = new Fork(state);
         foreach (var user in users)
         {
-            GiveTurnOn(user);
-            _forks[user] = fork;
+            LeaveLockQueue(user);
+            _forkByUser[user] = fork;
         }
 
-        Past.Add(state);
+        PastStates.Add(state);
     }
 
     /// <inheritdoc/>
@@ -82,112 +92,120 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         switch (message)
         {
             case Acquire acquire:
-                Wait(acquire.User, acquire.Number, () =>
+                AnswerInTurn(acquire.User, acquire.Number, () =>
                 {
-                    AssertTurn(acquire.User);
-                    Keep(acquire);
+                    AssertHoldsLock(acquire.User);
+                    Persist(acquire);
                     from.Reply(new SignedLog(ForkOf(acquire.User).State.Log));
                 });
                 break;
             case Update { Certificate: var certificate }:
-                Wait(certificate.User, certificate.Number, () => from.Reply(Tell(certificate)));
+                AnswerInTurn(certificate.User, certificate.Number, () => from.Reply(DeclareOnce(certificate)));
                 break;
-            case GetVersions look:
-                Lie(look.User);
-                var (shown, own) = (ForkOf(look.User).State, look.User);
-                from.Reply(
-                    new VersionList(shown.Latest, [.. shown.Pending.Where(open => open.Certificate.User != own)]));
+            case GetVersions request:
+                ConsultLiar(request.User);
+                var state = ForkOf(request.User).State;
+                var otherOperations = state.Pending.Where(operation => operation.Certificate.User != request.User);
+                from.Reply(new VersionList(state.Latest, [.. otherOperations]));
                 break;
             case AppendToLog or Commit or Release:
-                Keep(message);
+                Persist(message);
                 Apply(message);
                 from.Reply(new Done());
                 break;
-            case FetchPending wanted when _signed.TryGetValue((wanted.User, wanted.Number), out var signed):
-                from.Reply(new Signed(signed));
+            case FetchPending fetch when _structures.TryGetValue((fetch.User, fetch.Number), out var structure):
+                from.Reply(new Signed(structure));
                 break;
-            case FetchPending wanted when wanted.Number <= _ended.GetValueOrDefault(wanted.User):
+            case FetchPending fetch when fetch.Number <= _finishedNumbers.GetValueOrDefault(fetch.User):
                 // The writer has caught the server lying, and will never sign.
-                from.Reply(new Signed(new(wanted.User, VersionVector.None, [], new Dictionary<string, string>())));
+                var emptyStructure = new VersionStructure(
+                    fetch.User, VersionVector.None, Pending: [], Tables: new Dictionary<string, string>());
+                from.Reply(new Signed(emptyStructure));
                 break;
-            case FetchPending wanted:
-                _asking.Add((wanted, from.Caller));
+            case FetchPending fetch:
+                _waitingReaders.Add((fetch, from.Caller));
                 break;
         }
     }
 
     /// <summary>Lets a lying server switch the user to another state.</summary>
-    private void Lie(string user)
+    private void ConsultLiar(string user)
     {
-        if (Liar?.Invoke(user) is { } other) Show(other, user);
+        if (Liar?.Invoke(user) is { } falseState) Show(falseState, user);
     }
 
-    private Fork ForkOf(string user) => _forks.GetValueOrDefault(user, _first);
+    private Fork ForkOf(string user) => _forkByUser.GetValueOrDefault(user, _mainFork);
 
     /// <summary>
     /// Answers a request when it is the user's turn. In two of the designs, one user works at a
     /// time.
     /// </summary>
-    private void Wait(string user, int number, Action answer)
+    private void AnswerInTurn(string user, int number, Action answer)
     {
-        if (number <= _ended.GetValueOrDefault(user)) return;
-        Lie(user);
-        var turns = ForkOf(user).Turns;
+        if (number <= _finishedNumbers.GetValueOrDefault(user)) return;
+        ConsultLiar(user);
+        var queue = ForkOf(user).LockQueue;
         if (design == SundrDesign.Concurrent)
         {
             answer();
             return;
         }
 
-        var place = turns.FindIndex(turn => turn.User == user);
-        if (place < 0) turns.Add((user, number, answer));
-        else if (turns[place].Number <= number) turns[place] = (user, number, answer);
-        if (turns[0].User == user) answer();
+        var index = queue.FindIndex(request => request.User == user);
+        var newRequest = new LockRequest(user, number, answer);
+        if (index < 0) queue.Add(newRequest);
+        else if (queue[index].Number <= number) queue[index] = newRequest;
+        if (queue[0].User == user) answer();
     }
 
     /// <summary>In the designs with a lock, only its holder gets an answer (§3.1, §3.3).</summary>
-    private void AssertTurn(string user)
+    private void AssertHoldsLock(string user)
     {
-        if (rules == SundrRules.All && design != SundrDesign.Concurrent) Assert(LockHolder(user) == user);
+        if (rules == SundrRules.All && design != SundrDesign.Concurrent) Assert(LockHolderFor(user) == user);
     }
 
-    private void End(string user, int number)
+    private void FinishOperation(string user, int number)
     {
-        _ended[user] = Math.Max(number, _ended.GetValueOrDefault(user));
+        _finishedNumbers[user] = Math.Max(number, _finishedNumbers.GetValueOrDefault(user));
 
         // A late message of an earlier operation must not end the user's next turn.
-        if (!ForkOf(user).Turns.Exists(turn => turn.User == user && turn.Number > number)) GiveTurnOn(user);
+        var hasNewerRequest = ForkOf(user).LockQueue.Exists(request => request.User == user && request.Number > number);
+        if (!hasNewerRequest) LeaveLockQueue(user);
     }
 
-    private void GiveTurnOn(string user)
+    private void LeaveLockQueue(string user)
     {
-        var turns = ForkOf(user).Turns;
-        var place = turns.FindIndex(turn => turn.User == user);
-        if (place < 0) return;
-        turns.RemoveAt(place);
-        if (place == 0 && turns.Count > 0) turns[0].Answer();
+        var queue = ForkOf(user).LockQueue;
+        var index = queue.FindIndex(request => request.User == user);
+        if (index < 0) return;
+        queue.RemoveAt(index);
+        if (index == 0 && queue.Count > 0) queue[0].Answer();
     }
 
-    private VersionList Tell(UpdateCertificate certificate)
+    private VersionList DeclareOnce(UpdateCertificate certificate)
     {
-        AssertTurn(certificate.User);
+        AssertHoldsLock(certificate.User);
         var fork = ForkOf(certificate.User);
-        if (fork.Told.TryGetValue(certificate.User, out var told) && told.Number == certificate.Number)
-            return told.Shown;
-        Keep(new Update(certificate));
+        if (fork.LastReplyByUser.TryGetValue(certificate.User, out var lastExchange)
+            && lastExchange.Number == certificate.Number)
+        {
+            return lastExchange.Reply;
+        }
+
+        Persist(new Update(certificate));
         return Declare(certificate);
     }
 
     private VersionList Declare(UpdateCertificate certificate)
     {
         var fork = ForkOf(certificate.User);
-        var pending = fork.State.Pending.RemoveAll(open => open.Certificate.User == certificate.User);
-        var others = fork.State with { Pending = pending };
-        var shown = new VersionList(others.Latest, others.Pending);
-        fork.Told[certificate.User] = (certificate.Number, shown);
-        Past.Add(fork.State = others.With(certificate));
+        var pending = fork.State.Pending.RemoveAll(operation => operation.Certificate.User == certificate.User);
+        var visibleState = fork.State with { Pending = pending };
+        var reply = new VersionList(visibleState.Latest, visibleState.Pending);
+        fork.LastReplyByUser[certificate.User] = (certificate.Number, reply);
+        SetState(fork, visibleState.With(certificate));
         Declarations[(certificate.User, certificate.Number)] = fork.State.Pending[^1];
-        return shown;
+        return reply;
     }
 
     private void Apply(Message message)
@@ -195,37 +213,57 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         switch (message)
         {
             case Acquire acquire:
-                Wait(acquire.User, acquire.Number, () => { });
+                AnswerInTurn(acquire.User, acquire.Number, () => { });
                 break;
             case Release release:
-                End(release.User, release.Number);
+                FinishOperation(release.User, release.Number);
                 break;
-            case AppendToLog { Entry: var entry } append:
-                var log = ForkOf(entry.User);
-                if (!log.State.Log.Contains(entry))
-                    Past.Add(log.State = log.State with { Log = log.State.Log.Add(entry) });
-                End(entry.User, append.Number);
+            case AppendToLog append:
+                AppendEntry(append.Entry);
+                FinishOperation(append.Entry.User, append.Number);
                 break;
             case Update { Certificate: var certificate }:
                 Declare(certificate);
                 break;
             case Commit { Structure: var structure }:
-                var (user, number) = (structure.User, structure.Vector[structure.User]);
-                if (_signed.TryAdd((user, number), structure))
-                    Past.Add(ForkOf(user).State = ForkOf(user).State.With(structure));
-                foreach (var (_, from) in _asking.Where(waiter => waiter.Wanted == new FetchPending(user, number)))
-                    Reply(from, new Signed(structure));
-                _asking.RemoveAll(waiter => waiter.Wanted == new FetchPending(user, number));
-                End(user, number);
+                CommitStructure(structure);
                 break;
         }
+    }
+
+    private void AppendEntry(LogEntry entry)
+    {
+        var fork = ForkOf(entry.User);
+        var log = fork.State.Log;
+        if (!log.Contains(entry)) SetState(fork, fork.State with { Log = log.Add(entry) });
+    }
+
+    private void CommitStructure(VersionStructure structure)
+    {
+        var user = structure.User;
+        var number = structure.Vector[user];
+        var fork = ForkOf(user);
+        var isNew = _structures.TryAdd((user, number), structure);
+        if (isNew) SetState(fork, fork.State.With(structure));
+
+        var fetch = new FetchPending(user, number);
+        foreach (var reader in _waitingReaders.Where(reader => reader.Request == fetch))
+            Reply(reader.From, new Signed(structure));
+        _waitingReaders.RemoveAll(reader => reader.Request == fetch);
+        FinishOperation(user, number);
+    }
+
+    private void SetState(Fork fork, SundrState state)
+    {
+        fork.State = state;
+        PastStates.Add(state);
     }
 
     /// <summary>
     /// Persists a request before the reply (§5.3). Otherwise an honest server looks like a liar
     /// after a power failure.
     /// </summary>
-    private void Keep(Message message)
+    private void Persist(Message message)
     {
         new Journal<Message>(Disk).Append([message], rules.FlushBeforeReplying);
         if (!rules.FlushBeforeReplying) After(20.Milliseconds(), Disk.Flush);
@@ -237,10 +275,10 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 /// </summary>
 public sealed class BlockStore : Process
 {
-    private readonly Dictionary<string, string> _instead = [];
+    private readonly Dictionary<string, string> _forgeryByHash = [];
 
     /// <summary>Makes the store return one text in place of another from now on.</summary>
-    public void Swap(string text, string forThis) => _instead[SundrKeys.HashOf(forThis)] = text;
+    public void SubstituteBlock(string text, string original) => _forgeryByHash[SundrKeys.HashOf(original)] = text;
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -254,7 +292,8 @@ public sealed class BlockStore : Process
                 from.Reply(new Done());
                 break;
             case Retrieve { Hash: var hash } when Disk.Read(hash) is { } bytes:
-                from.Reply(new Block(_instead.GetValueOrDefault(hash) ?? System.Text.Encoding.UTF8.GetString(bytes)));
+                var contents = _forgeryByHash.GetValueOrDefault(hash) ?? System.Text.Encoding.UTF8.GetString(bytes);
+                from.Reply(new Block(contents));
                 break;
         }
     }

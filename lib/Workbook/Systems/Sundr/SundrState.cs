@@ -28,65 +28,79 @@ public sealed record SundrState
     /// The structure that a user will sign after seeing these lists (§3.4.2). Everybody can compute
     /// it: the server, the user, and others who see the operation while it is pending.
     /// </summary>
-    public static VersionStructure Expect(
+    public static VersionStructure PredictStructure(
         IReadOnlyDictionary<string, VersionStructure> latest,
         IReadOnlyList<Declared> pending,
         UpdateCertificate certificate)
     {
-        var vector = latest.Aggregate(
-            VersionVector.None, (sum, entry) => sum.With(entry.Key, entry.Value.Vector[entry.Key]));
-        foreach (var open in pending)
+        var vector = VersionVector.None;
+        foreach (var (owner, structure) in latest) vector = vector.With(owner, structure.Vector[owner]);
+        foreach (var operation in pending)
         {
-            vector = vector.Next(open.Certificate.User);
-            if (open.Certificate.Group is { } changed && !IsContained(open, latest)) vector = vector.Next(changed);
+            vector = vector.Increment(operation.Certificate.User);
+            if (operation.Certificate.Group is { } changedGroup && !IsInDirectory(operation, latest))
+                vector = vector.Increment(changedGroup);
         }
 
-        vector = vector.Next(certificate.User);
-        if (certificate.Group is { } group) vector = vector.Next(group);
-        var named = pending.Select(open => new PendingOperation(
-            open.Certificate.User, open.Certificate.Number, SundrKeys.HashOf(open.Expected.Text)));
-        return new(certificate.User, vector, [.. named], ImmutableDictionary<string, string>.Empty);
+        vector = vector.Increment(certificate.User);
+        if (certificate.Group is { } group) vector = vector.Increment(group);
+
+        var references = pending.Select(operation => new PendingOperation(
+            operation.Certificate.User, operation.Certificate.Number, SundrKeys.HashOf(operation.Expected.Text)));
+        return new(certificate.User, vector, [.. references], ImmutableDictionary<string, string>.Empty);
     }
 
     /// <summary>
     /// Whether another member has already put this pending change into the group's directory.
     /// </summary>
-    public static bool IsContained(Declared open, IReadOnlyDictionary<string, VersionStructure> latest) =>
-        latest.TryGetValue(open.Certificate.Group!, out var group)
-        && group.Vector[open.Certificate.User] >= open.Certificate.Number;
+    public static bool IsInDirectory(Declared operation, IReadOnlyDictionary<string, VersionStructure> latest) =>
+        latest.TryGetValue(operation.Certificate.Group!, out var group)
+        && group.Vector[operation.Certificate.User] >= operation.Certificate.Number;
+
+    /// <summary>The pending changes that the group's newest directory still lacks.</summary>
+    internal static List<UpdateCertificate> FindUnappliedChanges(VersionList versions, string group) => versions.Pending
+        .Where(operation => operation.Certificate.Group == group && !IsInDirectory(operation, versions.Latest))
+        .Select(operation => operation.Certificate)
+        .ToList();
 
     /// <summary>Returns this state with a newly declared operation added.</summary>
-    public SundrState With(UpdateCertificate certificate) =>
-        this with { Pending = Pending.Add(new(certificate, Expect(Latest, Pending, certificate))) };
+    public SundrState With(UpdateCertificate certificate)
+    {
+        var expectedStructure = PredictStructure(Latest, Pending, certificate);
+        return this with { Pending = Pending.Add(new Declared(certificate, expectedStructure)) };
+    }
 
     /// <summary>Returns this state with a newly signed version structure added.</summary>
-    public SundrState With(VersionStructure signed)
+    public SundrState With(VersionStructure structure)
     {
-        var latest = Latest.SetItem(signed.User, signed);
-        foreach (var group in signed.Tables.Keys.Where(owner => owner != signed.User))
+        var latest = Latest.SetItem(structure.User, structure);
+        foreach (var group in structure.Tables.Keys.Where(owner => owner != structure.User))
         {
             // A slow member may commit late. Its older directory must not replace a newer one.
-            if (!latest.TryGetValue(group, out var old) || signed.Vector[group] > old.Vector[group])
-                latest = latest.SetItem(group, signed);
+            if (!latest.TryGetValue(group, out var directory) || structure.Vector[group] > directory.Vector[group])
+                latest = latest.SetItem(group, structure);
         }
 
-        return this with { Latest = latest, Pending = Pending.RemoveAll(open => open.Certificate.User == signed.User) };
+        var pending = Pending.RemoveAll(operation => operation.Certificate.User == structure.User);
+        return this with { Latest = latest, Pending = pending };
     }
 
     /// <summary>
     /// Merges two states, and takes the newer structure of each user. A server that wants to undo a
     /// fork must show this state.
     /// </summary>
-    public SundrState JoinedWith(SundrState other) => this with
+    public SundrState JoinWith(SundrState other)
     {
-        Log = [.. Log, .. other.Log.Except(Log)],
-        Latest = other.Latest.Aggregate(Latest, (all, entry) =>
-            all.TryGetValue(entry.Key, out var own) && own.Vector[entry.Key] >= entry.Value.Vector[entry.Key] ? all
-                : all.SetItem(entry.Key, entry.Value)),
-        Pending =
-        [
-            .. Pending,
-            .. other.Pending.Where(open => Pending.TrueForAll(own => own.Certificate.User != open.Certificate.User)),
-        ],
-    };
+        var latest = Latest;
+        foreach (var (owner, structure) in other.Latest)
+        {
+            var isUpToDate = latest.ContainsKey(owner) && latest[owner].Vector[owner] >= structure.Vector[owner];
+            if (!isUpToDate) latest = latest.SetItem(owner, structure);
+        }
+
+        var pendingUsers = Pending.Select(operation => operation.Certificate.User);
+        var newOperations = other.Pending.Where(operation => !pendingUsers.Contains(operation.Certificate.User));
+        var newLines = other.Log.Except(Log);
+        return this with { Log = [.. Log, .. newLines], Latest = latest, Pending = [.. Pending, .. newOperations] };
+    }
 }

@@ -13,7 +13,7 @@ public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)
     public static readonly VersionVector None = new(new Dictionary<string, int>());
 
     /// <summary>The number of operations that the vector counts for a user or group.</summary>
-    public int this[string who] => Numbers.GetValueOrDefault(who);
+    public int this[string name] => Numbers.GetValueOrDefault(name);
 
     /// <summary>
     /// Parses <c>A-2 B-1</c>, or the lecture's <c>1,2,2</c>, in which the first number is U1's, the
@@ -23,36 +23,36 @@ public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)
     public static VersionVector Parse(string text)
     {
         var parts = text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+        var hasCommas = text.Contains(',');
         var vector = None;
-        foreach (var (part, index) in parts.Select((part, index) => (part, index)))
+        foreach (var (index, part) in parts.Index())
         {
             var dash = part.IndexOf('-');
-            if (!int.TryParse(part[(dash + 1)..], out var number)
-                || number < 0
-                || dash == 0
-                || text.Contains(',') == dash > 0)
-            {
+            var hasName = dash > 0;
+            var isWellFormed = hasCommas ? dash == -1 : hasName;
+            if (!isWellFormed || !int.TryParse(part[(dash + 1)..], out var number) || number < 0)
                 throw new FormatException($"“{text}” is no version vector: write “A-2 B-1”, or “2,1”.");
-            }
 
-            vector = vector.With(dash < 0 ? $"U{index + 1}" : part[..dash], number);
+            var name = hasName ? part[..dash] : $"U{index + 1}";
+            vector = vector.With(name, number);
         }
 
         return vector;
     }
 
     /// <summary>Returns a copy with this count for a user or group.</summary>
-    public VersionVector With(string who, int number) => new(new Dictionary<string, int>(Numbers) { [who] = number });
+    public VersionVector With(string name, int number) =>
+        new(new Dictionary<string, int>(Numbers) { [name] = number });
 
     /// <summary>Returns a copy that counts one more operation of a user or group.</summary>
-    public VersionVector Next(string who) => With(who, this[who] + 1);
+    public VersionVector Increment(string name) => With(name, this[name] + 1);
 
     /// <summary>Whether every count is at most the other vector's count: the paper's ≤.</summary>
     public bool IsWithin(VersionVector other)
     {
-        foreach (var (who, number) in Numbers)
+        foreach (var (name, number) in Numbers)
         {
-            if (number > other[who]) return false;
+            if (number > other[name]) return false;
         }
 
         return true;
@@ -70,8 +70,12 @@ public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)
     public override int GetHashCode() => (int)StableHash.Of(ToString());
 
     /// <summary><c>A-2 B-1</c></summary>
-    public override string ToString() =>
-        string.Join(' ', Numbers.Where(count => count.Value > 0)
+    public override string ToString()
+    {
+        var parts = Numbers
+            .Where(count => count.Value > 0)
             .OrderBy(count => count.Key, StringComparer.Ordinal)
-            .Select(count => $"{count.Key}-{count.Value}"));
+            .Select(count => $"{count.Key}-{count.Value}");
+        return string.Join(' ', parts);
+    }
 }

@@ -18,23 +18,23 @@ public sealed class SundrLessonTests
             else files.DoAndWait(turn, client => client.Read("f")).RunFor(5.Milliseconds());
         }
 
-        Assert.Equal(vectors, string.Join(", ", files.Server.Signatures.Select(signed => signed.Vector)));
+        Assert.Equal(vectors, string.Join(", ", files.Server.SignedStructures.Select(signed => signed.Vector)));
     }
 
     [Fact]
     public void Two_files_made_at_once_are_both_there()
     {
-        var files = SundrExamples.TwoCreate();
+        var files = SundrExamples.RunConcurrentCreates();
         Assert.Equal(("1", "2"), (files.Read("u1", "tmp/X"), files.Read("u1", "tmp/Y")));
     }
 
     [Fact]
     public void Only_readers_wait_for_a_writer_who_has_died()
     {
-        var dead = SundrExamples.SilentWriter();
+        var dead = SundrExamples.RunCrashedWriter();
         Assert.True(dead.User("R").IsBusy);
         Assert.False(dead.User("B").IsBusy);
-        var back = SundrExamples.SilentWriter(returns: true);
+        var back = SundrExamples.RunCrashedWriter(restartsWriter: true);
         Assert.False(back.User("R").IsBusy);
         Assert.Equal("1", back.Read("B", "W/f"));
     }
@@ -42,8 +42,8 @@ public sealed class SundrLessonTests
     [Fact]
     public void Exercises_say_why_an_answer_is_not_right_yet()
     {
-        Assert.True(SundrExercises.CheckTogether(3, 2).IsRight);
-        Assert.False(SundrExercises.CheckTogether(1, 4).IsRight);
+        Assert.True(SundrExercises.CheckIncompatiblePair(3, 2).IsRight);
+        Assert.False(SundrExercises.CheckIncompatiblePair(1, 4).IsRight);
         Assert.True(SundrExercises.CheckHistory("|-Wx1-|  |-Wy1-|\n                  |-Rxnil-|  |-Ry1-|").IsRight);
         Assert.False(SundrExercises.CheckHistory("|-Wx1-|  |-Rx1-|").IsRight);
         Assert.False(SundrExercises.CheckLie(files => files.Write("W", "f", "1").Read("R", "W/f")).IsRight);

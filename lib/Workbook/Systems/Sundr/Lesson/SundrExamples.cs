@@ -8,7 +8,7 @@ public static class SundrExamples
     /// <summary>
     /// Two members of a group create files in its directory at the same time (Figures 6 and 7).
     /// </summary>
-    public static SundrCluster TwoCreate()
+    public static SundrCluster RunConcurrentCreates()
     {
         var files = new SundrCluster(users: "u1 u2 u3", groups: "tmp: u1 u2 u3").DrawFromNow("u1", "server", "u2");
         files.Do("u1", client => client.Write("tmp/X", "1"))
@@ -16,12 +16,12 @@ public static class SundrExamples
             .RunFor(30.Milliseconds());
         return files.Explain(record => record.Message switch
         {
-            Update { Certificate: { Change: { } change } announced } =>
-                $"{announced.User} announces a change: it will create {change.Path}.",
+            Update(var certificate) when certificate.Change is { } change =>
+                $"{certificate.User} announces a change: it will create {change.Path}.",
             VersionList { Pending: [var other] } when record.Kind == TraceKind.Delivered =>
                 $"{record.Node} learns of {other.Certificate.User}'s announcement, but gets no vector for it yet.",
-            Commit { Structure: { Pending: [var other] } signed } =>
-                $"{signed.User} does not wait. It counts {other.User}-{other.Number} in the vector that it signs.",
+            Commit(var structure) when structure.Pending is [var other] =>
+                $"{structure.User} does not wait. It counts {other.User}-{other.Number} in the vector that it signs.",
             _ => null,
         });
     }
@@ -30,13 +30,14 @@ public static class SundrExamples
     /// W announces a write of f, and crashes before signing. R wants to read f, and B writes
     /// another file.
     /// </summary>
-    /// <param name="returns">Whether W's machine boots again after a second.</param>
-    public static SundrCluster SilentWriter(bool returns = false)
+    /// <param name="restartsWriter">Whether W's machine boots again after a second.</param>
+    public static SundrCluster RunCrashedWriter(bool restartsWriter = false)
     {
         var files = new SundrCluster(users: "W R B");
-        files.Do("W", client => client.Write("f", "1")).Run
-            .RunUntil(() => files.Server.ShownTo("W").Pending.Count > 0, 1.Seconds());
-        files.Crash("W").Do("R", client => client.Read("W/f")).Write("B", "g", "1").RunFor(1.Seconds());
-        return returns ? files.Restart("W").RunFor(100.Milliseconds()) : files;
+        files.Do("W", client => client.Write("f", "1"));
+        files.Run.RunUntil(() => files.Server.StateFor("W").Pending.Count > 0, 1.Seconds());
+        files.Crash("W").Do("R", client => client.Read("W/f"));
+        files.Write("B", "g", "1").RunFor(1.Seconds());
+        return restartsWriter ? files.Restart("W").RunFor(100.Milliseconds()) : files;
     }
 }

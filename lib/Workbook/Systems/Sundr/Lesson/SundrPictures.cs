@@ -6,9 +6,9 @@ namespace Workbook.Sundr;
 public static class SundrPictures
 {
     /// <summary>The straw man's log, as the server shows it to a user.</summary>
-    public static Table Log(this SundrCluster files, string? user = null) => Table.Of(
+    public static Table TabulateLog(this SundrCluster files, string? user = null) => Table.Of(
         "The log",
-        files.Server.ShownTo(user ?? files.Users[0]).Log.Select((entry, index) => (entry, index)),
+        files.Server.StateFor(user ?? files.Users[0]).Log.Select((entry, index) => (entry, index)),
         ("", line => line.index + 1),
         ("who", line => line.entry.User),
         ("did", line => line.entry.Contents is null ? "read" : "wrote"),

@@ -7,12 +7,16 @@ namespace Workbook.Sundr;
 /// <summary>Lecture 18's stage: users sign one log (§3.1), and its server lies to them.</summary>
 public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRules.Table)
 {
-    private const string Login = "Alice/login", Net = "Bob/net";
+    private const string LoginPath = "Alice/login";
+    private const string NetPath = "Bob/net";
 
-    private readonly Dictionary<string, int> _begun = new() { [Login] = 1 }, _written = new() { [Login] = 1 };
-    private readonly HashSet<Acquire> _waiting = [];
+    // For each path, the newest version whose write has started, and the newest that has finished.
+    private readonly Dictionary<string, int> _startedVersions = new() { [LoginPath] = 1 };
+    private readonly Dictionary<string, int> _finishedVersions = new() { [LoginPath] = 1 };
+    private readonly HashSet<Acquire> _waitingRequests = [];
     private SundrStagePicture _picture = null!;
-    private bool _isStale, _isBlocked;
+    private bool _hasCarolReadStale;
+    private bool _isUserBlocked;
 
     protected internal override string Title => "Can the server lie?";
 
@@ -24,12 +28,19 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => SundrStageScenarios.All;
 
-    protected internal override Scoreboard Score => Broken is null || IsMixed
-        ? new("Nobody accepts a mix of two histories.", !IsMixed,
-            _picture.IsForked ? ("2", "logs") : ("1", "log"), IsMixed ? ("1", "mix") : ("0", "mixes"))
-        : new(Broken.Property.Definition, false);
+    protected internal override Scoreboard Score
+    {
+        get
+        {
+            if (Broken is not null && !AreHistoriesMixed) return new(Broken.Property.Definition, Holds: false);
 
-    protected internal override StageView Picture => _picture.Draw(IsMixed);
+            var logCount = _picture.IsForked ? ("2", "logs") : ("1", "log");
+            var mixCount = AreHistoriesMixed ? ("1", "mix") : ("0", "mixes");
+            return new("Nobody accepts a mix of two histories.", Holds: !AreHistoriesMixed, logCount, mixCount);
+        }
+    }
+
+    protected internal override StageView Picture => _picture.Draw(AreHistoriesMixed);
 
     protected internal override string VisibleMachines => "Alice Bob Carol server";
 
@@ -42,14 +53,20 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Write("Alice", Login), Read("Alice", Net), Write("Bob", Net), Read("Bob", Login),
-        Read("Carol", Login), Read("Carol", Net),
-        Lie("drop Alice's write", Drop), Lie("fork Carol", Fork), Lie("merge logs", Merge),
+        CreateWriteButton("Alice", LoginPath),
+        CreateReadButton("Alice", NetPath),
+        CreateWriteButton("Bob", NetPath),
+        CreateReadButton("Bob", LoginPath),
+        CreateReadButton("Carol", LoginPath),
+        CreateReadButton("Carol", NetPath),
+        CreateLieButton("drop Alice's write", DropAlicesWrite),
+        CreateLieButton("fork Carol", ForkCarol),
+        CreateLieButton("merge logs", MergeLogs),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make Carol read an old file without noticing", () => _isStale && IsChained)
+        new("make Carol read an old file without noticing", () => _hasCarolReadStale && AreSignaturesChained)
         {
             Hint = "A log with a gap gives you away. Does a log that just ends early?",
             Lesson = "This is a fork attack, and no signature prevents it. But the server must now keep Carol apart "
@@ -61,7 +78,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
                 300ms Carol read login — Does anything look wrong to Carol?
                 """,
         },
-        new("make one user block another", () => _isBlocked)
+        new("make one user block another", () => _isUserBlocked)
         {
             Hint = "Watch the lock during an operation. Who gives it back?",
             Lesson = "Each line is signed together with all earlier lines, so users must take turns. The full SUNDR "
@@ -72,12 +89,9 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
                 30ms crash Alice — Alice has the lock, and has not signed yet.
                 150ms Carol read net — Carol wants a different file.
                 """,
-            Missed = () => !_isBlocked && Run[SundrWorld.Server].IsUp && Cluster.Server.LockHolder("Alice") is null
-                && Cluster.Users.FirstOrDefault(user => !Run[user].IsUp) is { } crashed && !Run.UnderWay().Any()
-                    ? $"{crashed} crashed without the lock, so the others can go on."
-                    : null,
+            Missed = ExplainHarmlessCrash,
         },
-        new("get caught by Alice, before Carol notices anything", () => HasCaught("Alice") && !HasCaught("Carol"))
+        new("get caught by Alice, before Carol notices anything", () => HasCaughtLie("Alice") && !HasCaughtLie("Carol"))
         {
             Hint = "Alice checks everybody's signatures. How could a line that does not fit get into Alice's log?",
             Lesson = "Carol's line was signed on top of another past, so it fits nowhere in Alice's log. Once both "
@@ -92,7 +106,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
                 """,
         },
         new("show Carol an old file, and then the new one, unnoticed",
-            () => IsMixed && Without == nameof(SundrRules.SignFetches))
+            () => AreHistoriesMixed && Without == nameof(SundrRules.SignFetches))
         {
             Hint = "Carol is forked, and has missed a write. What trace does a read leave in Carol's log?",
             Lesson = "The server showed Carol old data and left no evidence. So in SUNDR readers sign the log, too. "
@@ -109,9 +123,9 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         },
     ];
 
-    private bool IsChained => Without != nameof(SundrRules.SignWholeHistory);
+    private bool AreSignaturesChained => Without != nameof(SundrRules.SignWholeHistory);
 
-    private bool IsMixed => Broken?.Property == SundrProperties.ForkConsistent;
+    private bool AreHistoriesMixed => Broken?.Property == SundrProperties.ForkConsistent;
 
     /// <summary>The straw man, because a log is easier to read than version vectors.</summary>
     protected override SundrCluster Boot(Schedule schedule, SundrRules rules)
@@ -119,7 +133,8 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         var network = new NetworkOptions { Delay = Delay.Constant(20.Milliseconds()) };
         var files = new SundrCluster(
             SundrDesign.StrawMan, "Alice Bob Carol", seed: schedule, rules: rules, network: network);
-        _picture = new(files.Write("Alice", Login, "v1"), IsChained);
+        files.Write("Alice", LoginPath, "v1");
+        _picture = new SundrStagePicture(files, AreSignaturesChained);
         return files;
     }
 
@@ -132,7 +147,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
-        SundrClient { Found: not null } => new("caught a lie", Emphasis.Alarm),
+        SundrClient { DetectedLie: not null } => new("caught a lie", Emphasis.Alarm),
         SundrClient { IsBusy: true } => new("waits", Emphasis.Active, SundrStagePicture.HueOf(process.Self.Name)),
         SundrClient => new("sees no lie"),
         _ => _picture.IsForked ? new("keeps two logs", Emphasis.Alarm) : new("keeps one log"),
@@ -142,16 +157,16 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     {
         Acquire => "the log, please",
         SignedLog log => $"log: {Words.Count(log.Entries.Count, "line")}",
-        AppendToLog append => $"signed: {Text(append.Entry)}",
+        AppendToLog append => $"signed: {DescribeLine(append.Entry)}",
         _ => "",
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
-        if (record is { Kind: TraceKind.Delivered, Message: Acquire acquire }) return Waits(acquire);
-        if (record.Event is not LieCaught caught) return null;
-        var evidence = caught.Signer is { } signer
+        _picture.Observe(record);
+        if (record is { Kind: TraceKind.Delivered, Message: Acquire acquire }) return ExplainLockWait(acquire);
+        if (record.Event is not LieCaught detection) return null;
+        var evidence = detection.Signer is { } signer
             ? $"{signer}'s signature does not fit the lines before it"
             : $"{record.Node}'s own last line is missing";
         return $"{record.Node} checks the log: {evidence}. So the server has lied, and {record.Node} stops using it.";
@@ -159,81 +174,115 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     protected internal override Violation? Judge()
     {
-        var broken = base.Judge();
-        if (broken?.Property != SundrProperties.ForkConsistent) return broken;
-        var reads = _picture.Clash.Any() ? $"Carol has read {string.Join(", then ", _picture.Clash)}. " : "";
-        return new(broken.Property, $"{reads}The server has mixed two histories, and no signature gave it away.");
+        var violation = base.Judge();
+        if (violation?.Property != SundrProperties.ForkConsistent) return violation;
+
+        var conflict = string.Join(", then ", _picture.FindConflictingReads());
+        var reads = conflict == "" ? "" : $"Carol has read {conflict}. ";
+        return new(violation.Property, $"{reads}The server has mixed two histories, and no signature gave it away.");
     }
 
-    internal static string NameOf(string path) => path.Split('/')[1];
+    internal static string FileNameOf(string path) => path.Split('/')[1];
 
-    private static string Text(LogEntry line) =>
-        line.Contents is null ? $"{line.User} read" : $"{NameOf(line.Path)} {line.Contents}";
+    private static string DescribeLine(LogEntry line) =>
+        line.Contents is null ? $"{line.User} read" : $"{FileNameOf(line.Path)} {line.Contents}";
 
-    private ClientOperation Lie(string name, Func<string> lie) => Button<Process>(SundrWorld.Server, name, _ =>
+    private ClientOperation CreateLieButton(string name, Func<string> lie) =>
+        Button<Process>(SundrConfig.Server, name, _ =>
+        {
+            var sentence = lie();
+            _picture.CopyServerState();
+            return sentence;
+        });
+
+    private string? ExplainHarmlessCrash()
     {
-        var sentence = lie();
-        _picture.LookAtServer();
-        return sentence;
-    });
+        if (_isUserBlocked || !Run[SundrConfig.Server].IsUp) return null;
+        if (Cluster.Server.LockHolderFor("Alice") is not null) return null;
 
-    private bool HasCaught(string user) => Run[user].Process is SundrClient { Found: not null };
+        var crashedUser = Cluster.Users.FirstOrDefault(user => !Run[user].IsUp);
+        if (crashedUser is null || Run.UnderWay().Any()) return null;
+        return $"{crashedUser} crashed without the lock, so the others can go on.";
+    }
 
-    private ClientOperation Write(string user, string path) => new(user, $"write {NameOf(path)}", async process =>
+    private bool HasCaughtLie(string user) => Run[user].Process is SundrClient { DetectedLie: not null };
+
+    private ClientOperation CreateWriteButton(string user, string path) =>
+        new(user, $"write {FileNameOf(path)}", process => WriteNextVersion((SundrClient)process, path));
+
+    private ClientOperation CreateReadButton(string user, string path) =>
+        new(user, $"read {FileNameOf(path)}", process => ReadFile((SundrClient)process, path));
+
+    private async Task<string> WriteNextVersion(SundrClient client, string path)
     {
-        var (client, version) = ((SundrClient)process, _begun[path] = _begun.GetValueOrDefault(path) + 1);
+        var user = client.Self.Name;
+        var version = _startedVersions.GetValueOrDefault(path) + 1;
+        _startedVersions[path] = version;
         await client.Write(path, $"v{version}");
-        if (client.Found is not null) return "refused";
-        _written[path] = version;
-        Say($"{user} has added “{NameOf(path)} v{version}” to the log. The signature covers "
-            + (IsChained ? "this line and all the lines before it." : "only this line."));
+        if (client.DetectedLie is not null) return "refused";
+
+        _finishedVersions[path] = version;
+        var coverage = AreSignaturesChained ? "this line and all the lines before it" : "only this line";
+        Say($"{user} has added “{FileNameOf(path)} v{version}” to the log. The signature covers {coverage}.");
         return "done";
-    });
+    }
 
-    private ClientOperation Read(string user, string path) => new(user, $"read {NameOf(path)}", async process =>
+    private async Task<string> ReadFile(SundrClient client, string path)
     {
-        var (client, newest) = ((SundrClient)process, _written.GetValueOrDefault(path));
+        var user = client.Self.Name;
+        var newestVersion = _finishedVersions.GetValueOrDefault(path);
         var text = await client.Read(path) ?? "empty";
-        if (client.Found is not null) return "refused";
-        var isStale = (int.TryParse(text[1..], out var version) ? version : 0) < newest;
-        SundrStagePicture.Reading found = new(NameOf(path), text, isStale);
-        _isStale |= isStale && user == "Carol";
-        if (user == "Carol") _picture.Accepted(found);
-        Say($"All signatures fit, so {user} accepts {found}"
-            + (isStale ? $", although {path.Split('/')[0]} has already written v{newest}. " : ". ")
-            + (Without == nameof(SundrRules.SignFetches) ? "The read is not signed." : "The read is signed, too."));
-        return text;
-    });
+        if (client.DetectedLie is not null) return "refused";
 
-    private string Drop()
+        var isStale = ParseVersion(text) < newestVersion;
+        var result = new SundrStagePicture.ReadResult(FileNameOf(path), text, isStale);
+        if (user == "Carol")
+        {
+            _hasCarolReadStale |= isStale;
+            _picture.AddCarolsRead(result);
+        }
+
+        var owner = path.Split('/')[0];
+        var staleNote = isStale ? $", although {owner} has already written v{newestVersion}" : "";
+        var signatureNote = Without == nameof(SundrRules.SignFetches) ? "not signed" : "signed, too";
+        Say($"All signatures fit, so {user} accepts {result}{staleNote}. The read is {signatureNote}.");
+        return text;
+    }
+
+    /// <summary>The number in a text such as <c>v2</c>; 0 for an empty file.</summary>
+    private static int ParseVersion(string text) => int.TryParse(text[1..], out var version) ? version : 0;
+
+    private string DropAlicesWrite()
     {
-        if (!Cluster.Server.ShownTo("Carol").Log.Exists(line => line is { User: "Alice", Contents: not null }))
+        if (!Cluster.Server.StateFor("Carol").Log.Exists(line => line is { User: "Alice", Contents: not null }))
             return "The log that Carol sees has no write of Alice's to drop.";
         Cluster.LeaveOut("Alice", from: "Carol");
         return "The server keeps a separate log for Carol, and leaves Alice's last write out of it.";
     }
 
-    private string Fork()
+    private string ForkCarol()
     {
         if (_picture.IsForked) return "Carol already has a log of her own.";
 
         // A copy, so that the stage can tell the two logs apart while they are still equal.
-        Cluster.Show(Cluster.Server.ShownTo("Carol") with { }, "Carol");
+        Cluster.Show(Cluster.Server.StateFor("Carol") with { }, "Carol");
         return "The server copies the log. Carol will see one copy, and Alice and Bob the other. This is a fork.";
     }
 
-    private string Merge()
+    private string MergeLogs()
     {
         if (!_picture.IsForked) return "There is only one log, so there is nothing to merge.";
         Cluster.Join();
         return "The server puts the lines of both logs into one, and will show that log to everybody.";
     }
 
-    private string? Waits(Acquire acquire)
+    private string? ExplainLockWait(Acquire acquire)
     {
-        if (Cluster.Server.LockHolder(acquire.User) is not { } holder || holder == acquire.User) return null;
-        var isNew = _waiting.Add(acquire);
-        _isBlocked |= !isNew || !Run[holder].IsUp;
+        if (Cluster.Server.LockHolderFor(acquire.User) is not { } holder || holder == acquire.User) return null;
+
+        // The user counts as blocked if it has had to retry, or if the holder has crashed.
+        var isNew = _waitingRequests.Add(acquire);
+        _isUserBlocked |= !isNew || !Run[holder].IsUp;
         return isNew ? $"{acquire.User} must wait, because the log is locked until {holder} has finished." : null;
     }
 }

@@ -9,38 +9,37 @@ namespace Workbook.Sundr;
 /// </summary>
 internal sealed class SundrStagePicture
 {
-    private const int Columns = 6;
+    private const int ColumnCount = 6;
+    private const string NextLineKey = "next";
 
     private static readonly string[] Users = ["Alice", "Bob", "Carol"];
 
-    private static readonly (TileView, string)[] Legend =
-    [
-        .. Users.Select(user =>
-            (new TileView("", Finality.Final) { Hue = HueOf(user), IsSmall = true }, $"signed by {user}")),
-    ];
+    private static readonly (TileView, string)[] Legend = [.. Users.Select(DrawLegendEntry)];
 
     private readonly SundrCluster _cluster;
     private readonly bool _isChained;
-    private readonly Dictionary<string, IReadOnlyList<LogEntry>> _shown = [];
+    private readonly Dictionary<string, IReadOnlyList<LogEntry>> _lastLogByUser = [];
 
-    /// <summary>Each line's own number, and the log that its signer had got.</summary>
-    private readonly Dictionary<LogEntry, (int Number, IReadOnlyList<LogEntry> Past)> _signed = [];
-    private readonly List<Reading> _readByC = [];
+    /// <summary>Each line's own number, and the log that its signer had received.</summary>
+    private readonly Dictionary<LogEntry, (int Number, IReadOnlyList<LogEntry> Past)> _originByLine = [];
+    private readonly List<ReadResult> _carolsReads = [];
 
     /// <summary>A crashed server keeps its disk, so its logs stay here.</summary>
-    private IReadOnlyList<LogEntry> _log = [], _logOfC = [];
+    private IReadOnlyList<LogEntry> _log = [];
+    private IReadOnlyList<LogEntry> _carolsLog = [];
 
     /// <summary>Carol's log, with the lines that the server has dropped from it.</summary>
-    private List<LogEntry> _rowOfC = [];
-    private string? _holder;
+    private List<LogEntry> _carolsRow = [];
+    private string? _lockHolder;
 
     /// <param name="cluster">The cluster, with one line in its log.</param>
     /// <param name="isChained">Whether a signature covers the lines before it.</param>
     public SundrStagePicture(SundrCluster cluster, bool isChained)
     {
-        (_cluster, _isChained) = (cluster, isChained);
-        LookAtServer();
-        _signed[_log[0]] = (0, []);
+        _cluster = cluster;
+        _isChained = isChained;
+        CopyServerState();
+        _originByLine[_log[0]] = (Number: 0, Past: []);
     }
 
     /// <summary>Whether the server keeps a second log for Carol.</summary>
@@ -50,150 +49,212 @@ internal sealed class SundrStagePicture
     /// Carol's last read, and an earlier one that differs from it. If possible, just one of the two
     /// is stale.
     /// </summary>
-    public IEnumerable<Reading> Clash => _readByC is not [.., var last] ? [] : _readByC
-        .Where(earlier => earlier != last).OrderBy(earlier => earlier.IsStale != last.IsStale).TakeLast(1).Append(last);
+    public IEnumerable<ReadResult> FindConflictingReads()
+    {
+        if (_carolsReads.Count == 0) return [];
+
+        var lastRead = _carolsReads[^1];
+        var otherRead = _carolsReads.FindLast(read => read.IsStale != lastRead.IsStale)
+            ?? _carolsReads.FindLast(read => read != lastRead);
+        return otherRead is null ? [lastRead] : [otherRead, lastRead];
+    }
 
     /// <summary>The color of the user's shirt.</summary>
     public static int HueOf(string user) => user switch { "Alice" => 2, "Bob" => 1, _ => 3 };
 
-    public void Follow(TraceRecord record)
+    public void Observe(TraceRecord record)
     {
-        if (record is { Kind: TraceKind.Delivered, Message: SignedLog log }) _shown[record.Node.Name] = log.Entries;
+        if (record is { Kind: TraceKind.Delivered, Message: SignedLog log })
+            _lastLogByUser[record.Node.Name] = log.Entries;
         if (record is { Kind: TraceKind.Sent, Message: AppendToLog { Entry: var line } }
-            && !_signed.ContainsKey(line))
+            && !_originByLine.ContainsKey(line))
         {
-            _signed[line] = (_signed.Count, _shown[line.User]);
+            _originByLine[line] = (_originByLine.Count, _lastLogByUser[line.User]);
         }
 
-        LookAtServer();
+        CopyServerState();
     }
 
     /// <summary>Notes the server's logs and its lock.</summary>
-    public void LookAtServer()
+    public void CopyServerState()
     {
-        if (_cluster.Run[SundrWorld.Server].Process is not SundrServer server) return;
-        var (state, stateOfC) = (server.ShownTo("Alice"), server.ShownTo("Carol"));
-        (IsForked, _holder) = (!ReferenceEquals(state, stateOfC), server.LockHolder("Alice"));
-        if (!IsForked) _rowOfC = [.. state.Log];
-        else if (!ReferenceEquals(_logOfC, stateOfC.Log)) _rowOfC = [.. _rowOfC.Union(stateOfC.Log)];
-        (_log, _logOfC) = (state.Log, stateOfC.Log);
+        if (_cluster.Run[SundrConfig.Server].Process is not SundrServer server) return;
+        var state = server.StateFor("Alice");
+        var carolsState = server.StateFor("Carol");
+        IsForked = !ReferenceEquals(state, carolsState);
+        _lockHolder = server.LockHolderFor("Alice");
+        if (!IsForked) _carolsRow = [.. state.Log];
+        else if (!ReferenceEquals(_carolsLog, carolsState.Log)) _carolsRow = [.. _carolsRow.Union(carolsState.Log)];
+        _log = state.Log;
+        _carolsLog = carolsState.Log;
     }
 
     /// <summary>Notes a file that Carol has accepted.</summary>
-    public void Accepted(Reading reading) => _readByC.Add(reading);
+    public void AddCarolsRead(ReadResult read) => _carolsReads.Add(read);
 
     /// <param name="isBroken">Whether Carol has accepted a mix of two histories.</param>
     public StageView Draw(bool isBroken)
     {
-        var accepted = (isBroken ? Clash : _readByC.TakeLast(2)).Select(reading =>
-            new TileView(reading.File, reading.IsStale ? Finality.Plain : Finality.Final)
-            {
-                Note = reading.Version,
-                Hue = HueOf(reading.File == "login" ? "Alice" : "Bob"),
-                IsRinged = isBroken,
-            });
-        StageView files = _readByC.Count == 0 ? new TextView("nothing yet") : StackView.Row(accepted);
+        var reads = isBroken ? FindConflictingReads() : _carolsReads.TakeLast(2);
+        var readTiles = reads.Select(read => DrawReadResult(read, isRinged: isBroken));
+        StageView files = _carolsReads.Count == 0 ? new TextView("nothing yet") : StackView.Row(readTiles);
         var people = Users.Select(user => new MachineView(user, Side.Above) { Size = 44, IsQuiet = true });
         return StackView.Column(
             StackView.Row(people),
             StackView.Row(
-                new MachineView(SundrWorld.Server.Name) { Size = 44, Weight = 2 },
+                new MachineView(SundrConfig.Server.Name) { Size = 44, Weight = 2 },
                 new PanelView("Carol read", files) { Weight = 1 }),
-            Logs());
+            DrawLogs());
     }
 
-    private static SlotView Open(string text, string note, string key) =>
-        new(new(text, Finality.Tentative) { Note = note, Hue = Hue.Gray, Key = key }) { Mark = "" };
-
-    private StackView Logs()
+    private static (TileView, string) DrawLegendEntry(string user)
     {
-        var shared = _rowOfC.Zip(_log).TakeWhile(pair => pair.First == pair.Second && !IsDropped(pair.First)).Count();
-        var isBranchEmpty = IsForked && _rowOfC.Count == shared;
-        var length = Math.Max(_log.Count + (_holder is null ? 0 : 1), _rowOfC.Count + (isBranchEmpty ? 1 : 0));
+        var tile = new TileView("", Finality.Final) { Hue = HueOf(user), IsSmall = true };
+        return (tile, $"signed by {user}");
+    }
 
-        // The place of the fork stays in sight, however old it is.
-        int[] fork = IsForked ? [Math.Max(shared - 1, 0), shared] : [];
-        int[] places = [.. fork.Union(Enumerable.Range(0, Math.Max(length, Columns)).Reverse()).Take(Columns).Order()];
-        RowView[] rows =
-        [
-            new(new TextView(IsForked ? "The log for **Alice** and **Bob**" : "The **log**"), [.. places.Select(Main)]),
-            new(new TextView(IsForked ? "The log for **Carol**" : ""), [.. places.Select(Branch)])
-            {
-                IsFaded = !IsForked,
-            },
-        ];
-        ColumnView[] columns =
-        [
-            .. places.Select(place =>
-                new ColumnView(place == 0 || places.Contains(place - 1) ? $"{place + 1}" : $"… {place + 1}")),
-        ];
-        return StackView.Column(
-        [
-            new RowsView(columns, rows) { Across = "line", Legend = Legend, Weight = 1 },
-            .. places.Where(place => _isChained && 0 < place && place < _log.Count)
-                .Select(place => Link(KeyOf(_log[place - 1]), KeyOf(_log[place]), _log[place], _log)),
-            .. places.Where(place => IsForked && shared <= place && 0 < place).Select(LinkInBranch),
-        ]) with
+    private static TileView DrawReadResult(ReadResult read, bool isRinged) =>
+        new(read.File, read.IsStale ? Finality.Plain : Finality.Final)
         {
-            Weight = 1,
+            Note = read.Version,
+            Hue = HueOf(read.File == "login" ? "Alice" : "Bob"),
+            IsRinged = isRinged,
         };
 
-        SlotView? Main(int place) => place < _log.Count ? Slot(_log[place], KeyOf(_log[place]), _log)
-            : place == _log.Count && _holder is not null ? Open("lock", $"for {_holder}", "lock") : null;
-
-        SlotView? Branch(int place)
-        {
-            if (isBranchEmpty && place == shared) return Open("…", "next line", "next");
-            if (place < shared || place >= _rowOfC.Count) return null;
-            var slot = Slot(_rowOfC[place], KeyInBranch(place), _logOfC);
-            return !IsDropped(_rowOfC[place]) ? slot
-                : slot with { Tile = slot.Tile! with { Finality = Finality.Lost, Note = null } };
-        }
-
-        string KeyInBranch(int place) => place >= _rowOfC.Count ? "next"
-            : KeyOf(_rowOfC[place]) + (place >= shared && _log.Contains(_rowOfC[place]) ? " for Carol" : "");
-
-        LinkView? LinkInBranch(int place) =>
-            _isChained && place < _rowOfC.Count && !IsDropped(_rowOfC[place])
-                ? Link(KeyInBranch(place - 1), KeyInBranch(place), _rowOfC[place], _logOfC)
-                : place == shared ? new(KeyInBranch(place - 1), KeyInBranch(place), LinkStyle.Dashed) { Hue = Hue.Gray }
-                : null;
+    private static SlotView DrawPlaceholder(string text, string note, string key)
+    {
+        var tile = new TileView(text, Finality.Tentative) { Note = note, Hue = Hue.Gray, Key = key };
+        return new SlotView(tile) { Mark = "" };
     }
 
-    private bool IsDropped(LogEntry line) => IsForked && !_logOfC.Contains(line);
-
-    private string KeyOf(LogEntry line) => $"line {_signed[line].Number}";
-
-    /// <summary>Whether the line stands on another past than its signature covers.</summary>
-    private bool IsTorn(LogEntry line, IReadOnlyList<LogEntry> log) =>
-        _isChained && log.Contains(line) && !log.TakeWhile(other => other != line).SequenceEqual(_signed[line].Past);
-
-    private LinkView Link(string before, string key, LogEntry line, IReadOnlyList<LogEntry> log) => IsTorn(line, log)
-        ? new(before, key, LinkStyle.Dashed) { Hue = Hue.Bad, Width = 3 }
-        : new(before, key) { Hue = HueOf(line.User), Width = 5 };
-
-    private SlotView Slot(LogEntry line, string key, IReadOnlyList<LogEntry> log)
+    private static ColumnView DrawColumnHeader(int index, int[] visibleIndexes)
     {
-        var write = _signed[line].Past.Append(line)
+        var isAfterGap = index > 0 && !visibleIndexes.Contains(index - 1);
+        return new ColumnView(isAfterGap ? $"… {index + 1}" : $"{index + 1}");
+    }
+
+    private StackView DrawLogs()
+    {
+        var forkIndex = CountSharedLines();
+        var indexes = ChooseVisibleIndexes(forkIndex);
+        var columns = indexes.Select(index => DrawColumnHeader(index, indexes));
+
+        var mainTitle = new TextView(IsForked ? "The log for **Alice** and **Bob**" : "The **log**");
+        var mainRow = new RowView(mainTitle, [.. indexes.Select(DrawMainSlot)]);
+        var mainLinks = indexes.Where(index => _isChained && index > 0 && index < _log.Count).Select(DrawMainLink);
+
+        var branchTitle = new TextView(IsForked ? "The log for **Carol**" : "");
+        var branchSlots = indexes.Select(index => DrawBranchSlot(index, forkIndex));
+        var branchRow = new RowView(branchTitle, [.. branchSlots]) { IsFaded = !IsForked };
+        var branchLinks = indexes
+            .Where(index => IsForked && index > 0 && index >= forkIndex)
+            .Select(index => DrawBranchLink(index, forkIndex));
+
+        var grid = new RowsView([.. columns], [mainRow, branchRow]) { Across = "line", Legend = Legend, Weight = 1 };
+        return StackView.Column([grid, .. mainLinks, .. branchLinks]) with { Weight = 1 };
+    }
+
+    /// <summary>The length of the prefix that both logs have in common.</summary>
+    private int CountSharedLines() =>
+        _carolsRow.Zip(_log).TakeWhile(pair => pair.First == pair.Second && !IsDropped(pair.First)).Count();
+
+    /// <summary>The newest lines are drawn, and also the fork, however old it is.</summary>
+    private int[] ChooseVisibleIndexes(int forkIndex)
+    {
+        var mainLength = _log.Count + (_lockHolder is null ? 0 : 1);
+        var branchLength = _carolsRow.Count + (IsBranchEmpty(forkIndex) ? 1 : 0);
+        var length = Math.Max(mainLength, branchLength);
+
+        int[] aroundFork = IsForked ? [Math.Max(forkIndex - 1, 0), forkIndex] : [];
+        var newestFirst = Enumerable.Range(0, Math.Max(length, ColumnCount)).Reverse();
+        return [.. aroundFork.Union(newestFirst).Take(ColumnCount).Order()];
+    }
+
+    private SlotView? DrawMainSlot(int index)
+    {
+        if (index < _log.Count) return DrawLine(_log[index], KeyOf(_log[index]), _log);
+        if (index == _log.Count && _lockHolder is not null)
+            return DrawPlaceholder("lock", $"for {_lockHolder}", key: "lock");
+        return null;
+    }
+
+    private LinkView DrawMainLink(int index) => DrawLink(KeyOf(_log[index - 1]), KeyOf(_log[index]), _log[index], _log);
+
+    private SlotView? DrawBranchSlot(int index, int forkIndex)
+    {
+        if (IsBranchEmpty(forkIndex) && index == forkIndex) return DrawPlaceholder("…", "next line", NextLineKey);
+        if (index < forkIndex || index >= _carolsRow.Count) return null;
+
+        var line = _carolsRow[index];
+        var slot = DrawLine(line, BranchKeyAt(index, forkIndex), _carolsLog);
+        if (!IsDropped(line)) return slot;
+
+        var lostTile = slot.Tile! with { Finality = Finality.Lost, Note = null };
+        return slot with { Tile = lostTile };
+    }
+
+    private LinkView? DrawBranchLink(int index, int forkIndex)
+    {
+        var previousKey = BranchKeyAt(index - 1, forkIndex);
+        var key = BranchKeyAt(index, forkIndex);
+        var hasLine = index < _carolsRow.Count && !IsDropped(_carolsRow[index]);
+        if (_isChained && hasLine) return DrawLink(previousKey, key, _carolsRow[index], _carolsLog);
+        if (index == forkIndex) return new LinkView(previousKey, key, LinkStyle.Dashed) { Hue = Hue.Gray };
+        return null;
+    }
+
+    private string BranchKeyAt(int index, int forkIndex)
+    {
+        if (index >= _carolsRow.Count) return NextLineKey;
+
+        var line = _carolsRow[index];
+        var isDrawnInBothRows = index >= forkIndex && _log.Contains(line);
+        return isDrawnInBothRows ? $"{KeyOf(line)} for Carol" : KeyOf(line);
+    }
+
+    private bool IsBranchEmpty(int forkIndex) => IsForked && _carolsRow.Count == forkIndex;
+
+    private bool IsDropped(LogEntry line) => IsForked && !_carolsLog.Contains(line);
+
+    private string KeyOf(LogEntry line) => $"line {_originByLine[line].Number}";
+
+    /// <summary>Whether the lines before this one differ from those that its signer saw.</summary>
+    private bool HasBadSignature(LogEntry line, IReadOnlyList<LogEntry> log)
+    {
+        if (!_isChained || !log.Contains(line)) return false;
+        var earlierLines = log.TakeWhile(other => other != line);
+        return !earlierLines.SequenceEqual(_originByLine[line].Past);
+    }
+
+    private LinkView DrawLink(string previousKey, string key, LogEntry line, IReadOnlyList<LogEntry> log) =>
+        HasBadSignature(line, log)
+            ? new(previousKey, key, LinkStyle.Dashed) { Hue = Hue.Bad, Width = 3 }
+            : new(previousKey, key) { Hue = HueOf(line.User), Width = 5 };
+
+    private SlotView DrawLine(LogEntry line, string key, IReadOnlyList<LogEntry> log)
+    {
+        var write = _originByLine[line].Past.Append(line)
             .LastOrDefault(other => other.Path == line.Path && other.Contents is not null);
-        var (isRead, version) = (line.Contents is null, write?.Contents ?? "");
-        TileView tile = new(SundrStage.NameOf(line.Path), isRead ? Finality.Plain : Finality.Final)
+        var isRead = line.Contents is null;
+        var version = write?.Contents ?? "";
+        TileView tile = new(SundrStage.FileNameOf(line.Path), isRead ? Finality.Plain : Finality.Final)
         {
             Note = isRead ? $"{line.User} read {version}".TrimEnd() : $"{version} by {line.User}",
             Hue = HueOf(line.User),
             Key = key,
-            From = key == KeyOf(line) ? SundrWorld.Server.Name : KeyOf(line),
+            From = key == KeyOf(line) ? SundrConfig.Server.Name : KeyOf(line),
         };
-        return IsTorn(line, log)
-            ? new(tile with { Finality = Finality.Plain, Note = $"{line.User}: no fit", Hue = Hue.Bad }) { Mark = "✗" }
-            : new(tile) { Mark = isRead ? "read" : version };
+        if (!HasBadSignature(line, log)) return new SlotView(tile) { Mark = isRead ? "read" : version };
+
+        var badTile = tile with { Finality = Finality.Plain, Note = $"{line.User}: no fit", Hue = Hue.Bad };
+        return new SlotView(badTile) { Mark = "✗" };
     }
 
     /// <summary>A version of a file that a user has accepted.</summary>
     /// <param name="File">The file's name.</param>
     /// <param name="Version"><c>v2</c>, or <c>empty</c>.</param>
     /// <param name="IsStale">Whether a newer version was complete before the read began.</param>
-    public sealed record Reading(string File, string Version, bool IsStale)
+    public sealed record ReadResult(string File, string Version, bool IsStale)
     {
         public override string ToString() => Version == "empty" ? $"an empty {File} file" : $"{File} {Version}";
     }

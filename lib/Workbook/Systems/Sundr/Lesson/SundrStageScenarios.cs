@@ -6,8 +6,8 @@ namespace Workbook.Sundr;
 /// <summary>The scenarios of a <see cref="SundrStage"/>. An operation takes 80 ms.</summary>
 internal static class SundrStageScenarios
 {
-    private const string Changes = "1ms Alice write login; 100ms Bob read login; 200ms Bob write net";
-    private const string Drop = "server drop Alice's write";
+    private const string ChangesScript = "1ms Alice write login; 100ms Bob read login; 200ms Bob write net";
+    private const string DropMove = "server drop Alice's write";
 
     public static IReadOnlyList<StageScenario> All { get; } = [HiddenFix];
 
@@ -25,7 +25,7 @@ internal static class SundrStageScenarios
         {
             Button = "Let Alice and Bob work",
             Move = "Alice write login",
-            Script = Changes,
+            Script = ChangesScript,
             Until = 290.Milliseconds(),
         },
         new("Carol's system lets anybody in.",
@@ -37,8 +37,8 @@ internal static class SundrStageScenarios
                 "The server drops Alice's fix from the log that it sends to Carol. Carol checks the signature of "
                 + "every line. Does she notice?",
                 ["Yes, a check fails", "No, all checks pass"], "No, all checks pass"),
-            Move = Drop,
-            Script = $"300ms {Drop}; 350ms Carol read net; 450ms Carol read login",
+            Move = DropMove,
+            Script = $"300ms {DropMove}; 350ms Carol read net; 450ms Carol read login",
             Until = 540.Milliseconds(),
         },
         new("The signatures form a chain.",
@@ -46,7 +46,7 @@ internal static class SundrStageScenarios
             + "each line is tied to the past that its signer has seen.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {Changes}",
+            Script = $"seed 1; {ChangesScript}",
             Until = 290.Milliseconds(),
         },
         new("Carol catches the lie.",
@@ -54,8 +54,8 @@ internal static class SundrStageScenarios
             + "using the server. Is there a lie that still works?")
         {
             Button = "Hide the fix again",
-            Move = Drop,
-            Script = $"300ms {Drop}; 350ms Carol read net",
+            Move = DropMove,
+            Script = $"300ms {DropMove}; 350ms Carol read net",
             Until = 440.Milliseconds(),
         },
     ]);

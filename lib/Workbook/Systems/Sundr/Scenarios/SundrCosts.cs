@@ -7,19 +7,19 @@ namespace Workbook.Sundr;
 internal static class SundrCosts
 {
     /// <summary>The time between two writes of the time-stamp box (§3.2).</summary>
-    private static readonly TimeSpan Stamped = 5.Seconds();
+    private static readonly TimeSpan StampInterval = 5.Seconds();
 
     /// <summary>
     /// The time from a fork until a user notices that the time stamp has stopped changing, in
     /// seconds.
     /// </summary>
-    public static (double Mean, double Most) UntilKnown(double lookEvery, int forks)
+    public static (double Mean, double Max) MeasureDetectionTimes(double lookEvery, int forks)
     {
-        if (!(lookEvery > Stamped.TotalSeconds))
+        if (double.IsNaN(lookEvery) || lookEvery <= StampInterval.TotalSeconds)
             throw new ArgumentOutOfRangeException(nameof(lookEvery), lookEvery,
                 "Let users look less often than every 5 s: the file is rewritten no faster.");
         var times = Enumerable.Range(1, forks)
-            .Select(seed => UntilKnown(lookEvery, (ulong)seed, SundrRules.All)!.Value)
+            .Select(seed => MeasureDetectionTime(lookEvery, (ulong)seed, SundrRules.All)!.Value)
             .ToList();
         return (times.Average(), times.Max());
     }
@@ -27,10 +27,10 @@ internal static class SundrCosts
     /// <summary>
     /// The operations per second of five users, one of whom has a round trip of 200 ms.
     /// </summary>
-    public static double Rate(SundrDesign design)
+    public static double MeasureThroughput(SundrDesign design)
     {
         var files = new SundrCluster(design, "A B C D E", seed: Schedule.FromSeed(1) with { Trace = TraceLimit.Off });
-        foreach (var node in new[] { SundrWorld.Server, SundrWorld.Store })
+        foreach (var node in new[] { SundrConfig.Server, SundrConfig.Store })
         {
             files.Run.Network.SetDelay("E", node, Delay.Constant(100.Milliseconds()));
             files.Run.Network.SetDelay(node, "E", Delay.Constant(100.Milliseconds()));
@@ -53,30 +53,37 @@ internal static class SundrCosts
     /// <summary>
     /// The seconds until one fork is detected, or null if it is still hidden after an hour.
     /// </summary>
-    public static double? UntilKnown(double lookEvery, ulong seed, SundrRules rules)
+    public static double? MeasureDetectionTime(double lookEvery, ulong seed, SundrRules rules)
     {
         var files = new SundrCluster(users: "A box", seed: Schedule.FromSeed(seed) with { Trace = TraceLimit.Off });
-        Instant? known = null;
+        Instant? detectedAt = null;
         files.Do("box", async box =>
         {
-            for (var count = 0; rules.TimestampBox; count++)
+            var tick = 0;
+            while (rules.TimestampBox)
             {
-                await box.Write("time", $"{count}");
-                await box.Sleep(Stamped);
+                await box.Write("time", $"{tick}");
+                await box.Sleep(StampInterval);
+                tick++;
             }
-        }).Do("A", async user =>
+        });
+        files.Do("A", async user =>
         {
             await user.Sleep(user.ScriptRandom.Next(TimeSpan.Zero, lookEvery.Seconds()));
-            for (string? last = null, now; ; last = now)
+            string? previousStamp = null;
+            while (true)
             {
-                now = await user.Read("box/time");
-                if (now == last && now is not null) known ??= user.Time;
+                var stamp = await user.Read("box/time");
+                if (stamp is not null && stamp == previousStamp) detectedAt ??= user.Time;
+                previousStamp = stamp;
                 await user.Sleep(lookEvery.Seconds());
             }
         });
-        var forked = files.RunFor(20.Seconds() + files.User("A").ScriptRandom.Next(TimeSpan.Zero, 10.Seconds()))
-            .Fork("A").Run.Now;
-        files.Run.RunUntil(() => known is not null, 1.Hours());
-        return (known - forked)?.TotalSeconds;
+
+        var jitter = files.User("A").ScriptRandom.Next(TimeSpan.Zero, 10.Seconds());
+        files.RunFor(20.Seconds() + jitter).Fork("A");
+        var forkedAt = files.Run.Now;
+        files.Run.RunUntil(() => detectedAt is not null, 1.Hours());
+        return (detectedAt - forkedAt)?.TotalSeconds;
     }
 }

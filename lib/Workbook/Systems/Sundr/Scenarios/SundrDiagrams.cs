@@ -22,49 +22,69 @@ internal static class SundrDiagrams
     };
 
     /// <summary>One row per user. A cell has the color of the user who signed it.</summary>
-    public static StripDiagram Views(IReadOnlyList<string> users, SundrServer server)
+    public static StripDiagram DrawViews(IReadOnlyList<string> users, SundrServer server)
     {
-        var lines = server.Past.SelectMany(state => state.Log).Distinct().ToList();
-        return new($"The {(lines.Count > 0 ? "log" : "vectors")} shown to each user", users.Select(user =>
-            new Strip(user, [.. lines.Count > 0 ? Lines(server.ShownTo(user)) : Signatures(server.ShownTo(user))])));
+        var lines = server.PastStates.SelectMany(state => state.Log).Distinct().ToList();
+        return lines.Count > 0
+            ? new("The log shown to each user", users.Select(DrawLogRow))
+            : new("The vectors shown to each user", users.Select(DrawVectorRow));
 
-        IEnumerable<StripCell> Lines(SundrState state) => lines.Select((line, at) =>
-            !state.Log.Contains(line) ? new(at, at + 1, "hidden", Accent: Accent.Pale)
-            : Cell(line.User, line.Contents is { } text ? $"{text} {FileOf(line.Path)}" : $"{line.User} reads", at));
+        Strip DrawLogRow(string user)
+        {
+            var visibleLog = server.StateFor(user).Log;
+            var cells = new List<StripCell>();
+            foreach (var (column, line) in lines.Index())
+            {
+                var text = line.Contents is null ? $"{line.User} reads" : $"{line.Contents} {FileOf(line.Path)}";
+                cells.Add(visibleLog.Contains(line) ? DrawCell(column, text, line.User) : DrawGap(column, "hidden"));
+            }
 
-        IEnumerable<StripCell> Signatures(SundrState state) => state.Latest.Values.Distinct()
-            .Select(signed => (signed.User, Text: $"signed {signed.Vector}"))
-            .Concat(state.Pending.Select(open => (open.Certificate.User, Text: LabelOf(new Update(open.Certificate)))))
-            .Select((said, at) => Cell(said.User, $"{said.User} {said.Text}", at))
-            .DefaultIfEmpty(new(0, 1, "nothing", Accent: Accent.Pale));
+            return new Strip(user, cells);
+        }
 
-        StripCell Cell(string signer, string text, int at) => new(at, at + 1, text, users.ToList().IndexOf(signer));
+        Strip DrawVectorRow(string user)
+        {
+            var state = server.StateFor(user);
+            var cells = new List<StripCell>();
+            foreach (var structure in state.Latest.Values.Distinct())
+                cells.Add(DrawCell(cells.Count, $"{structure.User} signed {structure.Vector}", structure.User));
+            foreach (var (certificate, _) in state.Pending)
+                cells.Add(DrawCell(cells.Count, $"{certificate.User} {DescribeIntent(certificate)}", certificate.User));
+            if (cells.Count == 0) cells.Add(DrawGap(column: 0, "nothing"));
+            return new Strip(user, cells);
+        }
+
+        StripCell DrawCell(int column, string text, string signer) =>
+            new(column, column + 1, text, Hue: users.ToList().IndexOf(signer));
+
+        static StripCell DrawGap(int column, string text) => new(column, column + 1, text, Accent: Accent.Pale);
     }
 
     private static string LabelOf(Message message) => message switch
     {
         Acquire => "the log?",
-        SignedLog log => log.Entries.Count == 0
-            ? "it is empty"
-            : string.Join(", ", log.Entries.Select(entry => entry.Contents).OfType<string>()),
+        SignedLog { Entries.Count: 0 } => "it is empty",
+        SignedLog log => string.Join(", ", log.Entries.Select(entry => entry.Contents).OfType<string>()),
         AppendToLog { Entry: var entry } =>
             entry.Contents is null ? $"read {FileOf(entry.Path)}" : $"= {entry.Contents}",
-        Update { Certificate: var declared } =>
-            declared.Change is null ? "will read" : $"will change {FileOf(declared.Change.Path)}",
+        Update update => DescribeIntent(update.Certificate),
         GetVersions => "what is there?",
         VersionList { Latest.Count: 0, Pending: [.., var last] } =>
-            $"{last.Certificate.User} {LabelOf(new Update(last.Certificate))}",
-        VersionList shown => shown.Latest.Count == 0
-            ? "no vectors yet"
-            : string.Join(", ", shown.Latest.Values.Distinct().Select(latest => $"{latest.User}: {latest.Vector}")),
+            $"{last.Certificate.User} {DescribeIntent(last.Certificate)}",
+        VersionList { Latest.Count: 0 } => "no vectors yet",
+        VersionList versions =>
+            string.Join(", ", versions.Latest.Values.Distinct().Select(latest => $"{latest.User}: {latest.Vector}")),
         Commit commit => $"signed {commit.Structure.Vector}",
         FetchPending fetch => $"is {fetch.User}-{fetch.Number} signed?",
-        Signed signed => $"{signed.Structure.User}: {signed.Structure.Vector}",
+        Signed reply => $"{reply.Structure.User}: {reply.Structure.Vector}",
         Store { Blocks: [var text] } => $"store “{Words.Cut(text, 12)}”",
-        Retrieve wanted => $"get {wanted.Hash[..4]}…",
+        Retrieve request => $"get {request.Hash[..4]}…",
         Block block => $"“{Words.Cut(block.Text, 12)}”",
         _ => message.GetType().Name,
     };
+
+    private static string DescribeIntent(UpdateCertificate certificate) =>
+        certificate.Change is null ? "will read" : $"will change {FileOf(certificate.Change.Path)}";
 
     private static string FileOf(string path) => path[(path.IndexOf('/') + 1)..];
 }

@@ -4,6 +4,9 @@ namespace Workbook.Sundr;
 
 public sealed partial record SundrRules
 {
+    /// <summary>The seeds to explore, because not every power failure loses a vector.</summary>
+    private const int PowerFailureSeeds = 100;
+
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<SundrRules> Table { get; } = new("SUNDR", isShrunk: false)
     {
@@ -33,19 +36,26 @@ public sealed partial record SundrRules
             SundrScenarios.Intruder },
         { nameof(FlushBeforeReplying), "§5.3",
             "an honest server looks like a liar after a power failure",
-            SundrScenarios.PowerFailure, 100 },
-        { nameof(TimestampBox), "§3.2", "nobody ever learns of a fork", () => CostOfNoBox() },
-        {
-            nameof(DeclareOperations), "§3.4", "one slow user holds up all",
-            () =>
-                $"Five users, one of them 200 ms away: {SundrCosts.Rate(SundrDesign.Concurrent):N0} operations a second; "
-                    + $"without {SundrCosts.Rate(SundrDesign.Serialized):0}."
-        },
+            SundrScenarios.PowerFailure, PowerFailureSeeds },
+        { nameof(TimestampBox), "§3.2", "nobody ever learns of a fork", () => CompareDetectionTimes() },
+        { nameof(DeclareOperations), "§3.4", "one slow user holds up all", () => CompareThroughput() },
     };
 
-    private static string CostOfNoBox() =>
-        $"A fork is detected after {SundrCosts.UntilKnown(6, 20).Mean:0.0} s on average; without the box "
-        + (SundrCosts.UntilKnown(6, 1, All with { TimestampBox = false }) is { } known
-            ? $"{known:0.0} s."
-            : "it is still hidden after an hour.");
+    private static string CompareDetectionTimes()
+    {
+        const double checkEverySeconds = 6;
+        var secondsWithBox = SundrCosts.MeasureDetectionTimes(checkEverySeconds, forks: 20).Mean;
+        var rulesWithoutBox = All with { TimestampBox = false };
+        var secondsWithoutBox = SundrCosts.MeasureDetectionTime(checkEverySeconds, seed: 1, rulesWithoutBox);
+        var outcome = secondsWithoutBox is { } seconds ? $"{seconds:0.0} s" : "it is still hidden after an hour";
+        return $"A fork is detected after {secondsWithBox:0.0} s on average; without the box {outcome}.";
+    }
+
+    private static string CompareThroughput()
+    {
+        var concurrentRate = SundrCosts.MeasureThroughput(SundrDesign.Concurrent);
+        var serializedRate = SundrCosts.MeasureThroughput(SundrDesign.Serialized);
+        return $"Five users, one of them 200 ms away: {concurrentRate:N0} operations a second; "
+            + $"without {serializedRate:0}.";
+    }
 }

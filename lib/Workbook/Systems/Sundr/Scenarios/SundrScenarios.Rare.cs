@@ -25,18 +25,20 @@ public static partial class SundrScenarios
     public static ScenarioRun CrashedReader(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster((SundrDesign)(schedule.Seed % 3), seed: schedule, rules: rules).Play(files =>
         {
-            var old = files.Write("A", "login.c", "old").RunFor(10.Milliseconds()).Server.ShownTo("C");
+            files.Write("A", "login.c", "old").RunFor(10.Milliseconds());
+            var oldState = files.Server.StateFor("C");
             AllowRemoteLogins(files);
-            files.Show(old, "C").Reads("C", "A/login.c");
-            double[] delays = [0.5, 0, 0, 1.5, 2.5];
-            if (delays[schedule.Seed % 5] is > 0 and var delay)
-                files.Do("C", user => user.Read("A/login.c")).RunFor(delay.Milliseconds());
-            files.Crash("C").Restart("C").Step("C crashes and restarts.");
-            files.Show(files.Server.ShownTo("B"), "C").Step("Now the server shows C what A and B see.")
-                .Reads("C", "B/net.c");
-            var lie = files.User("C").Found;
-            files.Crash("C").Restart("C").Run.Judge(
-                SundrProperties.Stops, files.User("C").Found == lie ? null : "C forgets the lie in a crash.");
+            files.Show(oldState, "C").AddReadStep("C", "A/login.c");
+            double[] crashDelaysMs = [0.5, 0, 0, 1.5, 2.5];
+            var delay = crashDelaysMs[schedule.Seed % (ulong)crashDelaysMs.Length];
+            if (delay > 0) files.Do("C", user => user.Read("A/login.c")).RunFor(delay.Milliseconds());
+            files.Crash("C").Restart("C").AddStep("C crashes and restarts.");
+            files.Show(files.Server.StateFor("B"), "C").AddStep("Now the server shows C what A and B see.")
+                .AddReadStep("C", "B/net.c");
+            var lie = files.User("C").DetectedLie;
+            files.Crash("C").Restart("C");
+            var isLieRemembered = files.User("C").DetectedLie == lie;
+            files.Run.Judge(SundrProperties.LastingAlarm, isLieRemembered ? null : "C forgets the lie in a crash.");
         });
 
     /// <summary>
@@ -47,26 +49,28 @@ public static partial class SundrScenarios
     public static ScenarioRun ForgedDirectory(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B", groups: "g: A B", seed: schedule, rules: rules).Play(files =>
         {
-            files.Show(new SundrState(), "A", "B").Write("B", "g/f", "real").Step("B writes the group's file f.");
-            files.Invoke<BlockStore>(SundrWorld.Store, store => store.Swap("g/f A", forThis: "g/f B"))
+            files.Show(new SundrState(), "A", "B").Write("B", "g/f", "real").AddStep("B writes the group's file f.");
+            files.Invoke<BlockStore>(SundrConfig.Store, store => store.SubstituteBlock("g/f A", original: "g/f B"))
                 .DoAndWait("A", user => Task.WhenAll(user.Write("g/h", "new"), user.Read("A/f")))
-                .Step("A writes another file of the group, and gets a forged directory.");
-            var hasSigned = files.Server.Signatures.Any(signed => signed.User == "A");
-            files.Run.Judge(SundrProperties.Stops, hasSigned ? "A signs after it got the forged directory." : null);
+                .AddStep("A writes another file of the group, and gets a forged directory.");
+            var hasSigned = files.Server.SignedStructures.Any(structure => structure.User == "A");
+            var violation = hasSigned ? "A signs after it got the forged directory." : null;
+            files.Run.Judge(SundrProperties.LastingAlarm, violation);
         });
 
     /// <summary>The server shows C an operation that A has never announced.</summary>
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun ForgedAnnouncement(Schedule schedule, SundrRules? rules = null) =>
-        MustRefuse(schedule, rules, "an operation that A has never announced",
-            _ => new SundrState().With(new UpdateCertificate("A", 1, null)));
+        PlayDetectableLie(schedule, rules, "an operation that A has never announced",
+            _ => new SundrState().With(new UpdateCertificate("A", Number: 1, Change: null)));
 
     /// <summary>The server lists two pending writes of one file in the wrong order.</summary>
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun SwappedWrites(Schedule schedule, SundrRules? rules = null) =>
-        MustRefuse(schedule, rules, "two pending writes in the wrong order", files =>
+        PlayDetectableLie(schedule, rules, "two pending writes in the wrong order", files =>
         {
-            var state = files.Write("A", "g/f", "old").Crash("A").Write("B", "g/f", "new").Server.ShownTo("C");
+            files.Write("A", "g/f", "old").Crash("A").Write("B", "g/f", "new");
+            var state = files.Server.StateFor("C");
             files.Restart("A");
             return state with { Pending = state.Pending.Reverse() };
         });
@@ -74,11 +78,14 @@ public static partial class SundrScenarios
     /// <summary>The server gives a dropped directory's number to a pending change.</summary>
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun DroppedDirectory(Schedule schedule, SundrRules? rules = null) =>
-        MustRefuse(schedule, rules, "a list without the group's directory", files =>
+        PlayDetectableLie(schedule, rules, "a list without the group's directory", files =>
         {
-            var state = files.Write("A", "g/f", "new").RunFor(1.Seconds()).Server.ShownTo("C");
-            var pending = files.Write("B", "g/h", "new").Server.Declarations[("B", 1)].Certificate;
-            return (state with { Latest = state.Latest.Remove("g") }).With(pending);
+            files.Write("A", "g/f", "new").RunFor(1.Seconds());
+            var state = files.Server.StateFor("C");
+            files.Write("B", "g/h", "new");
+            var certificate = files.Server.Declarations[("B", 1)].Certificate;
+            var stateWithoutDirectory = state with { Latest = state.Latest.Remove("g") };
+            return stateWithoutDirectory.With(certificate);
         });
 
     /// <summary>
@@ -89,18 +96,19 @@ public static partial class SundrScenarios
     public static ScenarioRun RepeatedRequest(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
         {
-            files.CutOneWay(SundrWorld.Server, "R");
-            files.Do("R", user => user.Read("W/f")).Step("R announces a read. The server's answer is lost.")
-                .Write("W", "f", "new").Step("W writes, and counts R's read.")
-                .Heal().RunFor(2.Seconds()).Step("R asks again, and signs.")
-                .Reads("W", "W/f");
+            files.CutOneWay(SundrConfig.Server, "R");
+            files.Do("R", user => user.Read("W/f")).AddStep("R announces a read. The server's answer is lost.")
+                .Write("W", "f", "new").AddStep("W writes, and counts R's read.")
+                .Heal().RunFor(2.Seconds()).AddStep("R asks again, and signs.")
+                .AddReadStep("W", "W/f");
         });
 
-    private static ScenarioRun MustRefuse(
-        Schedule schedule, SundrRules? rules, string lie, Func<SundrCluster, SundrState> makeUp) =>
+    private static ScenarioRun PlayDetectableLie(
+        Schedule schedule, SundrRules? rules, string lie, Func<SundrCluster, SundrState> inventState) =>
         new SundrCluster(groups: "g: A B", seed: schedule, rules: rules).Play(files =>
         {
-            files.Show(makeUp(files), "C").Step($"The server shows C {lie}.").Reads("C", "g/f");
-            files.Run.Judge(SundrProperties.Refuses, files.User("C").Found is null ? "C suspects nothing." : null);
+            files.Show(inventState(files), "C").AddStep($"The server shows C {lie}.").AddReadStep("C", "g/f");
+            var isFooled = files.User("C").DetectedLie is null;
+            files.Run.Judge(SundrProperties.LieDetection, isFooled ? "C suspects nothing." : null);
         });
 }

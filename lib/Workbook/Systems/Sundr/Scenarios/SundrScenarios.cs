@@ -10,7 +10,7 @@ namespace Workbook.Sundr;
 /// </summary>
 public static partial class SundrScenarios
 {
-    private static readonly string[] Names = ["A/f", "B/f", "g/f", "g/h"];
+    private static readonly string[] WorkloadPaths = ["A/f", "B/f", "g/f", "g/h"];
 
     /// <summary>
     /// The lecture's example. A adds a password to login.c, and then B allows remote logins in
@@ -23,9 +23,9 @@ public static partial class SundrScenarios
         {
             files.Write("A", "login.c", "old");
             AllowRemoteLogins(files);
-            files.LeaveOut("A", from: "C").Step("The server drops A's change from C's log, but keeps B's change.")
-                .Reads("C", "B/net.c", "A/login.c");
-        }).Ends("C's release lets anyone log in", "The release allows remote logins without a password.");
+            files.LeaveOut("A", from: "C").AddStep("The server drops A's change from C's log, but keeps B's change.")
+                .AddReadStep("C", "B/net.c", "A/login.c");
+        }).WithHarm("C's release lets anyone log in", "The release allows remote logins without a password.");
 
     /// <summary>
     /// The server shows C an old log for one file, and the current log for the next.
@@ -34,13 +34,14 @@ public static partial class SundrScenarios
     public static ScenarioRun MixedRelease(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(SundrDesign.StrawMan, seed: schedule, rules: rules).Play(files =>
         {
-            var old = files.Write("A", "login.c", "old").Server.ShownTo("C");
+            files.Write("A", "login.c", "old");
+            var oldState = files.Server.StateFor("C");
             AllowRemoteLogins(files);
-            files.Show(old, "C").Step("The server shows C the log as it was before both changes.")
-                .Reads("C", "A/login.c");
-            files.Show(files.Server.ShownTo("B"), "C").Step("Now the server shows C the log that A and B see.")
-                .Reads("C", "B/net.c");
-        }).Ends("C mixes an old file with a new one", "The release is unsafe, although both logs looked valid.");
+            files.Show(oldState, "C").AddStep("The server shows C the log as it was before both changes.")
+                .AddReadStep("C", "A/login.c");
+            files.Show(files.Server.StateFor("B"), "C").AddStep("Now the server shows C the log that A and B see.")
+                .AddReadStep("C", "B/net.c");
+        }).WithHarm("C mixes an old file with a new one", "The release is unsafe, although both logs looked valid.");
 
     /// <summary>
     /// W writes. The server shows R the state before the write, and then the current state, which
@@ -48,22 +49,24 @@ public static partial class SundrScenarios
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun Rollback(Schedule schedule, SundrRules? rules = null) =>
-        Forked(schedule, rules, "moves R to W's side, where R's read never happened", server => server.ShownTo("W"))
-            .Ends("The server erases R's stale read", "R has not noticed that its own vector disappeared.");
+        PlayFork(schedule, rules, "moves R to W's side, where R's read never happened", server => server.StateFor("W"))
+            .WithHarm("The server erases R's stale read", "R has not noticed that its own vector disappeared.");
 
     /// <summary>The server forks W and R, and then shows R the vectors of both sides.</summary>
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun Joined(Schedule schedule, SundrRules? rules = null) =>
-        Forked(schedule, rules, "shows R both sides", server => server.ShownTo("R").JoinedWith(server.ShownTo("W")))
-            .Ends("The server joins two forks", "R has accepted two histories that contradict each other.");
+        PlayFork(schedule, rules, "shows R both sides", server => server.StateFor("R").JoinWith(server.StateFor("W")))
+            .WithHarm("The server joins two forks", "R has accepted two histories that contradict each other.");
 
     /// <summary>The server forks W and R, and then replays W's old announcement to R.</summary>
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun LateChange(Schedule schedule, SundrRules? rules = null) =>
-        Forked(schedule, rules, "replays W's old announcement, as if W were writing f right now", server =>
-            server.ShownTo("R").With(server.Past.SelectMany(state => state.Pending)
-                .First(open => open.Certificate.User == "W").Certificate))
-            .Ends("A hidden write crosses the fork", "R never saw W's signed vector, which would expose the fork.");
+        PlayFork(schedule, rules, "replays W's old announcement, as if W were writing f right now", server =>
+        {
+            var declarations = server.PastStates.SelectMany(state => state.Pending);
+            var oldWrite = declarations.First(declaration => declaration.Certificate.User == "W");
+            return server.StateFor("R").With(oldWrite.Certificate);
+        }).WithHarm("A hidden write crosses the fork", "R never saw W's signed vector, which would expose the fork.");
 
     /// <summary>
     /// W counts a read that R has only announced. The server then answers that read from an empty
@@ -73,16 +76,17 @@ public static partial class SundrScenarios
     public static ScenarioRun OtherWorld(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("W", "f", "new").Step("W creates the file f.").CutOneWay(SundrWorld.Server, "R");
-            files.Do("R", user => user.Read("W/f")).Step("R announces a read of f. The server's answer is lost.")
-                .Write("W", "g", "new").Step("W writes another file, and counts R's announced read as R-1.");
-            var told = files.Server.ShownTo("W");
+            files.Write("W", "f", "new").AddStep("W creates the file f.").CutOneWay(SundrConfig.Server, "R");
+            files.Do("R", user => user.Read("W/f")).AddStep("R announces a read of f. The server's answer is lost.")
+                .Write("W", "g", "new").AddStep("W writes another file, and counts R's announced read as R-1.");
+            var writerState = files.Server.StateFor("W");
             files.Show(new SundrState(), "R").Heal().RunFor(2.Seconds())
-                .Step("R asks again, and the server hides W's work. R finds no f, and signs R-1.");
-            files.Show(told.With(files.Server.ShownTo("R").Latest["R"]), "R")
-                .Step("The server now shows R both vectors. They are compatible, because W has counted R-1.")
-                .Reads("R", "W/f");
-        }).Ends("R sees both sides of a fork", "R's first read missed a finished write, and no vector shows it.");
+                .AddStep("R asks again, and the server hides W's work. R finds no f, and signs R-1.");
+            var readerStructure = files.Server.StateFor("R").Latest["R"];
+            files.Show(writerState.With(readerStructure), "R")
+                .AddStep("The server now shows R both vectors. They are compatible, because W has counted R-1.")
+                .AddReadStep("R", "W/f");
+        }).WithHarm("R sees both sides of a fork", "R's first read missed a finished write, and no vector shows it.");
 
     /// <summary>The block store returns forged contents for A's file.</summary>
     /// <inheritdoc cref="Release"/>
@@ -94,14 +98,15 @@ public static partial class SundrScenarios
             {
                 Store { Blocks: ["password"] } => "A stores the contents of login.c under their hash.",
                 Commit { Structure.User: "A" } => "A signs the root of a hash tree that contains this hash.",
-                Retrieve wanted when wanted.Hash == SundrKeys.HashOf("password") => "B asks for that hash.",
+                Retrieve request when request.Hash == SundrKeys.HashOf("password") => "B asks for that hash.",
                 Block { Text: "back door" } => "The store answers with different contents.",
                 _ => null,
             });
             files.Show(new SundrState(), "A", "B").Write("A", "login.c", "password");
-            files.Invoke<BlockStore>(SundrWorld.Store, store => store.Swap("back door", forThis: "password"))
-                .Read("B", "A/login.c");
-        }).Ends("B reads a forged file", "B does not hash them, so it believes that A wrote the back door.");
+            files.Invoke<BlockStore>(
+                SundrConfig.Store, store => store.SubstituteBlock("back door", original: "password"));
+            files.Read("B", "A/login.c");
+        }).WithHarm("B reads a forged file", "B does not hash them, so it believes that A wrote the back door.");
 
     /// <summary>
     /// M runs the server and has a key, but is not in the group. M still writes the group's file.
@@ -111,10 +116,10 @@ public static partial class SundrScenarios
         new SundrCluster(users: "A B M", groups: "g: A B", intruder: "M", seed: schedule, rules: rules).Play(files =>
         {
             files.Show(new SundrState(), "A", "B", "M")
-                .Write("A", "g/plan", "real").Step("A writes g/plan. Only A and B belong to the group g.")
-                .Reads("B", "g/plan")
-                .Write("M", "g/plan", "fake").Step("M overwrites the plan, and signs with its own valid key.")
-                .Reads("B", "g/plan");
+                .Write("A", "g/plan", "real").AddStep("A writes g/plan. Only A and B belong to the group g.")
+                .AddReadStep("B", "g/plan")
+                .Write("M", "g/plan", "fake").AddStep("M overwrites the plan, and signs with its own valid key.")
+                .AddReadStep("B", "g/plan");
         });
 
     /// <summary>The server is honest, but the power fails just after it has replied.</summary>
@@ -123,15 +128,15 @@ public static partial class SundrScenarios
         new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
         {
             files.Write("A", "f", "old").Write("B", "f", "old").RunFor(30.Milliseconds())
-                .Step("A and B each write a file. Their vectors reach the server's disk.");
+                .AddStep("A and B each write a file. Their vectors reach the server's disk.");
             files.Write("A", "f", "new").Read("B", "A/f");
             files.RunFor(3.Milliseconds())
-                .Frame("A writes again, and B reads that. The server has answered both.", files.Views())
-                .Crash(SundrWorld.Server)
+                .Frame("A writes again, and B reads that. The server has answered both.", files.DrawViews())
+                .Crash(SundrConfig.Server)
                 .RunFor(10.Milliseconds())
-                .Restart(SundrWorld.Server)
-                .Step("The power fails. The server restarts with only the vectors that had reached its disk.")
-                .Reads("A", "B/f")
+                .Restart(SundrConfig.Server)
+                .AddStep("The power fails. The server restarts with only the vectors that had reached its disk.")
+                .AddReadStep("A", "B/f")
                 .Read("B", "A/f");
         });
 
@@ -150,16 +155,16 @@ public static partial class SundrScenarios
             network: new NetworkOptions { Loss = 0.02 });
         return files.Play(_ =>
         {
-            foreach (var user in files.Users) files.Do(user, client => Work(client, 12));
+            foreach (var user in files.Users) files.Do(user, client => RunWorkload(client, operations: 12));
             files.RunFor(30.Milliseconds())
-                .Crash(SundrWorld.Server)
+                .Crash(SundrConfig.Server)
                 .RunFor(5.Milliseconds())
-                .Restart(SundrWorld.Server);
+                .Restart(SundrConfig.Server);
             files.RunFor(20.Milliseconds())
                 .Crash("B")
                 .RunFor(5.Milliseconds())
                 .Restart("B")
-                .Do("B", client => Work(client, 6, "again"));
+                .Do("B", client => RunWorkload(client, operations: 6, suffix: "again"));
             files.Run
                 .Eventually(Property.Answered, () => files.Users.All(user => !files.User(user).IsBusy), 1.Minutes())
                 .RunToDeadlines();
@@ -179,12 +184,13 @@ public static partial class SundrScenarios
         new SundrCluster(design, "A B C", "g: A B", seed: schedule, rules: rules).Play(files =>
         {
             files.Run.SometimesInTheEnd(
-                "a lie is found", () => files.Users.Any(user => files.User(user).Found is not null));
+                "a lie is found", () => files.Users.Any(user => files.User(user).DetectedLie is not null));
             files.Run.SometimesInTheEnd("all are content, and live in different worlds", () =>
-                files.Users.All(user => files.User(user).Found is null) && files.History.IsForkConsistent().Forks > 0);
-            var dice = new Rng(schedule.Seed).Fork("lies");
-            files.Lie((server, user) => dice.Chance(0.3) ? SundrLiar.Mixed(server, user, dice) : null);
-            foreach (var user in files.Users) files.Do(user, client => Work(client, 5));
+                files.Users.All(user => files.User(user).DetectedLie is null)
+                && files.History.IsForkConsistent().Forks > 0);
+            var random = new Rng(schedule.Seed).Fork("lies");
+            files.SetLiar((server, user) => random.Chance(0.3) ? SundrLiar.MixPastStates(server, user, random) : null);
+            foreach (var user in files.Users) files.Do(user, client => RunWorkload(client, operations: 5));
             files.RunFor(5.Seconds());
         });
 
@@ -192,55 +198,62 @@ public static partial class SundrScenarios
     /// W writes f. The server shows R the state before the write, so R finds no f. Then the server
     /// shows R a fake state.
     /// </summary>
-    private static ScenarioRun Forked(
-        Schedule schedule, SundrRules? rules, string lie, Func<SundrServer, SundrState> then) =>
+    private static ScenarioRun PlayFork(
+        Schedule schedule, SundrRules? rules, string lie, Func<SundrServer, SundrState> inventState) =>
         new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
         {
             files.Write("W", "f", "new").RunFor(10.Milliseconds()).Show(new SundrState(), "R")
-                .Step("W creates the file f. The server hides this from R.")
-                .Reads("R", "W/f");
-            files.Show(then(files.Server), "R").Step($"The server {lie}.").Reads("R", "W/f");
+                .AddStep("W creates the file f. The server hides this from R.")
+                .AddReadStep("R", "W/f");
+            files.Show(inventState(files.Server), "R").AddStep($"The server {lie}.").AddReadStep("R", "W/f");
         });
 
     private static void AllowRemoteLogins(SundrCluster files)
     {
-        files.Write("A", "login.c", "new").Step("A writes a new login.c, which asks for a password.")
+        files.Write("A", "login.c", "new").AddStep("A writes a new login.c, which asks for a password.")
             .Read("B", "A/login.c");
-        files.Write("B", "net.c", "new").Step("B sees that, and writes a new net.c, which allows remote logins.");
+        files.Write("B", "net.c", "new").AddStep("B sees that, and writes a new net.c, which allows remote logins.");
     }
 
     /// <summary>Waits for the last signature to arrive, and adds a frame to the story.</summary>
-    private static SundrCluster Step(this SundrCluster files, string sentence) =>
-        files.RunFor(10.Milliseconds()).Frame(sentence, files.Views());
+    private static SundrCluster AddStep(this SundrCluster files, string sentence) =>
+        files.RunFor(10.Milliseconds()).Frame(sentence, files.DrawViews());
 
-    private static SundrCluster Reads(this SundrCluster files, string user, params string[] paths)
+    private static SundrCluster AddReadStep(this SundrCluster files, string user, params string[] paths)
     {
-        var found = new List<string>();
+        var outcomes = new List<string>();
         foreach (var path in paths)
         {
             var name = path.Split('/')[1];
             files.DoAndWait(user, async client =>
-                found.Add(await client.Read(path) is { } text ? $"reads the {text} {name}" : $"finds no {name}"));
+            {
+                var text = await client.Read(path);
+                outcomes.Add(text is null ? $"finds no {name}" : $"reads the {text} {name}");
+            });
         }
 
-        return files.Step(
-            files.User(user).Found is { } lie ? $"{user} stops, because {lie}." : $"{user} {Words.List(found)}.");
+        if (files.User(user).DetectedLie is { } lie) return files.AddStep($"{user} stops, because {lie}.");
+        return files.AddStep($"{user} {Words.List(outcomes)}.");
     }
 
     /// <summary>Says what a violation of fork consistency means in this scenario.</summary>
-    private static ScenarioRun Ends(this ScenarioRun played, string headline, string harm) =>
-        played.Broken?.Property != SundrProperties.ForkConsistent ? played
-            : played.WithViolation(played.Broken with { Headline = headline, Message = harm });
+    private static ScenarioRun WithHarm(this ScenarioRun result, string headline, string harm)
+    {
+        if (result.Broken?.Property != SundrProperties.ForkConsistent) return result;
+        return result.WithViolation(result.Broken with { Headline = headline, Message = harm });
+    }
 
-    private static async Task Work(SundrClient user, int operations, string more = "")
+    private static async Task RunWorkload(SundrClient user, int operations, string suffix = "")
     {
         for (var count = 1; count <= operations; count++)
         {
             await user.Sleep(user.ScriptRandom.Next(TimeSpan.Zero, 10.Milliseconds()));
-            var name = user.ScriptRandom.Pick(Names);
-            var isOwn = name[..1] == user.Self.Name || (name[0] == 'g' && user.Self.Name != "C");
-            if (isOwn && user.ScriptRandom.Chance(0.5)) await user.Write(name, $"{user.Self.Name}{count}{more}");
-            else await user.Read(name);
+            var path = user.ScriptRandom.Pick(WorkloadPaths);
+            var owner = path.Split('/')[0];
+            var isGroupMember = user.Self.Name != "C";
+            var canWrite = owner == user.Self.Name || (owner == "g" && isGroupMember);
+            if (canWrite && user.ScriptRandom.Chance(0.5)) await user.Write(path, $"{user.Self.Name}{count}{suffix}");
+            else await user.Read(path);
         }
     }
 
@@ -252,7 +265,7 @@ public static partial class SundrScenarios
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun Hard(Schedule schedule, SundrRules? rules = null) =>
-        PlayHard(Shared(schedule, rules, isHonest: true));
+        PlayHard(CreateRandomCluster(schedule, rules, isHonest: true));
 
     /// <summary>
     /// The <see cref="HardScenario"/> with a server that makes up its replies. Everything that
@@ -261,16 +274,19 @@ public static partial class SundrScenarios
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun HardLies(Schedule schedule, SundrRules? rules = null)
     {
-        var files = Shared(schedule, rules, isHonest: false);
-        var liar = new SundrLiar(files.World, files.Users, new Rng(schedule.Seed).Fork("lies"));
-        files.Lie(liar.Choose);
+        var files = CreateRandomCluster(schedule, rules, isHonest: false);
+        var liar = new SundrLiar(files.Config, files.Users, new Rng(schedule.Seed).Fork("lies"));
+        files.SetLiar(liar.ChooseState);
         liar.AlterReplies(files.Run);
         files.Run
-            .SometimesInTheEnd("a lie is found", () => Stopped() > 0)
-            .SometimesInTheEnd("nobody notices a fork", () => Stopped() == 0 && files.ForkConsistency().Forks > 0);
+            .SometimesInTheEnd("a lie is found", IsLieDetected)
+            .SometimesInTheEnd("nobody notices a fork", IsForkUnnoticed);
         return PlayHard(files);
 
-        int Stopped() => files.Users.Count(user => files.Run[user].Process is SundrClient { Found: not null });
+        bool IsForkUnnoticed() => !IsLieDetected() && files.CheckForkConsistency().Forks > 0;
+
+        bool IsLieDetected() =>
+            files.Users.Any(user => files.Run[user].Process is SundrClient { DetectedLie: not null });
     }
 
     /// <summary>
@@ -278,24 +294,33 @@ public static partial class SundrScenarios
     /// runs the group has so many files that its directory splits. With an honest server, texts
     /// repeat, and there may be a second group. The fork checker needs texts that don't repeat.
     /// </summary>
-    private static SundrCluster Shared(Schedule schedule, SundrRules? rules, bool isHonest)
+    private static SundrCluster CreateRandomCluster(Schedule schedule, SundrRules? rules, bool isHonest)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var design = random.Chance(0.6) ? SundrDesign.Concurrent
+        var design = random.Chance(0.6)
+            ? SundrDesign.Concurrent
             : random.Pick([SundrDesign.StrawMan, SundrDesign.Serialized]);
         var users = random.Pick(["A B", "A B C", "A B C", "A B C D"]);
         var groups = isHonest ? $"g: {users}; h: {users}" : $"g: {users}";
         var files = new SundrCluster(design, users, groups, seed: schedule, rules: rules);
-        string[] shared = [.. Enumerable.Range(1, random.Pick([1, 1, 1, 2, 2, 12])).Select(file => $"g/{file}")];
-        string[] own = random.Chance(0.5) ? [] : ["A/f", "B/f"];
-        if (isHonest && random.Chance(0.4)) shared = [.. shared, "h/1", "h/11"];
-        files.Run.Operations = [.. files.Users.SelectMany(user => SundrCluster.OperationsOf(
-            user, [.. own.Where(path => path.StartsWith(user[0])), .. shared], [.. own, .. shared], DrawText))];
+
+        var sharedFileCount = random.Pick([1, 1, 1, 2, 2, 12]);
+        string[] sharedPaths = [.. Enumerable.Range(1, sharedFileCount).Select(number => $"g/{number}")];
+        string[] userPaths = random.Chance(0.5) ? [] : ["A/f", "B/f"];
+        if (isHonest && random.Chance(0.4)) sharedPaths = [.. sharedPaths, "h/1", "h/11"];
+        files.Run.Operations = [.. files.Users.SelectMany(CreateUserOperations)];
         return files;
 
-        string? DrawText() => isHonest && random.Chance(0.4) ? random.Pick(["", "café au lait"]) : null;
+        IEnumerable<ClientOperation> CreateUserOperations(string user)
+        {
+            string[] writePaths = [.. userPaths.Where(path => path.StartsWith(user[0])), .. sharedPaths];
+            string[] readPaths = [.. userPaths, .. sharedPaths];
+            return SundrCluster.CreateOperations(user, writePaths, readPaths, PickText);
+        }
+
+        string? PickText() => isHonest && random.Chance(0.4) ? random.Pick(["", "café au lait"]) : null;
     }
 
     private static ScenarioRun PlayHard(SundrCluster files) =>
-        HardScenario.Play(files, new Swarm(Request: 5.Milliseconds(), Timeout: SundrWorld.AskAgainAfter));
+        HardScenario.Play(files, new Swarm(Request: 5.Milliseconds(), Timeout: SundrConfig.RetryTimeout));
 }
