@@ -150,7 +150,7 @@ public sealed partial class RenderedSiteTests
         var file = Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), Glossary.File);
         var asked = Glossary.Of(CourseText.Parse(File.ReadAllText(file))).Terms
             .SelectMany(term => term.Chinese, (term, name) => (Words: name, term.Notebooks))
-            .Append((Words: "什么是Raft算法", See: ["05-raft"])).ToList();
+            .Append((Words: "什么是Raft算法", Notebooks: ["05-raft"])).ToList();
         await using var open = await VisitFirstPageAsync(1366, 650);
         await open.Page.ClickAsync("#find");
         await open.Page.FillAsync("#search input", "拜占庭");
@@ -166,7 +166,7 @@ public sealed partial class RenderedSiteTests
             })
             """, asked.Select(question => question.Words).ToArray());
 
-        Assert.All(asked.Zip(firsts), pair => Assert.Contains(pair.Second, pair.First.See));
+        Assert.All(asked.Zip(firsts), pair => Assert.Contains(pair.Second, pair.First.Notebooks));
     }
 
     [Theory]
