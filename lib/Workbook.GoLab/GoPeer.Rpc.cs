@@ -63,7 +63,7 @@ internal sealed partial class GoPeer
         var (call, from) = _incomingById[id];
         var fields = _values.Read(result);
         _incomingById.Remove(id);
-        var reply = GoMessages.RecognizeReply(call.Request, fields, HandedOver)
+        var reply = GoMessages.RecognizeReply(call.Request, fields, LastDeliveredIndex)
             ?? WrapUnknownMessage($"the reply to {call.Method}", fields, dataLength);
 
         if (IsTraced) Note($"replies to {from}: {GoMessages.FormatFields(fields)}");

@@ -98,7 +98,7 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
     private static LabRun RecordRun(GoRun run) => new GoRun(run.Program, run.Test, run.Seed).Play(isRecorded: true);
 
     private static string FormatHint(Breach breach) =>
-        $"{Words.Capital(breach.Fact)}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}";
+        $"{Words.Capitalize(breach.Fact)}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}";
 
     private static string? FormatHint(LabFailure failure)
     {

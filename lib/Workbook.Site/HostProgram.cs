@@ -25,7 +25,7 @@ internal static class HostProgram
             return FailureExitCode;
         }
 
-        OwnProcessGroup.Found();
+        OwnProcessGroup.Create();
         foreach (var name in HostStart.PrivateEnvironment) Environment.SetEnvironmentVariable(name, null);
 
         using var stream = new NamedPipeClientStream(".", pipeName, PipeDirection.InOut, PipeOptions.Asynchronous);
@@ -66,13 +66,13 @@ internal static class HostProgram
     {
         if (pipe.Receive() is not StartNotebook start) return;
         var session = new HostSession(pipe, start, processMark);
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => session.Leave(new ProcessExits(Environment.ExitCode));
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => session.ReportExit(new ProcessExits(Environment.ExitCode));
         AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
         {
             var error = crash.ExceptionObject as Exception ?? new InvalidOperationException("not an exception");
-            session.Leave(new ProcessFails(CellErrors.From(error)));
+            session.ReportExit(new ProcessFails(CellErrors.From(error)));
         };
 
-        while (pipe.Receive() is { } request) session.Take(request);
+        while (pipe.Receive() is { } request) session.OnRequest(request);
     }
 }

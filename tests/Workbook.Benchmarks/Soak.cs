@@ -49,7 +49,7 @@ internal static class Soak
         for (var seed = first; runs < maxRuns && Environment.CpuUsage.TotalTime - begun < time; seed++, runs++)
         {
             var played = Play(name, play, Schedule.FromSeed(seed) with { Trace = TraceLimit.Off });
-            if (played.Violation is not null) failures.Add((seed, played.Property, played.Run.Events));
+            if (played.Message is not null) failures.Add((seed, played.Property, played.Run.Events));
             wanted.UnionWith(played.SometimesProperties);
             met.UnionWith(played.SometimesReached);
             dead += played.SometimesReached.Contains(HardScenario.Unrecoverable) ? 1 : 0;
@@ -72,7 +72,7 @@ internal static class Soak
         var failing = Play(name, play, seed);
         var smallest = Shrink.Run(
             failing.WithFaults is null ? failing with { WithSchedule = Again } : failing, 2 * Shrink.MaxReplays);
-        Console.WriteLine($"  {count:N0} like {name}({seed}): {smallest.Violation}");
+        Console.WriteLine($"  {count:N0} like {name}({seed}): {smallest.Message}");
         if (smallest.WithFaults is not null) return;
         Console.WriteLine($"    {smallest.Faults.Count:N0} steps: {string.Join("; ", smallest.Faults.Take(40))}");
         Console.WriteLine($"    {name}(\"{smallest.Run.Schedule}\")");

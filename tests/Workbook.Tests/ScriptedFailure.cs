@@ -14,7 +14,7 @@ internal static class ScriptedFailure
         var (broken, kept) = (play(false), play(true));
         Assert.Equal(headline, broken.Headline);
         Assert.Contains(broken.SpaceTime().Callouts, NamesCause);
-        Assert.Null(kept.Violation);
+        Assert.Null(kept.Message);
         Assert.DoesNotContain(kept.SpaceTime().Callouts, NamesCause);
 
         bool NamesCause(Callout callout) => callout.ToString().Contains(cause, StringComparison.Ordinal);

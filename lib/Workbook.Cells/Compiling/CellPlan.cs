@@ -87,7 +87,7 @@ internal sealed class CellPlan
     /// <summary>
     /// The ids of those cells that neither ask for a package nor need one that does.
     /// </summary>
-    internal static HashSet<string> WithoutPackage(IEnumerable<(string Id, string Source)> cells)
+    internal static HashSet<string> FindCellsWithoutPackage(IEnumerable<(string Id, string Source)> cells)
     {
         var all = cells.ToList();
         var plan = new CellPlan(all.Select(cell => cell.Source));

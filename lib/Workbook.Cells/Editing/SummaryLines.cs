@@ -11,15 +11,15 @@ internal static class SummaryLines
     /// <summary>The name of a library's lines among the files that a page brings along.</summary>
     internal static string FileOf(string library) => $"summaries/{library}.txt";
 
-    internal static string Line(string member, string? parameter, string sentence) =>
+    internal static string FormatLine(string member, string? parameter, string sentence) =>
         $"\n{member}\t{parameter}\t{sentence}";
 
     /// <summary>The sentence about a symbol; null when there is none.</summary>
     internal static string? Find(string lines, ISymbol symbol)
     {
-        foreach (var (member, parameter) in Places(symbol))
+        foreach (var (member, parameter) in ListKeys(symbol))
         {
-            var key = Line(member, parameter, "");
+            var key = FormatLine(member, parameter, "");
             var start = lines.IndexOf(key, StringComparison.Ordinal);
             if (start < 0) continue;
 
@@ -35,7 +35,7 @@ internal static class SummaryLines
     /// The places where a documentation file may describe a symbol, best first: a member's summary,
     /// or one of its parameters.
     /// </summary>
-    internal static IEnumerable<(string Member, string? Parameter)> Places(ISymbol symbol)
+    internal static IEnumerable<(string Member, string? Parameter)> ListKeys(ISymbol symbol)
     {
         var definition = (symbol as IMethodSymbol)?.ReducedFrom ?? symbol;
         if (definition.OriginalDefinition.GetDocumentationCommentId() is not { } id) yield break;

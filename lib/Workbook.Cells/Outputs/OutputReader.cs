@@ -41,7 +41,11 @@ internal sealed partial class OutputReader(
         var plainText = data.GetValueOrDefault("text/plain");
         if (data.TryGetValue("application/vnd.plotly.v1+json", out var json) && PlotlyJson.Read(json) is { } figure)
             return new FigureOutput(
-                ids.Take("figure"), figure.Json, figure.Height, figure.Moves, ToAltText(plainText, "A figure."));
+                ids.Allocate("figure"),
+                figure.Json,
+                figure.Height,
+                figure.IsAnimated,
+                ToAltText(plainText, "A figure."));
         if (data.TryGetValue("text/html", out var html))
         {
             var pageHtml = RemoveSharedParts(WithSourcePages(html));

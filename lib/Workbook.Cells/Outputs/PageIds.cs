@@ -24,9 +24,9 @@ internal sealed class PageIds(string prefix = "")
     /// An id made of the words of <paramref name="text"/>, with a number behind it when those words
     /// are taken.
     /// </summary>
-    public string Take(string text)
+    public string Allocate(string text)
     {
-        var slug = Slug($"{prefix} {text}");
+        var slug = ToSlug($"{prefix} {text}");
         if (slug.Length == 0) slug = "section";
         var id = slug;
         for (var number = 2; _usedIds.Contains(id); number++) id = $"{slug}-{number}";
@@ -37,13 +37,13 @@ internal sealed class PageIds(string prefix = "")
     /// <summary>
     /// The id that a cell's element has, unless two cells of the page want the same.
     /// </summary>
-    internal static string OfCell(string cell) => Slug("cell-" + cell);
+    internal static string OfCell(string cell) => ToSlug("cell-" + cell);
 
     /// <summary>
     /// Lower-case letters and digits, everything else one hyphen: safe in an attribute, an address
     /// and a selector.
     /// </summary>
-    internal static string Slug(string text)
+    internal static string ToSlug(string text)
     {
         var slug = new StringBuilder();
         foreach (var rune in text.EnumerateRunes())

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Workbook.Cells;
 
 /// <summary>A figure's JSON, escaped for a script element, and its height in pixels.</summary>
-internal readonly record struct PlotlyFigure(string Json, int Height, bool Moves);
+internal readonly record struct PlotlyFigure(string Json, int Height, bool IsAnimated);
 
 /// <summary>Reads from a figure's JSON what the page must know before any script has run.</summary>
 internal static class PlotlyJson

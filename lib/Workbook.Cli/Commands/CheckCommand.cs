@@ -35,7 +35,8 @@ internal static class CheckCommand
         Description =
             "The model to check against. For the linearizability of objects: "
                 + $"{string.Join(", ", Model.All.Select(model => model.Name))}. For transactions: "
-                + $"{string.Join(", ", HistoryAnswer.Levels)}; the strict and the strong one respect real time. "
+                + $"{string.Join(", ", HistoryAnswer.IsolationLevels)}; "
+                + "the strict and the strong one respect real time. "
                 + $"For one order that keeps each client's own, in objects or sessions: {HistoryAnswer.Sequential}. "
                 + $"For sessions only: {HistoryAnswer.Causal}. Default: guessed from the operations; "
                 + $"{HistoryAnswer.Serializable} for transactions.",
@@ -141,7 +142,7 @@ internal static class CheckCommand
         if (htmlFile is not null) areFilesWritten = htmlFile.TryWrite(VerdictPage.Of(answer, input));
         if (answer.Verdict == Verdict.No && counterexampleFile is not null)
         {
-            var counterexample = await Task.Run(answer.Smallest, cancellation).WaitAsync(cancellation);
+            var counterexample = await Task.Run(answer.WriteCounterexample, cancellation).WaitAsync(cancellation);
             areFilesWritten &= counterexampleFile.TryWrite(counterexample);
         }
 
@@ -155,7 +156,8 @@ internal static class CheckCommand
             var text = path == StandardInputPath
                 ? HistoryFile.ReadText(Console.OpenStandardInput, input)
                 : HistoryFile.ReadText(input);
-            return HistoryAnswer.Read(text, input, arguments.GetValue(ModelName), arguments.GetValue(InitialState));
+            return HistoryAnswer.PrepareCheck(
+                text, input, arguments.GetValue(ModelName), arguments.GetValue(InitialState));
         }
     }
 

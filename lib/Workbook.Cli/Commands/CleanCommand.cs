@@ -23,7 +23,7 @@ internal static class CleanCommand
         return command;
     }
 
-    private static string FindDefaultFolder() => RepositoryRoot.Around(Environment.CurrentDirectory) is { } root
+    private static string FindDefaultFolder() => RepositoryRoot.FindOrNull(Environment.CurrentDirectory) is { } root
         ? Path.GetRelativePath(".", Path.Combine(root, "notebooks"))
         : ".";
 

@@ -32,9 +32,9 @@ internal static class CourseArgument
             throw new SiteException(
                 $"{givenPath} is not a folder; name a course's folder, or use --only for one page.");
 
-        var cloneRoot = RepositoryRoot.Around(folder);
+        var cloneRoot = RepositoryRoot.FindOrNull(folder);
         var shouldSearchUpward = givenPath is null || folder == Path.Join(cloneRoot, "notebooks");
-        var root = shouldSearchUpward ? CourseFolder.Around(folder) : folder;
+        var root = shouldSearchUpward ? CourseFolder.FindEnclosing(folder) : folder;
         if (root == cloneRoot && InstalledTool.IsRunning)
             throw new SiteException(
                 "A clone's lectures need the clone's own program: run "

@@ -68,7 +68,7 @@ internal sealed class GradeCommand
     };
 
     private readonly Option<int> _jobs = CreateIntOption(
-        "--jobs", "How many submissions run at once.", max: 1024, defaultValue: Parallelism.Jobs());
+        "--jobs", "How many submissions run at once.", max: 1024, defaultValue: Parallelism.ChooseJobCount());
 
     private readonly Option<Shard?> _shard = new("--shard")
     {

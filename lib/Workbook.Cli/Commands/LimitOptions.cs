@@ -33,7 +33,7 @@ internal sealed class LimitOptions
     private readonly Option<long> _memory = new("--memory")
     {
         Description = "How much memory a notebook may use, including the programs it starts: 512M, 2G. "
-            + $"Default: {ByteSize.Text(new RunOptions().MemoryLimitBytes)}.",
+            + $"Default: {ByteSize.Format(new RunOptions().MemoryLimitBytes)}.",
         HelpName = "SIZE",
         CustomParser = ReadMemorySize,
     };

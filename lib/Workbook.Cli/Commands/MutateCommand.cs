@@ -103,8 +103,8 @@ internal static class MutateCommand
     private static List<SourceEdit> ChooseEdits(MutationSweep sweep, string[] onlyIds, Sample sample)
     {
         if (onlyIds.Length > 0)
-            return [.. sweep.Drawn(seed: 0).Where(edit => onlyIds.Contains(MutationSweep.IdOf(edit)))];
-        return [.. sweep.Drawn((ulong)sample.Seed).Skip(sample.Skip).Take(sample.Count)];
+            return [.. sweep.ListMutations(seed: 0).Where(edit => onlyIds.Contains(MutationSweep.IdOf(edit)))];
+        return [.. sweep.ListMutations((ulong)sample.Seed).Skip(sample.Skip).Take(sample.Count)];
     }
 
     /// <summary>
@@ -149,7 +149,8 @@ internal static class MutateCommand
             return (Caught, $"{RecordedVerdict.HeadlineOf(verdict)}, seed {verdict.Seed}: {verdict.FirstFailure}");
         if (setAsideReasons[mutant.Id].FirstOrDefault() is { } reason) return (SetAside, reason);
         if (verdict.FalseAssertion is { } assertion) return (Noted, assertion);
-        if (verdict.Spoiled > 0) return (Noted, $"{verdict.Spoiled} of {verdict.Runs} runs left their script");
+        if (verdict.InconclusiveRuns > 0)
+            return (Noted, $"{verdict.InconclusiveRuns} of {verdict.Runs} runs left their script");
         return (Survived, $"{verdict.Reached} of {verdict.Runs} runs reached it");
     }
 

@@ -44,7 +44,7 @@ internal static class RenderCommand
     {
         Description = "How many notebooks run at once. Each needs a core and some memory.",
         HelpName = "N",
-        DefaultValueFactory = _ => Parallelism.Jobs(),
+        DefaultValueFactory = _ => Parallelism.ChooseJobCount(),
     };
 
     private static readonly LimitOptions Limits = new();

@@ -56,7 +56,7 @@ internal static class RunCommand
         {
             var notebook = NotebookFile.Read(file);
             if (ownMachine) notebook = notebook.OnOwnMachine();
-            var paths = RenderOptions.PathsAround(Path.GetDirectoryName(notebook.Path)!);
+            var paths = RenderOptions.CreatePrivatePaths(Path.GetDirectoryName(notebook.Path)!);
             var result = asJson
                 ? await NotebookRunner.RunAsync(notebook, options, progress: null, cancellationToken)
                 : await RunWithTranscriptAsync(notebook, options, paths, cancellationToken);

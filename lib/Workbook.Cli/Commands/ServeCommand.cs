@@ -65,7 +65,7 @@ internal static class ServeCommand
             renderOptions = renderOptions with { Output = output ?? previewFolder };
 
             var options = new ServeOptions { Render = renderOptions, Port = port };
-            await using var server = new SiteServer(options, told: PrintUpdate);
+            await using var server = new SiteServer(options, onRendered: PrintUpdate);
             await server.StartAsync(cancellationToken);
             Console.WriteLine($"{server.Address} (press Ctrl-C to stop)");
             if (shouldOpenBrowser) OpenBrowser(server.Address);

@@ -193,7 +193,7 @@ internal static class Archive
                 _header[(_position + index) % BlockBytes] = buffer[offset + index];
 
             _position += bytesRead;
-            if (_position > maxBytes) throw CreateSizeError(name, ByteSize.Text(maxBytes));
+            if (_position > maxBytes) throw CreateSizeError(name, ByteSize.Format(maxBytes));
             if (_position - _nextHeaderPosition > MaxHeaderBytes) throw new InvalidDataException();
             return bytesRead;
         }

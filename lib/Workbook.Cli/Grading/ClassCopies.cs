@@ -75,8 +75,8 @@ internal static partial class ClassCopies
             return dibCells.Where(cell => cell.Groups["csharp"].Success).Select(cell => cell.Groups["source"].Value);
 
         var json = NotebookJson.Parse(name, text);
-        var notebook = new Notebook(name, NotebookJson.Cells(name, json));
-        return notebook.CellsToRun().Select(cell => cell.Source);
+        var notebook = new Notebook(name, NotebookJson.ReadCells(name, json));
+        return notebook.ListCellsToRun().Select(cell => cell.Source);
     }
 
     private static List<Candidate> FindInCodeFile(string name, SubmittedFile file)

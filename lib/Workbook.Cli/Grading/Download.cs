@@ -212,7 +212,7 @@ internal sealed partial class Download : IDisposable
             else if (isWanted) files.Add(ExtractEntry(entry));
             else files.Add(new(entry.Path, () => Stream.Null));
 
-            if (totalBytes > MaxBytes) throw Archive.CreateSizeError(archive.Path, ByteSize.Text(MaxBytes));
+            if (totalBytes > MaxBytes) throw Archive.CreateSizeError(archive.Path, ByteSize.Format(MaxBytes));
         });
         return files;
 
@@ -225,7 +225,7 @@ internal sealed partial class Download : IDisposable
                 using var content = entry.Open();
                 using var copy = File.Create(path);
                 totalBytes += Archive.CopyWithLimit(
-                    content, copy, limit, () => Archive.CreateSizeError(entry.Path, ByteSize.Text(limit)));
+                    content, copy, limit, () => Archive.CreateSizeError(entry.Path, ByteSize.Format(limit)));
                 return new(entry.Path, () => File.OpenRead(path));
             }
             catch (Exception error) when (error is SubmissionException || Archive.IsDamageError(error))

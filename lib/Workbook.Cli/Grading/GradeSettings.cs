@@ -54,8 +54,8 @@ internal sealed record GradeSettings(
         $"the parts {PartNames}",
         $"the classes {string.Join(", ", ListClasses())}",
         $"--seeds {Seeds}",
-        $"--run-time {Durations.Seconds(RunTime)}",
-        $"--memory {ByteSize.Text(MemoryBytes)}",
+        $"--run-time {Durations.FormatSeconds(RunTime)}",
+        $"--memory {ByteSize.Format(MemoryBytes)}",
         $"build {Build} of the workbook",
     ];
 }

@@ -128,7 +128,7 @@ internal sealed class Sandbox
             ? [DotNet.Path, "exec", _program]
             : ["/dotnet/dotnet", "exec", $"/workbook/{Path.GetFileName(_program)}"];
         var info = WrapCommand([.. command, SubmissionProgram.Command]);
-        HostStart.Quicken(info, limits);
+        HostStart.TuneRuntime(info, limits);
         info.Environment[HostStart.HeapLimitVariable] = $"{limits.MemoryLimitBytes:X}";
         // With one core the seeds run in order, so even static fields behave alike on every
         // machine.

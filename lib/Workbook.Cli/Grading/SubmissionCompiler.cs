@@ -37,7 +37,7 @@ internal sealed class SubmissionCompiler(GradeRequest request)
     [
         .. AssemblyFiles.Runtime,
         .. GradedLabs.Library.Assemblies.Append(typeof(SilentOutput).Assembly)
-            .Select(assembly => AssemblyFiles.Reference(assembly.Location)),
+            .Select(assembly => AssemblyFiles.GetReference(assembly.Location)),
     ];
 
     private readonly GradedLab _lab = GradedLabs.GetByName(request.Settings.Lab);

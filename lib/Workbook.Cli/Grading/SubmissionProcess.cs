@@ -49,7 +49,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         _reports = new BufferedStream(_process.StandardOutput.BaseStream);
         _errors = new NativeOutput(_process.StandardError.BaseStream, Guid.NewGuid().ToString(), _ => { });
         _limits = new RunLimits(() => ProcessTree.Of(_process), options, stop);
-        _limitExceeded = _limits.ForCell();
+        _limitExceeded = _limits.BeginCell();
     }
 
     /// <summary>Tests one copy. Whatever it does, there is a result.</summary>
@@ -99,10 +99,10 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     {
         _limits.Dispose();
         var tree = ProcessTree.Of(_process);
-        tree.Kill();
+        tree.KillDescendants();
         OwnProcessGroup.End(_process.Id);
         if (OperatingSystem.IsLinux()) _process.Kill();
-        else ProcessTree.End(_process);
+        else ProcessTree.KillTree(_process);
         await _process.WaitForExitAsync();
         await tree.WaitForExitAsync();
         _process.StandardInput.BaseStream.Dispose();
@@ -160,7 +160,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         var phase = part is null ? "while it was compiled" : $"in part {part.Name}";
         var cpuLimit = _request.Settings.CpuLimitFor(part);
         var reading = Task.Factory.StartNew(() => ReportLines.Read(_reports), TaskCreationOptions.LongRunning);
-        var cpuAtStart = ProcessTree.Of(_process).CpuTime();
+        var cpuAtStart = ProcessTree.Of(_process).GetCpuTime();
         var cpuWhenLastActive = cpuAtStart;
         var idleTime = TimeSpan.Zero;
 
@@ -170,10 +170,10 @@ internal sealed class SubmissionProcess : IAsyncDisposable
             if (firstToFinish == reading) break;
 
             ThrowIfOverLimit(phase);
-            var cpuNow = ProcessTree.Of(_process).CpuTime();
+            var cpuNow = ProcessTree.Of(_process).GetCpuTime();
             if (cpuNow - cpuAtStart > cpuLimit)
                 throw new SubmissionException($"The submission was stopped {phase}: "
-                    + $"it used more than {Durations.Seconds(cpuLimit)} of CPU time.");
+                    + $"it used more than {Durations.FormatSeconds(cpuLimit)} of CPU time.");
 
             idleTime += PollInterval;
             if (cpuNow - cpuWhenLastActive > IdleCpuTime)
@@ -195,14 +195,14 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     {
         _limits.Stop.ThrowIfCancellationRequested();
         if (!_limitExceeded.IsCancellationRequested) return;
-        throw _limits.Verdict()?.Name == "ProgramLimit"
+        throw _limits.GetLimitError()?.Name == "ProgramLimit"
             ? new SubmissionException($"The submission was stopped {phase}: it started too many programs.")
             : CreateMemoryError(phase);
     }
 
     private async Task<SubmissionException> ExplainExitAsync(string phase)
     {
-        var exit = Task.WhenAll(_process.WaitForExitAsync(), _errors.Ended);
+        var exit = Task.WhenAll(_process.WaitForExitAsync(), _errors.Completion);
         await Task.WhenAny(exit, Task.Delay(ExitTimeout));
         ThrowIfOverLimit(phase);
 
@@ -210,7 +210,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         if (exitCode == SubmissionProgram.OutOfMemoryExitCode) return CreateMemoryError(phase);
 
         _hasDied = true;
-        var lastOutput = _errors.Ended.IsCompleted ? _errors.LastOutput : "";
+        var lastOutput = _errors.Completion.IsCompleted ? _errors.CrashMessage : "";
         var cause = ProcessDeath.Explain(lastReport: null, exitCode, lastOutput);
         return cause.Name switch
         {
@@ -224,7 +224,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
 
     private SubmissionException CreateMemoryError(string phase)
     {
-        var limit = ByteSize.Text(_request.Settings.MemoryBytes);
+        var limit = ByteSize.Format(_request.Settings.MemoryBytes);
         return new($"The submission was stopped {phase}: it used more than {limit} of memory.");
     }
 }

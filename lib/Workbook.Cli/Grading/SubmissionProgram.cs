@@ -16,7 +16,7 @@ internal static class SubmissionProgram
     /// <returns>The exit code.</returns>
     public static int Run()
     {
-        OwnProcessGroup.Found();
+        OwnProcessGroup.Create();
         var input = new StreamReader(Console.OpenStandardInput());
         var output = Console.OpenStandardOutput();
         // Without a request, the grader only wants to know that this process can start.

@@ -29,7 +29,7 @@ internal static class CompiledCode
         var visited = new HashSet<(Module, int Token)>();
         while (pending.TryDequeue(out var method))
         {
-            if (!CodePlace.IsReaders(method)) continue;
+            if (!CodePlace.IsUserCode(method)) continue;
             var isNew = visited.Add((method.Module, method.MetadataToken));
             if (!isNew) continue;
 
@@ -37,7 +37,7 @@ internal static class CompiledCode
             {
                 yield return (method, member);
                 if (member is not MethodBase callee) continue;
-                if (!CodePlace.IsReaders(callee) || !IsInSearchScope(callee, method)) continue;
+                if (!CodePlace.IsUserCode(callee) || !IsInSearchScope(callee, method)) continue;
 
                 // Any method of a new object may be called, through an interface.
                 var createsObject = callee.IsConstructor && !IsGenerated(callee.DeclaringType!);

@@ -21,8 +21,8 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     private readonly Simulation _run = scenario.Run;
     private readonly TraceWords _words = new(scenario.Run);
     private readonly List<TraceRecord> _records = [.. scenario.Run.Trace.Records];
-    private readonly TraceRecord? _fatalEvent = scenario.Violation is null ? null : Highlight.FindFatalEvent(scenario);
-    private readonly List<Highlight> _highlights = Highlight.ListCaptioned(scenario.Run, scenario.Broken);
+    private readonly TraceRecord? _fatalEvent = scenario.Message is null ? null : Highlight.FindFatalEvent(scenario);
+    private readonly List<Highlight> _highlights = Highlight.ListCaptioned(scenario.Run, scenario.Violation);
 
     /// <summary>
     /// Whether the captions alone tell the story, so that other events would distract.
@@ -31,7 +31,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
 
     public Story CreateStory()
     {
-        var subtitle = scenario.Broken?.Property.Subtitle ?? "";
+        var subtitle = scenario.Violation?.Property.Subtitle ?? "";
         if (_records.Count == 0) return new(scenario.Headline, []) { Subtitle = $"{scenario.Harm} {subtitle}".Trim() };
 
         var end = FindEnd();
@@ -109,7 +109,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     {
         while (true)
         {
-            var trigger = Highlight.Trigger(_run, FindFirstRecord(effect));
+            var trigger = Highlight.FindTrigger(_run, FindFirstRecord(effect));
             if (trigger is not { Kind: TraceKind.Delivered } cause || cause.Index >= effect.Index) yield break;
             if (IsDrawn(cause)) yield return cause;
             effect = cause;
@@ -120,14 +120,14 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     {
         var (otherwiseIndex, otherwise) = DescribeRuleEffect(subjects, divergence);
         var lifelines = _run.View.Lifelines;
-        var replay = lifelines.Count > 0 ? scenario.Recorded?.Invoke(scenario.Headline) : null;
+        var replay = lifelines.Count > 0 ? scenario.CreateReplay?.Invoke(scenario.Headline) : null;
         foreach (var (index, subject) in subjects.Index())
         {
             var caption = DescribeEvent(subject);
             if (index == subjects.Count - 1) caption += $" {scenario.Harm}";
 
             var picture = DrawFrame(subjects, index);
-            if (replay is not null) picture = picture.Showing(replay, lifelines);
+            if (replay is not null) picture = picture.WithValuesFrom(replay, lifelines);
             yield return new StoryFrame(caption.Trim(), picture)
             {
                 Subject = subject,
@@ -146,7 +146,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
             return (frameIndex, divergence.Otherwise);
         }
 
-        var sentence = withRule is { Violation: null } ? "With the rule, the same scenario breaks nothing." : "";
+        var sentence = withRule is { Message: null } ? "With the rule, the same scenario breaks nothing." : "";
         return (subjects.Count - 1, sentence);
     }
 
@@ -167,7 +167,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     private static string CapitalizeClause(string clause)
     {
         var firstWord = clause.Split(' ')[0];
-        return firstWord is "the" or "a" or "an" or "on" or "nobody" ? Words.Capital(clause) : clause;
+        return firstWord is "the" or "a" or "an" or "on" or "nobody" ? Words.Capitalize(clause) : clause;
     }
 
     /// <summary>All frames have the same lanes, so that the eye finds each machine again.</summary>

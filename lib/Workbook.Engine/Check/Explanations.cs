@@ -14,19 +14,19 @@ internal static class Explanations
     /// <param name="scenario">The run. Nothing changes if it broke no property.</param>
     /// <param name="pickEvents">Picks events from the trace, the most important first. It runs
     /// only when somebody draws the run.</param>
-    public static ScenarioRun ShownBy(
+    public static ScenarioRun WithExplanation(
         this ScenarioRun scenario, Func<List<TraceRecord>, IEnumerable<TraceRecord>> pickEvents)
     {
-        if (scenario.Broken is not { } violation) return scenario;
+        if (scenario.Violation is not { } violation) return scenario;
 
         var run = scenario.Run;
-        var captionOf = Captions(run, pickEvents);
+        var captionOf = CreateCaptions(run, pickEvents);
         run.View = run.View with { IsFatal = record => captionOf(record) is not null };
-        return scenario with { Broken = violation with { Explains = captionOf } };
+        return scenario with { Violation = violation with { Explains = captionOf } };
     }
 
     /// <summary>The view's sentence for each picked event, and null for all others.</summary>
-    public static Func<TraceRecord, string?> Captions(
+    public static Func<TraceRecord, string?> CreateCaptions(
         Simulation run, Func<List<TraceRecord>, IEnumerable<TraceRecord>> pickEvents)
     {
         var captions = new Lazy<Dictionary<long, string>>(() =>
@@ -41,24 +41,24 @@ internal static class Explanations
     }
 
     /// <summary>The arrivals of the messages that match.</summary>
-    public static IEnumerable<TraceRecord> Arrivals(
+    public static IEnumerable<TraceRecord> FindArrivals(
         this IEnumerable<TraceRecord> trace, Func<Message, bool> matches) =>
         trace.Where(record => record.Kind == TraceKind.Delivered && matches(record.Message!));
 
-    public static IEnumerable<TraceRecord> Crashes(this IEnumerable<TraceRecord> trace) =>
+    public static IEnumerable<TraceRecord> FindCrashes(this IEnumerable<TraceRecord> trace) =>
         trace.Where(record => record.Event is NodeCrashed);
 
-    public static IEnumerable<TraceRecord> Remarks(this IEnumerable<TraceRecord> trace) =>
+    public static IEnumerable<TraceRecord> FindRemarks(this IEnumerable<TraceRecord> trace) =>
         trace.Where(record => record.Kind == TraceKind.Note);
 
     /// <summary>
     /// The remarks that mention one of the subjects. Remarks come first if they mention more
     /// subjects, then more of the context, and then if they are later in the list.
     /// </summary>
-    public static IEnumerable<TraceRecord> RemarksOn(
+    public static IEnumerable<TraceRecord> FindRemarksOn(
         this IEnumerable<TraceRecord> trace, IEnumerable<string?> subjects, params IEnumerable<string?> context)
     {
-        var latestFirst = trace.Remarks().Reverse();
+        var latestFirst = trace.FindRemarks().Reverse();
         return latestFirst
             .Where(remark => CountMentions(remark, subjects) > 0)
             .OrderByDescending(remark => CountMentions(remark, subjects))
@@ -72,6 +72,6 @@ internal static class Explanations
     }
 
     /// <summary>Drops the remarks that begin with the same word as an earlier one.</summary>
-    public static IEnumerable<TraceRecord> OnePerVerb(this IEnumerable<TraceRecord> remarks) =>
+    public static IEnumerable<TraceRecord> DistinctByVerb(this IEnumerable<TraceRecord> remarks) =>
         remarks.DistinctBy(remark => remark.Text!.Split(' ')[0]);
 }

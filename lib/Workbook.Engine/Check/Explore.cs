@@ -199,12 +199,12 @@ public static partial class Explore
         foreach (var (candidate, replay) in candidates.Zip(replays))
         {
             if (!candidate.IsReproducedBy(replay))
-                return CreateResult(candidate, Repeats.Otherwise(replay, candidate.Violation));
+                return CreateResult(candidate, Determinism.MarkUnrepeatable(replay, candidate.Violation));
         }
 
-        var shrunkRun = Shrinking.Best(replays, out var shortestIndex);
+        var shrunkRun = Shrinker.ShrinkShortest(replays, out var shortestIndex);
         var shortest = candidates[shortestIndex];
-        if (shrunkRun.Violation is null) shrunkRun = Repeats.Otherwise(shrunkRun, shortest.Violation);
+        if (shrunkRun.Message is null) shrunkRun = Determinism.MarkUnrepeatable(shrunkRun, shortest.Violation);
         return CreateResult(shortest, shrunkRun);
 
         ShrunkRun CreateResult(Finding finding, ScenarioRun counterexample) =>
@@ -214,7 +214,7 @@ public static partial class Explore
     private static ScenarioRun ReplayWithTrace(Func<Schedule, ScenarioRun> scenario, Finding finding)
     {
         var replay = PlayScenario(scenario, finding.Schedule with { Trace = TraceLimit.Unlimited });
-        return finding.IsReproducedBy(replay) ? replay : Repeats.Otherwise(replay, finding.Violation);
+        return finding.IsReproducedBy(replay) ? replay : Determinism.MarkUnrepeatable(replay, finding.Violation);
     }
 
     /// <summary>Wraps a scenario, so that shrinking can play each of its runs again.</summary>

@@ -99,7 +99,7 @@ internal sealed class GlobalState
     }
 
     private static bool IsUserType(Type type) =>
-        !CodePlace.IsLibrarys(type) && !CodePlace.IsDotNets(type.Assembly);
+        !CodePlace.IsLibraryCode(type) && !CodePlace.IsFrameworkCode(type.Assembly);
 
     /// <summary>A closure refers to its cell, and a cell to the earlier cells it uses.</summary>
     private static void CollectCells(object? value, HashSet<object> cells)

@@ -44,18 +44,18 @@ internal sealed class OrderSearch(Func<Schedule, ScenarioRun> scenario, Bounds b
     {
         var schedule = Schedule.Choices(prefix, bounds) with { Trace = TraceLimit.Off };
         var run = Explore.PlayScenario(scenario, schedule);
-        if (run.Run.Chosen is not { } choices)
+        if (run.Run.ChosenOrder is not { } choices)
             throw new ArgumentException(
                 "The scenario does not hand its schedule to its simulation: write new Simulation(schedule, …).");
 
         // An unfinished run is not judged at its end, because it might still have recovered.
-        var isUnfinished = run.Run.Failure is null && (choices.IsCut || choices.IsRedundant);
-        var violation = isUnfinished ? null : run.Violation;
+        var isUnfinished = run.Run.Failure is null && (choices.IsTruncated || choices.IsRedundant);
+        var violation = isUnfinished ? null : run.Message;
         return new OrderRun(
-            RunSummary.Of(run with { Violation = violation }, schedule),
-            choices.Made,
+            RunSummary.Of(run with { Message = violation }, schedule),
+            choices.Decisions,
             prefix.Length,
-            choices.IsCut,
+            choices.IsTruncated,
             choices.IsRedundant);
     }
 
@@ -68,7 +68,7 @@ internal sealed class OrderSearch(Func<Schedule, ScenarioRun> scenario, Bounds b
         // The deepest alternatives come off the stack first, in their order.
         for (var index = run.PrefixLength; index < choices.Length; index++)
         {
-            var alternatives = run.Decisions[index].Others;
+            var alternatives = run.Decisions[index].Alternatives;
             foreach (var alternative in alternatives.Reverse()) _prefixes.Push([.. choices[..index], alternative]);
         }
     }

@@ -17,7 +17,7 @@ internal static class RealWorldCalls
     /// <summary><c>Start of Server can start a thread</c>; null if no method does.</summary>
     public static string? FindFirstIn(Node node)
     {
-        if (node.Program is null || CodePlace.IsLibrarys(node.Program)) return null;
+        if (node.Program is null || CodePlace.IsLibraryCode(node.Program)) return null;
         return FindCallCached(node.Program) ?? FindCallCached(node.Factory.Method);
     }
 
@@ -66,7 +66,7 @@ internal static class RealWorldCalls
     {
         var type = method.DeclaringType!;
         while (CompiledCode.IsGenerated(type) && type.DeclaringType is { } outer) type = outer;
-        return $"{CodePlace.Written(method)} of {GetNameWithoutArity(type)}";
+        return $"{CodePlace.SourceNameOf(method)} of {GetNameWithoutArity(type)}";
     }
 
     private static string GetNameWithoutArity(Type type) => type.Name.Split('`')[0];

@@ -44,7 +44,7 @@ public sealed record RuleFindings(string Name, IReadOnlyList<RuleFinding> Rows) 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
-        var style = EmbeddedAssets.Engine.Style("rules.css", "wb-rules");
+        var style = EmbeddedAssets.Engine.GetStyle("rules.css", "wb-rules");
         var rowsHtml = string.Concat(Rows.Select(row => GetOrDrawRow(row).ToHtml()));
         var html = $"""
             <div class="wb-rules"><style>{style}</style>
@@ -52,7 +52,7 @@ public sealed record RuleFindings(string Name, IReadOnlyList<RuleFinding> Rows) 
             <div class="wb-rules-head"><span>rule</span> <span>harm without it</span></div>
             {rowsHtml}</div>
             """;
-        return new(MimeBundle.WithStylesOnce(html), ToString()) { Facts = (MimeTypes.Rules, ToJson()) };
+        return new(MimeBundle.RemoveRepeatedStyles(html), ToString()) { Facts = (MimeTypes.Rules, ToJson()) };
     }
 
     /// <summary>The table as text, followed by the details of each row.</summary>

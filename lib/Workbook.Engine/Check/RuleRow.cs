@@ -20,15 +20,15 @@ internal sealed partial class RuleRow
 
         _headline = story.Headline;
         _storyHtml = story.ToMimeBundle().Html;
-        _overviewHtml = StoryOverview.Html(story);
+        _overviewHtml = StoryOverview.RenderHtml(story);
     }
 
     /// <summary>Turns <c>PersistVote</c> into <c>Persist vote</c>.</summary>
     public static string FormatName(RuleFinding finding)
     {
-        if (finding.Rule.Contains(' ')) return Words.Capital(finding.Rule);
+        if (finding.Rule.Contains(' ')) return Words.Capitalize(finding.Rule);
         var words = InnerWordPattern().Replace(finding.Rule, word => " " + FormatInnerWord(word.Value));
-        return Words.Capital(words);
+        return Words.Capitalize(words);
     }
 
     public static string DescribeHarm(RuleFinding finding) => finding.AllOn ? finding.Observed : finding.Prevents;
@@ -79,7 +79,7 @@ internal sealed partial class RuleRow
 
     private string RenderBody()
     {
-        if (_storyHtml is not null) return MimeBundle.Later(_storyHtml);
+        if (_storyHtml is not null) return MimeBundle.MarkForLazyLoading(_storyHtml);
         return _finding.Cost is { } cost ? $"<p>{HtmlEncode(cost)}</p>" : "";
     }
 

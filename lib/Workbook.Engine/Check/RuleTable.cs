@@ -107,7 +107,7 @@ public sealed class RuleTable<TRules>(
         [CallerArgumentExpression(nameof(scenario))] string text = "")
     {
         var allRules = new TRules();
-        var otherRules = Without(name)
+        var otherRules = SwitchOffRule(name)
             ?? throw new ArgumentException($"{typeof(TRules).Name} has no rule {name}; name one of its members.");
         _rules.Add(new(name, source, prevents)
         {
@@ -144,7 +144,7 @@ public sealed class RuleTable<TRules>(
     /// <param name="prevents">The cost that it saves, as the end of a sentence.</param>
     /// <param name="cost">Measures it, and says so in one sentence.</param>
     public void Add(string name, string source, string prevents, Func<string> cost) =>
-        _rules.Add(new(name, source, prevents) { Without = Without(name), Cost = cost });
+        _rules.Add(new(name, source, prevents) { Without = SwitchOffRule(name), Cost = cost });
 
     /// <summary>
     /// Says what a rule does, in place of the sentence that its story would find.
@@ -204,7 +204,7 @@ public sealed class RuleTable<TRules>(
     /// <summary>
     /// Plays a scripted scenario without a rule and with it, and tells the difference.
     /// </summary>
-    internal Story Tell(string name, Func<TRules?, ScenarioRun> scenario)
+    internal Story TellStory(string name, Func<TRules?, ScenarioRun> scenario)
     {
         var withoutRule = scenario(this[name].Without);
         var withRule = scenario(new TRules());
@@ -254,7 +254,7 @@ public sealed class RuleTable<TRules>(
     /// <summary>All rules on but that one; null where there is none of that name.</summary>
     /// <param name="name">The rule's name.</param>
     /// <param name="rules">A record that is changed in place, instead of a new one.</param>
-    internal static TRules? Without(string name, TRules? rules = null)
+    internal static TRules? SwitchOffRule(string name, TRules? rules = null)
     {
         var property = typeof(TRules).GetProperty(name);
         if (property is null || property.PropertyType != typeof(bool)) return null;

@@ -67,7 +67,7 @@ internal readonly record struct RunCoverage(
         var calls = scenario.History?.Operations ?? [];
         var answeredRequests = run.Requests.Count(request => request.Answer is not null);
         var answeredCalls = calls.Count(call => call.Outcome == Outcome.Ok);
-        var isCutOff = run.IsTruncated || run.Chosen is { IsCut: true };
+        var isCutOff = run.IsTruncated || run.ChosenOrder is { IsTruncated: true };
         return new(
             Events: run.Events,
             DeliveredMessages: run.Network.Delivered,

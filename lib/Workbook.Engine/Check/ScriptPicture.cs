@@ -48,7 +48,7 @@ internal static class ScriptPicture
         var wrongAnswer = answers.Where(answer => answer.Accent == Accent.Culprit).MaxBy(answer => answer.At);
         if (wrongAnswer is not null)
         {
-            return Highlight.Last(
+            return Highlight.FindLastRecord(
                 run, record => record.Node.Name == wrongAnswer.Node && record.Time.SinceStart <= wrongAnswer.At);
         }
 
@@ -60,7 +60,7 @@ internal static class ScriptPicture
     private static (string Title, string Subtitle) ChooseTitles(ScenarioRun scenario)
     {
         if (scenario.Severity == Severity.Error) return (scenario.Headline, "");
-        var hasShortHarm = scenario.Broken is { Property.Definition: "", Message.Length: > 0 and <= MaxTitleLength };
+        var hasShortHarm = scenario.Violation is { Property.Definition: "", Message.Length: > 0 and <= MaxTitleLength };
         if (hasShortHarm && !scenario.IsStuck) return (scenario.Harm, $"{scenario.Headline}.");
         return (scenario.Headline, scenario.Harm);
     }
@@ -113,14 +113,14 @@ internal static class ScriptPicture
     private static List<Mark> MarkAnswers(ScenarioRun scenario)
     {
         if (scenario.History is not { } history) return [];
-        if (scenario.Broken?.Property != Property.Linearizability) return [];
+        if (scenario.Violation?.Property != Property.Linearizability) return [];
 
         var conflictingCalls = history.IsLinearizable(model: null, SearchLimits.ForRuns).Core;
         List<Mark> marks = [];
         foreach (var call in history.Operations.Where(call => call.Outcome == Outcome.Ok))
         {
             // A recorder moves simultaneous events apart, so the trace has the true time.
-            var cause = Highlight.Last(scenario.Run, record => record.Time.Ticks <= call.Returned);
+            var cause = Highlight.FindLastRecord(scenario.Run, record => record.Time.Ticks <= call.Returned);
             var time = cause?.Time.SinceStart ?? TimeSpan.Zero;
             var accent = conflictingCalls.Contains(call) ? Accent.Culprit : Accent.Normal;
             marks.Add(new Mark(call.Client, time, DescribeAnswer(call)) { Accent = accent });
@@ -186,5 +186,5 @@ internal static class ScriptPicture
         .SelectMany(burst => burst.Where((arrow, index) => index < MaxEvents || arrow.Accent == Accent.Culprit));
 
     /// <summary>Pictures draw a node such as alice as a person. Null for a machine.</summary>
-    private static int? ShirtHueOf(string node) => Cast.Shirt(Cast.For(node));
+    private static int? ShirtHueOf(string node) => Cast.ShirtHueOf(Cast.FindSymbol(node));
 }

@@ -14,7 +14,7 @@ public static class Shrink
     /// <exception cref="ArgumentException">The run breaks no property.</exception>
     public static ScenarioRun Faults(ScenarioRun failing)
     {
-        var shrinker = new Shrinking(failing, MaxReplays);
+        var shrinker = new Shrinker(failing, MaxReplays);
         shrinker.RemoveFaults();
         return shrinker.ReplayWithTrace();
     }
@@ -31,7 +31,7 @@ public static class Shrink
     /// <exception cref="ArgumentException">The run breaks no property.</exception>
     public static ScenarioRun Run(ScenarioRun failing, int replays = MaxReplays)
     {
-        var shrinker = new Shrinking(failing, replays);
+        var shrinker = new Shrinker(failing, replays);
         shrinker.CutAtViolation();
         return shrinker.MinimizeRun();
     }

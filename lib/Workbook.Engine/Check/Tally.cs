@@ -19,15 +19,15 @@ internal sealed record RunSummary(
     public static RunSummary Of(ScenarioRun run, Schedule givenSchedule)
     {
         // An order is given only its first choices. The run's own schedule has all of them.
-        var isFailedOrder = run.Violation is not null && run.Run.Chosen is not null;
+        var isFailedOrder = run.Message is not null && run.Run.ChosenOrder is not null;
         return new(
             isFailedOrder ? run.Run.Schedule : givenSchedule,
-            run.Violation,
+            run.Message,
             run.Property,
             run.Run.Events,
             run.SometimesReached,
             run.SometimesProperties,
-            run.Run.Course,
+            run.Run.TimingHash,
             RunCoverage.Of(run),
             run.Run.Seed,
             run.Run.BlindSpot,
@@ -109,10 +109,10 @@ internal sealed class Tally
     /// <summary>Finds a reason why runs without a violation prove nothing, if any.</summary>
     private string? FindUnknownReason(Func<Schedule, ScenarioRun> scenario)
     {
-        if (BlindSpot.FirstOf(_blindSpots) is { } blindSpot) return blindSpot;
+        if (BlindSpot.FindFirstWarning(_blindSpots) is { } blindSpot) return blindSpot;
         if (_coverage.UnknownReason is { } gap) return gap;
         if (_hasVariedSchedules && !_hasVariedSeeds)
             return $"Every run had the seed {_samples[0].Seed}. Hand the scenario's schedule to its simulation.";
-        return Repeats.FindUnrepeatableRun(scenario, _samples);
+        return Determinism.FindUnrepeatableRun(scenario, _samples);
     }
 }

@@ -42,7 +42,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     protected Cluster(Simulation run)
     {
         Run = run;
-        Run.AddFinalCheck(() => WithFinalChecks(new ScenarioRun(null, Run)).Broken);
+        Run.AddFinalCheck(() => WithFinalChecks(new ScenarioRun(null, Run)).Violation);
     }
 
     /// <summary>The underlying simulation: network, disks, clocks and trace.</summary>
@@ -104,10 +104,10 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     }
 
     /// <summary>Adds a frame to the story of this run, which then shows only such frames.</summary>
-    internal TSelf Frame(string sentence, IDisplay picture) => Frame(new StoryFrame(sentence, picture));
+    internal TSelf AddFrame(string sentence, IDisplay picture) => AddFrame(new StoryFrame(sentence, picture));
 
-    /// <inheritdoc cref="Frame(string, IDisplay)"/>
-    internal TSelf Frame(StoryFrame frame)
+    /// <inheritdoc cref="AddFrame(string, IDisplay)"/>
+    internal TSelf AddFrame(StoryFrame frame)
     {
         _frames.Add(frame);
         return Self;
@@ -278,10 +278,10 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
         Run.Network.Options =
             Run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, ReplyReordering = 0 };
         foreach (var node in Run.Nodes) Restart(node.Id);
-        AwaitAnswers(Property.Answered, Run.Unanswered, LivenessTimeout);
+        AwaitAnswers(Property.Answered, Run.DescribeUnanswered, LivenessTimeout);
 
         foreach (var read in Run.Operations.Where(operation => operation.IsRead)) Run.Ask(read);
-        AwaitAnswers(Property.Answered, Run.Unanswered, LivenessTimeout);
+        AwaitAnswers(Property.Answered, Run.DescribeUnanswered, LivenessTimeout);
         return Self;
     }
 
@@ -324,7 +324,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     {
         story(Run);
         cluster.Quiesce();
-        if (!Run.IsTruncated) Run.Judge(Property.Answered, Run.Unanswered());
+        if (!Run.IsTruncated) Run.Judge(Property.Answered, Run.DescribeUnanswered());
     });
 
     /// <summary>Draws a space-time diagram of the messages between the nodes.</summary>
@@ -360,7 +360,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
 
     private ScenarioRun CompleteResult(ScenarioRun result) => WithFinalChecks(result) with
     {
-        Recorded = Recorder is { } recorder ? recorder.ToReplay : null,
+        CreateReplay = Recorder is { } recorder ? recorder.ToReplay : null,
         Frames = _frames,
     };
 

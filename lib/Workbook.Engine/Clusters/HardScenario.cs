@@ -46,7 +46,7 @@ public static class HardScenario
     private static ScenarioRun RequireVerdict(ScenarioRun result)
     {
         var hasCheckerGivenUp = result.SometimesReached.Contains(ScenarioRun.CheckerGaveUp);
-        if (result.Violation is not null || !hasCheckerGivenUp) return result;
+        if (result.Message is not null || !hasCheckerGivenUp) return result;
         return MarkInconclusive(
             result, "the checker gives a verdict", "The checker gave up, so nobody knows if the history is right.");
     }
@@ -65,13 +65,13 @@ public static class HardScenario
 
         if (cluster.UnrecoverableReason is null)
         {
-            if (causeOfDeath is null || result.Violation is not null) return result;
+            if (causeOfDeath is null || result.Message is not null) return result;
             return MarkInconclusive(
                 result, "a dead system stays dead", $"The cluster said “{causeOfDeath}”, and then it recovered.");
         }
 
         // A dead system need not answer, so only its safety is judged.
-        if (result.Broken is { } violation && (violation.IsLiveness || violation.Property == Property.Answered))
+        if (result.Violation is { } violation && (violation.IsLiveness || violation.Property == Property.Answered))
             result = cluster.Verdict();
         return result with { SometimesReached = [.. result.SometimesReached, Unrecoverable] };
     }

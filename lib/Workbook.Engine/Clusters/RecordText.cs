@@ -21,8 +21,8 @@ public static class RecordText
 {
     private static readonly JsonSerializerOptions Options = new()
     {
-        Converters = { new StoredShape.NodeNames(), new JsonStringEnumConverter(), new RecordConverterFactory() },
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.Guard } },
+        Converters = { new StoredShape.NodeIdConverter(), new JsonStringEnumConverter(), new RecordConverterFactory() },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.AddChecks } },
         IncludeFields = true,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,

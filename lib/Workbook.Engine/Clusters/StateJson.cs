@@ -16,8 +16,8 @@ public static class StateJson
     private static readonly JsonSerializerOptions Options = new()
     {
         IncludeFields = true,
-        Converters = { new StoredShape.NodeNames() },
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.Guard } },
+        Converters = { new StoredShape.NodeIdConverter() },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.AddChecks } },
     };
 
     private static readonly ConcurrentDictionary<Type, bool> CheckedTypes = [];

@@ -38,11 +38,11 @@ internal static partial class Cast
     ];
 
     private static readonly Dictionary<string, XElement> SymbolsByHref = XElement
-        .Parse(EmbeddedAssets.Engine.Text("cast.svg").Replace("cast-", IdPrefix))
+        .Parse(EmbeddedAssets.Engine.ReadText("cast.svg").Replace("cast-", IdPrefix))
         .Elements().ToDictionary(symbol => $"#{symbol.Attribute("id")!.Value}");
 
     /// <summary>The symbol for <c>Bob</c>, <c>c2</c> or <c>web server</c>; null for none.</summary>
-    public static string? For(string name)
+    public static string? FindSymbol(string name)
     {
         var parts = NamePattern().Match(name).Groups;
         var word = parts["word"].Value;
@@ -64,12 +64,12 @@ internal static partial class Cast
     }
 
     /// <summary>A node is a server, unless its name says otherwise.</summary>
-    public static string SymbolOfNode(string name) => For(name) ?? "server";
+    public static string SymbolOfNode(string name) => FindSymbol(name) ?? "server";
 
     public static string SymbolOfClient(int number) => People[number % ClientFaceCount].Symbol;
 
     /// <summary>The hue of a person's shirt; null for any other symbol.</summary>
-    public static int? Shirt(string? symbol) =>
+    public static int? ShirtHueOf(string? symbol) =>
         People.Where(person => person.Symbol == symbol).Select(person => (int?)person.ShirtHue).FirstOrDefault();
 
     /// <summary>Whether a role is a leader's: <c>leader of term 3</c>, <c>primary</c>.</summary>

@@ -20,14 +20,14 @@ internal sealed partial class EmbeddedAssets(Assembly assembly)
     /// <summary>A picture's style sheet, after the colors that all pictures share.</summary>
     /// <param name="name">The sheet's file.</param>
     /// <param name="cssClass">The class of the picture's outermost element.</param>
-    public string Style(string name, string cssClass) => _stylesBySource.GetOrAdd((name, cssClass), _ =>
+    public string GetStyle(string name, string cssClass) => _stylesBySource.GetOrAdd((name, cssClass), _ =>
     {
-        var css = InlineImports(Engine.Text("theme.css") + Text(name)).TrimEnd();
+        var css = InlineImports(Engine.ReadText("theme.css") + ReadText(name)).TrimEnd();
         return ColorFallbacks.AddTo(css.Replace("PICTURE", cssClass));
     });
 
     /// <summary>
-    /// The arguments for which <see cref="Style"/> has given this text, if it has.
+    /// The arguments for which <see cref="GetStyle"/> has given this text, if it has.
     /// </summary>
     public (string Name, string Class)? SourceOf(string style)
     {
@@ -41,18 +41,18 @@ internal sealed partial class EmbeddedAssets(Assembly assembly)
 
     /// <summary>A module and all that it imports, as one script.</summary>
     /// <param name="entry">The module's path from its project's folder.</param>
-    public string Script(string entry) => _scriptsByEntry.GetOrAdd(entry, _ =>
+    public string GetScript(string entry) => _scriptsByEntry.GetOrAdd(entry, _ =>
     {
-        var joiner = new ScriptJoiner(path => Text(Path.GetFileName(path)));
+        var joiner = new ScriptJoiner(path => ReadText(Path.GetFileName(path)));
         return joiner.Join(entry);
     });
 
     /// <summary>The names of the files with this ending, in order.</summary>
-    public IEnumerable<string> EndingIn(string ending) => assembly.GetManifestResourceNames()
+    public IEnumerable<string> ListNamesEndingIn(string ending) => assembly.GetManifestResourceNames()
         .Where(name => name.EndsWith(ending, StringComparison.Ordinal))
         .Select(name => name[ResourcePrefix.Length..]).Order(StringComparer.Ordinal);
 
-    public string Text(string name)
+    public string ReadText(string name)
     {
         using var stream = assembly.GetManifestResourceStream(ResourcePrefix + name)
             ?? throw new InvalidOperationException($"{assembly.GetName().Name} was built without its file {name}.");
@@ -64,7 +64,7 @@ internal sealed partial class EmbeddedAssets(Assembly assembly)
     private static string InlineImports(string css) => ImportOrCommentPattern().Replace(css, match =>
     {
         var importedFile = match.Groups[1];
-        return importedFile.Success ? InlineImports(Engine.Text(importedFile.Value)) : "";
+        return importedFile.Success ? InlineImports(Engine.ReadText(importedFile.Value)) : "";
     });
 
     [GeneratedRegex("""@import "(?:\.\./)?(.+?)";\n|/\*.*?\*/\n?""", RegexOptions.Singleline)]

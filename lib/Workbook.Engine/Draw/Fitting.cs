@@ -11,7 +11,7 @@ internal static class Fitting
     private const int MaxWordLength = 30;
 
     /// <summary>Draws for a page, and also for a phone if that gives another drawing.</summary>
-    public static MimeBundle Bundle(string title, Func<double, string> draw, string plain, string note)
+    public static MimeBundle DrawForPageAndPhone(string title, Func<double, string> draw, string plain, string note)
     {
         var wide = draw(Svg.PageWidth);
         var narrow = draw(Svg.PhoneWidth);
@@ -51,7 +51,7 @@ internal static class Fitting
         string text,
         (double Left, double Right) edges,
         ref double y,
-        double characterWidth = Svg.Character)
+        double characterWidth = Svg.CharacterWidth)
     {
         var lineLength = (int)((edges.Right - edges.Left) / characterWidth);
         var lines = new List<XElement>();

@@ -29,7 +29,7 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     /// Several pictures as one, the first at the top. It is no longer a Plotly figure, even when
     /// all parts were.
     /// </summary>
-    public static MimeBundle Below(params IReadOnlyList<IDisplay> parts)
+    public static MimeBundle Stack(params IReadOnlyList<IDisplay> parts)
     {
         var bundles = parts.Select(part => part.ToMimeBundle()).ToList();
         return new(
@@ -47,7 +47,7 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
         var drawing = narrowSvg is null ? svg : CombineWideAndNarrow(svg, narrowSvg);
         var frame = "<div class=\"wb-scroll\" style=\"overflow-x:auto\" tabindex=\"0\" role=\"group\" "
             + $"aria-label=\"{WebUtility.HtmlEncode(title)}\">{drawing}</div>";
-        return new(frame + Caption(note), plain);
+        return new(frame + RenderCaption(note), plain);
     }
 
     /// <summary>The narrow drawing uses the wide one's style sheet and symbols.</summary>
@@ -55,23 +55,23 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     {
         narrowSvg = StylePattern().Replace(narrowSvg, "");
         narrowSvg = Cast.RemoveRepeatedSymbols(narrowSvg, wideSvg);
-        return $"<div class=\"wb-fit\"><style>{EmbeddedAssets.Engine.Text("narrow.css")}</style>"
-            + $"<div class=\"wb-narrow\">{Later(narrowSvg)}</div>{wideSvg}</div>";
+        return $"<div class=\"wb-fit\"><style>{EmbeddedAssets.Engine.ReadText("narrow.css")}</style>"
+            + $"<div class=\"wb-narrow\">{MarkForLazyLoading(narrowSvg)}</div>{wideSvg}</div>";
     }
 
     /// <summary>Adds a sentence of plain text below the HTML and below the text form.</summary>
     public MimeBundle WithCaption(string caption) =>
-        this with { Html = Html + Caption(caption), Plain = $"{Plain}\n{caption}" };
+        this with { Html = Html + RenderCaption(caption), Plain = $"{Plain}\n{caption}" };
 
     /// <summary>A sentence under a picture, as HTML.</summary>
-    internal static string Caption(string note) => note.Length == 0
+    internal static string RenderCaption(string note) => note.Length == 0
         ? ""
         : $"\n<p class=\"wb-note\" style=\"margin:4px 12px\">{WebUtility.HtmlEncode(Svg.ToPrintable(note))}</p>";
 
     /// <summary>
     /// Marks HTML that few readers see. A page may keep it in a file until it is shown.
     /// </summary>
-    internal static string Later(string html)
+    internal static string MarkForLazyLoading(string html)
     {
         const string startMarker = "<!--later-->";
         const string endMarker = "<!--/later-->";
@@ -82,7 +82,7 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     }
 
     /// <summary>Removes the repeated style sheets from the HTML of many pictures.</summary>
-    internal static string WithStylesOnce(string html)
+    internal static string RemoveRepeatedStyles(string html)
     {
         var seenStyles = new HashSet<string>();
         return StylePattern().Replace(html, style =>

@@ -77,7 +77,7 @@ internal static class Svg
     /// <summary>
     /// The rough width of a label's character. The style sheets set labels in 13 pixels.
     /// </summary>
-    public const double Character = 6.9;
+    public const double CharacterWidth = 6.9;
 
     /// <summary>The rough width of a bold character.</summary>
     public const double BoldCharacterWidth = 7.4;
@@ -124,7 +124,7 @@ internal static class Svg
         assets ??= EmbeddedAssets.Engine;
         svg.Add(Element("title", new XAttribute("id", $"{id}-t"), ToPrintable(title)));
         svg.Add(Element("desc", new XAttribute("id", $"{id}-d"), ToPrintable(alt)));
-        svg.Add(Element("style", assets.Style(sheet, cssClass)));
+        svg.Add(Element("style", assets.GetStyle(sheet, cssClass)));
         svg.Add(Rect($"{cssClass}-paper", 0, 0, size.Width, size.Height));
         svg.Add(content);
         return ToMarkup(Cast.AddUsedSymbols(svg));

@@ -63,7 +63,7 @@ public sealed partial record Table : IDisplay
         return Of(caption, rows, [.. properties.Select(ToColumn)]);
 
         static (string Header, Func<T, object?> Value) ToColumn(PropertyInfo property) =>
-            (Words.Spaced(property.Name), row => property.GetValue(row));
+            (Words.SplitPascalCase(property.Name), row => property.GetValue(row));
     }
 
     /// <summary>
@@ -74,7 +74,7 @@ public sealed partial record Table : IDisplay
     public static Table Of<T>(
         string caption, IEnumerable<T> rows, params (string Header, Func<T, object?> Value)[] columns)
     {
-        Figure.Wanted(caption, "a caption");
+        Figure.RequireText(caption, "a caption");
         if (columns.Length == 0) throw new ArgumentException("A table needs at least one column.");
 
         var rowList = rows.ToList();
@@ -83,7 +83,7 @@ public sealed partial record Table : IDisplay
     }
 
     /// <summary>Returns a copy that shows at most this many rows (1 or more), not 100.</summary>
-    public Table Rows(int most) => most >= 1
+    public Table WithMaxRows(int most) => most >= 1
         ? this with { MaxRows = most }
         : throw new ArgumentException($"Cannot show {most} rows; give 1 or more.", nameof(most));
 

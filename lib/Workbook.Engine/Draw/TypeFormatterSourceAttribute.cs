@@ -18,7 +18,7 @@ public sealed class TypeFormatterSourceAttribute : Attribute
     /// </summary>
     public string[] PreferredMimeTypes
     {
-        get => DisplayFormatter.ForEditor is null ? field : [MimeTypes.Html, MimeTypes.Plain];
+        get => DisplayFormatter.EditorAdapter is null ? field : [MimeTypes.Html, MimeTypes.Plain];
         set;
     } = [MimeTypes.Html, MimeTypes.Plain];
 }
@@ -42,20 +42,20 @@ internal sealed class DisplayFormatters
 internal sealed class DisplayFormatter(string mimeType)
 {
     /// <summary>Adapts HTML to the editor that shows it; null outside an editor's kernel.</summary>
-    internal static Func<string, string>? ForEditor { get; set; }
+    internal static Func<string, string>? EditorAdapter { get; set; }
 
     public string MimeType => mimeType;
 
     /// <summary>One of a value's forms, as the host gets it; null when there is none.</summary>
-    internal static string? Text(MimeBundle bundle, string type) =>
-        type == MimeTypes.Html && ForEditor is { } adapt ? adapt(bundle.Html) : bundle[type];
+    internal static string? SelectText(MimeBundle bundle, string type) =>
+        type == MimeTypes.Html && EditorAdapter is { } adapt ? adapt(bundle.Html) : bundle[type];
 
     /// <summary>Returns false to make the host use its own formatter for the type.</summary>
     public bool Format(object instance, TextWriter writer)
     {
         if (instance is not IDisplay display) return false;
 
-        var text = Text(display.ToMimeBundle(), mimeType);
+        var text = SelectText(display.ToMimeBundle(), mimeType);
         if (text is null) return false;
         writer.Write(text);
         return true;

@@ -70,12 +70,13 @@ public static class Words
     }
 
     /// <summary>The text with its first letter in upper case. An empty text stays empty.</summary>
-    public static string Capital(string text) => text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
+    public static string Capitalize(string text) =>
+        text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
 
     /// <summary>
     /// <c>BytesRead</c> as <c>bytes read</c>; <c>IO</c> and <c>P99</c> stay as they are.
     /// </summary>
-    internal static string Spaced(string name)
+    internal static string SplitPascalCase(string name)
     {
         var text = new StringBuilder();
         for (var i = 0; i < name.Length; i++)

@@ -153,7 +153,8 @@ internal sealed class LiveTimer(EventLoop loop, Action action) : SimEvent
 
         public override void Cancel() => timer.Cancel();
 
-        public override void Restart(TimeSpan delay) => timer._loop.Reschedule(SimulatedHost.Ahead(delay), timer);
+        public override void Restart(TimeSpan delay) =>
+            timer._loop.Reschedule(SimulatedHost.RequireNonNegative(delay), timer);
     }
 
     public void Cancel()

@@ -58,7 +58,7 @@ internal sealed class LiveHost : IHost
 
     public Rng Random { get; }
 
-    public bool IsRead => true;
+    public bool IsTraced => true;
 
     public IDisk Disk
     {
@@ -76,12 +76,12 @@ internal sealed class LiveHost : IHost
 
     public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null)
     {
-        if (attempts?.TakeLate() is { } lateReply) return Task.FromResult<Message?>(lateReply);
+        if (attempts?.TakeLateReply() is { } lateReply) return Task.FromResult<Message?>(lateReply);
 
         var number = AssignCallNumber(attempts);
         var call = new PendingCall(to, attempts);
         call.Timeout = new LiveTimer(_loop, () => TimeOutCall(number, call));
-        if (timeout < TimeSpan.MaxValue) _loop.Schedule(SimulatedHost.Ahead(timeout), call.Timeout);
+        if (timeout < TimeSpan.MaxValue) _loop.Schedule(SimulatedHost.RequireNonNegative(timeout), call.Timeout);
         _calls.Add(number, call);
         Send(to, request, DeliveryKind.Request, number);
         return call.Reply.Task;
@@ -97,14 +97,14 @@ internal sealed class LiveHost : IHost
             if (name is not null) _log(TraceKind.Timer, name);
             action();
         });
-        _loop.Schedule(SimulatedHost.Ahead(delay), timer);
+        _loop.Schedule(SimulatedHost.RequireNonNegative(delay), timer);
         return new LiveTimer.Handle(timer);
     }
 
     public Task Sleep(TimeSpan length)
     {
         var wakeUp = new TaskCompletionSource();
-        _loop.Schedule(SimulatedHost.Ahead(length), new LiveTimer(_loop, wakeUp.SetResult));
+        _loop.Schedule(SimulatedHost.RequireNonNegative(length), new LiveTimer(_loop, wakeUp.SetResult));
         return wakeUp.Task;
     }
 
@@ -115,7 +115,7 @@ internal sealed class LiveHost : IHost
     public Task Work(TimeSpan cpuTime)
     {
         // This call only validates the time.
-        SimulatedHost.Ahead(cpuTime);
+        SimulatedHost.RequireNonNegative(cpuTime);
         return Sleep(TimeSpan.Zero);
     }
 
@@ -172,7 +172,7 @@ internal sealed class LiveHost : IHost
 
     private void CompleteCall(NodeId from, long number, Message reply)
     {
-        if (_calls.CompletedBy(from, number, reply) is not { } call) return;
+        if (_calls.MatchReply(from, number, reply) is not { } call) return;
         call.Timeout!.Cancel();
         call.Reply.SetResult(reply);
     }

@@ -37,7 +37,7 @@ internal sealed class MessageCodec
             {
                 new ByteTail.ArrayConverter(),
                 new ByteTail.MemoryConverter(),
-                new StoredShape.NodeNames(),
+                new StoredShape.NodeIdConverter(),
                 new EnumNameConverter(),
                 _namedTypes,
             },

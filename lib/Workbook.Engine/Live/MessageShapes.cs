@@ -15,7 +15,7 @@ internal static class MessageShapes
         if (info.Type.IsDefined(typeof(InProcessAttribute), inherit: false))
             throw new NotSupportedException($"{info.Type} holds what only the process has that made it.");
 
-        StoredValues.Guard(info);
+        StoredValues.AddChecks(info);
 
         // A nullable value is written as its underlying type.
         if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(info.Type) is not null) return;

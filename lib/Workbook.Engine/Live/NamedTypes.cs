@@ -41,7 +41,7 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
         return assembly.GetReferencedAssemblies()
             .Where(reference => reference.Name == CodePlace.CourseLibrary)
             .Select(context.LoadFromAssemblyName)
-            .Where(CodePlace.IsLibrarys)
+            .Where(CodePlace.IsLibraryCode)
             .Append(assembly);
     }
 

@@ -57,5 +57,5 @@ public sealed record PlannedOperation(TimeSpan At, NodeId Client, string Operati
 {
     internal override void Apply(Simulation run) => run.Ask(Client, Operation);
 
-    public override string ToString() => Line($"{Client} {Operation}");
+    public override string ToString() => FormatLine($"{Client} {Operation}");
 }

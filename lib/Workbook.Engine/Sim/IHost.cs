@@ -28,7 +28,7 @@ public interface IHost
     IDisk Disk { get; }
 
     /// <summary>Whether anything reads the notes. If not, there is no need to write them.</summary>
-    bool IsRead { get; }
+    bool IsTraced { get; }
 
     /// <summary>Sends a message, which may be lost, delayed, duplicated or reordered.</summary>
     void Send(NodeId to, Message message);

@@ -31,9 +31,9 @@ public abstract class LayeredProcess : Process
     /// <inheritdoc/>
     protected sealed override void Receive(Message message, Sender from) => LayerFor(message).Deliver(message, from);
 
-    internal sealed override Process Handling(Message message)
+    internal sealed override Process FindHandler(Message message)
     {
-        var layer = LayerFor(message).Handling(message);
-        return CodePlace.IsLibrarys(layer.GetType()) ? this : layer;
+        var layer = LayerFor(message).FindHandler(message);
+        return CodePlace.IsLibraryCode(layer.GetType()) ? this : layer;
     }
 }

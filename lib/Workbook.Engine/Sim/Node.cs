@@ -95,7 +95,7 @@ public sealed class Node
         var host = new SimulatedHost(this, Random.Fork(_bootCount), incarnation: _bootCount);
         Host = host;
         HaltEvent = null;
-        host.Enter(() => host.Boot(_program()));
+        host.RunCode(() => host.Boot(_program()));
         Program = host.Process?.GetType();
     }
 
@@ -130,7 +130,7 @@ public sealed class Node
     {
         Crash();
         HaltEvent = reason;
-        _simulation.Fault(Id, reason);
+        _simulation.RecordFault(Id, reason);
     }
 
     public override string ToString()

@@ -90,7 +90,7 @@ public abstract class Process
     {
         var reply = await Host.Call(to, request, timeout, attempts);
         if (reply is not null && reply is not TReply && Host is SimulatedHost host)
-            host.Node.Simulation.Discarding?.Invoke(new WrongReply(Self, to, request, reply, typeof(TReply)));
+            host.Node.Simulation.OnWrongReply?.Invoke(new WrongReply(Self, to, request, reply, typeof(TReply)));
         return reply as TReply;
     }
 
@@ -255,7 +255,7 @@ public abstract class Process
     /// Whether a trace or a watcher reads this process's notes. Use it only to skip building a
     /// costly note: the protocol must act the same either way.
     /// </summary>
-    protected internal bool IsTraced => Host.IsRead;
+    protected internal bool IsTraced => Host.IsTraced;
 
     internal void Boot(IHost host)
     {
@@ -268,7 +268,7 @@ public abstract class Process
     }
 
     /// <summary>The part of this process whose code a replay shows for a message.</summary>
-    internal virtual Process Handling(Message message) => this;
+    internal virtual Process FindHandler(Message message) => this;
 
     internal void Deliver(Message message, Sender from) => Receive(message, from);
 

@@ -92,7 +92,7 @@ internal sealed class Properties(Simulation run)
 
     public void AddEventually(Property property, Func<string?> missing, TimeSpan within)
     {
-        var timeout = SimulatedHost.Ahead(run.Deadline(within));
+        var timeout = SimulatedHost.RequireNonNegative(run.ScaleTimeout(within));
         _goals.Add(new Goal(property, missing, run.Now, timeout));
     }
 
@@ -113,12 +113,12 @@ internal sealed class Properties(Simulation run)
         foreach (var (property, holds) in _invariants)
         {
             if (!EvaluateCondition(property.Name, holds))
-                run.Break(new(property, $"The property broke at {run.Now}."));
+                run.ReportViolation(new(property, $"The property broke at {run.Now}."));
         }
 
         foreach (var (name, check) in _monitors)
         {
-            if (RunCheck(name, check) is { } violation) run.Break(violation);
+            if (RunCheck(name, check) is { } violation) run.ReportViolation(violation);
         }
     }
 
@@ -161,7 +161,7 @@ internal sealed class Properties(Simulation run)
             index--;
 
             if (RunCheck(goal.Name, goal.DescribeMissing) is not { } missing) continue;
-            run.Break(CreateTimeoutViolation(goal.Property, goal.Within, missing), goal.DeadlineIn(run));
+            run.ReportViolation(CreateTimeoutViolation(goal.Property, goal.Within, missing), goal.DeadlineIn(run));
         }
     }
 
@@ -172,7 +172,7 @@ internal sealed class Properties(Simulation run)
             ? FormattableString.Invariant($"{within.TotalHours:0.###} hours")
             : FormattableString.Invariant($"{within.TotalSeconds:0.###} s");
         var waitSentence = $"The run waited {duration} for a change.";
-        var sentence = missing.Length == 0 ? waitSentence : $"{Simulation.Sentence(missing)} {waitSentence}";
+        var sentence = missing.Length == 0 ? waitSentence : $"{Simulation.ToSentence(missing)} {waitSentence}";
         return new(property, sentence) { IsLiveness = true };
     }
 
@@ -205,7 +205,7 @@ internal sealed class Properties(Simulation run)
     private void ReportFailedCheck(string name, Exception exception)
     {
         var sentence = $"{exception.GetType().Name}{CodePlace.Locate(exception)}: {exception.Message}";
-        run.Break(new(name, Simulation.Sentence(sentence))
+        run.ReportViolation(new(name, Simulation.ToSentence(sentence))
         {
             Headline = $"“{name}” cannot be checked",
             IsInconclusive = true,

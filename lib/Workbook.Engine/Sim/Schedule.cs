@@ -76,7 +76,7 @@ public sealed record Schedule
         if (steps < 1)
             throw new ArgumentOutOfRangeException(
                 nameof(steps), steps, "Say how many events the run has, about: 1 or more.");
-        var rule = new PriorityRule(depth, steps, SimulatedHost.Ahead(slack ?? PriorityRule.DefaultSlack));
+        var rule = new PriorityRule(depth, steps, SimulatedHost.RequireNonNegative(slack ?? PriorityRule.DefaultSlack));
         return new(seed) { Priority = rule };
     }
 

@@ -21,7 +21,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public Node Node => node;
 
     /// <summary>Whether the process is not one of the library's own.</summary>
-    public bool RunsUserCode => !CodePlace.IsLibrarys(Process?.GetType());
+    public bool RunsUserCode => !CodePlace.IsLibraryCode(Process?.GetType());
 
     public NodeId Self => node.Id;
 
@@ -31,7 +31,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     public Rng Random => random;
 
-    public bool IsRead => !HasEscaped && RequireLiveNode().Simulation.IsRecording;
+    public bool IsTraced => !HasEscaped && RequireLiveNode().Simulation.IsRecording;
 
     public IDisk Disk => RequireLiveNode().Disk;
 
@@ -42,7 +42,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public void Boot(Process process)
     {
         Process = process;
-        Simulation.Booting?.Invoke(process);
+        Simulation.BeforeBoot?.Invoke(process);
         process.Boot(this);
     }
 
@@ -52,11 +52,11 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     /// Runs code of this process, and reports its exceptions to the run. Does nothing after a
     /// crash.
     /// </summary>
-    public void Enter(Action code)
+    public void RunCode(Action code)
     {
         if (IsOver) return;
-        Simulation.LastRan = node;
-        using var scope = Begin();
+        Simulation.LastActiveNode = node;
+        using var scope = BeginScope();
         try
         {
             code();
@@ -74,13 +74,13 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public void RunOrPostpone(Action code)
     {
         if (node.IsPaused || _postponedCount > 0) Postpone(code);
-        else Enter(code);
+        else RunCode(code);
     }
 
     public void Deliver(Delivery delivery)
     {
-        Simulation.LastRan = node;
-        using var scope = Begin();
+        Simulation.LastActiveNode = node;
+        using var scope = BeginScope();
         try
         {
             if (delivery.Kind == DeliveryKind.Reply) CompleteCall(delivery);
@@ -104,7 +104,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     {
         // Code that has left the run gets a task that never completes.
         if (HasEscaped) return new TaskCompletionSource<Message?>().Task;
-        if (attempts?.TakeLate() is { } lateReply) return Task.FromResult<Message?>(lateReply);
+        if (attempts?.TakeLateReply() is { } lateReply) return Task.FromResult<Message?>(lateReply);
 
         var number = attempts is { Number: > 0 } ? attempts.Number : node.TakeCallNumber();
         var call = new PendingCall(this, number, to, attempts);
@@ -113,7 +113,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
         if (timeout < TimeSpan.MaxValue) Simulation.Plan(ToDueTime(timeout), call);
         Send(to, request, DeliveryKind.Request, call.Number);
-        Simulation.Calling?.Invoke(this, call, request);
+        Simulation.AfterCall?.Invoke(this, call, request);
         return call.Task;
     }
 
@@ -137,7 +137,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     public Task Work(TimeSpan cpuTime)
     {
-        var doneAt = RequireLiveNode().Processor.Serve(Simulation.Now, Ahead(cpuTime));
+        var doneAt = RequireLiveNode().Processor.Serve(Simulation.Now, RequireNonNegative(cpuTime));
         return WakeAt(doneAt);
     }
 
@@ -152,7 +152,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     {
         if (HasEscaped) return;
         RequireLiveNode();
-        if (Current == this) Enter(() => StartTask(code));
+        if (Current == this) RunCode(() => StartTask(code));
         else RunOrPostpone(() => StartTask(code));
     }
 
@@ -174,7 +174,8 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     /// Code that did not complete in place comes back through the event queue, at the same point in
     /// time.
     /// </summary>
-    protected override void Resume(Action code) => Simulation.Plan(Simulation.Now, new Continuation(this, code));
+    protected override void ScheduleContinuation(Action code) =>
+        Simulation.Plan(Simulation.Now, new Continuation(this, code));
 
     /// <summary>
     /// Ends a call that nobody answered in time; a late answer counts for the next attempt.
@@ -182,13 +183,13 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public void GiveUp(PendingCall call)
     {
         _calls.GiveUp(call.Number, call);
-        Enter(() => call.Complete(reply: null));
+        RunCode(() => call.Complete(reply: null));
     }
 
     private void Postpone(Action code)
     {
         _postponedCount++;
-        Resume(() =>
+        ScheduleContinuation(() =>
         {
             _postponedCount--;
             code();
@@ -200,7 +201,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     private void CompleteCall(Delivery delivery)
     {
-        var call = _calls.CompletedBy(delivery.From.Id, delivery.Call, delivery.Message);
+        var call = _calls.MatchReply(delivery.From.Id, delivery.Call, delivery.Message);
         if (call is null) return;
         Simulation.Cancel(call);
         call.Complete(delivery.Message);
@@ -234,11 +235,11 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     /// The point in true time at which that much time has passed on the node's own clock.
     /// </summary>
     private Instant ToDueTime(TimeSpan length) =>
-        Simulation.Now + node.Clock.ToTrueLength(Ahead(length));
+        Simulation.Now + node.Clock.ToTrueLength(RequireNonNegative(length));
 
     private Node RequireLiveNode() => IsOver ? throw new LifeIsOverException() : node;
 
-    internal static TimeSpan Ahead(TimeSpan length) => length >= TimeSpan.Zero
+    internal static TimeSpan RequireNonNegative(TimeSpan length) => length >= TimeSpan.Zero
         ? length
         : throw new ArgumentOutOfRangeException(
             nameof(length), length, "Time only goes forward; give a length of 0 or more.");

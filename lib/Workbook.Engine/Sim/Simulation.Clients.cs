@@ -50,7 +50,7 @@ public sealed partial class Simulation
         var sender = this[from].Host
             ?? throw new InvalidOperationException($"{from} is down and can't send anything; restart it first.");
         var receiver = this[to].Id;
-        var timeout = SimulatedHost.Ahead(atMost ?? 1.Seconds());
+        var timeout = SimulatedHost.RequireNonNegative(atMost ?? 1.Seconds());
         Message? reply = null;
         sender.Spawn(async () => reply = await sender.Call(receiver, message, timeout));
         ThrowIfFailed();
@@ -59,7 +59,7 @@ public sealed partial class Simulation
     }
 
     /// <summary>Describes the first unanswered request; null if there is none.</summary>
-    public string? Unanswered()
+    public string? DescribeUnanswered()
     {
         var operation = _requests.Find(request => request.IsOpen)?.Operation;
         return operation is null ? null : $"{operation.Client} has no answer to “{operation.Name}”";

@@ -13,7 +13,7 @@ public sealed partial class Simulation
         var machine = this[node];
         if (!machine.IsUp) return this;
         machine.Crash();
-        Fault(node, new NodeCrashed());
+        RecordFault(node, new NodeCrashed());
         return this;
     }
 
@@ -24,7 +24,7 @@ public sealed partial class Simulation
     {
         var machine = this[node];
         if (machine.IsUp) return this;
-        Fault(node, new NodeRestarted());
+        RecordFault(node, new NodeRestarted());
         machine.Boot();
         return this;
     }
@@ -40,7 +40,7 @@ public sealed partial class Simulation
         var machine = this[node];
         if (!machine.IsUp || machine.IsPaused) return this;
         machine.Pause();
-        Fault(node, new NodePaused());
+        RecordFault(node, new NodePaused());
         return this;
     }
 
@@ -50,7 +50,7 @@ public sealed partial class Simulation
         var machine = this[node];
         if (!machine.IsPaused) return this;
         machine.Resume();
-        Fault(node, new NodeResumed());
+        RecordFault(node, new NodeResumed());
         return this;
     }
 
@@ -82,7 +82,7 @@ public sealed partial class Simulation
     public Simulation Cut(NodeId node, params IEnumerable<NodeId> others)
     {
         var existingNodes = others.Select(other => this[other].Id);
-        foreach (var other in OtherEnds(node, existingNodes)) CutOneWay(node, other).CutOneWay(other, node);
+        foreach (var other in RequireOtherEnds(node, existingNodes)) CutOneWay(node, other).CutOneWay(other, node);
         return this;
     }
 
@@ -139,7 +139,7 @@ public sealed partial class Simulation
     {
         var jump = ahead - this[node].Clock.Offset;
         this[node].Clock.SetOffset(ahead);
-        Fault(node, $"the clock jumps {ClockFault.DescribeJump(jump)}");
+        RecordFault(node, $"the clock jumps {ClockFault.DescribeJump(jump)}");
         return this;
     }
 
@@ -147,12 +147,12 @@ public sealed partial class Simulation
     public Simulation SetClockDrift(NodeId node, double secondsPerSecond)
     {
         this[node].Clock.SetDrift(secondsPerSecond);
-        Fault(node, $"the clock runs {ClockFault.DescribeDrift(secondsPerSecond)}");
+        RecordFault(node, $"the clock runs {ClockFault.DescribeDrift(secondsPerSecond)}");
         return this;
     }
 
     /// <summary>The far ends of a node's links. The list may include the node itself.</summary>
-    internal static NodeId[] OtherEnds(NodeId node, IEnumerable<NodeId> others)
+    internal static NodeId[] RequireOtherEnds(NodeId node, IEnumerable<NodeId> others)
     {
         var ends = others.Where(other => other != node).ToArray();
         if (ends.Length > 0) return ends;

@@ -17,7 +17,7 @@ public sealed partial class Simulation
     internal long Checks { get; set; }
 
     /// <summary>The properties that <see cref="Always(Property, Func{bool})"/> watches.</summary>
-    internal IReadOnlyList<(string Name, Func<bool> Holds)> Watched =>
+    internal IReadOnlyList<(string Name, Func<bool> Holds)> Invariants =>
         [.. _properties.Invariants.Select(invariant => (invariant.Property.Name, invariant.Holds))];
 
     internal IEnumerable<string> InvariantNames => _properties.InvariantNames;
@@ -110,14 +110,14 @@ public sealed partial class Simulation
     /// <param name="violation">One sentence about what went wrong; null when nothing did.</param>
     /// <exception cref="SimulationException">There is a violation.</exception>
     public Simulation Judge(Property property, string? violation) =>
-        Judge(violation is null ? null : new Violation(property, Sentence(violation)));
+        Judge(violation is null ? null : new Violation(property, ToSentence(violation)));
 
     /// <summary>Fails the run, unless the violation is null.</summary>
     /// <exception cref="SimulationException">There is a violation.</exception>
     public Simulation Judge(Violation? violation)
     {
         Checks++;
-        if (violation is not null) Break(violation);
+        if (violation is not null) ReportViolation(violation);
         ThrowIfFailed();
         return this;
     }
@@ -132,7 +132,7 @@ public sealed partial class Simulation
     }
 
     /// <summary>The time that a script allows for something that must happen.</summary>
-    internal TimeSpan Deadline(TimeSpan timeout) => TimeSpan.FromTicks(timeout.Ticks * Schedule.DeadlineFactor);
+    internal TimeSpan ScaleTimeout(TimeSpan timeout) => TimeSpan.FromTicks(timeout.Ticks * Schedule.DeadlineFactor);
 
     /// <summary>Adds a check for damage, which runs before a missed deadline is reported.</summary>
     internal void AddFinalCheck(Func<Violation?> check) => _finalChecks.Add(check);
@@ -140,7 +140,7 @@ public sealed partial class Simulation
     /// <summary>
     /// Records a broken property: one that this event broke, or one that missed its deadline.
     /// </summary>
-    internal void Break(Violation violation, Instant? deadline = null)
+    internal void ReportViolation(Violation violation, Instant? deadline = null)
     {
         if (Failure is not null) return;
         if (violation.Kind == PropertyKind.Liveness) violation = FindDamage() ?? violation;
@@ -154,7 +154,7 @@ public sealed partial class Simulation
     private Violation? FindDamage() => _finalChecks.Select(check => check())
         .FirstOrDefault(violation => violation is { Kind: PropertyKind.Safety, IsInconclusive: false });
 
-    internal static string Sentence(string text) => text.EndsWith('?') ? text : $"{text.TrimEnd('.')}.";
+    internal static string ToSentence(string text) => text.EndsWith('?') ? text : $"{text.TrimEnd('.')}.";
 
     /// <summary>
     /// Stops checking the invariants, so that a run goes on after one has broken.

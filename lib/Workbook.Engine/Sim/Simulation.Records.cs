@@ -3,10 +3,10 @@ namespace Workbook.Sim;
 // The services that the other parts of a run use: planning events and recording the trace.
 public sealed partial class Simulation
 {
-    internal ChosenOrder? Chosen { get; }
+    internal ChosenOrder? ChosenOrder { get; }
 
     /// <summary>The lines that the nodes print; null where they go to the console.</summary>
-    internal PrintedLines? Printed { get; set; }
+    internal PrintedLines? PrintedLines { get; set; }
 
     internal bool HasWatches => _watches.Count > 0;
 
@@ -32,7 +32,7 @@ public sealed partial class Simulation
     internal bool IsRecording => Trace.IsOn || _watches.Count > 0;
 
     /// <summary>Called just before each planned fault happens.</summary>
-    internal Action<PlannedFault>? Applying { get; set; }
+    internal Action<PlannedFault>? BeforeFault { get; set; }
 
     /// <summary>The faults that wait for an action; null until there is one.</summary>
     internal Triggers? Triggers { get; set; }
@@ -45,13 +45,13 @@ public sealed partial class Simulation
     internal Action<Node, Delivery?>? BeforeAction { get; set; }
 
     /// <summary>Called before a process starts.</summary>
-    internal Action<Process>? Booting { get; set; }
+    internal Action<Process>? BeforeBoot { get; set; }
 
     /// <summary>Called when a process has sent a request, and begins to wait.</summary>
-    internal Action<SimulatedHost, PendingCall, Message>? Calling { get; set; }
+    internal Action<SimulatedHost, PendingCall, Message>? AfterCall { get; set; }
 
     /// <summary>Called when a call returns null because its reply has another type.</summary>
-    internal Action<WrongReply>? Discarding { get; set; }
+    internal Action<WrongReply>? OnWrongReply { get; set; }
 
     /// <summary>The swarms that have drawn a plan for this run.</summary>
     internal List<Swarm> Swarms { get; } = [];
@@ -71,21 +71,21 @@ public sealed partial class Simulation
         ExtendFaults(fault.Ends);
         At(fault.At, () =>
         {
-            Applying?.Invoke(fault);
+            BeforeFault?.Invoke(fault);
             fault.Apply(this);
         });
     }
 
-    internal void Fault(NodeId node, FaultEvent fault) => Record(TraceKind.Fault, node, fault);
+    internal void RecordFault(NodeId node, FaultEvent fault) => Record(TraceKind.Fault, node, fault);
 
-    internal void Fault(NodeId node, string description, bool isRepair = false) =>
-        Fault(node, new OtherFault(description, isRepair));
+    internal void RecordFault(NodeId node, string description, bool isRepair = false) =>
+        RecordFault(node, new OtherFault(description, isRepair));
 
     /// <summary>Records the share of all messages, from 0 to 1, that now have this fate.</summary>
     internal void RecordFaultRate(double share, string fate)
     {
         var text = FormattableString.Invariant($"{share * 100:0.#} % of all messages {fate}");
-        Fault(node: default, text, isRepair: share == 0);
+        RecordFault(node: default, text, isRepair: share == 0);
     }
 
     internal void Record(TraceKind kind, NodeId node, TraceEvent traceEvent)

@@ -8,7 +8,7 @@ public sealed partial class Simulation
     private volatile EscapedNode? _escapedNode;
 
     /// <summary>The thread that runs this simulation now; 0 if none does.</summary>
-    internal int OwnThread { get; set; }
+    internal int OwnerThreadId { get; set; }
 
     /// <summary>Null unless a reader's code threw, or the script left the run.</summary>
     internal BlindSpot? BlindSpot { get; set; }
@@ -17,7 +17,7 @@ public sealed partial class Simulation
     internal ThreadClaim ClaimThread()
     {
         // A nested claim has no run, and so releases nothing.
-        var isNested = OwnThread != 0;
+        var isNested = OwnerThreadId != 0;
         return new ThreadClaim(isNested ? null : this);
     }
 
@@ -27,16 +27,16 @@ public sealed partial class Simulation
     /// </summary>
     internal bool HasEscaped(NodeId node)
     {
-        if (OwnThread == Environment.CurrentManagedThreadId) return false;
-        if (OwnThread == 0) return Failure?.InnerException is EscapeException;
+        if (OwnerThreadId == Environment.CurrentManagedThreadId) return false;
+        if (OwnerThreadId == 0) return Failure?.InnerException is EscapeException;
         _escapedNode ??= new(node);
         return true;
     }
 
     /// <summary>Refuses an async lambda. It would go on outside the run, unwatched.</summary>
-    internal static T NotAsync<T>(T step) where T : Delegate
+    internal static T RequireSynchronous<T>(T step) where T : Delegate
     {
-        if (CodePlace.IsLibrarys(step.Target?.GetType())) return step;
+        if (CodePlace.IsLibraryCode(step.Target?.GetType())) return step;
 
         var isAsync = step.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false);
         if (!isAsync) return step;
@@ -59,10 +59,10 @@ public sealed partial class Simulation
         public ThreadClaim(Simulation? run)
         {
             _run = run;
-            _run?.OwnThread = Environment.CurrentManagedThreadId;
+            _run?.OwnerThreadId = Environment.CurrentManagedThreadId;
         }
 
-        public void Dispose() => _run?.OwnThread = 0;
+        public void Dispose() => _run?.OwnerThreadId = 0;
     }
 
     private sealed record EscapedNode(NodeId Node);

@@ -57,7 +57,7 @@ public sealed class StepScheduler(Simulation run, string escapeMessage)
         }
 
         var due = run.Now + delay;
-        if (run.Chosen is null) due += jitter;
+        if (run.ChosenOrder is null) due += jitter;
         step.Event ??= new StepEvent(step, lane);
         run.Replan(due, step.Event);
     }
@@ -119,11 +119,11 @@ public sealed class StepScheduler(Simulation run, string escapeMessage)
 
         private void RunInContext(Action code)
         {
-            using var scope = Begin();
+            using var scope = BeginScope();
             code();
         }
 
-        protected override void Resume(Action code) => _continuations.Enqueue(code);
+        protected override void ScheduleContinuation(Action code) => _continuations.Enqueue(code);
 
         protected override void Fail(EscapeException escape) =>
             Simulation.Fail(Owner, new EscapeException(escapeMessage, escape.Stack, escape.Code));

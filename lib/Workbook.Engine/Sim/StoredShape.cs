@@ -44,7 +44,7 @@ internal static class StoredShape
 
     /// <summary>Whether .NET declares a type, or the compiler, as for <c>[1, 2]</c>.</summary>
     internal static bool IsBuiltIn(Type type) =>
-        type.IsArray || type.Name.StartsWith('<') || CodePlace.IsDotNets(type.Assembly);
+        type.IsArray || type.Name.StartsWith('<') || CodePlace.IsFrameworkCode(type.Assembly);
 
     private static void Check(Type type, JsonSerializerOptions options, string member, HashSet<Type> seen)
     {
@@ -158,7 +158,7 @@ internal static class StoredShape
         type is null ? [] : [type, .. ListAncestors(type.BaseType)];
 
     /// <summary>A node's name is a text, also where it is the key of a dictionary.</summary>
-    internal sealed class NodeNames : JsonConverter<NodeId>
+    internal sealed class NodeIdConverter : JsonConverter<NodeId>
     {
         public override bool HandleNull => true;
 

@@ -13,7 +13,7 @@ namespace Workbook.Sim;
 internal static class StoredValues
 {
     /// <summary>Makes JSON check each value of a type before it writes the value.</summary>
-    internal static void Guard(JsonTypeInfo shape)
+    internal static void AddChecks(JsonTypeInfo shape)
     {
         if (shape.Kind == JsonTypeInfoKind.None || shape.Type.IsValueType || shape.Type.IsArray) return;
         if (shape.Kind != JsonTypeInfoKind.Object)

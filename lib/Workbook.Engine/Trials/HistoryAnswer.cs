@@ -35,7 +35,7 @@ public sealed record HistoryAnswer : IDisplay
     private IDisplay? Picture { get; init; }
 
     /// <summary>The models for transactions.</summary>
-    internal static IReadOnlyList<string> Levels { get; } =
+    internal static IReadOnlyList<string> IsolationLevels { get; } =
         [Serializable, StrictlySerializable, SnapshotIsolated, StronglySnapshotIsolated];
 
     /// <summary>Why the history cannot be judged; null when it can.</summary>
@@ -44,7 +44,7 @@ public sealed record HistoryAnswer : IDisplay
     /// <summary>
     /// Writes the smallest part of the history that still fails, in the input's format.
     /// </summary>
-    internal Func<string> Smallest { get; private init; } = () => "";
+    internal Func<string> WriteCounterexample { get; private init; } = () => "";
 
     /// <summary>The verdict as the first word, then its reason or its evidence.</summary>
     public override string ToString() => Text + Notes;
@@ -53,7 +53,7 @@ public sealed record HistoryAnswer : IDisplay
     public MimeBundle ToMimeBundle()
     {
         if (Picture is null) return MimeBundle.Text(ToString());
-        var captions = Notes.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(MimeBundle.Caption);
+        var captions = Notes.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(MimeBundle.RenderCaption);
         return new(Picture.ToMimeBundle().Html + string.Concat(captions), ToString());
     }
 
@@ -65,7 +65,7 @@ public sealed record HistoryAnswer : IDisplay
     /// <param name="file">The file's name, for error messages.</param>
     /// <param name="modelName">The model or property that was asked for.</param>
     /// <param name="initialState">The initial state; null if none was given.</param>
-    internal static Func<SearchLimits, HistoryAnswer> Read(
+    internal static Func<SearchLimits, HistoryAnswer> PrepareCheck(
         string text, string file, string? modelName, string? initialState)
     {
         RefuseUnknownModel(modelName);
@@ -76,9 +76,10 @@ public sealed record HistoryAnswer : IDisplay
             if (DescribeMismatch(text, file, modelName) is { } mismatch)
                 throw new InvalidDataException($"{file} holds {mismatch}.");
 
-            if (modelName == Causal || (modelName == Sequential && CausalHistory.IsIn(text)))
+            if (modelName == Causal || (modelName == Sequential && CausalHistory.CanParse(text)))
                 return PrepareSessionCheck(text, modelName, initialState);
-            if (Levels.Contains(modelName) || (modelName is null && TransactionHistory.LooksTransactional(text)))
+            if (IsolationLevels.Contains(modelName)
+                || (modelName is null && TransactionHistory.LooksTransactional(text)))
                 return PrepareTransactionCheck(text, file, modelName, initialState);
             return PrepareOperationCheck(text, file, modelName, initialState);
         }
@@ -175,21 +176,21 @@ public sealed record HistoryAnswer : IDisplay
         return new(verdict.Verdict, FormatVerdict($"{verdict}", $"{verdict.Recording}"), verdict)
         {
             Refusal = isUnsupported ? verdict.Reason : null,
-            Smallest = () => ShrinkRecording(verdict, limits).ToText(),
+            WriteCounterexample = () => ShrinkRecording(verdict, limits).ToText(),
         };
     }
 
     private static Recording ShrinkRecording(TrialVerdict verdict, SearchLimits limits) => verdict.Recording with
     {
-        History = new(verdict.Linearizability?.Smallest(limits) ?? []),
-        Transactions = new(verdict.Serializability?.Smallest(limits) ?? []),
+        History = new(verdict.Linearizability?.Shrink(limits) ?? []),
+        Transactions = new(verdict.Serializability?.Shrink(limits) ?? []),
     };
 
     private static void RefuseUnknownModel(string? modelName)
     {
         if (modelName is null or Causal) return;
 
-        string[] knownNames = [.. Model.All.Select(model => model.Name), .. Levels, Sequential];
+        string[] knownNames = [.. Model.All.Select(model => model.Name), .. IsolationLevels, Sequential];
         if (knownNames.Contains(modelName) || Model.Named(modelName) is not null) return;
         throw new InvalidDataException(
             $"There is no model '{modelName}'; choose from {string.Join(", ", knownNames)} and {Causal}.");
@@ -201,9 +202,9 @@ public sealed record HistoryAnswer : IDisplay
         {
             if (FunctionNames.IsKnown(call.Function)) continue;
 
-            var location = history.Where(index);
+            var location = history.FormatLinePrefix(index);
             throw new InvalidDataException(
-                $"{file}, {location}no built-in model has the function '{Texts.Shown(call.Function)}'; "
+                $"{file}, {location}no built-in model has the function '{Texts.Abbreviate(call.Function)}'; "
                     + "write a model for this workload in C#, with Model.Of.");
         }
     }
@@ -212,7 +213,7 @@ public sealed record HistoryAnswer : IDisplay
     private static void RefuseOnlyReads(History history, string file)
     {
         var calls = history.Operations;
-        if (!calls.All(call => FunctionNames.IsRead(FunctionNames.Name(call)))) return;
+        if (!calls.All(call => FunctionNames.IsRead(FunctionNames.Normalize(call)))) return;
         if (!calls.Any(read => IsMap(read.Result) || IsListOrSet(read.Result))) return;
 
         var likelyModel = calls.Any(read => IsMap(read.Result)) ? Model.Register : Model.Set;
@@ -232,17 +233,18 @@ public sealed record HistoryAnswer : IDisplay
     private static string? DescribeMismatch(string text, string file, string? modelName)
     {
         if (modelName == Causal) return null;
-        if (CausalHistory.IsIn(text) && CanParseWith(CausalHistory.Parse))
+        if (CausalHistory.CanParse(text) && CanParseWith(CausalHistory.Parse))
             return modelName == Sequential ? null : $"sessions without times; use --model {Sequential} or {Causal}";
         if (modelName is null) return null;
         if (TransactionHistory.LooksTransactional(text))
         {
-            if (Levels.Contains(modelName) || !CanParseWith(TransactionHistory.Parse) || HasPlainValues()) return null;
+            if (IsolationLevels.Contains(modelName) || !CanParseWith(TransactionHistory.Parse) || HasPlainValues())
+                return null;
             return $"transactions, but {modelName} is about single operations; "
                 + $"use --model {Serializable} or {SnapshotIsolated}";
         }
 
-        if (!Levels.Contains(modelName) || !CanParseWith(History.Parse)) return null;
+        if (!IsolationLevels.Contains(modelName) || !CanParseWith(History.Parse)) return null;
 
         // A user who followed our advice would run into these errors, so we report them first.
         var history = History.Parse(text);
@@ -276,9 +278,9 @@ public sealed record HistoryAnswer : IDisplay
         var subject = $"{DescribeSize(history)}, model {verdict.Model?.Name}";
         var answer = new HistoryAnswer(verdict.Verdict, FormatVerdict(verdict.ToString(), subject), verdict)
         {
-            Notes = isStartKnown ? "" : SuggestInitialState(verdict.PossibleStart(limits)),
+            Notes = isStartKnown ? "" : SuggestInitialState(verdict.FindInitialValue(limits)),
             Refusal = verdict.IsUnsupported ? verdict.Reason : null,
-            Smallest = () => history.Excerpt(text, verdict.Smallest(limits)),
+            WriteCounterexample = () => history.Excerpt(text, verdict.Shrink(limits)),
         };
         return answer.WithEvidence(subject, HistoryGaps.Of(history), DescribeEvidence(history));
     }
@@ -293,7 +295,7 @@ public sealed record HistoryAnswer : IDisplay
     {
         var history = sessions.AsHistory();
         var verdict = sessions.IsSequentiallyConsistent(limits);
-        return FromSequentialVerdict(history, verdict, operations => $"{sessions.Only(operations)}\n");
+        return FromSequentialVerdict(history, verdict, operations => $"{sessions.SelectSteps(operations)}\n");
     }
 
     private static HistoryAnswer FromSequentialVerdict(
@@ -303,7 +305,7 @@ public sealed record HistoryAnswer : IDisplay
         var answer = new HistoryAnswer(verdict.Verdict, FormatVerdict(verdict.ToString(), subject), verdict)
         {
             Refusal = verdict.IsRefused ? verdict.Reason : null,
-            Smallest = () => writeExcerpt(verdict.Core),
+            WriteCounterexample = () => writeExcerpt(verdict.Core),
         };
         return answer.WithEvidence(subject, HistoryGaps.Of(history), DescribeEvidence(history));
     }
@@ -314,15 +316,15 @@ public sealed record HistoryAnswer : IDisplay
     private static string DescribeEvidence(History history)
     {
         var callsByOutcome = history.Operations.ToLookup(call => call.Outcome);
-        var reads = history.Operations.Count(HistoryGaps.Observes);
+        var reads = history.Operations.Count(HistoryGaps.ObservesState);
         var counts = FormatCounts(
             (reads, "that returned a value"),
             (callsByOutcome[Outcome.Ok].Count() - reads, "acknowledged"),
             (callsByOutcome[Outcome.Failed].Count(), "failed"),
             (callsByOutcome[Outcome.Unknown].Count(), "without an answer"));
-        if (history.LeftOut.Count == 0) return counts;
+        if (history.UnknownMembers.Count == 0) return counts;
 
-        var ignoredMembers = string.Join(", ", history.LeftOut.Take(MaxListedMembers));
+        var ignoredMembers = string.Join(", ", history.UnknownMembers.Take(MaxListedMembers));
         return $"{counts} These members were not read: {ignoredMembers}.";
     }
 
@@ -363,7 +365,7 @@ public sealed record HistoryAnswer : IDisplay
         var evidence = FormatCounts((operations - puts, "that returned a value"), (puts, "acknowledged"));
         var answer = new HistoryAnswer(verdict.Verdict, FormatVerdict(verdictText, subject), verdict)
         {
-            Smallest = () => $"{history.Smallest()}\n",
+            WriteCounterexample = () => $"{history.Shrink()}\n",
         };
         return answer.WithEvidence(subject, HistoryGaps.Of(history), evidence);
     }
@@ -386,8 +388,8 @@ public sealed record HistoryAnswer : IDisplay
             var verdictText = verdict.Verdict == Verdict.No ? $"no: {DescribeAnomaly(verdict)}" : verdict.ToString();
 
             // Without quotes, the value "x 1" would mean that x begins with 1.
-            var possibleStart = isStartKnown ? null : verdict.PossibleStart(limits);
-            var notes = possibleStart is null ? "" : SuggestInitialState(Texts.Quoted(possibleStart));
+            var possibleStart = isStartKnown ? null : verdict.FindInitialValue(limits);
+            var notes = possibleStart is null ? "" : SuggestInitialState(Texts.Quote(possibleStart));
 
             // A user who names no level probably expects strict serializability, so mention it if
             // it fails.
@@ -409,7 +411,7 @@ public sealed record HistoryAnswer : IDisplay
             {
                 Notes = notes,
                 Refusal = verdict.IsUnsupported ? verdict.Reason : null,
-                Smallest = () => history.Excerpt(text, verdict.Smallest(limits)),
+                WriteCounterexample = () => history.Excerpt(text, verdict.Shrink(limits)),
             };
             return answer.WithEvidence(subject, gap, evidence);
         }

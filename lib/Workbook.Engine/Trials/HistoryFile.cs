@@ -32,7 +32,7 @@ public static partial class HistoryFile
         try
         {
             var file = Find(path);
-            var check = HistoryAnswer.Read(ReadText(file), file, model, initially);
+            var check = HistoryAnswer.PrepareCheck(ReadText(file), file, model, initially);
             var answer = check(new SearchLimits());
             if (answer.Refusal is { } refusal) throw new InvalidDataException($"{file}, {refusal}");
             return answer with { Notes = RewriteOptionsForCSharp(answer.Notes) };

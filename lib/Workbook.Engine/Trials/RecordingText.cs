@@ -34,7 +34,7 @@ internal static class RecordingText
     /// <summary>Whether the first line after the comments is a recording's date.</summary>
     public static bool IsRecording(string text)
     {
-        foreach (var (_, line) in Texts.Lines(text))
+        foreach (var (_, line) in Texts.SplitLines(text))
         {
             var content = line.Span.Trim();
             if (!IsBlankOrComment(content)) return content.StartsWith("recorded ", StringComparison.Ordinal);
@@ -53,7 +53,7 @@ internal static class RecordingText
         {
             if (IsBlankOrComment(line) || IsTransaction(line)) continue;
 
-            switch (Texts.Pieces(line, " ").ToArray())
+            switch (Texts.Split(line, " ").ToArray())
             {
                 case ["recorded", var day] when DateOnly.TryParseExact(day, "O", out var parsedDate):
                     date = parsedDate;
@@ -67,7 +67,8 @@ internal static class RecordingText
                 default:
                     throw new HistoryFormatException(
                         index + 1,
-                        $"“{Texts.Shown(line)}” is no line of a recording; load a file that Recording.Save wrote.");
+                        $"“{Texts.Abbreviate(line)}” is no line of a recording; "
+                        + "load a file that Recording.Save wrote.");
             }
         }
 
@@ -98,16 +99,16 @@ internal static class RecordingText
     private static string FormatFault(RecordedFault fault)
     {
         var interval = FormatInterval(fault.From.Ticks, fault.To?.Ticks ?? Operation.Never);
-        var line = $"fault {interval} {Texts.Quoted(fault.Where)} {Texts.Quoted(fault.What)}";
+        var line = $"fault {interval} {Texts.Quote(fault.Where)} {Texts.Quote(fault.What)}";
         return fault.IsIdle ? $"{line} idle" : line;
     }
 
     private static string FormatTransaction(RecordedTransaction transaction)
     {
-        var name = Texts.Quoted(transaction.Name);
-        var client = Texts.Quoted(transaction.Client);
+        var name = Texts.Quote(transaction.Name);
+        var client = Texts.Quote(transaction.Client);
         var interval = FormatInterval(transaction.Invoked, transaction.Returned);
-        var steps = string.Join(", ", transaction.Operations) + transaction.Ending;
+        var steps = string.Join(", ", transaction.Operations) + transaction.OutcomeSuffix;
         return $"{TransactionPrefix}{name} {client} {interval}: {steps.Trim()}";
     }
 
@@ -118,9 +119,9 @@ internal static class RecordingText
 
         var interval = FormatInterval(call.Invoked, call.Returned);
         var outcome = OutcomeWords[(int)call.Outcome];
-        var request = string.Join(' ', words.Select(Texts.Quoted));
-        var line = $"call {Texts.Quoted(call.Client)} {interval} {outcome} {request}";
-        return call.Result is null ? line : $"{line} = {Texts.Quoted(call.Result)}";
+        var request = string.Join(' ', words.Select(Texts.Quote));
+        var line = $"call {Texts.Quote(call.Client)} {interval} {outcome} {request}";
+        return call.Result is null ? line : $"{line} = {Texts.Quote(call.Result)}";
     }
 
     private static RecordedFault? ParseFault(string[] words)
@@ -144,7 +145,7 @@ internal static class RecordingText
         if (words is [.. var requestWords, "=", var resultText])
         {
             words = requestWords;
-            result = Texts.Unquoted(resultText);
+            result = Texts.Unquote(resultText);
         }
 
         if (words is not [var client, var intervalText, var outcome, var function, .. var operands]) return null;
@@ -152,7 +153,7 @@ internal static class RecordingText
         if (ParseInterval(intervalText) is not { } interval) return null;
         if (!OutcomeWords.Contains(outcome)) return null;
 
-        var values = operands.Select(Texts.Unquoted).ToList();
+        var values = operands.Select(Texts.Unquote).ToList();
         return new(ParseName(client), ParseName(function), interval.From, interval.To)
         {
             Key = values.ElementAtOrDefault(0),
@@ -163,7 +164,7 @@ internal static class RecordingText
         };
     }
 
-    private static string ParseName(string word) => Texts.Unquoted(word) ?? word;
+    private static string ParseName(string word) => Texts.Unquote(word) ?? word;
 
     private static string FormatInterval(long from, long to) =>
         to == Operation.Never ? $"{FormatTime(from)}-" : $"{FormatTime(from)}-{FormatTime(to)}";

@@ -67,7 +67,7 @@ public sealed partial class Trial
     /// <exception cref="ArgumentException">No other node is given.</exception>
     public Trial Cut(NodeId node, params IEnumerable<NodeId> others)
     {
-        var peers = Simulation.OtherEnds(node, others);
+        var peers = Simulation.RequireOtherEnds(node, others);
         CheckNames(peers);
         foreach (var other in peers) CutOneWay(node, other).CutOneWay(other, node);
         return this;

@@ -97,8 +97,8 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
         call.Invoked,
         call.Returned,
         IsAnswered: call.Outcome == Outcome.Ok,
-        IsRead: HistoryGaps.Observes(call),
-        IsWrite: HistoryGaps.Changes(call),
+        IsRead: HistoryGaps.ObservesState(call),
+        IsWrite: HistoryGaps.MayChangeState(call),
         SeesWrite: () => model is null ? call.Result is not null : HistoryGaps.ShowsWrite(call, model));
 
     private static CallSummary SummarizeTransaction(RecordedTransaction transaction, TransactionHistory history) => new(
@@ -119,7 +119,7 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
         return firstStepPerKey.Where(IsRead).Any(HasWrittenValue);
 
         bool HasWrittenValue(TransactionOperation read) =>
-            read.Elements is { } list ? list.Count > 0 : read.Value != history.Initial(read.Key);
+            read.Elements is { } list ? list.Count > 0 : read.Value != history.InitialValueOf(read.Key);
     }
 
     private static TrialEvidence Of(List<CallSummary> calls, Recording recording)

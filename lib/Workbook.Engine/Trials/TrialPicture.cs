@@ -34,7 +34,8 @@ internal static class TrialPicture
     {
         var steps = verdict.Serializability?.Cycle.Select(step => step.Reason).ToList();
         if (steps is null || steps.Count == 0) return verdict.Reason;
-        return verdict.Reason.Replace(string.Join(' ', steps), CycleWords.Numbered(steps), StringComparison.Ordinal);
+        return verdict.Reason.Replace(
+            string.Join(' ', steps), CycleDescription.NumberSentences(steps), StringComparison.Ordinal);
     }
 
     /// <summary>

@@ -98,8 +98,9 @@ public sealed class TrialVerdict : IDisplay
         // The picture has the headline as its title.
         var mainHtml = picture.Bars.Count > 0
             ? picture.ToMimeBundle().Html
-            : $"<p style=\"margin:4px 12px\"><b>{WebUtility.HtmlEncode(Headline)}</b></p>{MimeBundle.Caption(Reason)}";
-        var evidence = $"Recorded on {Recording.Date:O}: {Evidence}".Split('\n').Select(MimeBundle.Caption);
+            : $"<p style=\"margin:4px 12px\"><b>{WebUtility.HtmlEncode(Headline)}</b></p>"
+                + MimeBundle.RenderCaption(Reason);
+        var evidence = $"Recorded on {Recording.Date:O}: {Evidence}".Split('\n').Select(MimeBundle.RenderCaption);
         return new(mainHtml + string.Concat(evidence), ToString());
     }
 

@@ -20,7 +20,7 @@ internal static class EditorFigures
         if (html.Contains("window.workbookPlotly ??=", StringComparison.Ordinal)) return forms;
         // A cell's HTML may wait for this promise. Other libraries hand over only JSON.
         if (html.Contains("window.workbookPlotly", StringComparison.Ordinal))
-            html = $"<script>{FigureHtml.Loader}</script>{html}";
+            html = $"<script>{FigureHtml.LoaderScript}</script>{html}";
         else if (forms.TryGetValue(PlotlyMimeType, out var json) && PlotlyJson.Read(json) is { } figure)
             html = FigureHtml.Of(figure.Json, forms.GetValueOrDefault(MimeTypes.Plain, "A figure."));
         else

@@ -24,7 +24,7 @@ internal static class AssemblyFiles
     /// <summary>The runtime's assemblies, without those of ASP.NET Core.</summary>
     internal static IEnumerable<PortableExecutableReference> Runtime => OwnFilesByName.Values
         .Where(file => file.StartsWith(RuntimeEnvironment.GetRuntimeDirectory(), StringComparison.OrdinalIgnoreCase))
-        .Select(Reference);
+        .Select(GetReference);
 
     /// <summary>
     /// The names of the assemblies that cells can use without <c>#r</c>. Cells see their
@@ -36,7 +36,7 @@ internal static class AssemblyFiles
     /// <summary>Whether .NET or this program has an assembly with a file's name.</summary>
     internal static bool IsOwn(string file) => OwnFilesByName.ContainsKey(Path.GetFileNameWithoutExtension(file));
 
-    internal static PortableExecutableReference Reference(string file)
+    internal static PortableExecutableReference GetReference(string file)
     {
         var ownFile = OwnFilesByName.GetValueOrDefault(Path.GetFileNameWithoutExtension(file));
         if (file != ownFile) return MetadataReference.CreateFromFile(file);
@@ -44,7 +44,7 @@ internal static class AssemblyFiles
     }
 
     /// <summary>Resolves <c>#r</c> as in any script. A path starts at the folder.</summary>
-    internal static MetadataReferenceResolver ResolverIn(string folder) =>
+    internal static MetadataReferenceResolver CreateResolver(string folder) =>
         new Resolver(ScriptMetadataResolver.Default.WithBaseDirectory(folder));
 
     /// <summary>On Windows, a build may move the file aside only if deletion is shared.</summary>
@@ -69,7 +69,7 @@ internal static class AssemblyFiles
         public override ImmutableArray<PortableExecutableReference> ResolveReference(
             string reference, string? baseFilePath, MetadataReferenceProperties properties) =>
             OwnFilesByName.TryGetValue(reference, out var file)
-                ? [Reference(file).WithProperties(properties)]
+                ? [GetReference(file).WithProperties(properties)]
                 : fallback.ResolveReference(reference, baseFilePath, properties);
 
         public override PortableExecutableReference? ResolveMissingAssembly(
@@ -79,7 +79,7 @@ internal static class AssemblyFiles
             if (name == EngineName || !OwnFilesByName.TryGetValue(name, out var file))
                 return fallback.ResolveMissingAssembly(definition, referenceIdentity);
             if (IsKernelAssembly(name)) return null;
-            return Reference(file).WithAliases([ImplicitAlias]);
+            return GetReference(file).WithAliases([ImplicitAlias]);
         }
 
         public override bool Equals(object? other) => ReferenceEquals(this, other);

@@ -16,9 +16,9 @@ internal sealed partial class ChoiceOrder
     private readonly List<int> _answerPositions = [];
 
     /// <summary>The notebook's next cell, with its choices shuffled if it has any.</summary>
-    public Cell Shuffled(Cell cell)
+    public Cell ShuffleChoices(Cell cell)
     {
-        if (!Prediction.IsOne(cell) || Prediction.Of(cell) is not { Choices.Count: > 0 } prediction) return cell;
+        if (!Prediction.IsPrediction(cell) || Prediction.Of(cell) is not { Choices.Count: > 0 } prediction) return cell;
         var isNumeric = HasNumericChoices(prediction);
         var order = prediction.Choices.OrderBy(HashOf, StringComparer.Ordinal).ToList();
         if (isNumeric)

@@ -33,7 +33,7 @@ internal sealed record ListedPart(string Title, string Description, IReadOnlyLis
 internal sealed record Course(string Root, string Home)
 {
     /// <summary>The first step of the public paths of an instructor's files.</summary>
-    public const string Own = "course";
+    public const string InstructorFolder = "course";
 
     /// <summary>The names of the pages that the site makes itself.</summary>
     public IReadOnlyList<string> TakenNames { get; init; } = [];
@@ -89,11 +89,11 @@ internal sealed record Course(string Root, string Home)
     }
 
     /// <summary>A page's file as its author knows it: <c>week-2/gossip.ipynb</c>.</summary>
-    public string Label(string file)
+    public string LabelOf(string file)
     {
-        if (IsLecture(file)) return Relative(Lectures, file);
-        if (IsGuide(file)) return Relative(Guides, file);
-        return Relative(Folder, file);
+        if (IsLecture(file)) return GetRelativePath(Lectures, file);
+        if (IsGuide(file)) return GetRelativePath(Guides, file);
+        return GetRelativePath(Folder, file);
     }
 
     /// <summary>
@@ -102,28 +102,28 @@ internal sealed record Course(string Root, string Home)
     /// </summary>
     public string NameOf(string file)
     {
-        var name = Path.ChangeExtension(Label(file), extension: null).Replace('/', '-');
+        var name = Path.ChangeExtension(LabelOf(file), extension: null).Replace('/', '-');
         var isTaken = !IsWorkbook && TakenNames.Contains(name.ToLowerInvariant());
         return isTaken ? $"{name.ToLowerInvariant()}-page" : name;
     }
 
     /// <summary>The public path of a page's file.</summary>
-    public string PublicPath(string file)
+    public string PublicPathOf(string file)
     {
-        if (IsGuide(file)) return Relative(Home, file);
-        var topFolder = IsWorkbook || IsLecture(file) ? "notebooks" : Own;
-        return $"{topFolder}/{Label(file)}";
+        if (IsGuide(file)) return GetRelativePath(Home, file);
+        var topFolder = IsWorkbook || IsLecture(file) ? "notebooks" : InstructorFolder;
+        return $"{topFolder}/{LabelOf(file)}";
     }
 
     /// <summary>The folder in which a public path begins, and the rest of that path.</summary>
     public (string Folder, string File) Locate(string path)
     {
-        const string prefix = $"{Own}/";
+        const string prefix = $"{InstructorFolder}/";
         var isInstructorFile = !IsWorkbook && path.StartsWith(prefix, StringComparison.Ordinal);
         return isInstructorFile ? (Root, path[prefix.Length..]) : (Home, path);
     }
 
-    public string FullPath(string path)
+    public string FullPathOf(string path)
     {
         var (folder, file) = Locate(path);
         return Path.Join([folder, .. file.Split('/')]);
@@ -135,7 +135,7 @@ internal sealed record Course(string Root, string Home)
         Path.GetFileName(file).Equals("README.md", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A relative path with slashes on every system.</summary>
-    public static string Relative(string folder, string file) =>
+    public static string GetRelativePath(string folder, string file) =>
         Path.GetRelativePath(folder, file).Replace(Path.DirectorySeparatorChar, '/');
 
     /// <summary>
@@ -145,7 +145,7 @@ internal sealed record Course(string Root, string Home)
     public bool IsFromWorkbook(string file)
     {
         if (IsWorkbook || IsLecture(file)) return true;
-        if (!NotebookFile.IsOne(file) || !File.Exists(Path.Combine(Lectures, Label(file)))) return false;
+        if (!NotebookFile.IsNotebook(file) || !File.Exists(Path.Combine(Lectures, LabelOf(file)))) return false;
         try
         {
             return NotebookFile.Read(file).Cells

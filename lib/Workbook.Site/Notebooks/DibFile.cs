@@ -17,7 +17,7 @@ internal static class DibFile
         var root = CanonicalNotebook.CreateRoot(cellsWithoutIds.Select(ToJson));
 
         // Reading the JSON gives each cell an id.
-        var cells = NotebookJson.Cells(path, root);
+        var cells = NotebookJson.ReadCells(path, root);
         return CanonicalNotebook.Write(cells.Select(ToJson));
     }
 

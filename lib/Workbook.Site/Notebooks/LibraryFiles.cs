@@ -17,7 +17,7 @@ internal static partial class LibraryFiles
         string.Equals(Path.GetFileName(file), $"{Workbook}.dll", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The built library of a repository.</summary>
-    internal static string In(string root) =>
+    internal static string PathIn(string root) =>
         Path.Combine(root, "lib", Workbook, "bin", "Release", "net10.0", $"{Workbook}.dll");
 
     /// <summary>The existing files that a cell names with <c>#r</c>.</summary>
@@ -27,7 +27,7 @@ internal static partial class LibraryFiles
         .Where(File.Exists);
 
     /// <summary>The library's own file, and then the others.</summary>
-    internal static IReadOnlyList<string> With(string library)
+    internal static IReadOnlyList<string> WithDependencies(string library)
     {
         List<string> files = [library];
         for (var next = 0; next < files.Count; next++)

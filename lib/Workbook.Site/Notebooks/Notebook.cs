@@ -18,7 +18,7 @@ public sealed record Notebook(string Path, IReadOnlyList<Cell> Cells)
     /// The code cells as an engine gets them. A cell that must not run is empty, so that all cells
     /// keep their numbers.
     /// </summary>
-    internal List<Cell> CellsToRun() =>
+    internal List<Cell> ListCellsToRun() =>
     [
         .. from cell in Cells
            where cell.Kind == CellKind.Code
@@ -69,7 +69,7 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     internal string? CopyOf { get; init; }
 
     /// <summary>Whether editors should fold the code: a tag says so, or it only sets up.</summary>
-    internal bool IsCodeFolded => Has(CellTag.FoldingCode) || SetupLines.AreAll(Source);
+    internal bool IsCodeFolded => HasTag(CellTag.FoldingCode) || SetupLines.IsOnlySetup(Source);
 
     /// <summary>The code for the kernel. A language in the metadata becomes a line.</summary>
     internal string Submission => Language is null || Source.TrimStart().StartsWith("#!", StringComparison.Ordinal)
@@ -87,14 +87,15 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
                 return $"This cell is written in {title}, and only C# runs here.";
             }
 
-            if (Has(CellTag.SkipExecution)) return $"This cell has the tag “{CellTag.SkipExecution}”.";
-            if (Has(CellTag.OwnMachine)) return "This cell is for your own machine: add --own-machine to include it.";
+            if (HasTag(CellTag.SkipExecution)) return $"This cell has the tag “{CellTag.SkipExecution}”.";
+            if (HasTag(CellTag.OwnMachine))
+                return "This cell is for your own machine: add --own-machine to include it.";
             return null;
         }
     }
 
     /// <summary>Whether it has one of these tags. Older tools write <c>remove_cell</c>.</summary>
-    internal bool Has(params string[] tags) => Tags.Any(tag => tags.Contains(NormalizeTag(tag)));
+    internal bool HasTag(params string[] tags) => Tags.Any(tag => tags.Contains(NormalizeTag(tag)));
 
     internal Cell WithoutTag(string tag) => this with { Tags = [.. Tags.Where(other => NormalizeTag(other) != tag)] };
 

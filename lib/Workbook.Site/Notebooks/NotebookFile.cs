@@ -19,7 +19,7 @@ public static class NotebookFile
     public static Notebook Read(string path) => Read(path, ReadConverted(path));
 
     /// <summary>Whether a file's name is that of a notebook.</summary>
-    internal static bool IsOne(string path) =>
+    internal static bool IsNotebook(string path) =>
         path.EndsWith(".ipynb", StringComparison.OrdinalIgnoreCase) || DibFile.IsDib(path);
 
     /// <summary>A file's bytes. A <c>.dib</c> file is converted to nbformat.</summary>
@@ -36,7 +36,7 @@ public static class NotebookFile
     {
         var fullPath = Path.GetFullPath(path);
         var root = NotebookJson.Parse(path, Decode(path, bytes));
-        return new Notebook(fullPath, NotebookJson.Cells(path, root));
+        return new Notebook(fullPath, NotebookJson.ReadCells(path, root));
     }
 
     /// <summary>
@@ -49,7 +49,7 @@ public static class NotebookFile
     public static string Format(string path, string json)
     {
         var root = NotebookJson.Parse(path, json);
-        var cells = NotebookJson.Cells(path, root).Select(new ChoiceOrder().Shuffled);
+        var cells = NotebookJson.ReadCells(path, root).Select(new ChoiceOrder().ShuffleChoices);
         var nodes = root["cells"]!.AsArray();
         return CanonicalNotebook.Write(
             cells.Select((cell, index) => CanonicalNotebook.ToJson(cell, nodes[index] as JsonObject)));
@@ -60,7 +60,7 @@ public static class NotebookFile
     /// </summary>
     public static string Format(Notebook notebook)
     {
-        var cells = notebook.Cells.Select(new ChoiceOrder().Shuffled);
+        var cells = notebook.Cells.Select(new ChoiceOrder().ShuffleChoices);
         return CanonicalNotebook.Write(cells.Select(cell => CanonicalNotebook.ToJson(cell, original: null)));
     }
 

@@ -15,9 +15,9 @@ internal sealed partial record OutsideCell(Cell Cell, IReadOnlyList<string> Serv
     public string? MissingServer => Servers.FirstOrDefault(server => !IsSet(server));
 
     /// <summary>All such cells of a notebook. A cell inherits the needs of those it uses.</summary>
-    public static IReadOnlyList<OutsideCell> In(Notebook notebook)
+    public static IReadOnlyList<OutsideCell> FindAll(Notebook notebook)
     {
-        var cells = notebook.CellsToRun().FindAll(cell => cell.Has(CellTag.Ecosystem));
+        var cells = notebook.ListCellsToRun().FindAll(cell => cell.HasTag(CellTag.Ecosystem));
         if (cells.Count == 0) return [];
         var plan = new CellPlan(cells.Select(cell => cell.Source));
         var outsideCells = new List<OutsideCell>();
@@ -33,18 +33,18 @@ internal sealed partial record OutsideCell(Cell Cell, IReadOnlyList<string> Serv
     }
 
     /// <summary>The notebook with only these cells, and the cells that they use.</summary>
-    public static Notebook Excerpt(Notebook notebook)
+    public static Notebook CreateExcerpt(Notebook notebook)
     {
-        var cells = notebook.CellsToRun();
+        var cells = notebook.ListCellsToRun();
         // A plan ignores what a cell with a package uses, so this one must not see the packages.
         var plan = new CellPlan(cells.Select(cell => PackagePattern().Replace(cell.Source, "")));
-        var needed = In(notebook).Select(outside => cells.IndexOf(outside.Cell))
+        var needed = FindAll(notebook).Select(outside => cells.IndexOf(outside.Cell))
             .SelectMany(number => plan.For(number).Before.Append(number));
         return notebook with { Cells = [.. needed.Distinct().Order().Select(number => cells[number])] };
     }
 
     /// <summary>The servers that a text names and this machine has.</summary>
-    public static IEnumerable<string> AvailableServers(string text) => FindServers(text).Where(IsSet);
+    public static IEnumerable<string> ListAvailableServers(string text) => FindServers(text).Where(IsSet);
 
     private static IEnumerable<string> FindServers(string text) =>
         ServerPattern().Matches(text).Select(name => name.Value);

@@ -21,7 +21,8 @@ internal sealed partial record Prediction(string Question, IReadOnlyList<Choice>
     internal Choice? Answer => Choices.Where(choice => choice.IsRight).ToList() is [var only] ? only : null;
 
     /// <summary>Whether a cell asks its reader for a prediction.</summary>
-    internal static bool IsOne(Cell cell) => cell.Kind == CellKind.Markdown && cell.Tags.Contains(CellTag.Prediction);
+    internal static bool IsPrediction(Cell cell) =>
+        cell.Kind == CellKind.Markdown && cell.Tags.Contains(CellTag.Prediction);
 
     internal static Prediction Of(Cell cell)
     {

@@ -11,11 +11,11 @@ internal sealed partial record ProtocolSection(Cell Protocol, Cell Check, Cell? 
     private const string ExerciseStart = "**Write it yourself.**";
 
     /// <summary>The sections of a notebook, in order.</summary>
-    public static IEnumerable<ProtocolSection> In(Notebook notebook)
+    public static IEnumerable<ProtocolSection> FindAll(Notebook notebook)
     {
         foreach (var (index, protocol) in notebook.Cells.Index())
         {
-            if (!IsRunnableCode(protocol) || !protocol.Has(CellTag.Protocol)) continue;
+            if (!IsRunnableCode(protocol) || !protocol.HasTag(CellTag.Protocol)) continue;
             var laterCells = notebook.Cells.Skip(index + 1).SkipWhile(cell => cell.Kind != CellKind.Code).ToList();
             if (laterCells.FirstOrDefault() is not { } check || !IsCheck(check)) continue;
 
@@ -46,12 +46,13 @@ internal sealed partial record ProtocolSection(Cell Protocol, Cell Check, Cell? 
     private static bool IsRunnableCode(Cell cell) => cell.Kind == CellKind.Code && cell.WhyNotRun is null;
 
     private static bool IsCheck(Cell cell) =>
-        IsRunnableCode(cell) && !cell.Has(CellTag.Protocol) && cell.Source.Contains(".Play(", StringComparison.Ordinal);
+        IsRunnableCode(cell) && !cell.HasTag(CellTag.Protocol)
+            && cell.Source.Contains(".Play(", StringComparison.Ordinal);
 
     private static Cell CopyCell(Cell cell) => cell with { Id = $"copy of {cell.Id}", CopyOf = cell.Id };
 
     private static bool IsExercise(Cell cell) =>
-        cell.Has(CellTag.Exercise) && cell.Source.StartsWith(ExerciseStart, StringComparison.Ordinal);
+        cell.HasTag(CellTag.Exercise) && cell.Source.StartsWith(ExerciseStart, StringComparison.Ordinal);
 
     [GeneratedRegex(@"^.*\S *// the key line$", RegexOptions.Multiline)]
     private static partial Regex KeyLinePattern();

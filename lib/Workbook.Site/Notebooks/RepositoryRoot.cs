@@ -7,10 +7,10 @@ public static class RepositoryRoot
     /// The repository around a folder: the nearest one upwards that holds <c>Workbook.sln</c>.
     /// </summary>
     /// <exception cref="SiteException">There is none.</exception>
-    public static string Find(string folder) => Around(folder) ?? throw new SiteException(
+    public static string Find(string folder) => FindOrNull(folder) ?? throw new SiteException(
         $"{folder} is not in the workbook's repository: no folder above it holds Workbook.sln; change to the repository first.");
 
-    internal static string? Around(string folder)
+    internal static string? FindOrNull(string folder)
     {
         for (var current = Path.GetFullPath(folder); current is not null; current = Path.GetDirectoryName(current))
         {

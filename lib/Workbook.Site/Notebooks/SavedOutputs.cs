@@ -21,7 +21,7 @@ internal static class SavedOutputs
         // That format holds no outputs.
         if (DibFile.IsDib(path)) return false;
         var savedJson = NotebookJson.Parse(path, text);
-        var cells = NotebookJson.Cells(path, savedJson);
+        var cells = NotebookJson.ReadCells(path, savedJson);
         try
         {
             var isLecture = IsInCourse(path) && cells.All(cell => cell.Language is null);
@@ -42,7 +42,7 @@ internal static class SavedOutputs
     }
 
     private static bool IsInCourse(string path) => new FileInfo(path).Directory is { Name: "notebooks" } folder
-        && RepositoryRoot.Around(folder.FullName) == folder.Parent?.FullName;
+        && RepositoryRoot.FindOrNull(folder.FullName) == folder.Parent?.FullName;
 
     private static JsonObject ToCanonicalForm(JsonObject savedJson, IReadOnlyList<Cell> cells)
     {

@@ -13,7 +13,7 @@ internal static partial class SetupLines
         SetupPattern().Match(code.TrimEnd() + "\n").Value.Count(character => character == '\n');
 
     /// <summary>Whether the cell has nothing else.</summary>
-    public static bool AreAll(string code) => Count(code) == code.TrimEnd().Split('\n').Length;
+    public static bool IsOnlySetup(string code) => Count(code) == code.TrimEnd().Split('\n').Length;
 
     [GeneratedRegex("""\A((#r "[^"\n]*"|using (static |\w+ = )?[\w.]+;|[\w.]*NotebookSetup\.Run\(\);)\s*\n)+""")]
     private static partial Regex SetupPattern();

@@ -117,10 +117,10 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
 
         var file = ResolveFile(nameNode);
         if (CourseFolder.IsPrivate(course, file))
-            throw CreateError(node, $"{course.Label(file)} is hidden or a symbolic link, so it is never published.");
+            throw CreateError(node, $"{course.LabelOf(file)} is hidden or a symbolic link, so it is never published.");
         if (CourseFolder.DescribeNameClash(course, _pages, file) is { } clash) throw CreateError(node, clash);
         if (CoursePage.Reserved.TryGetValue(course.NameOf(file), out var reservedPage))
-            throw CreateError(node, $"{course.Label(file)} would take the place of {reservedPage}; rename the file.");
+            throw CreateError(node, $"{course.LabelOf(file)} would take the place of {reservedPage}; rename the file.");
 
         var needs = ReadList(needsNode).Select(ResolveFile).Select(course.NameOf);
         var page = new ListedPage(course.NameOf(file), file, [.. needs]);
@@ -148,17 +148,17 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
         if (Path.IsPathRooted(name) || name.Split('/').Contains(".."))
             throw CreateError(node, $"“{name}” is not a path inside the course's folder; copy the file there.");
 
-        var match = files.FirstOrDefault(file => course.Label(file) == name)
-            ?? files.FirstOrDefault(file => StripExtension(course.Label(file)) == name)
+        var match = files.FirstOrDefault(file => course.LabelOf(file) == name)
+            ?? files.FirstOrDefault(file => StripExtension(course.LabelOf(file)) == name)
             ?? files.FirstOrDefault(IsPageOfNamedFolder);
         if (match is not null) return match;
 
-        var nearest = FindNearestName(StripExtension(name), files.Select(course.Label).Select(StripExtension));
+        var nearest = FindNearestName(StripExtension(name), files.Select(course.LabelOf).Select(StripExtension));
         throw CreateError(
             node, $"there is no lecture, notebook or Markdown file “{name}”; the nearest name is “{nearest}”.");
 
         bool IsPageOfNamedFolder(string file) =>
-            CourseFolder.IsFolderPage(file) && course.Label(file) == $"{name.TrimEnd('/')}/{Path.GetFileName(file)}";
+            CourseFolder.IsFolderPage(file) && course.LabelOf(file) == $"{name.TrimEnd('/')}/{Path.GetFileName(file)}";
 
         static string StripExtension(string file) =>
             CourseFolder.IsPage(file) ? Path.ChangeExtension(file, null) : file;

@@ -11,9 +11,9 @@ internal static partial class CourseFolder
     private static readonly string[] BoilerplateNames = ["LICENSE", "CHANGELOG", "CONTRIBUTING", "CODE_OF_CONDUCT"];
 
     /// <summary>The nearest course or clone around a folder; otherwise that folder.</summary>
-    public static string Around(string folder)
+    public static string FindEnclosing(string folder)
     {
-        var clone = RepositoryRoot.Around(folder);
+        var clone = RepositoryRoot.FindOrNull(folder);
         var ancestor = folder;
         while (ancestor is not null && ancestor != clone)
         {
@@ -31,13 +31,13 @@ internal static partial class CourseFolder
     {
         var course = options.EmptyCourse with { TakenNames = [.. CoursePage.Reserved.Keys] };
         var files = ListPaths(course.Folder)
-            .OrderBy(file => SortKeyOf(course.Label(file)), StringComparer.OrdinalIgnoreCase)
+            .OrderBy(file => SortKeyOf(course.LabelOf(file)), StringComparer.OrdinalIgnoreCase)
             .ToList();
         var ownPages = files.FindAll(IsPage);
         var lectures = ListPaths(course.Lectures).Where(IsNotebook);
         var candidateFiles = ownPages.Union(lectures).ToList();
         if (course.IsWorkbook) candidateFiles.AddRange(ListPaths(course.Guides).Where(IsPage));
-        if (files.Select(course.Label).FirstOrDefault(IsMisnamed) is { } misnamed)
+        if (files.Select(course.LabelOf).FirstOrDefault(IsMisnamed) is { } misnamed)
             throw new SiteException($"The settings in {misnamed} would be ignored; rename it to {CourseFile.Name}.");
 
         course = new CourseFile(course, candidateFiles).Read();
@@ -59,7 +59,7 @@ internal static partial class CourseFolder
             from file in files.Except(listedFiles)
             let reason = ExplainSkip(course, file, hasList)
             where reason is not null
-            select (File: file, Sentence: $"{course.Label(file)} is skipped, because {reason}.");
+            select (File: file, Sentence: $"{course.LabelOf(file)} is skipped, because {reason}.");
         var sentencesByIsBoilerplate =
             skippedFiles.ToLookup(skip => IsBoilerplate(course, skip.File, hasList), skip => skip.Sentence);
         if (listedFiles.Count == 0)
@@ -76,7 +76,7 @@ internal static partial class CourseFolder
             LeftOut = [.. candidateFiles.Except(listedFiles).Where(IsNotebook)],
             Warnings = [.. sentencesByIsBoilerplate[false]],
             Notes = course.IsWorkbook ? [] : [.. sentencesByIsBoilerplate[true]],
-            FolderPages = folderPages.Select(course.PublicPath).DistinctBy(FolderOf).ToDictionary(FolderOf),
+            FolderPages = folderPages.Select(course.PublicPathOf).DistinctBy(FolderOf).ToDictionary(FolderOf),
         };
 
         static string FolderOf(string path) => path[..path.LastIndexOf('/')];
@@ -87,7 +87,7 @@ internal static partial class CourseFolder
 
     /// <summary>Whether a file of the course is never published.</summary>
     public static bool IsPrivate(Course course, string file) =>
-        course.Label(file).Split('/').Any(IsPrivate)
+        course.LabelOf(file).Split('/').Any(IsPrivate)
         || (!course.IsWorkbook && new FileInfo(file).LinkTarget is not null);
 
     /// <summary>Whether a file is its folder's README or index.</summary>
@@ -101,8 +101,8 @@ internal static partial class CourseFolder
         var name = course.NameOf(file);
         var otherPage = pages.FirstOrDefault(page => page.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
         if (otherPage is null) return null;
-        if (otherPage.File == file) return $"{course.Label(file)} is listed twice; keep one of the two lines.";
-        return $"{course.Label(otherPage.File)} and {course.Label(file)} would both be {name}.html; rename one.";
+        if (otherPage.File == file) return $"{course.LabelOf(file)} is listed twice; keep one of the two lines.";
+        return $"{course.LabelOf(otherPage.File)} and {course.LabelOf(file)} would both be {name}.html; rename one.";
     }
 
     /// <summary>
@@ -147,7 +147,7 @@ internal static partial class CourseFolder
     /// <summary>Whether a file is a notebook or Markdown.</summary>
     public static bool IsPage(string file) => IsNotebook(file) || NotebookFile.IsMarkdown(file);
 
-    private static bool IsNotebook(string file) => NotebookFile.IsOne(file);
+    private static bool IsNotebook(string file) => NotebookFile.IsNotebook(file);
 
     /// <summary>Windows ignores dots and spaces at the end of a name.</summary>
     private static bool IsStudentFolder(string folder) =>

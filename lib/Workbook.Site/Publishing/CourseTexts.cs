@@ -48,7 +48,7 @@ internal sealed record CourseTexts(
 
         var firstPage = ReadText(course.Home, "data/course/first-page.md");
         var mistakes = ReadText(course.Home, "data/course/mistakes.md");
-        var hasGlossary = cards.Count > 0 && File.Exists(course.FullPath(Glossary.File));
+        var hasGlossary = cards.Count > 0 && File.Exists(course.FullPathOf(Glossary.File));
         return new(course, firstPage, mistakes, threads, hasGlossary ? ReadGlossary(course) : null);
     }
 

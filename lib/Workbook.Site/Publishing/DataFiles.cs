@@ -14,7 +14,7 @@ internal static class DataFiles
 
     /// <summary>The Markdown files. They are data only if <see cref="ReadsMarkdown"/>.</summary>
     public static IEnumerable<string> FindMarkdown(Course course) =>
-        ListFiles(course).Where(file => CourseFolder.IsPage(file) && !NotebookFile.IsOne(file));
+        ListFiles(course).Where(file => CourseFolder.IsPage(file) && !NotebookFile.IsNotebook(file));
 
     /// <summary>Whether a cell has a string such as <c>"*.md"</c>.</summary>
     public static bool ReadsMarkdown(Notebook notebook) =>

@@ -12,7 +12,7 @@ internal static class KeyLineRuns
     public static Notebook AddCopies(Notebook notebook)
     {
         var cells = notebook.Cells.ToList();
-        foreach (var section in ProtocolSection.In(notebook))
+        foreach (var section in ProtocolSection.FindAll(notebook))
             cells.InsertRange(cells.IndexOf(section.Protocol), section.CopyWithoutKeyLine());
         return notebook with { Cells = cells };
     }

@@ -57,7 +57,7 @@ internal sealed partial class NotebookKeys(Course course)
             ProgramCodeId,
             typeof(CellOutput).Module.ModuleVersionId.ToString(),
             Environment.Version.ToString(),
-            course.PublicPath(notebook.File),
+            course.PublicPathOf(notebook.File),
             code,
         };
         if (code.Length == 0) return TextHash.Of(string.Join('\n', parts));
@@ -70,11 +70,11 @@ internal sealed partial class NotebookKeys(Course course)
             parts.Add(HashOnce("Markdown files", () => HashFiles(DataFiles.FindMarkdown(course))));
         // An instructor's notebook names the library without its path.
         if (!course.IsWorkbook || code.Contains($"\"{LibraryFiles.Workbook}.dll", StringComparison.Ordinal))
-            parts.Add(HashOf(LibraryFiles.In(course.Home)));
+            parts.Add(HashOf(LibraryFiles.PathIn(course.Home)));
 
         var paths = AddLoadedFiles([.. FindNamedPaths(code, folder)]);
         parts.AddRange(paths.Select(path => path + " " + HashOf(path)));
-        parts.AddRange(OutsideCell.AvailableServers(code));
+        parts.AddRange(OutsideCell.ListAvailableServers(code));
         return TextHash.Of(string.Join('\n', parts));
     }
 
@@ -138,7 +138,7 @@ internal sealed partial class NotebookKeys(Course course)
     private string HashOnce(string name, Func<string> hash) => _hashes.GetOrAdd(name, new Lazy<string>(hash)).Value;
 
     private string HashFiles(IEnumerable<string> files) => TextHash.Of(
-        string.Join('\n', files.Select(file => $"{Course.Relative(course.Root, file)} {HashIfReadable(file)}")));
+        string.Join('\n', files.Select(file => $"{Course.GetRelativePath(course.Root, file)} {HashIfReadable(file)}")));
 
     /// <summary>Perhaps no cell needs the file, so it must not fail a notebook.</summary>
     private string HashIfReadable(string file)

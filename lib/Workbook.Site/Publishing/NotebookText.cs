@@ -27,8 +27,8 @@ internal sealed partial class NotebookText(string file, Course course)
     /// <inheritdoc cref="Course.NameOf"/>
     public string Name => course.NameOf(file);
 
-    /// <inheritdoc cref="Course.Label"/>
-    public string Label => course.Label(file);
+    /// <inheritdoc cref="Course.LabelOf"/>
+    public string Label => course.LabelOf(file);
 
     public bool IsMarkdown => SourcePlace.IsGuide(file);
 
@@ -117,7 +117,7 @@ internal sealed partial class NotebookText(string file, Course course)
     private static byte[] ReadWithoutSolutions(string file)
     {
         var root = NotebookJson.Parse(file, NotebookFile.Decode(file, NotebookFile.ReadConverted(file)));
-        foreach (var (index, cell) in NotebookJson.Cells(file, root).Index().Reverse())
+        foreach (var (index, cell) in NotebookJson.ReadCells(file, root).Index().Reverse())
         {
             // Saved outputs may show what a solution has computed.
             if (cell.Kind == CellKind.Code) root["cells"]![index]!["outputs"] = new JsonArray();

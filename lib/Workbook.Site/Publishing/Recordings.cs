@@ -28,12 +28,12 @@ public sealed class Recordings(string root)
     public async Task<int> RecordAsync(
         Notebook notebook, RunNotebook runNotebook, RunOptions limits, CancellationToken cancellationToken)
     {
-        var cells = OutsideCell.In(notebook);
+        var cells = OutsideCell.FindAll(notebook);
         if (cells.Count == 0) return 0;
         if (cells.Select(cell => cell.MissingServer).OfType<string>().FirstOrDefault() is { } server)
             throw new NotebookException($"{notebook.Name} needs a server: start it, and set {server} to its address.");
 
-        var excerpt = OutsideCell.Excerpt(notebook);
+        var excerpt = OutsideCell.CreateExcerpt(notebook);
         var run = await runNotebook(excerpt, limits with { WithPlainText = true }, progress: null, cancellationToken);
         run = new PrivatePaths(root).Hide(run);
         if (run.Cells.FirstOrDefault(cell => cell.Outcome != CellOutcome.Succeeded) is { } failed)
@@ -84,7 +84,7 @@ public sealed class Recordings(string root)
             var recordings = File.Exists(file)
                 ? JsonSerializer.Deserialize<List<Recording>>(File.ReadAllText(file), JsonOptions)
                 : null;
-            return OutsideCell.In(notebook).Select(cell => (cell, FindRecording(cell)));
+            return OutsideCell.FindAll(notebook).Select(cell => (cell, FindRecording(cell)));
 
             Recording? FindRecording(OutsideCell cell) =>
                 recordings?.Find(recording => recording.Cell == cell.Cell.Id && recording.CodeHash == cell.CodeHash);

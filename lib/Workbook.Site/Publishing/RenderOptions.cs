@@ -56,7 +56,7 @@ public sealed record RenderOptions
     public bool RetriesFailures { get; init; } = true;
 
     /// <summary>The number of notebooks that run at once; at least 1.</summary>
-    public int Jobs { get; init; } = Parallelism.Jobs();
+    public int Jobs { get; init; } = Parallelism.ChooseJobCount();
 
     /// <summary>The limits for one notebook.</summary>
     public RunOptions Limits { get; init; } = new();
@@ -68,7 +68,7 @@ public sealed record RenderOptions
     public WaitingReader? Reader { get; init; }
 
     /// <summary>Hides paths for the repository around a folder, or else for that folder.</summary>
-    public static PrivatePaths PathsAround(string folder) => new(RepositoryRoot.Around(folder) ?? folder);
+    public static PrivatePaths CreatePrivatePaths(string folder) => new(RepositoryRoot.FindOrNull(folder) ?? folder);
 }
 
 /// <summary>A person who reads the course while its first render goes on.</summary>

@@ -197,8 +197,8 @@ public sealed class SiteRenderer
 
         // A user may give the file's path instead of the name. The longest match wins.
         var path = "/" + name.Replace('\\', '/');
-        var pathMatch = notebooks.Where(file => path.EndsWith($"/{_course.Label(file)}", StringComparison.Ordinal))
-            .MaxBy(file => _course.Label(file).Length);
+        var pathMatch = notebooks.Where(file => path.EndsWith($"/{_course.LabelOf(file)}", StringComparison.Ordinal))
+            .MaxBy(file => _course.LabelOf(file).Length);
         if (pathMatch is not null) return pathMatch;
 
         var names = string.Join(", ", notebooks.Select(_course.NameOf));

@@ -74,7 +74,7 @@ internal sealed partial class SourcePages(PageLayout layout)
         await Parallel.ForAsync(0, files.Length, cancellationToken, async (index, token) =>
         {
             var (path, users) = files[index];
-            var code = await File.ReadAllTextAsync(layout.Course.FullPath(path), token);
+            var code = await File.ReadAllTextAsync(layout.Course.FullPathOf(path), token);
             var cards = users.Values.OrderBy(card => card.Name, StringComparer.Ordinal).ToArray();
             var map = SourcePlace.IsGuide(path) ? minimalMap with { Lectures = site.Lectures } : minimalMap;
             var linkedTexts = FindLinkedFiles(path).ToDictionary(file => file, ReadText);
@@ -111,13 +111,13 @@ internal sealed partial class SourcePages(PageLayout layout)
     {
         if (!SourcePlace.IsGuide(path)) return [];
 
-        var coursePages = layout.Course.Pages.Select(page => layout.Course.PublicPath(page.File));
+        var coursePages = layout.Course.Pages.Select(page => layout.Course.PublicPathOf(page.File));
         return GuideReader.FindLinkedFiles(path, ReadText(path))
             .Where(file => SiteLinks.FindPublishProblem(layout.Course, file) is null)
             .Except(coursePages);
     }
 
-    private string ReadText(string path) => File.ReadAllText(layout.Course.FullPath(path));
+    private string ReadText(string path) => File.ReadAllText(layout.Course.FullPathOf(path));
 
     /// <summary>A page may hold any link; only code and guides are shown.</summary>
     private bool IsSource(string path) =>

@@ -29,14 +29,14 @@ internal static class ToolBundle
         using var zip = new ZipArchive(File.Create(archive), ZipArchiveMode.Create);
         foreach (var file in Directory.GetFiles(program.Folder))
             zip.CreateEntryFromFile(file, $"{BrowserProgram.PrebuiltFolder}/{Path.GetFileName(file)}");
-        var libraryFiles = Directory.GetFiles(Path.GetDirectoryName(LibraryFiles.In(clone))!);
+        var libraryFiles = Directory.GetFiles(Path.GetDirectoryName(LibraryFiles.PathIn(clone))!);
         string[] sourceFolders = ["notebooks", "data", "lib"];
         var sources = sourceFolders
             .SelectMany(folder => CourseFolder.ListFiles(Path.Combine(clone, folder)))
-            .Where(file => file.LinkTarget is null && IsNeeded(Course.Relative(clone, file.FullName)))
+            .Where(file => file.LinkTarget is null && IsNeeded(Course.GetRelativePath(clone, file.FullName)))
             .Select(file => file.FullName);
         foreach (var file in sources.Concat([.. libraryFiles, .. scripts, Path.Combine(clone, "README.md")]))
-            zip.CreateEntryFromFile(file, Course.Relative(clone, file));
+            zip.CreateEntryFromFile(file, Course.GetRelativePath(clone, file));
     }
 
     /// <summary>Unpacks the archive into a course, once per version.</summary>

@@ -12,7 +12,7 @@ public static partial class ByteSize
     private const long MaxBytes = 1L << 62;
 
     /// <summary>An amount in the largest unit that fits: <c>4 GiB</c>.</summary>
-    public static string Text(long bytes) => bytes switch
+    public static string Format(long bytes) => bytes switch
     {
         < 10 * KiB => $"{bytes:N0} bytes",
         < 10 * MiB when bytes % MiB != 0 => $"{bytes / KiB:N0} KiB",
@@ -45,6 +45,6 @@ public static partial class ByteSize
 /// <summary>Lengths of time as people read them.</summary>
 internal static class Durations
 {
-    internal static string Seconds(TimeSpan time) =>
+    internal static string FormatSeconds(TimeSpan time) =>
         $"{time.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture)} s";
 }

@@ -106,15 +106,15 @@ internal sealed class CellRecord(RunOptions options)
     {
         if (_cutNoticeIndex is { } place)
         {
-            var limit = ByteSize.Text(options.OutputLimitBytes);
-            var excess = ByteSize.Text(_bytesDroppedHere + _bytesDroppedByHost);
+            var limit = ByteSize.Format(options.OutputLimitBytes);
+            var excess = ByteSize.Format(_bytesDroppedHere + _bytesDroppedByHost);
             yield return (place, $"output cut after {limit}; {excess} more were dropped");
         }
 
         if (_withheld.Values > 0)
         {
-            var excess = $"{Plural.Of(_withheld.Values, "shown value")} of {ByteSize.Text(_withheld.Bytes)}";
-            var limit = $"{options.DisplayLimit:N0} values and {ByteSize.Text(options.DisplayLimitBytes)}";
+            var excess = $"{Plural.Of(_withheld.Values, "shown value")} of {ByteSize.Format(_withheld.Bytes)}";
+            var limit = $"{options.DisplayLimit:N0} values and {ByteSize.Format(options.DisplayLimitBytes)}";
             yield return (_withheldNoticeIndex, $"{excess} left out: one cell may show {limit}");
         }
     }

@@ -68,7 +68,7 @@ internal sealed class HostProcess : IAsyncDisposable
         catch (Exception error)
         {
             await server.DisposeAsync();
-            if (process is not null) ProcessTree.End(process);
+            if (process is not null) ProcessTree.KillTree(process);
             process?.Dispose();
             if (error is System.ComponentModel.Win32Exception)
                 throw new InvalidOperationException(
@@ -98,7 +98,7 @@ internal sealed class HostProcess : IAsyncDisposable
             // The process has died, and its crash message says why.
         }
 
-        var message = $"The process that runs cells did not become ready. {Errors.LastOutput}";
+        var message = $"The process that runs cells did not become ready. {Errors.CrashMessage}";
         throw new InvalidOperationException(message.Trim());
     }
 
@@ -122,8 +122,8 @@ internal sealed class HostProcess : IAsyncDisposable
         // List the children first, because a process that has ended no longer has any.
         if (!_process.HasExited) _killedTree = ProcessTree.Of(_process);
         OwnProcessGroup.End(_process.Id);
-        ProcessTree.End(_process);
-        _killedTree?.Kill();
+        ProcessTree.KillTree(_process);
+        _killedTree?.KillDescendants();
         Leftovers.Kill(HostStart.MarkVariable, _mark);
     }
 
@@ -163,7 +163,7 @@ internal sealed class HostProcess : IAsyncDisposable
     }
 
     private static string DescribeTimeout(TimeSpan limit) =>
-        $"it took longer than {Durations.Seconds(limit)}; on a busy machine, give a longer --timeout.";
+        $"it took longer than {Durations.FormatSeconds(limit)}; on a busy machine, give a longer --timeout.";
 
     private static NamedPipeServerStream OpenPipe(string name)
     {

@@ -34,14 +34,14 @@ internal sealed class NativeOutput
     {
         _mark = mark + "\n";
         _print = print;
-        Ended = Task.Run(() => ReadAsync(new PipeText(stream)));
+        Completion = Task.Run(() => ReadAsync(new PipeText(stream)));
     }
 
     /// <summary>Completes when nobody can write to the stream any more.</summary>
-    internal Task Ended { get; }
+    internal Task Completion { get; }
 
     /// <summary>The runtime's crash message. Read it only after the stream has ended.</summary>
-    internal string LastOutput => _crashMessage.ToString();
+    internal string CrashMessage => _crashMessage.ToString();
 
     /// <summary>Waits until all that a cell has written has been read.</summary>
     internal Task WaitForMarkAsync(TimeSpan timeout) => _marks.WaitAsync(timeout);

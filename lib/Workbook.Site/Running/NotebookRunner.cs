@@ -21,7 +21,7 @@ public static class NotebookRunner
         IProgress<CellProgress>? progress = null,
         CancellationToken cancellationToken = default)
     {
-        var cells = notebook.CellsToRun();
+        var cells = notebook.ListCellsToRun();
         if (cells.Count == 0) return new NotebookRun([], TimeSpan.Zero);
         var run = new RunningNotebook(Path.GetDirectoryName(notebook.Path)!, cells, options, progress);
         return await run.RunToEndAsync(cancellationToken);

@@ -35,7 +35,7 @@ internal static class OtherPrograms
     /// Makes a program end when we do, even by <c>kill -9</c>: a shell watches its own input, which
     /// the system then closes. On Windows, the program runs to its own end.
     /// </summary>
-    internal static Command Tied(this Command command)
+    internal static Command TieToThisProcess(this Command command)
     {
         const string script = """
             exec 3<&0

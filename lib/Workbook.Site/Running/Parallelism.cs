@@ -10,14 +10,14 @@ public static class Parallelism
     private const long ReservedBytes = 1200L << 20;
 
     /// <summary>One job per core, or fewer if memory is short right now; at least 1.</summary>
-    public static int Jobs()
+    public static int ChooseJobCount()
     {
         // The runtime measures the machine's memory only during a collection.
         GC.Collect(0);
         var memory = GC.GetGCMemoryInfo();
-        return Jobs(Environment.ProcessorCount, memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes);
+        return ChooseJobCount(Environment.ProcessorCount, memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes);
     }
 
-    internal static int Jobs(int cores, long freeBytes) =>
+    internal static int ChooseJobCount(int cores, long freeBytes) =>
         (int)Math.Clamp((freeBytes - ReservedBytes) / BytesPerJob, 1, cores);
 }

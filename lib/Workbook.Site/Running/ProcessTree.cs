@@ -36,7 +36,7 @@ internal sealed class ProcessTree
     internal long RootBytes { get; }
 
     /// <summary>Kills a process and its descendants, on any system.</summary>
-    internal static void End(Process root)
+    internal static void KillTree(Process root)
     {
         try
         {
@@ -79,10 +79,10 @@ internal sealed class ProcessTree
     /// <summary>
     /// The CPU time that they have used; one that has ended counts no more.
     /// </summary>
-    internal TimeSpan CpuTime() => TimeSpan.FromTicks(_ids.Sum(id => CpuTimeOf(id).Ticks));
+    internal TimeSpan GetCpuTime() => TimeSpan.FromTicks(_ids.Sum(id => CpuTimeOf(id).Ticks));
 
     /// <summary>Ends those that the first process has started and that still run.</summary>
-    internal void Kill()
+    internal void KillDescendants()
     {
         foreach (var id in _ids.Skip(1)) Leftovers.TryKill(id);
     }

@@ -45,7 +45,7 @@ internal sealed class RunLimits : IDisposable
 
     /// <summary>Begins a cell.</summary>
     /// <returns>Canceled as soon as the cell has exceeded something.</returns>
-    internal CancellationToken ForCell()
+    internal CancellationToken BeginCell()
     {
         _cellCancellation?.Dispose();
         _cellCancellation = CancellationTokenSource.CreateLinkedTokenSource(Stop, _limitExceeded.Token);
@@ -53,12 +53,12 @@ internal sealed class RunLimits : IDisposable
         _isCellTimeout = notebookTimeLeft is null || notebookTimeLeft > _options.CellTimeout;
         if (_isCellTimeout)
         {
-            _timeoutReason = $"it ran longer than {Durations.Seconds(_options.CellTimeout)}";
+            _timeoutReason = $"it ran longer than {Durations.FormatSeconds(_options.CellTimeout)}";
             _cellCancellation.CancelAfter(_options.CellTimeout);
         }
         else
         {
-            _timeoutReason = $"the notebook ran longer than {Durations.Seconds(_options.NotebookTimeout!.Value)}";
+            _timeoutReason = $"the notebook ran longer than {Durations.FormatSeconds(_options.NotebookTimeout!.Value)}";
             _cellCancellation.CancelAfter(notebookTimeLeft > TimeSpan.Zero ? notebookTimeLeft.Value : TimeSpan.Zero);
         }
 
@@ -66,7 +66,7 @@ internal sealed class RunLimits : IDisposable
     }
 
     /// <summary>The error for the limit that the cell has exceeded; otherwise null.</summary>
-    internal ErrorOutput? Verdict()
+    internal ErrorOutput? GetLimitError()
     {
         if (_limitError is { } error) return error;
         if (_cellCancellation is not { IsCancellationRequested: true }) return null;
@@ -109,6 +109,6 @@ internal sealed class RunLimits : IDisposable
     private ErrorOutput CreateMemoryError(string subject) =>
         new(
             "MemoryLimit",
-            $"The cell was stopped: {subject} held more than {ByteSize.Text(_options.MemoryLimitBytes)} of memory.",
+            $"The cell was stopped: {subject} held more than {ByteSize.Format(_options.MemoryLimitBytes)} of memory.",
             "");
 }

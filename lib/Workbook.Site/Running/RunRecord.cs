@@ -57,7 +57,7 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
             reason = why;
         }
 
-        if (outcome == CellOutcome.Failed && cells[index].Has(CellTag.RaisesException))
+        if (outcome == CellOutcome.Failed && cells[index].HasTag(CellTag.RaisesException))
             outcome = CellOutcome.Succeeded;
         _runs[index] = new CellRun(cells[index].Id, outcome, reason, [], elapsed);
         ReportProgress(index, GetCurrentResult(index), note: null);
@@ -89,7 +89,7 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     private CellRun GetCurrentResult(int index)
     {
         var run = _runs[index] with { Outputs = _records[index].ListOutputs() };
-        if (run.Outcome != CellOutcome.Succeeded || cells[index].Has(CellTag.RaisesException)) return run;
+        if (run.Outcome != CellOutcome.Succeeded || cells[index].HasTag(CellTag.RaisesException)) return run;
         if (_backgroundFailures[index] is not { } reason) return run;
         return run with { Outcome = CellOutcome.Failed, Reason = reason };
     }

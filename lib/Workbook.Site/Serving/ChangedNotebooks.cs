@@ -17,7 +17,7 @@ internal sealed class ChangedNotebooks
         // Any other file, such as course.yml or a deleted notebook, may change every page.
         var hasOtherChanges = changes.Files.Except(course.Pages.Select(page => page.File)).Count > 0;
         // A Markdown page may also be a notebook's data.
-        var hasNewMarkdown = !course.IsWorkbook && !changes.Files.All(NotebookFile.IsOne);
+        var hasNewMarkdown = !course.IsWorkbook && !changes.Files.All(NotebookFile.IsNotebook);
         var dataFolder = Path.Combine(course.Root, "data") + Path.DirectorySeparatorChar;
         var hasDataChanges = changes.Files.Any(file => file.StartsWith(dataFolder, StringComparison.Ordinal));
         AffectsAllPages = changes.IsFirst || hasOtherChanges || (hasNewMarkdown && hasDataChanges);
@@ -25,7 +25,7 @@ internal sealed class ChangedNotebooks
         foreach (var (name, file, _) in course.Pages)
         {
             var isChanged = AffectsAllPages || changes.Files.Contains(file);
-            var mayReadNewMarkdown = hasNewMarkdown && NotebookFile.IsOne(file);
+            var mayReadNewMarkdown = hasNewMarkdown && NotebookFile.IsNotebook(file);
             if (!isChanged && !mayReadNewMarkdown) continue;
 
             try

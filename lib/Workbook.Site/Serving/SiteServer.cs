@@ -23,12 +23,12 @@ public sealed class SiteServer : IAsyncDisposable
 
     /// <param name="options">The site to serve, and the port.</param>
     /// <param name="run">Runs one notebook; null for <see cref="NotebookRunner"/>.</param>
-    /// <param name="told">Receives the result of each render, on any thread.</param>
-    public SiteServer(ServeOptions options, RunNotebook? run = null, Action<ServeNews>? told = null)
+    /// <param name="onRendered">Receives the result of each render, on any thread.</param>
+    public SiteServer(ServeOptions options, RunNotebook? run = null, Action<ServeNews>? onRendered = null)
     {
         _options = options;
         _run = run;
-        _onRendered = told;
+        _onRendered = onRendered;
         _files = new WatchedFiles(options.Render.EmptyCourse, options.QuietPeriod);
         _folder = Path.GetFullPath(options.Render.Output ?? Path.Combine(options.Render.Root, "site"));
         _site = new LiveSite(_folder, _updates);

@@ -40,7 +40,7 @@ internal sealed partial class Summaries
     }
 
     /// <summary>The documentation beside a library; empty when there is none.</summary>
-    public static Summaries Beside(string library)
+    public static Summaries ForLibrary(string library)
     {
         var file = Path.ChangeExtension(library, ".xml");
         var writeTime = File.Exists(file) ? File.GetLastWriteTimeUtc(file) : default;
@@ -48,7 +48,7 @@ internal sealed partial class Summaries
     }
 
     /// <summary>The sentence as plain text; null when nothing is said of the symbol.</summary>
-    public string? Of(ISymbol symbol) => SummaryLines.Places(symbol)
+    public string? Of(ISymbol symbol) => SummaryLines.ListKeys(symbol)
         .Select(place => FindSentence(place.Member, place.Parameter))
         .FirstOrDefault(sentence => sentence is not null);
 
@@ -70,7 +70,8 @@ internal sealed partial class Summaries
 
         void AppendSentence(string id, string? parameter)
         {
-            if (FindSentence(id, parameter) is { } sentence) lines.Append(SummaryLines.Line(id, parameter, sentence));
+            if (FindSentence(id, parameter) is { } sentence)
+                lines.Append(SummaryLines.FormatLine(id, parameter, sentence));
         }
     }
 

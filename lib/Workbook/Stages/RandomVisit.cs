@@ -201,7 +201,8 @@ internal sealed class RandomVisit
         {
             if (!isAnswered)
                 return new(
-                    Property.Answered, $"{Simulation.Unanswered()}, and nobody had one for {MaxWaitSeconds} s.");
+                    Property.Answered,
+                    $"{Simulation.DescribeUnanswered()}, and nobody had one for {MaxWaitSeconds} s.");
             Stage.Broken ??= StageRun.ViolationOf(HardScenario.End(Stage.BootedCluster));
         }
 

@@ -16,21 +16,21 @@ internal sealed class RisingValue
     private string? _staleReadMessage;
 
     /// <summary>The highest value whose put is done.</summary>
-    public int Written { get; private set; }
+    public int HighestWritten { get; private set; }
 
     /// <summary>The highest value that a get has returned.</summary>
-    public int Read { get; private set; }
+    public int HighestRead { get; private set; }
 
     /// <summary>Whether there has been a put, and the latest one is done.</summary>
-    public bool IsLatestPutDone => _putCount > 0 && Written == _putCount;
+    public bool IsLatestPutDone => _putCount > 0 && HighestWritten == _putCount;
 
-    public static int Number(string? value) => int.Parse(value ?? "0", CultureInfo.InvariantCulture);
+    public static int ParseValue(string? value) => int.Parse(value ?? "0", CultureInfo.InvariantCulture);
 
     /// <summary>A value has the same color on every machine.</summary>
-    public static Chip ChipOf(string? value) => new(value ?? "none", Number(value) % HueCount);
+    public static Chip ChipOf(string? value) => new(value ?? "none", ParseValue(value) % HueCount);
 
     /// <summary>The label of a client's request or its answer; null for other messages.</summary>
-    public static string? Label(Message message) => message switch
+    public static string? LabelOf(Message message) => message switch
     {
         Put put => $"put x = {put.Value}",
         Clusters.Get => "get x",
@@ -43,17 +43,17 @@ internal sealed class RisingValue
         _putCount++;
         var value = _putCount;
         await ((StoreClient)client).Put("x", $"{value}");
-        Written = value;
+        HighestWritten = value;
         return $"{value} is stored";
     }
 
     public async Task<string> Get(Process client)
     {
-        var writtenBefore = Written;
-        var readBefore = Read;
+        var writtenBefore = HighestWritten;
+        var readBefore = HighestRead;
         var reply = await ((StoreClient)client).Get("x");
-        var value = Number(reply.Value);
-        Read = Math.Max(Read, value);
+        var value = ParseValue(reply.Value);
+        HighestRead = Math.Max(HighestRead, value);
 
         if (value < writtenBefore)
             _staleReadMessage = $"{client.Self} reads x = {value}, although “put x = {writtenBefore}” was done.";

@@ -117,7 +117,7 @@ internal sealed class StagePage
         ("seed", $"{script.Seed}"),
         ("without", script.Without),
         ("inputs", StageJson.Object(script.Inputs.Select(input => (input.Key, (object?)input.Value)))),
-        ("moves", script.Moves.Select(move => (move.Fault.At, FaultText.Words(move.Fault), move.Cue))));
+        ("moves", script.Moves.Select(move => (move.Fault.At, FaultText.Describe(move.Fault), move.Cue))));
 
     /// <summary>Steps that continue each other share the recording of the last one.</summary>
     private void AddScenario(StageScenario scenario, List<StageScript> scripts)

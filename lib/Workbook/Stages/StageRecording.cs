@@ -40,7 +40,7 @@ internal sealed class StageRecording
         _segmentStart = since;
         Machines = [.. Stage.Machines];
         _recordsRead = Simulation.Trace.Total;
-        foreach (var delivery in Simulation.UnderWay()) LaunchMessage(delivery);
+        foreach (var delivery in Simulation.ListInFlight()) LaunchMessage(delivery);
         Simulation.Network.Sending += LaunchMessage;
         Simulation.BeforeEach += next => _activeNode = next.Node;
         Simulation.AfterEach += RecordEvent;
@@ -115,7 +115,7 @@ internal sealed class StageRecording
     {
         if (delivery.From == delivery.To || !Machines.Contains(delivery.From) || !Machines.Contains(delivery.To))
             return;
-        if (Stage.Label(delivery.Message) is not { } label) return;
+        if (Stage.LabelOf(delivery.Message) is not { } label) return;
 
         var flight = new StageFlight(delivery, label, Simulation.Now);
         _flights.Add(flight);
@@ -172,7 +172,7 @@ internal sealed class StageRecording
         var machine = Machines[index];
         var appearance = machine.Process is { } process
             ? Stage.AppearanceOf(process)
-            : Stage.LookWhileDown(machine);
+            : Stage.AppearanceWhileDown(machine);
         RecordTrack(AppearanceTrack, appearance is null ? null : WriteAppearance(appearance));
         RecordTrack(CountdownTrack, WriteCountdown(appearance));
         RecordTrack(RequestsTrack, WriteRequests(machine.Id));

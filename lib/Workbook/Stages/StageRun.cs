@@ -61,7 +61,7 @@ internal sealed class StageRun
             Run.Plan(fault with { At = _startTime.SinceStart + fault.At });
         }
 
-        Run.Applying += fault => _currentMove = fault;
+        Run.BeforeFault += fault => _currentMove = fault;
         Run.AfterEach += OnEvent;
         if (Stage is Toy) CheckChallenges();
     }
@@ -112,8 +112,8 @@ internal sealed class StageRun
     /// <summary>A scenario's violation, with the property and the sentence apart.</summary>
     public static Violation? ViolationOf(ScenarioRun scenario)
     {
-        if (scenario.Broken is { } violation) return violation;
-        if (scenario.Violation is not { } sentence) return null;
+        if (scenario.Violation is { } violation) return violation;
+        if (scenario.Message is not { } sentence) return null;
         return new("", sentence) { Headline = scenario.Headline };
     }
 
@@ -141,9 +141,9 @@ internal sealed class StageRun
     /// </summary>
     public ScenarioRun ToScenario() => Stage.BootedCluster.Verdict() with
     {
-        Violation = Stage.Broken?.Message,
+        Message = Stage.Broken?.Message,
         Property = Stage.Broken?.Property.Name,
-        Broken = Stage.Broken,
+        Violation = Stage.Broken,
         IsSafety = false,
     };
 
@@ -225,7 +225,7 @@ internal sealed class StageRun
     {
         CrashFault crash when !hasEffect => $"{NameMachine(crash.Node)} is down already.",
         RestartFault restart when !hasEffect => $"{NameMachine(restart.Node)} is running already.",
-        LostMessageFault lost when lost.Number > Run[lost.From].Links[lost.To].Sent =>
+        LostMessageFault lost when lost.Number > Run[lost.From].Links[lost.To].SentCount =>
             $"A later message from {lost.From} to {lost.To} will be lost.",
         LostMessageFault or HeldMessageFault { IsHeld: true } when !hasEffect =>
             "Nothing changes, because that message is not on its way.",
@@ -279,7 +279,7 @@ internal sealed class StageRun
     private void ValidateMove(PlannedFault move)
     {
         if (Stage.OnlyDelays && move is CrashFault or LinkFault or LostMessageFault)
-            throw new FormatException($"This stage only delays messages: leave out “{FaultText.Words(move)}”.");
+            throw new FormatException($"This stage only delays messages: leave out “{FaultText.Describe(move)}”.");
         NodeId[] machines = move switch
         {
             CrashFault crash => [crash.Node],
@@ -291,7 +291,7 @@ internal sealed class StageRun
         };
         foreach (var machine in machines) RequireKnown(machine.Name, Run.Nodes.Select(node => node.Id.Name), "machine");
         if (move is PlannedOperation)
-            RequireKnown(FaultText.Words(move), Run.Operations.Select(operation => $"{operation}"), "button");
+            RequireKnown(FaultText.Describe(move), Run.Operations.Select(operation => $"{operation}"), "button");
     }
 
     private static void RequireKnown(string name, IEnumerable<string> knownNames, string kind)

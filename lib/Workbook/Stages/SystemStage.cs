@@ -185,7 +185,7 @@ public abstract class SystemStage : IDisplay
         machine.Name is ['c', >= '0' and <= '9'] ? Shape.Person : Shape.Server;
 
     /// <summary>A rule's name for the reader; by default, the words in its C# name.</summary>
-    protected internal virtual string NameOfRule(string rule) => Words.Capital(Words.Spaced(rule));
+    protected internal virtual string NameOfRule(string rule) => Words.Capitalize(Words.SplitPascalCase(rule));
 
     /// <summary>A rule as the atlas of failures lists it: <c>Raft: OneVotePerTerm</c>.</summary>
     internal virtual string NameInAtlas(string rule) => rule;
@@ -197,7 +197,7 @@ public abstract class SystemStage : IDisplay
     protected internal virtual MachineAppearance AppearanceOf(Process process) => new("");
 
     /// <summary>The appearance of a machine without a process; null draws it as crashed.</summary>
-    internal virtual MachineAppearance? LookWhileDown(Node machine) => null;
+    internal virtual MachineAppearance? AppearanceWhileDown(Node machine) => null;
 
     /// <summary>
     /// A sentence that says what just happened and why; null for most records. The stage asks once
@@ -209,7 +209,7 @@ public abstract class SystemStage : IDisplay
     /// A few words on a message. An empty text makes it routine, a small dot that does not slow the
     /// run down. Null hides it.
     /// </summary>
-    protected internal virtual string? Label(Message message) =>
+    protected internal virtual string? LabelOf(Message message) =>
         Run.View.Shows(message) ? Run.View.Label(message) : "";
 
     /// <summary>
@@ -224,7 +224,7 @@ public abstract class SystemStage : IDisplay
     /// </summary>
     /// <param name="name">One word.</param>
     /// <param name="usual">The value while the script gives none.</param>
-    protected string Input(string name, string usual)
+    protected string ReadInput(string name, string usual)
     {
         InputsRead.Add(name);
         return Inputs.GetValueOrDefault(name, usual);
@@ -232,9 +232,9 @@ public abstract class SystemStage : IDisplay
 
     /// <summary>An input that is a whole number in a range, both ends included.</summary>
     /// <exception cref="FormatException">The script gives something else.</exception>
-    protected int Input(string name, int usual, int least, int most)
+    protected int ReadInput(string name, int usual, int least, int most)
     {
-        var text = Input(name, $"{usual}");
+        var text = ReadInput(name, $"{usual}");
         if (!int.TryParse(text, CultureInfo.InvariantCulture, out var value) || value < least || value > most)
             throw new FormatException($"Set {name} to a whole number from {least} to {most}.");
         return value;
@@ -254,7 +254,7 @@ public abstract class SystemStage : IDisplay
     private protected bool BreaksWithout(string rule) => Without == rule && Broken is not null;
 
     /// <summary>A button that acts at once, and says the sentence that its act returns.</summary>
-    protected ClientOperation Button<TProcess>(NodeId machine, string name, Func<TProcess, string?> act)
+    protected ClientOperation CreateButton<TProcess>(NodeId machine, string name, Func<TProcess, string?> act)
         where TProcess : Process => new(machine, name, process =>
         {
             if (act((TProcess)process) is { } sentence) Say(sentence);
@@ -280,7 +280,7 @@ public abstract class SystemStage<TCluster, TRules>(RuleTable<TRules> table) : S
         table.Where(rule => rule.Without is not null).Select(rule => (rule.Name, rule.Prevents));
 
     /// <summary>Some of the table's rules, for a stage on which the others do nothing.</summary>
-    protected IEnumerable<(string Name, string Prevents)> Only(params string[] rules) =>
+    protected IEnumerable<(string Name, string Prevents)> PickRules(params string[] rules) =>
         rules.Select(rule => (rule, table[rule].Prevents));
 
     /// <summary>
@@ -292,5 +292,5 @@ public abstract class SystemStage<TCluster, TRules>(RuleTable<TRules> table) : S
     internal override string NameInAtlas(string rule) => $"{((IRuleTable)table).System}: {rule}";
 
     internal sealed override ICluster Boot(Schedule schedule) =>
-        Boot(schedule, RuleTable<TRules>.Without(Without) ?? new TRules());
+        Boot(schedule, RuleTable<TRules>.SwitchOffRule(Without) ?? new TRules());
 }

@@ -79,7 +79,7 @@ public sealed class BuildTests : IDisposable
         }
         finally
         {
-            ProcessTree.End(running);
+            ProcessTree.KillTree(running);
             await running.WaitForExitAsync(CancellationToken.None);
             BusyFiles.Discard(program);
         }
@@ -136,7 +136,7 @@ public sealed class BuildTests : IDisposable
 
     private async Task<(int ExitCode, string Output)> BuildAsync(bool isCi)
     {
-        var command = DotNet.Command(_folder.Path, "build", "-p:RunAnalyzers=false", $"-p:CI={isCi}");
+        var command = DotNet.CreateCommand(_folder.Path, "build", "-p:RunAnalyzers=false", $"-p:CI={isCi}");
         var (exitCode, output, errors) = await CommandLine.RunAsync(command);
         return (exitCode, output + errors);
     }

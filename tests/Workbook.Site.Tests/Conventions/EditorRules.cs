@@ -15,7 +15,7 @@ internal static partial class EditorRules
         if (cell.IsSourceHidden || cell.IsOutputHidden)
             yield return $"Cell {cell.Id} is collapsed, and no tag says so: tag it, or delete its metadata “jupyter”.";
         if (cell.Kind != CellKind.Markdown) yield break;
-        if (cell.Has(CellTag.Solution) && !IsOneFold(cell.Source))
+        if (cell.HasTag(CellTag.Solution) && !IsOneFold(cell.Source))
             yield return $"Cell {cell.Id} is a solution: put it between “{SolutionFold}” and “</details>”, with blank lines around it.";
         foreach (var link in PageLink().Matches(cell.Source).Select(match => match.Value))
             yield return $"Cell {cell.Id} links to {link}, which only the site has: link to a file of the repository.";

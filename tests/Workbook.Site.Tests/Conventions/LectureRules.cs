@@ -34,7 +34,7 @@ internal static partial class LectureRules
     {
         var test = MainPath.Of(lecture.Cells).SkipWhile(cell => !MainPath.BeginsTest(cell)).ToList();
         var proposals = lecture.Cells.Where(cell => cell.Source.Contains("Proposals.For(", StringComparison.Ordinal));
-        var lacksExercise = lecture.Name != "00-start" && !test.Any(cell => cell.Has(CellTag.Exercise));
+        var lacksExercise = lecture.Name != "00-start" && !test.Any(cell => cell.HasTag(CellTag.Exercise));
         if (lacksExercise || proposals.Except(test).Any())
             yield return $"{lecture.Name}: put its proposals and one exercise under “{MainPath.TestHeading}”.";
     }

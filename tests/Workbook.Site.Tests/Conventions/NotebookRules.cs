@@ -121,7 +121,7 @@ internal static partial class NotebookRules
         if (cell.Language is { } language) yield return $"Cell {cell.Id} is written in {language}; only C# runs.";
         if (cell.Tags.Contains(CellTag.Solution) && lines[0] != CellTag.SolutionLine)
             yield return $"Cell {cell.Id} is a solution: begin it with the line “{CellTag.SolutionLine}”.";
-        if (lines.Any(line => PackageReference().IsMatch(line)) && !cell.Has(CellTag.Ecosystem, CellTag.OwnMachine))
+        if (lines.Any(line => PackageReference().IsMatch(line)) && !cell.HasTag(CellTag.Ecosystem, CellTag.OwnMachine))
             yield return $"Cell {cell.Id} restores a package and is not tagged “ecosystem”.";
         if (lines.FirstOrDefault(line => line.Length > LongestLine) is { } wide)
             yield return $"Cell {cell.Id} has a line of {wide.Length} characters, {LongestLine} is the most: pages cut off the rest of “{wide.Trim()[..40]}…”.";

@@ -64,7 +64,7 @@ public sealed class NotebookTests : IDisposable
     public void The_sites_first_page_opens_with_what_one_cell_shows() => Assert.Single(
         from file in Directory.EnumerateFiles(Folder, "*.ipynb")
         from cell in NotebookFile.Read(file).Cells
-        where cell.Kind == CellKind.Code && cell.Tags.Contains(CellTag.FirstPage) && !cell.Has(CellTag.Protocol)
+        where cell.Kind == CellKind.Code && cell.Tags.Contains(CellTag.FirstPage) && !cell.HasTag(CellTag.Protocol)
         select $"{Path.GetFileName(file)}, cell {cell.Id}");
 
     [Fact]
@@ -231,7 +231,7 @@ public sealed class NotebookTests : IDisposable
     {
         var answers = (
             from file in Directory.EnumerateFiles(Folder, "*.ipynb")
-            from prediction in NotebookFile.Read(file).Cells.Where(Prediction.IsOne).Select(Prediction.Of)
+            from prediction in NotebookFile.Read(file).Cells.Where(Prediction.IsPrediction).Select(Prediction.Of)
             where prediction.Answer is not null && (!onlyNumbers || ChoiceOrder.HasNumericChoices(prediction))
             let place = prediction.Choices.ToList().IndexOf(prediction.Answer!)
             select (Place: place, Count: prediction.Choices.Count)).ToList();

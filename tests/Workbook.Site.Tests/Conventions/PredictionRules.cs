@@ -15,7 +15,7 @@ internal static partial class PredictionRules
     /// <summary>One sentence for each rule that a text cell breaks.</summary>
     public static IEnumerable<string> Broken(Cell cell)
     {
-        if (!Prediction.IsOne(cell))
+        if (!Prediction.IsPrediction(cell))
         {
             if (HasMark(cell.Source))
                 yield return $"Cell {cell.Id} has the reasons of a prediction and is not tagged “{CellTag.Prediction}”.";

@@ -86,7 +86,7 @@ public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
     }
 
     private static List<Cell> CellsOf(string name) =>
-        NotebookFile.Read(Path.Combine(PolyglotTool.Notebooks, name)).CellsToRun();
+        NotebookFile.Read(Path.Combine(PolyglotTool.Notebooks, name)).ListCellsToRun();
 
     /// <summary>
     /// The extension loads require.js beside the outputs. A script that handed itself to its

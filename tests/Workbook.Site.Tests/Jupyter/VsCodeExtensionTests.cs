@@ -118,7 +118,7 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
     [Fact]
     public async Task Every_prediction_hides_its_answer_until_a_click_and_then_shows_all_reasons()
     {
-        var cells = Notebooks.SelectMany(file => NotebookFile.Read(file).Cells).Where(Prediction.IsOne).ToList();
+        var cells = Notebooks.SelectMany(file => NotebookFile.Read(file).Cells).Where(Prediction.IsPrediction).ToList();
         var texts = JsonSerializer.Serialize(cells.Select(cell => Markdown.ToHtml(cell.Source)));
         await using var open = await site.OpenServedAsync(new Uri("about:blank"));
 

@@ -27,7 +27,7 @@ internal sealed class BuildIt(string lecture)
         .Where(name => !Others.Any(other => name.StartsWith(other, StringComparison.Ordinal)))
         .Order(StringComparer.Ordinal);
 
-    public IEnumerable<Cell> Cells => _cells.Where(cell => cell.Has(CellTag.Protocol));
+    public IEnumerable<Cell> Cells => _cells.Where(cell => cell.HasTag(CellTag.Protocol));
 
     public string Protocol => _cells.Single(cell => cell.Id == ProtocolId).Source;
 
@@ -43,7 +43,7 @@ internal sealed class BuildIt(string lecture)
 
     /// <summary>The code from which "Write it yourself" starts.</summary>
     public string Skeleton =>
-        ProtocolSection.In(NotebookFile.Read(Path.Combine(Folder, $"{lecture}.ipynb"))).Single().MakeSkeleton()!;
+        ProtocolSection.FindAll(NotebookFile.Read(Path.Combine(Folder, $"{lecture}.ipynb"))).Single().MakeSkeleton()!;
 
     /// <summary>The cells that a page runs before the check.</summary>
     public IEnumerable<Cell> BeforeCheck => new CellPlan(_cells.Select(cell => cell.Source))

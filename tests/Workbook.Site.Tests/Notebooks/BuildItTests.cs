@@ -17,7 +17,7 @@ public sealed partial class BuildItTests
         static string NameVerdict(this Workbook.Check.Exploration found) => found switch
         {
             { Verdict: Workbook.Check.Verdict.Yes } => "Safe",
-            { Violations.Count: >= 3, Counterexample.Broken: { } broken } => broken.IsLiveness ? "Stuck" : "Unsafe",
+            { Violations.Count: >= 3, Counterexample.Violation: { } broken } => broken.IsLiveness ? "Stuck" : "Unsafe",
             _ => found.ToString(),
         };
 
@@ -51,7 +51,7 @@ public sealed partial class BuildItTests
     [MemberData(nameof(Lectures))]
     public void A_page_runs_only_set_up_and_the_section_itself_before_the_check(string lecture) => Assert.Empty(
         from cell in new BuildIt(lecture).BeforeCheck
-        where !cell.Has(CellTag.Protocol) && !cell.Id.StartsWith("build-", StringComparison.Ordinal)
+        where !cell.HasTag(CellTag.Protocol) && !cell.Id.StartsWith("build-", StringComparison.Ordinal)
         where cell.Source.Split('\n').Length > SetupLines.Count(cell.Source)
         select cell.Id);
 

@@ -62,10 +62,10 @@ public sealed class OrdinaryNotebookTests
     [Fact]
     public void A_cell_whose_metadata_says_HTML_runs_as_HTML_but_not_in_the_page()
     {
-        var cells = new Notebook("n", [Code("a", "<hr>") with { Language = "html" }, Code("b", "1")]).CellsToRun();
+        var cells = new Notebook("n", [Code("a", "<hr>") with { Language = "html" }, Code("b", "1")]).ListCellsToRun();
 
         Assert.Equal("#!html\n<hr>", cells[0].Source);
-        Assert.Equal(["b"], CellPlan.WithoutPackage(cells.Select(cell => (cell.Id, cell.Source))));
+        Assert.Equal(["b"], CellPlan.FindCellsWithoutPackage(cells.Select(cell => (cell.Id, cell.Source))));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class OrdinaryNotebookTests
         var run = await NotebookRunner.RunAsync(notebook, new RunOptions());
 
         Assert.Equal([Succeeded, NotRun, NotRun, Succeeded, NotRun, Failed], run.Outcomes());
-        Assert.Equal("x = 4;", notebook.OnOwnMachine().CellsToRun()[4].Source);
+        Assert.Equal("x = 4;", notebook.OnOwnMachine().ListCellsToRun()[4].Source);
         Assert.Null(new Notebook("n", [Code("m", "", "own_machine")]).OnOwnMachine().Cells[0].WhyNotRun);
         Assert.Equal("This cell is written in F#, and only C# runs here.", run.Cells[1].Reason);
         Assert.Equal("x is 1", run.Cells[3].Error().Message);

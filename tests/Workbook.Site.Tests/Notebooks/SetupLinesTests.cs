@@ -13,5 +13,5 @@ public sealed class SetupLinesTests
     [InlineData("using var file = other;", 0, false)]
     [InlineData("using (file) Run();", 0, false)]
     public void Only_leading_references_and_namespaces_are_setup(string code, int lines, bool areAll) =>
-        Assert.Equal((lines, areAll), (SetupLines.Count(code), SetupLines.AreAll(code)));
+        Assert.Equal((lines, areAll), (SetupLines.Count(code), SetupLines.IsOnlySetup(code)));
 }

@@ -234,7 +234,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
         await using var host = await StaticHost.StartAsync(repository.Site);
         await using var open = await chromium.OpenServedAsync(host.Address("index.html"));
         await open.Page.Context.RouteAsync(
-            PinnedScript.MathJax.Remote,
+            PinnedScript.MathJax.RemoteUrl,
             route => route.FulfillAsync(new() { BodyBytes = sent, ContentType = "text/javascript" }));
 
         await open.Page.GotoAsync(host.Address("01-one.html").AbsoluteUri);

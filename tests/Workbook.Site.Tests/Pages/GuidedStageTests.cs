@@ -226,7 +226,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
 
         protected internal override IEnumerable<ClientOperation> Buttons =>
         [
-            Button<Process>("s1", "time out", _ =>
+            CreateButton<Process>("s1", "time out", _ =>
             {
                 Cluster["s1"].StartElection();
                 return null;
@@ -256,7 +256,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
                 new("Again.", "Now the timeouts are random.") { Button = "Try a rule", Script = "seed 1" }),
         ];
 
-        protected internal override string Label(Message message) => "vote for s1";
+        protected internal override string LabelOf(Message message) => "vote for s1";
 
         protected override RaftCluster Boot(Schedule schedule, RaftRules rules) => new(3, schedule, rules);
 

@@ -179,7 +179,7 @@ public sealed class PredictionTests
     [
         .. Enumerable.Range(1, count)
             .Select(number => StudySample.Prediction($"p{number}", sketch))
-            .Select(new ChoiceOrder().Shuffled)
+            .Select(new ChoiceOrder().ShuffleChoices)
             .Select(cell => string.Concat(cell.ChoiceNumbers!)),
     ];
 

@@ -267,10 +267,10 @@ public sealed class OwnCourseTests : IDisposable
         Assert.All(course.Pages.Select(page => new NotebookText(page.File, course).Read()), notebook =>
         {
             Assert.Null(ForeignMarkup.DescribeProblems(notebook, notebook.Name));
-            var cells = notebook.CellsToRun();
+            var cells = notebook.ListCellsToRun();
             var whole = new CellPlan(cells.Select(cell => cell.Source));
-            var rest = new CellPlan(cells.Select(cell => cell.Has(CellTag.Solution) ? "" : cell.Source), whole);
-            Assert.Empty(cells.Index().Where(cell => !cell.Item.Has(CellTag.Solution))
+            var rest = new CellPlan(cells.Select(cell => cell.HasTag(CellTag.Solution) ? "" : cell.Source), whole);
+            Assert.Empty(cells.Index().Where(cell => !cell.Item.HasTag(CellTag.Solution))
                 .SelectMany(cell => whole.NamesIn(cell.Index).Except(rest.NamesIn(cell.Index))));
         });
     }

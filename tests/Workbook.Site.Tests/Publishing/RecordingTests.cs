@@ -80,13 +80,13 @@ public sealed class RecordingTests : IDisposable
     [Fact]
     public void A_cell_needs_the_server_of_the_cell_that_it_uses() => Assert.Equal(
         [("c", Server), ("uses", Server)],
-        OutsideCell.In(new("n", [Asks, Code("uses", "db.Get()", "ecosystem"), Code("alone", "1", "ecosystem")]))
+        OutsideCell.FindAll(new("n", [Asks, Code("uses", "db.Get()", "ecosystem"), Code("alone", "1", "ecosystem")]))
             .Select(outside => (outside.Cell.Id, outside.Servers.Single())));
 
     [Fact]
     public void Recording_runs_only_the_cells_that_it_needs() => Assert.Equal(
         ["data", "c"],
-        OutsideCell.Excerpt(new("n", [Code("data", "var data = 1;"), Code("slow", "Search()"), Loads])).Cells
+        OutsideCell.CreateExcerpt(new("n", [Code("data", "var data = 1;"), Code("slow", "Search()"), Loads])).Cells
             .Select(cell => cell.Id));
 
     private static CellRun Says(string text, CellOutcome outcome = CellOutcome.Succeeded) =>

@@ -24,7 +24,7 @@ public sealed class ScriptStoreTests
         var hash = Convert.ToBase64String(SHA384.HashData("draw();"u8));
         var script = new PinnedScript("./no-such-folder", "1", "public.js", hash, "kept.js", 7)
         {
-            Remote = new Uri(server.Address, "public.js").AbsoluteUri,
+            RemoteUrl = new Uri(server.Address, "public.js").AbsoluteUri,
         };
         var store = new ScriptStore(folder.Path) { RetryAfter = TimeSpan.Zero };
 

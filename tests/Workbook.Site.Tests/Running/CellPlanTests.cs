@@ -68,5 +68,5 @@ public sealed class CellPlanTests
     public void A_cell_that_asks_for_a_package_can_not_run_in_a_page_and_neither_can_those_that_use_its_results() =>
         Assert.Equal(
             ["0", "1", "2", "3", "5"],
-            CellPlan.WithoutPackage(Cells.Index().Select(cell => ($"{cell.Index}", cell.Item))).Order());
+            CellPlan.FindCellsWithoutPackage(Cells.Index().Select(cell => ($"{cell.Index}", cell.Item))).Order());
 }

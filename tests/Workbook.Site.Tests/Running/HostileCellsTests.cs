@@ -142,7 +142,7 @@ public sealed class HostileCellsTests : IDisposable
                 Assert.DoesNotContain("w", text, StringComparison.Ordinal);
                 printed += text.Length;
             });
-            await output.Ended;
+            await output.Completion;
 
             Assert.Equal(before, printed);
             var reached = output.WaitForMarkAsync(TimeSpan.Zero);

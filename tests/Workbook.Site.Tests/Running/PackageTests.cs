@@ -217,7 +217,8 @@ public sealed class PackageTests : IDisposable
             try
             {
                 return File.ReadAllText(Path.Combine(folder, "cmdline"))
-                    .Contains(DotNet.Property("RestoreRootConfigDirectory", _folder.Path), StringComparison.Ordinal);
+                    .Contains(
+                        DotNet.FormatProperty("RestoreRootConfigDirectory", _folder.Path), StringComparison.Ordinal);
             }
             catch (IOException)
             {

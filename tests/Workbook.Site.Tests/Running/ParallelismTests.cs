@@ -12,7 +12,7 @@ public sealed class ParallelismTests
     [InlineData(8, 1, 1)]
     [InlineData(1, 0, 1)]
     public void Jobs_are_limited_by_cores_and_by_free_memory(int cores, long freeGigabytes, int jobs) =>
-        Assert.Equal(jobs, Parallelism.Jobs(cores, freeGigabytes << 30));
+        Assert.Equal(jobs, Parallelism.ChooseJobCount(cores, freeGigabytes << 30));
 
     [Theory, Slow]
     [InlineData("render")]

@@ -37,7 +37,7 @@ public sealed class TransparencyFaultTests
     {
         var net = Fooled(LogAttack.TwoTrees, TransparencyRules.All with { Gossip = false });
 
-        var broken = net.Play(fooled => fooled.Quiesce()).Broken;
+        var broken = net.Play(fooled => fooled.Quiesce()).Violation;
 
         Assert.Equal(TransparencyProperties.ForgeryDetection, broken?.Property);
         Assert.False(broken?.IsLiveness);
@@ -47,11 +47,11 @@ public sealed class TransparencyFaultTests
     public void A_forgotten_promise_is_reported_before_its_merge_is_due()
     {
         var net = new TransparencyCluster().Ask("owner", "log a certificate").RunFor(1.Minutes());
-        Assert.Null(net.Play(_ => net.Crash("log")).Broken);
+        Assert.Null(net.Play(_ => net.Crash("log")).Violation);
 
         net.Run["log"].Disk.Write("journal", []);
 
-        Assert.Equal(TransparencyProperties.TimelyMerge, net.Play(_ => net.Restart("log")).Broken?.Property);
+        Assert.Equal(TransparencyProperties.TimelyMerge, net.Play(_ => net.Restart("log")).Violation?.Property);
     }
 
     private static TransparencyCluster Fooled(LogAttack attack, TransparencyRules? rules = null) =>

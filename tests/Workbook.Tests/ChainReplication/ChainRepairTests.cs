@@ -28,7 +28,7 @@ public sealed class ChainRepairTests
             Assert.Equal("new", chain.Get("x"));
         });
 
-        Assert.Null(played.Violation);
+        Assert.Null(played.Message);
     }
 
     [Fact]
@@ -113,6 +113,6 @@ public sealed class ChainRepairTests
         {
             if (delivery.Message is TMessage && delivery.To.Id == to) first ??= delivery;
         };
-        return () => run.Plan(run.Now, first!.Again());
+        return () => run.Plan(run.Now, first!.Duplicate());
     }
 }

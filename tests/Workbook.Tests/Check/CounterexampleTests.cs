@@ -62,9 +62,9 @@ public sealed class CounterexampleTests
 
         Assert.Equal("G-single read skew", verdict.Anomaly);
         Assert.Equal(
-            "initially z 4 # so\nT1: w x 1, w y 1\nT2: r x 1, r y 0\n", history.Excerpt(text, verdict.Smallest()));
+            "initially z 4 # so\nT1: w x 1, w y 1\nT2: r x 1, r y 0\n", history.Excerpt(text, verdict.Shrink()));
         Assert.Equal("c1: put(x,1) put(y,1)\nc2: get(y)=1 get(x)=-",
-            CausalHistory.Parse("c3: Wz1 Rz1\nc1: Wx1 Wy1 Wy2\nc2: Rz1 Ry1 Rx- Rz1").Smallest().ToString());
+            CausalHistory.Parse("c3: Wz1 Rz1\nc1: Wx1 Wy1 Wy2\nc2: Rz1 Ry1 Rx- Rz1").Shrink().ToString());
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class CounterexampleTests
         var history = TransactionHistory.Parse(text);
         Assert.Equal(
             "{:process 1, :type :ok, :value [[:r :x 7]]}\n",
-            history.Excerpt(text, history.IsSerializable().Smallest()));
+            history.Excerpt(text, history.IsSerializable().Shrink()));
     }
 
     /// <summary>
@@ -92,7 +92,7 @@ public sealed class CounterexampleTests
             var verdict = history.IsLinearizable();
             if (verdict.Verdict != Verdict.No) continue;
             wrong++;
-            var smallest = verdict.Smallest();
+            var smallest = verdict.Shrink();
             Assert.Equal(Verdict.No, new History(smallest).IsLinearizable(verdict.Model).Verdict);
             Assert.True(smallest.Count < history.Operations.Count, $"seed {seed}: {history}");
             Assert.All(smallest.Where(read => read.Function == "read"), read =>
@@ -124,7 +124,7 @@ public sealed class CounterexampleTests
     private static string Smallest(string text)
     {
         var history = History.Parse(text);
-        return history.Excerpt(text, history.IsLinearizable().Smallest());
+        return history.Excerpt(text, history.IsLinearizable().Shrink());
     }
 
     private static string Edn(string log) => Events(log, "{{:process {0}, :type {1}, :f {2}, :value {3}}}");

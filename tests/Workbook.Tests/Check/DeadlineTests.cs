@@ -61,7 +61,7 @@ public sealed class DeadlineTests
     [Fact]
     public void A_run_that_is_cut_off_misses_no_deadline()
     {
-        Assert.Null(Play("seed 0 until 0.001s").Violation);
+        Assert.Null(Play("seed 0 until 0.001s").Message);
         Assert.Equal(Verdict.Unknown, Explore.Everything(Play, new() { Steps = 2 }).Verdict);
         Explore.Everything(Play).AssertYes();
 

@@ -43,7 +43,7 @@ public sealed class ExplanationTests
     private static void Tells<TRules>(Rule<TRules> rule, string cause)
     {
         var broken = Enumerable.Range(0, 100).Select(seed => rule.Scenario!((ulong)seed, false))
-            .First(run => run.Violation is not null);
+            .First(run => run.Message is not null);
         Assert.Contains(cause, broken.Story().ToString(), StringComparison.Ordinal);
     }
 }

@@ -79,7 +79,7 @@ public sealed class ExplorationVerdictTests
         calls.Invoke("c2", "get", "x").Return("");
         var played = Scenario(1, run => Pinged(run).RunFor(1.Seconds())).JudgeLinearizable(calls.ToHistory());
 
-        Assert.Equal(StoreJudge.FindViolation(calls.ToHistory())!.ToString(), played.Violation);
+        Assert.Equal(StoreJudge.FindViolation(calls.ToHistory())!.ToString(), played.Message);
     }
 
     [Fact]

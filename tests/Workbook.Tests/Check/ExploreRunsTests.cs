@@ -49,7 +49,7 @@ public sealed class ExploreRunsTests
         {
             List<string> finals = [];
             var run = SmallScenarios.Writers(schedule, 3, finals);
-            return finals is ["321"] ? throw new TimeoutException() : run with { Violation = "Somebody wrote." };
+            return finals is ["321"] ? throw new TimeoutException() : run with { Message = "Somebody wrote." };
         });
 
         Assert.Equal((Verdict.No, false), (found.Verdict, found.IsComplete));
@@ -64,7 +64,7 @@ public sealed class ExploreRunsTests
             run.Judge("none arrives", "Some arrived.");
         }));
 
-        Assert.EndsWith("Some arrived.", found.Counterexample!.Violation);
+        Assert.EndsWith("Some arrived.", found.Counterexample!.Message);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class ExploreRunsTests
         var found = Explore.Runs(20, run =>
             Boot(run, "is right").RunFor(1.Seconds()).Judge("five arrive", $"{run.Network.Delivered} arrived."));
 
-        Assert.EndsWith("4 arrived.", found.Counterexample!.Violation);
+        Assert.EndsWith("4 arrived.", found.Counterexample!.Message);
         Assert.Contains("Hello(number 7)", found.ToMimeBundle().Html);
     }
 

@@ -43,11 +43,11 @@ public sealed class PropertyTests
         var fault = new CrashFault(0.Seconds(), "server");
         var good = Pings(1, run => run.Plan([fault, new RestartFault(5.Seconds(), "server")])
             .Eventually("it pings", () => Answers(run) == 10, 2.Seconds()));
-        Assert.Null(good.Violation);
+        Assert.Null(good.Message);
         Assert.Equal(Instant.Start + 5.Seconds(), good.Run.Now);
         var bad = Pings(1, run => run.Plan([fault])
             .Eventually("it is pinged", () => run["server"].IsUp && Answers(run) == 10, 2.Seconds()));
-        Assert.Equal("“it is pinged” does not hold: The run waited 2 s for a change.", bad.Violation);
+        Assert.Equal("“it is pinged” does not hold: The run waited 2 s for a change.", bad.Message);
         Assert.Equal(("it is pinged", false), (bad.Property, bad.IsSafety));
     }
 
@@ -96,7 +96,7 @@ public sealed class PropertyTests
         @"^“it is there” cannot be checked: KeyNotFoundException in \w+ \(PropertyTests.cs, line \d+\): no x\.$",
         Pings(1, run => run.Always("it is there", () => throw new KeyNotFoundException("no x"))
             .Sometimes("never", () => false), pings: 1)
-            .Violation?.Replace(Time(1), ""));
+            .Message?.Replace(Time(1), ""));
 
     private static string Time(ulong seed) =>
         $" (at {Words.Time(Pings(seed, _ => { }, pings: 1).Run.Trace.Records.First(record => record.Kind == TraceKind.Delivered).Time.SinceStart)})";
@@ -185,7 +185,7 @@ public sealed class PropertyTests
         var run = Pings(7, run => run.Eventually(
             "a thousand answers", () => Answers(run) > 1000 ? null : $"there are {Answers(run)}", within: 1.Seconds()));
 
-        Assert.StartsWith("“a thousand answers” does not hold: there are ", run.Violation);
+        Assert.StartsWith("“a thousand answers” does not hold: there are ", run.Message);
         Assert.False(run.IsSafety);
     }
 

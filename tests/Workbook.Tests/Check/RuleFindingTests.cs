@@ -149,7 +149,7 @@ public sealed partial class RuleFindingTests
         Assert.Contains("<svg", (string?)facts["overview"]);
         var schedule = Regex.Match((string)facts["repeat"]!,
             @"^MapReduceScenarios\.WordCount\(""(.+)"", MapReduceRules\.All with \{ FirstCompletionOnly = false \}\)$");
-        Assert.Equal((string?)facts["seen"], MapReduceScenarios.WordCount(schedule.Groups[1].Value, rules).Violation);
+        Assert.Equal((string?)facts["seen"], MapReduceScenarios.WordCount(schedule.Groups[1].Value, rules).Message);
     }
 
     /// <summary>

@@ -42,9 +42,9 @@ public sealed class ScheduleTests
     [Fact]
     public void A_number_and_a_text_are_schedules()
     {
-        Assert.Null(SmallScenarios.Door(4127).Violation);
+        Assert.Null(SmallScenarios.Door(4127).Message);
         Assert.Equal("seed 4127", SmallScenarios.Door(4127).Run.Schedule.ToString());
-        Assert.NotNull(SmallScenarios.Counter("0").Violation);
+        Assert.NotNull(SmallScenarios.Counter("0").Message);
     }
 
     [Theory]

@@ -44,7 +44,7 @@ public sealed class ShrinkTests
         const string Before = "SmallScenarios.Forgetful(\"";
         Assert.StartsWith($"{Before}seed {found.CounterexampleSeed} faults ", found.ReproCode);
         var again = SmallScenarios.Forgetful(found.ReproCode![Before.Length..^2]);
-        Assert.Equal(found.Counterexample!.Violation, again.Violation);
+        Assert.Equal(found.Counterexample!.Message, again.Message);
         Assert.Equal(found.Counterexample.Run.Trace.Hash, again.Run.Trace.Hash);
     }
 

@@ -51,8 +51,8 @@ public sealed class StuckRunTests
         run.Add("s2", () => new Server("deaf"));
         run.Add("c1", () => new Client(trouble));
         run.RunFor(499.Milliseconds());
-        if (trouble == "request lost") run.Network.Lose("c1", "s1", 1);
-        if (trouble == "reply lost") run.Network.Lose("s1", "c1", 1);
+        if (trouble == "request lost") run.Network.LoseMessage("c1", "s1", 1);
+        if (trouble == "reply lost") run.Network.LoseMessage("s1", "c1", 1);
         if (trouble == "down") run.Crash("s1");
         if (trouble == "late") run.SlowOneWay("c1", "s1", 50.Milliseconds());
         run.Eventually("the work ends", () => false, 100.Milliseconds());

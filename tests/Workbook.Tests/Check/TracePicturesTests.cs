@@ -21,7 +21,7 @@ public sealed class TracePicturesTests
         // that sent it as a leader.
         Assert.Contains(
             $"{smallest.SpaceTime().Marks.Single(mark => mark.Kind == MarkKind.Fatal).Node}, which leads",
-            smallest.Violation,
+            smallest.Message,
             StringComparison.Ordinal);
         Assert.DoesNotContain("we dropped", RaftScenarios.Chaos(1).WithTrace().Run.SpaceTime("A whole run").Alt);
     }
@@ -33,7 +33,7 @@ public sealed class TracePicturesTests
         var picture = run.SpaceTime();
         var fatal = Assert.Single(picture.Marks, mark => mark.Kind == MarkKind.Fatal);
         Assert.Equal(("s5", run.Run.Failure!.Time.SinceStart), (fatal.Node, fatal.At));
-        Assert.Equal(run.Broken!.Message, picture.Note);
+        Assert.Equal(run.Violation!.Message, picture.Note);
         Assert.Contains(
             picture.NodeValues,
             holding => holding.Node == "s3" && $"{holding.Value}".Contains("2:", StringComparison.Ordinal));

@@ -29,7 +29,7 @@ public sealed class AssertionTests
     [Fact]
     public void A_stage_says_the_same_with_the_time_of_its_own_clock()
     {
-        Assert.Equal(Sentence("20 ms"), new TermStage().Play().Violation);
+        Assert.Equal(Sentence("20 ms"), new TermStage().Play().Message);
         Assert.Contains(Sentence("20 ms"), new TermStage().ToMimeBundle().Plain, StringComparison.Ordinal);
     }
 

@@ -36,7 +36,7 @@ public sealed class PairServer(NodeId? backup, PairRules rules) : Process
     private KeyValueReply ApplyOnce(KeyValueRequest request)
     {
         if (!_replies.ContainsKey(request))
-            (_data[request.Key], _replies[request]) = request.On(_data.GetValueOrDefault(request.Key));
+            (_data[request.Key], _replies[request]) = request.Apply(_data.GetValueOrDefault(request.Key));
         return _replies[request];
     }
 }

@@ -98,7 +98,7 @@ public sealed class RecordTextTests
 
     public sealed record Delete(string ClientId, long Sequence, string Key) : KeyValueRequest(ClientId, Sequence, Key)
     {
-        public override (string? Value, KeyValueReply Reply) On(string? old) => (null, new(Err.Ok));
+        public override (string? Value, KeyValueReply Reply) Apply(string? old) => (null, new(Err.Ok));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class UndecidedRunTests
     [Fact]
     public void An_exploration_does_not_say_yes_if_the_checker_gave_up_in_one_run()
     {
-        var found = Explore.Seeds(3, seed => seed.Seed == 2 ? Play(seed).Undecided() : Play(seed));
+        var found = Explore.Seeds(3, seed => seed.Seed == 2 ? Play(seed).MarkUndecided() : Play(seed));
 
         Assert.Equal(Verdict.Unknown, found.Verdict);
         Assert.Contains("The checker gave up", found.ToString(), StringComparison.Ordinal);
@@ -32,10 +32,10 @@ public sealed class UndecidedRunTests
 
     [Fact]
     public void A_run_that_shrinking_has_left_without_faults_does_not_throw() =>
-        Assert.Null(ZooKeeperScenarios.Hard("seed 1 faults none until 1s").Violation);
+        Assert.Null(ZooKeeperScenarios.Hard("seed 1 faults none until 1s").Message);
 
     private sealed class Undecided(Simulation run) : Cluster<Undecided>(run)
     {
-        protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played.Undecided();
+        protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played.MarkUndecided();
     }
 }

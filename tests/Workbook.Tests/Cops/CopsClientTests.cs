@@ -33,7 +33,7 @@ public sealed class CopsClientTests
             run[server].Disk.Delete("journal");
             cops.Restart(server);
         });
-        Assert.Contains("An acknowledged write is lost", played.Violation, StringComparison.Ordinal);
+        Assert.Contains("An acknowledged write is lost", played.Message, StringComparison.Ordinal);
     }
 
     /// <summary>

@@ -28,14 +28,14 @@ public sealed class CopsStoryTests
     {
         Assert.Equal(
             "Causal+ consistency", CopsRaces.UnrelatedLaterVersion(new() { CheckExactVersion = false }).Property);
-        Assert.Null(CopsRaces.UnrelatedLaterVersion(null).Violation);
+        Assert.Null(CopsRaces.UnrelatedLaterVersion(null).Message);
         Assert.Equal("Causal+ consistency", CopsRaces.CrossedWrites(new() { ClockFromDependencies = false }).Property);
-        Assert.Null(CopsRaces.CrossedWrites(null).Violation);
+        Assert.Null(CopsRaces.CrossedWrites(null).Message);
         Assert.Equal("Causal+ consistency", CopsRaces.FastClock(new() { LamportTime = false }).Property);
-        Assert.Null(CopsRaces.FastClock(null).Violation);
+        Assert.Null(CopsRaces.FastClock(null).Message);
         Assert.Equal("Convergence", CopsRaces.TiedVersions(new() { BreakTies = false }).Property);
-        Assert.Null(CopsRaces.TiedVersions(null).Violation);
+        Assert.Null(CopsRaces.TiedVersions(null).Message);
         Assert.Equal("Convergence", CopsRaces.LostPhoto(new() { RepeatWrites = false }).Property);
-        Assert.Null(CopsRaces.LostPhoto(null).Violation);
+        Assert.Null(CopsRaces.LostPhoto(null).Message);
     }
 }

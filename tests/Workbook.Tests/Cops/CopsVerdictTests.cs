@@ -8,11 +8,11 @@ public sealed class CopsVerdictTests
 {
     [Fact]
     public void Two_winners_are_unsafe() =>
-        Assert.Equal(PropertyKind.Safety, CopsRaces.TiedVersions(new() { BreakTies = false }).Broken?.Kind);
+        Assert.Equal(PropertyKind.Safety, CopsRaces.TiedVersions(new() { BreakTies = false }).Violation?.Kind);
 
     [Fact]
     public void A_value_may_be_put_twice() =>
-        Assert.Null(new CopsCluster().Play(cops => cops.Put("x", "1").Put("x", "1")).Violation);
+        Assert.Null(new CopsCluster().Play(cops => cops.Put("x", "1").Put("x", "1")).Message);
 
     [Fact]
     public void A_get_transaction_that_names_a_key_twice_gets_one_version()

@@ -17,19 +17,20 @@ public sealed class HashTreeTests
     public void A_proof_holds_only_for_its_own_place_length_and_roots()
     {
         var tree = TreeOf([[1], [2], [3], [4], [5], [6], [7]]);
-        var (leaf, path, proof, old) = (HashTree.Leaf([3]), tree.Path(2), tree.Proof(3), tree.RootOf(3));
+        var (leaf, path, proof, old) =
+            (HashTree.HashLeaf([3]), tree.ProveInclusion(2), tree.ProveConsistency(3), tree.RootOf(3));
 
-        Assert.Null(HashTree.CheckPath(2, 7, leaf, path, tree.Root));
-        Assert.NotNull(HashTree.CheckPath(3, 7, leaf, path, tree.Root));
-        Assert.NotNull(HashTree.CheckPath(2, 14, leaf, path, tree.Root));
-        Assert.NotNull(HashTree.CheckPath(2, 7, leaf, [.. path, leaf], tree.Root));
-        Assert.Null(HashTree.CheckProof(3, 7, old, tree.Root, proof));
-        Assert.NotNull(HashTree.CheckProof(3, 7, leaf, tree.Root, proof));
-        Assert.NotNull(HashTree.CheckProof(3, 7, old, leaf, proof));
-        Assert.NotNull(HashTree.CheckProof(3, 14, old, tree.Root, proof));
-        Assert.NotNull(HashTree.CheckProof(3, 7, old, tree.Root, [.. proof, leaf]));
-        Assert.NotNull(HashTree.CheckProof(7, 3, tree.Root, old, proof));
-        Assert.NotNull(HashTree.CheckProof(7, 7, old, tree.Root, []));
+        Assert.Null(HashTree.CheckInclusion(2, 7, leaf, path, tree.Root));
+        Assert.NotNull(HashTree.CheckInclusion(3, 7, leaf, path, tree.Root));
+        Assert.NotNull(HashTree.CheckInclusion(2, 14, leaf, path, tree.Root));
+        Assert.NotNull(HashTree.CheckInclusion(2, 7, leaf, [.. path, leaf], tree.Root));
+        Assert.Null(HashTree.CheckConsistency(3, 7, old, tree.Root, proof));
+        Assert.NotNull(HashTree.CheckConsistency(3, 7, leaf, tree.Root, proof));
+        Assert.NotNull(HashTree.CheckConsistency(3, 7, old, leaf, proof));
+        Assert.NotNull(HashTree.CheckConsistency(3, 14, old, tree.Root, proof));
+        Assert.NotNull(HashTree.CheckConsistency(3, 7, old, tree.Root, [.. proof, leaf]));
+        Assert.NotNull(HashTree.CheckConsistency(7, 3, tree.Root, old, proof));
+        Assert.NotNull(HashTree.CheckConsistency(7, 7, old, tree.Root, []));
     }
 
     /// <summary>All trees up to 40 entries; and no proof survives a changed bit.</summary>
@@ -42,19 +43,20 @@ public sealed class HashTreeTests
         {
             for (var index = 0; index < size; index++)
             {
-                var (leaf, path) = (HashTree.Leaf([(byte)index]), tree.Path(index, size));
-                Assert.Null(HashTree.CheckPath((ulong)index, (ulong)size, leaf, path, tree.RootOf(size)));
+                var (leaf, path) = (HashTree.HashLeaf([(byte)index]), tree.ProveInclusion(index, size));
+                Assert.Null(HashTree.CheckInclusion((ulong)index, (ulong)size, leaf, path, tree.RootOf(size)));
                 if (path.Count == 0) continue;
                 IReadOnlyList<TreeHash> changed = [path[0] with { D = path[0].D ^ 1 }, .. path.Skip(1)];
-                Assert.NotNull(HashTree.CheckPath((ulong)index, (ulong)size, leaf, changed, tree.RootOf(size)));
+                Assert.NotNull(HashTree.CheckInclusion((ulong)index, (ulong)size, leaf, changed, tree.RootOf(size)));
             }
 
             for (var first = 1; first <= size; first++)
             {
-                var (proof, old, now) = (tree.Proof(first, size), tree.RootOf(first), tree.RootOf(size));
-                Assert.Null(HashTree.CheckProof((ulong)first, (ulong)size, old, now, proof));
+                var (proof, old, now) = (tree.ProveConsistency(first, size), tree.RootOf(first), tree.RootOf(size));
+                Assert.Null(HashTree.CheckConsistency((ulong)first, (ulong)size, old, now, proof));
                 if (proof.Count > 0)
-                    Assert.NotNull(HashTree.CheckProof((ulong)first, (ulong)size, old, now, [.. proof.SkipLast(1)]));
+                    Assert.NotNull(
+                        HashTree.CheckConsistency((ulong)first, (ulong)size, old, now, [.. proof.SkipLast(1)]));
             }
         }
     }
@@ -67,11 +69,11 @@ public sealed class HashTreeTests
             "0 to 2",
             Assert.Throws<ArgumentOutOfRangeException>(() => tree.RootOf(3)).Message,
             StringComparison.Ordinal);
-        Assert.Throws<ArgumentOutOfRangeException>(() => tree.Path(2));
-        Assert.Throws<ArgumentOutOfRangeException>(() => tree.Proof(0));
+        Assert.Throws<ArgumentOutOfRangeException>(() => tree.ProveInclusion(2));
+        Assert.Throws<ArgumentOutOfRangeException>(() => tree.ProveConsistency(0));
         Assert.Contains(
-            "no entry", HashTree.CheckPath(ulong.MaxValue, 2, default, [], tree.Root), StringComparison.Ordinal);
-        Assert.NotNull(HashTree.CheckProof(1, ulong.MaxValue, default, default, [default]));
+            "no entry", HashTree.CheckInclusion(ulong.MaxValue, 2, default, [], tree.Root), StringComparison.Ordinal);
+        Assert.NotNull(HashTree.CheckConsistency(1, ulong.MaxValue, default, default, [default]));
     }
 
     private static HashTree TreeOf(IEnumerable<byte[]> entries)

@@ -17,11 +17,11 @@ public sealed class HashTreeVectorTests
     public void Published_proofs_are_judged_right()
     {
         var all = Read<Inclusion>("inclusion").Select(
-            vector => (vector.Desc, vector.WantErr, Wrong: Judged(() => HashTree.CheckPath(
+            vector => (vector.Desc, vector.WantErr, Wrong: Judged(() => HashTree.CheckInclusion(
                     vector.LeafIdx, vector.TreeSize, TreeHash.Of(vector.LeafHash),
                     Hashes(vector.Proof), TreeHash.Of(vector.Root)))))
             .Concat(Read<Consistency>("consistency").Select(
-                vector => (vector.Desc, vector.WantErr, Wrong: Judged(() => HashTree.CheckProof(
+                vector => (vector.Desc, vector.WantErr, Wrong: Judged(() => HashTree.CheckConsistency(
                     vector.Size1, vector.Size2, Root(vector.Root1), Root(vector.Root2),
                     Hashes(vector.Proof)))))).ToList();
 
@@ -40,7 +40,7 @@ public sealed class HashTreeVectorTests
     /// Some vectors have a few letters for a root, which only has to be the same twice.
     /// </summary>
     private static TreeHash Root(byte[] bytes) =>
-        bytes.Length == TreeHash.Length ? TreeHash.Of(bytes) : HashTree.Leaf(bytes);
+        bytes.Length == TreeHash.Length ? TreeHash.Of(bytes) : HashTree.HashLeaf(bytes);
 
     /// <summary>A hash that has not 32 bytes is refused as well.</summary>
     private static string? Judged(Func<string?> check)

@@ -33,7 +33,7 @@ public sealed class DatasetTests : IDisposable
 
         var error = Assert.Throws<IOException>(() => Datasets.Fetch(file, _folder));
 
-        Assert.Contains(file.Remote, error.Message);
+        Assert.Contains(file.RemoteUrl, error.Message);
         Assert.Contains(Path.Combine(Path.GetFileName(_folder), file.Name), error.Message);
         Assert.Empty(Directory.GetFileSystemEntries(_folder));
     }
@@ -84,5 +84,5 @@ public sealed class DatasetTests : IDisposable
     }
 
     private static NpmFile Unreachable(NpmFile file) =>
-        file with { Package = "./no-such-folder", Remote = "http://127.0.0.1:1/file" };
+        file with { Package = "./no-such-folder", RemoteUrl = "http://127.0.0.1:1/file" };
 }

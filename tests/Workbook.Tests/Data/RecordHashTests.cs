@@ -117,7 +117,8 @@ public sealed class RecordHashTests
         Refused<IEnumerable<int>>(
             "Values of type IEnumerable<int> cannot be keys: its values may be of any type, each with its own Equals.");
         Assert.Equal(
-            RecordHash.WhyNot<int[]>(), Assert.Throws<NotSupportedException>(() => RecordHash.Of<int[]>([1])).Message);
+            RecordHash.ExplainInvalidKeyType<int[]>(),
+            Assert.Throws<NotSupportedException>(() => RecordHash.Of<int[]>([1])).Message);
         Assert.StartsWith(
             "A key is a Dog, which may compare differently from its base Animal",
             Assert.Throws<NotSupportedException>(() => RecordHash.Of<Animal>(new Dog("Rex", 3))).Message,
@@ -138,6 +139,6 @@ public sealed class RecordHashTests
     private static void Refused<K>(string sentence)
     {
         const string advice = " Map the keys to a number, a text, or a tuple or record of these first.";
-        Assert.Equal(sentence + advice, RecordHash.WhyNot<K>());
+        Assert.Equal(sentence + advice, RecordHash.ExplainInvalidKeyType<K>());
     }
 }

@@ -50,7 +50,7 @@ public sealed class StableHashTests
         for (var i = 0; i < 64_000; i++)
         {
             var hash = StableHash.Of($"key-{i}");
-            byHigh[StableHash.Bucket(hash, 64)]++;
+            byHigh[StableHash.BucketOf(hash, 64)]++;
             byLow[hash & 63]++;
         }
 
@@ -61,8 +61,8 @@ public sealed class StableHashTests
     [Fact]
     public void Another_seed_is_another_hash_function()
     {
-        var same = Enumerable.Range(0, 6_400).Count(
-            i => StableHash.Bucket(StableHash.Of($"{i}"), 64) == StableHash.Bucket(StableHash.Of($"{i}", seed: 1), 64));
+        var same = Enumerable.Range(0, 6_400).Count(i =>
+            StableHash.BucketOf(StableHash.Of($"{i}"), 64) == StableHash.BucketOf(StableHash.Of($"{i}", seed: 1), 64));
 
         Assert.InRange(same, 50, 150);
     }

@@ -37,9 +37,9 @@ public sealed class TextInputTests
 
     private static List<string> LinesOf(Split split)
     {
-        using var reader = Text.Lines(split);
+        using var reader = Text.OpenLines(split);
         var lines = new List<string>();
-        while (reader.MoveNext()) lines.Add($"{reader.LineNumber()} {reader.Offset} {reader.Current}");
+        while (reader.MoveNext()) lines.Add($"{reader.GetLineNumber()} {reader.Offset} {reader.Current}");
         return lines;
     }
 }

@@ -33,7 +33,7 @@ public sealed class CastTests
     [InlineData("server code", null)]
     [InlineData("C1", null)]
     [InlineData("", null)]
-    public void A_name_decides_its_symbol(string name, string? symbol) => Assert.Equal(symbol, Cast.For(name));
+    public void A_name_decides_its_symbol(string name, string? symbol) => Assert.Equal(symbol, Cast.FindSymbol(name));
 
     [Fact]
     public void A_story_carries_only_the_symbols_that_it_uses_and_each_once()

@@ -27,7 +27,7 @@ public sealed class StoryOverviewTests
     [Fact]
     public void A_screen_reader_hears_the_story_and_no_made_up_times()
     {
-        var html = StoryOverview.Html(Told);
+        var html = StoryOverview.RenderHtml(Told);
 
         Assert.Contains("3. c1 sends get.</desc>", html);
         Assert.DoesNotMatch(@"\d s\b", html);
@@ -38,7 +38,8 @@ public sealed class StoryOverviewTests
     {
         var table = Table.Of("Balances", [7], ("x", balance => balance));
 
-        Assert.Equal(table.ToHtml(), StoryOverview.Html(Told with { Frames = [.. Told.Frames, new("Done.", table)] }));
+        Assert.Equal(
+            table.ToHtml(), StoryOverview.RenderHtml(Told with { Frames = [.. Told.Frames, new("Done.", table)] }));
     }
 
     private static StoryFrame Frame(string label, int second, Accent accent)

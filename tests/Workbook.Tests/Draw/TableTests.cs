@@ -47,7 +47,7 @@ public sealed class TableTests
     [Fact]
     public void A_long_table_shows_its_first_rows_and_says_so()
     {
-        var table = Table.Of("Seeds", Enumerable.Range(0, 12_000), ("seed", seed => seed)).Rows(3);
+        var table = Table.Of("Seeds", Enumerable.Range(0, 12_000), ("seed", seed => seed)).WithMaxRows(3);
         Assert.Equal(
             ["Seeds (rows 1–3 of 12,000)", "seed", "────", "   0", "   1", "   2"], table.ToText().Split('\n'));
         Assert.Equal(12_000, table.Count);
@@ -66,7 +66,8 @@ public sealed class TableTests
     {
         Assert.Contains("name the columns", Assert.Throws<ArgumentException>(() => Table.Of("t", ["a"])).Message);
         Assert.Contains("at least one column", Assert.Throws<ArgumentException>(() => Table.Of("t", [1], [])).Message);
-        Assert.Contains("give 1 or more", Assert.Throws<ArgumentException>(() => Table.Of("t", Runs).Rows(0)).Message);
+        Assert.Contains(
+            "give 1 or more", Assert.Throws<ArgumentException>(() => Table.Of("t", Runs).WithMaxRows(0)).Message);
     }
 
     [Fact]

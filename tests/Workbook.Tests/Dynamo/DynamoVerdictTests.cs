@@ -27,5 +27,5 @@ public sealed class DynamoVerdictTests
 
     [Fact]
     public void A_counter_may_be_set_by_hand() => Assert.Null(new DynamoCluster()
-        .Put("x", "[c2:5] - [c2:1]").RunFor(10.Milliseconds()).Play(dynamo => dynamo.AddToCounter("x", 1)).Violation);
+        .Put("x", "[c2:5] - [c2:1]").RunFor(10.Milliseconds()).Play(dynamo => dynamo.AddToCounter("x", 1)).Message);
 }

@@ -59,5 +59,5 @@ public sealed class EthereumAuditTests
         Assert.Equal(EthereumProperties.CorrectExecution, FindBroken(world));
     }
 
-    private static Property? FindBroken(ICluster world) => world.Verdict().Broken?.Property;
+    private static Property? FindBroken(ICluster world) => world.Verdict().Violation?.Property;
 }

@@ -66,7 +66,7 @@ public sealed class FalseBlockTests
         _world.Alice.Pay(_world.Bob, 997.Ethers());
         for (var request = 0; request < 5; request++) _world.Ask("n1", "alice pays bob 1 ether");
 
-        Assert.Null(_world.RunFor(10.Minutes()).Run.Unanswered());
+        Assert.Null(_world.RunFor(10.Minutes()).Run.DescribeUnanswered());
     }
 
     [Fact]

@@ -148,7 +148,7 @@ public sealed class FarmRecoveryTests
 
         var played = farm.Play(_ => farm.RunFor(5.Milliseconds()).Quiesce());
 
-        Assert.Null(played.Violation);
+        Assert.Null(played.Message);
         Assert.Equal(2, farm.Run.Process<FarmMaster>(FarmCluster.Manager).Configuration.Incarnations["C1"]);
     }
 }

@@ -30,7 +30,7 @@ public sealed class GfsPropertyTests
     {
         gfs.Append("/a", "first");
         Assert.Empty(gfs.Write("/a", 0, "other").ReadRecords("/a"));
-    }).Violation);
+    }).Message);
 
     [Fact]
     public void A_chunk_that_is_on_no_server_is_a_violation() => Assert.Equal(

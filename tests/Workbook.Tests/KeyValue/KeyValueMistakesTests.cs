@@ -23,7 +23,7 @@ public sealed class KeyValueMistakesTests
         var story = KeyValueRules.Table.Story(rule);
 
         Assert.Equal(property, KeyValueMistakes.PlayScenario(rule, isOn: false)!.Property);
-        Assert.Null(KeyValueMistakes.PlayScenario(rule, isOn: true)!.Violation);
+        Assert.Null(KeyValueMistakes.PlayScenario(rule, isOn: true)!.Message);
         Assert.Contains(cause, story.ToString());
         Assert.InRange(story.Frames.Count, 4, 6);
     }

@@ -38,7 +38,7 @@ public sealed class KeyValueScenariosTests
         var counterexample = found.Counterexample!;
         Assert.True(counterexample.Faults.Count < 20, found.ToString());
         Assert.Equal(
-            counterexample.Violation, KeyValueScenarios.Workload(counterexample.Run.Schedule, rules).Violation);
+            counterexample.Message, KeyValueScenarios.Workload(counterexample.Run.Schedule, rules).Message);
     }
 
     [Fact]

@@ -27,6 +27,6 @@ public sealed class KeyValueStoriesTests
 
         static bool IsStale(int seed, ReadMode reads) =>
             KeyValueStories.SlowClock(
-                Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off }, 0.4, reads).Violation is not null;
+                Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off }, 0.4, reads).Message is not null;
     }
 }

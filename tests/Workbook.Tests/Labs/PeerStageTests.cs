@@ -26,7 +26,7 @@ public sealed class PeerStageTests
 
     [Fact, Slow]
     public void Random_visitors_find_nothing_in_a_correct_raft() => Assert.All(
-        Enumerable.Range(0, 4), seed => Assert.Null(new Correct().Visit(Schedule.FromSeed((ulong)seed)).Violation));
+        Enumerable.Range(0, 4), seed => Assert.Null(new Correct().Visit(Schedule.FromSeed((ulong)seed)).Message));
 
     [Theory]
     [InlineData("1ms s1 add entry; 2ms s2 add entry", "s2 applied “B” at index 1, where s1 applied “A”")]

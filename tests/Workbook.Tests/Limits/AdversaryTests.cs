@@ -44,7 +44,7 @@ public sealed class AdversaryTests
     /// </summary>
     private static void AssertOnlyDelayed(Simulation run, Adversary adversary, TimeSpan atMost)
     {
-        Assert.Equal(run.Network.Sent, run.Network.Delivered + run.Network.Coming().Count());
+        Assert.Equal(run.Network.Sent, run.Network.Delivered + run.Network.ListUndelivered().Count());
         Assert.InRange(adversary.MaxDelay, 50.Milliseconds(), atMost);
     }
 }

@@ -41,9 +41,9 @@ public sealed class LogicalClocksTests
     [Fact]
     public void A_receipt_is_stamped_before_its_send_only_without_the_merge()
     {
-        Assert.Null(ClockScenarios.BusySender(1).Violation);
+        Assert.Null(ClockScenarios.BusySender(1).Message);
         Assert.EndsWith(
             "The send has the stamp 3, and its receipt has 1.",
-            ClockScenarios.BusySender(1, new() { MergeOnReceive = false }).Violation);
+            ClockScenarios.BusySender(1, new() { MergeOnReceive = false }).Message);
     }
 }

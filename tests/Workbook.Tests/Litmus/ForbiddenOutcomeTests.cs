@@ -52,7 +52,7 @@ public sealed class ForbiddenOutcomeTests
                 answered++;
                 var listed = search.CandidateOutcomes.FirstOrDefault(outcome => outcome.Text == text);
                 Assert.True(
-                    (listed is null ? search.Model.WhyForbidden(test, run.Results) : listed.Reason) is null,
+                    (listed is null ? search.Model.ExplainWhyForbidden(test, run.Results) : listed.Reason) is null,
                     $"{search.Question}: run {number} of “{test}” shows “{text}”.");
             }
         }

@@ -61,7 +61,7 @@ public sealed class SearchTests
         var test = LitmusTest.Parse($"c1: {verb} x A; {verb} x B; get x; {verb} x C");
         var model = new LitmusSearch(new(LitmusSystem.FromName("GFS"), test) { Failures = true }).Model;
 
-        Assert.Equal(isAllowed, model.WhyForbidden(test, ["", "", read, ""]) is null);
+        Assert.Equal(isAllowed, model.ExplainWhyForbidden(test, ["", "", read, ""]) is null);
     }
 
     [Theory]

@@ -95,7 +95,7 @@ public sealed class StoreModelTests
             var test = RandomPrograms.ForStore(random, verbs ?? Verbs, mixesWrites: true);
             if (computes) test = RandomPrograms.WithFormulas(random, test);
             var verdicts = model.ListCandidateOutcomes(test)
-                .ToLookup(outcome => model.WhyForbidden(outcome) is null, outcome => outcome.Key);
+                .ToLookup(outcome => model.ExplainWhyForbidden(outcome) is null, outcome => outcome.Key);
             var (allowed, expected) = (verdicts[true].ToHashSet(), oracle(test).ToHashSet());
             allowed.SymmetricExceptWith(expected);
             Assert.True(allowed.Count == 0, $"{test}: the verdicts differ on {string.Join(" and ", allowed)}.");

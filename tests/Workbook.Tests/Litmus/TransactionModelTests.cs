@@ -73,7 +73,7 @@ public sealed class TransactionModelTests
             if (computes)
                 test = RandomPrograms.WithFormulas(random, LitmusTest.Parse($"{test}".Replace("begin", "try")));
             var verdicts = model.ListCandidateOutcomes(test)
-                .ToLookup(outcome => model.WhyForbidden(outcome) is null, outcome => outcome.Key);
+                .ToLookup(outcome => model.ExplainWhyForbidden(outcome) is null, outcome => outcome.Key);
             var conceivable = verdicts.SelectMany(group => group);
             var serial = SerialOutcomes(test, [.. test.Transactions], [], new string[test.Steps.Count], isStrict);
 

@@ -13,7 +13,7 @@ public sealed class MemcacheVerdictTests
         var disk = _site.Write("k", "new").Crash("west").Run["west"].Disk;
         foreach (var file in disk.Files()) disk.Delete(file);
 
-        Assert.Null(_site.Play(_ => { }).Violation);
+        Assert.Null(_site.Play(_ => { }).Message);
         Assert.Equal(AnswerLedger.Durability.Name, _site.Play(site => site.Restart("west")).Property);
     }
 

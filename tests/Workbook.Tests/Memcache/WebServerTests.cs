@@ -47,7 +47,7 @@ public sealed class WebServerTests
             run["west"].Disk.Delete("journal");
             site.Restart("west");
         });
-        Assert.Contains("has forgotten a write to k", played.Violation, StringComparison.Ordinal);
+        Assert.Contains("has forgotten a write to k", played.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class WebServerTests
 
     [Fact]
     public void A_cold_cache_that_boots_again_does_not_copy_a_deleted_value() =>
-        Assert.Null(MemcacheScenarios.ColdReboot(1).Violation);
+        Assert.Null(MemcacheScenarios.ColdReboot(1).Message);
 
     [Fact]
     public void The_database_is_asked_only_for_values_that_no_cache_can_supply() =>

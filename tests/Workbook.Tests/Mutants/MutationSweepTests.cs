@@ -36,7 +36,8 @@ public sealed class MutationSweepTests
     {
         var rows = MutationSweep.ParseRows(LinesOf("set-aside.tsv")).ToList();
         var existing = Sweeps.SelectMany(
-            sweep => sweep.Drawn(0), (sweep, edit) => (sweep.System, MutationSweep.IdOf(edit), edit.Name)).ToHashSet();
+            sweep => sweep.ListMutations(0),
+            (sweep, edit) => (sweep.System, MutationSweep.IdOf(edit), edit.Name)).ToHashSet();
 
         Complaints.None(rows.Select(Complaint).OfType<string>());
 
@@ -53,7 +54,7 @@ public sealed class MutationSweepTests
     public void With_all_switches_off_each_scenario_runs_as_the_original_does(string system)
     {
         var sweep = Sweeps.Single(sweep => sweep.System == system);
-        var compiled = sweep.Drawn(1).Take(60).Chunk(5)
+        var compiled = sweep.ListMutations(1).Take(60).Chunk(5)
             .Select(edits => Mutant.Compiler.Value.Compile(edits, Mutant.SystemsFor(system)))
             .First(compiled => compiled.Image is not null);
         var mutant = new LoadedMutant(compiled.Image!, compiled.IsProbed);
@@ -68,7 +69,7 @@ public sealed class MutationSweepTests
 
             Assert.Null(probe.StopReason);
             Assert.False(probe.HasReachedEdit);
-            Assert.Equal((original!.Run.Events, original.Violation), (run!.Run.Events, run.Violation));
+            Assert.Equal((original!.Run.Events, original.Message), (run!.Run.Events, run.Message));
         });
     }
 
@@ -76,7 +77,7 @@ public sealed class MutationSweepTests
     public void A_switch_turns_on_its_own_mutant_and_no_other()
     {
         var sweep = Sweeps.Single(sweep => sweep.System == "Seats") with { Runs = 10 };
-        List<SourceEdit> edits = [.. sweep.Drawn(1).Take(12)];
+        List<SourceEdit> edits = [.. sweep.ListMutations(1).Take(12)];
 
         var together = sweep.Compile(edits).ConvertAll(judge => judge());
         var alone = sweep.Compile([edits[^1]]).Single()();

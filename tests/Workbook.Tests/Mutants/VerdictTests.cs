@@ -15,7 +15,7 @@ public sealed class VerdictTests
         var verdict = Mutant.Of(file, old, @new).Judge(40);
 
         Assert.InRange(verdict.Kind, Judgment.Slower, Judgment.NoCounterexample);
-        Assert.NotEqual(0, verdict.Spoiled);
+        Assert.NotEqual(0, verdict.InconclusiveRuns);
     }
 
     [Fact]

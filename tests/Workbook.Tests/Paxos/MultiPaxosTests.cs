@@ -78,7 +78,7 @@ public sealed class MultiPaxosTests
 
         Assert.Contains(words, story.Frames[^1].Caption);
         Assert.Single(story.Frames, frame => frame.Otherwise != "");
-        Assert.Null(MultiPaxosRules.Table[rule].Scenario!(1UL, true).Violation);
+        Assert.Null(MultiPaxosRules.Table[rule].Scenario!(1UL, true).Message);
     }
 
     private static MultiPaxosCluster Led(int clients = 2) =>

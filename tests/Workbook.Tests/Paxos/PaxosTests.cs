@@ -79,7 +79,7 @@ public sealed class PaxosTests
         Assert.Contains(words, story.Frames[^1].Caption);
         Assert.InRange(story.Frames.Count, 4, 6);
         Assert.Single(story.Frames, frame => frame.Otherwise != "");
-        Assert.Null(scenario(1UL, true).Violation);
+        Assert.Null(scenario(1UL, true).Message);
     }
 
     /// <summary>

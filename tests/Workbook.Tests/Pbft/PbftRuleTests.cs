@@ -35,8 +35,8 @@ public sealed class PbftRuleTests
     {
         var attack = PbftRules.Table[rule].Scenario!;
 
-        Assert.Contains(harm, attack(1, false).Violation);
-        Assert.Null(attack(1, true).Violation);
+        Assert.Contains(harm, attack(1, false).Message);
+        Assert.Null(attack(1, true).Message);
         Assert.Single(PbftRules.Table.Story(rule).Frames, frame => frame.Otherwise != "");
     }
 
@@ -53,10 +53,10 @@ public sealed class PbftRuleTests
     [InlineData(nameof(PbftRules.WaterMarks))]
     public void The_random_liar_finds_the_hole_by_itself(string rule) => Assert.Contains(
         Enumerable.Range(0, 100).Select(seed => Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off }),
-        schedule => PbftScenarios.Hard(schedule, PbftRules.Table[rule].Without).Broken is { IsLiveness: false });
+        schedule => PbftScenarios.Hard(schedule, PbftRules.Table[rule].Without).Violation is { IsLiveness: false });
 
     [Fact]
     public void A_readers_own_script_shows_a_false_quorum() => Assert.Equal(
         QuorumAudit.RealQuorums,
-        new PbftCluster(rules: new() { WaitForVotes = false }).Play(pbft => pbft.Put("x", "1")).Broken?.Property);
+        new PbftCluster(rules: new() { WaitForVotes = false }).Play(pbft => pbft.Put("x", "1")).Violation?.Property);
 }

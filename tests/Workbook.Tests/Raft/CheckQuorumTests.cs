@@ -11,7 +11,7 @@ public sealed class CheckQuorumTests
     {
         for (var seed = 0UL; seed < 20; seed++)
         {
-            Assert.Null(RaftScenarios.MinorityLeader(seed).Violation);
+            Assert.Null(RaftScenarios.MinorityLeader(seed).Message);
             Assert.Equal("Availability", RaftScenarios.MinorityLeader(seed, RaftRules.Paper).Property);
         }
     }

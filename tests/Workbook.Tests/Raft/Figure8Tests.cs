@@ -22,7 +22,7 @@ public sealed class Figure8Tests
     [Fact]
     public void Without_the_rule_a_committed_entry_is_lost() => Assert.StartsWith(
         "The new leader lacks a committed entry: Entry 2 from term 2 is committed, but s5",
-        Play(rule: false).Violation,
+        Play(rule: false).Message,
         StringComparison.Ordinal);
 
     [Theory]

@@ -22,7 +22,7 @@ public sealed class RaftMistakesTests
         var (broken, story) = (RaftMistakes.PlayScenario(rule, isOn: false)!, RaftRules.Table.Story(rule));
 
         Assert.Equal(property, broken.Property);
-        Assert.Null(RaftMistakes.PlayScenario(rule, isOn: true)!.Violation);
+        Assert.Null(RaftMistakes.PlayScenario(rule, isOn: true)!.Message);
         Assert.Contains(cause, broken.SpaceTime().ToText());
         Assert.Contains(cause, story.ToString());
         Assert.InRange(story.Frames.Count, 4, 6);

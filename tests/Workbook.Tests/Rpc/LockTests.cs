@@ -17,7 +17,7 @@ public sealed class LockTests
         // its copy.
         run.Plan([new LostMessageFault(default, RpcCluster.Server, "c1", 3)]);
 
-        Assert.Null(((ICluster)locks).RunToCompletion(_ => locks.RunFor(1.Seconds())).Violation);
+        Assert.Null(((ICluster)locks).RunToCompletion(_ => locks.RunFor(1.Seconds())).Message);
     }
 
     [Theory]

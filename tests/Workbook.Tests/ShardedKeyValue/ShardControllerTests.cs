@@ -13,7 +13,7 @@ public sealed class ShardControllerTests
         {
             var store = new ShardedKeyValueCluster(seed: seed);
             foreach (var group in store.Groups) store.Ask("admin", $"group {group.Id} joins");
-            Assert.True(store.Run.RunUntil(() => store.Run.Unanswered() is null, 10.Seconds()));
+            Assert.True(store.Run.RunUntil(() => store.Run.DescribeUnanswered() is null, 10.Seconds()));
             Assert.Equal(3, store.Latest.Groups.Count);
         }
     }

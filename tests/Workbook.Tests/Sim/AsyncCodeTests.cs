@@ -118,7 +118,7 @@ public sealed class AsyncCodeTests
 
             Assert.Equal(20, found.Violations.Count);
             Assert.All(
-                found.Violations, run => Assert.Equal(Scenario(0, me => me.Sleep(Soon)).Violation, run.Violation));
+                found.Violations, run => Assert.Equal(Scenario(0, me => me.Sleep(Soon)).Message, run.Violation));
             Assert.DoesNotContain("repeated", found.ToString());
         }
     }
@@ -139,7 +139,7 @@ public sealed class AsyncCodeTests
     [InlineData("Task.Run", "hands work to another thread")]
     public void The_sentence_names_the_place(string kind, string deed) =>
         Assert.Matches($@"^p: {kind} in \S+ \(AsyncCodeTests\.cs, line \d+\) {deed}",
-            Scenario(0, Escapes[kind]).Violation);
+            Scenario(0, Escapes[kind]).Message);
 
     [Fact]
     public void Nothing_continues_after_a_crash_without_the_context_either()
@@ -183,7 +183,7 @@ public sealed class AsyncCodeTests
             var thread = new Thread(() => me.Send("p", new Ping(1)));
             thread.Start();
             thread.Join();
-        })).Violation);
+        })).Message);
 
     private static ScenarioRun Scenario(Schedule schedule, Func<Script, Task> wait) =>
         ScenarioRun.Play(schedule, null, run =>

@@ -13,10 +13,10 @@ public sealed class CodePlaceTests
     [Fact]
     public void The_library_and_the_parts_of_DotNet_are_recognized()
     {
-        Assert.True(CodePlace.IsLibrarys(Library.Course));
+        Assert.True(CodePlace.IsLibraryCode(Library.Course));
         Assert.All(
             Library.Engine.GetReferencedAssemblies().Select(Assembly.Load).Append(typeof(object).Assembly),
-            assembly => Assert.True(CodePlace.IsDotNets(assembly)));
+            assembly => Assert.True(CodePlace.IsFrameworkCode(assembly)));
     }
 
     [Theory, Slow]

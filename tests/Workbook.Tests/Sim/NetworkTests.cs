@@ -42,7 +42,7 @@ public sealed class NetworkTests
         List<int> dropped = [];
         run.Network.Dropped += message => dropped.Add(((Ping)message).Number);
 
-        run.Network.Lose("a", "b", number: 2);
+        run.Network.LoseMessage("a", "b", number: 2);
         run.RunFor(1.Seconds());
         Assert.Equal([1], dropped);
 

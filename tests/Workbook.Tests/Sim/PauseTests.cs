@@ -147,7 +147,7 @@ public sealed class PauseTests
         Assert.DoesNotContain(pair.Run.Trace.Records, record => record.Kind == TraceKind.Sent);
 
         pair.Resume("c1").RunFor(1.Seconds());
-        Assert.Null(pair.Run.Unanswered());
+        Assert.Null(pair.Run.DescribeUnanswered());
         Assert.Equal("1", pair.Get("y", client: "c2"));
     }
 

@@ -19,7 +19,7 @@ public sealed class ShortSwarmTests
 
             Assert.Contains(runs, run => run.Faults.Any(fault => fault is not ActionTrigger));
             Assert.All(runs, run => Assert.Equal(
-                run.Course, Play(new(run.Schedule with { Trace = TraceLimit.Off }), swarm).Course));
+                run.TimingHash, Play(new(run.Schedule with { Trace = TraceLimit.Off }), swarm).TimingHash));
         });
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class ShortSwarmTests
         var smallest = Explore.Runs(40, CheckDurability).Counterexample!;
 
         Assert.IsType<OutageFault>(Assert.Single(smallest.Faults));
-        Assert.Equal(smallest.Violation, ScenarioRun.Play($"{smallest.Run.Schedule}", CheckDurability).Violation);
+        Assert.Equal(smallest.Message, ScenarioRun.Play($"{smallest.Run.Schedule}", CheckDurability).Message);
 
         static void CheckDurability(Simulation run)
         {

@@ -79,7 +79,7 @@ public sealed class SwarmTests
 
         Assert.InRange(smallest.Faults.Count, 2, 10);
         Assert.Contains(smallest.Faults, fault => $"{fault}".Contains("server is about to flush its disk"));
-        Assert.Equal(smallest.Violation, Count($"{smallest.Run.Schedule}", Usual, repliesFirst: true).Violation);
+        Assert.Equal(smallest.Message, Count($"{smallest.Run.Schedule}", Usual, repliesFirst: true).Message);
         Assert.Empty(Explore.Seeds(40, seed => Count(seed, Usual, repliesFirst: false)).Violations);
     }
 

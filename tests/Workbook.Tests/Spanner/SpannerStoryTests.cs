@@ -21,8 +21,8 @@ public sealed class SpannerStoryTests
     public void The_scripted_scenarios_of_the_table_fail_only_without_their_rules()
     {
         Assert.Equal("Progress", SpannerStories.PlayLockConflict(new() { WoundWait = false }).Property);
-        Assert.Null(SpannerStories.PlayLockConflict(null).Violation);
+        Assert.Null(SpannerStories.PlayLockConflict(null).Message);
         Assert.Equal("Progress", SpannerStories.PlayIdleGroup(new() { AdvanceWhenIdle = false }).Property);
-        Assert.Null(SpannerStories.PlayIdleGroup(null).Violation);
+        Assert.Null(SpannerStories.PlayIdleGroup(null).Message);
     }
 }

@@ -8,7 +8,7 @@ public sealed class SundrLieTests
 {
     [Fact]
     public void The_seed_that_listed_a_certificate_twice_is_fork_consistent() =>
-        Assert.Null(SundrScenarios.EveryLie(5000557).Violation);
+        Assert.Null(SundrScenarios.EveryLie(5000557).Message);
 
     [Theory, InlineData(1), InlineData(2)]
     public void An_old_certificate_does_not_count_as_a_new_operation(int copies)
@@ -52,7 +52,7 @@ public sealed class SundrLieTests
             Assert.StartsWith("B refuses", files.Read("B", "A/f"));
         });
 
-        Assert.Null(played.Violation);
+        Assert.Null(played.Message);
     }
 
     [Fact]

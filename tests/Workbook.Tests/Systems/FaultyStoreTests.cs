@@ -53,10 +53,10 @@ public sealed class FaultyStoreTests
     {
         var counterexample = Explore.Seeds(40, new SilentStage().Visit).Counterexample!;
 
-        var repeated = new SilentStage { Script = counterexample.Violation!.Split('“', '”')[^2] }.Visit();
+        var repeated = new SilentStage { Script = counterexample.Message!.Split('“', '”')[^2] }.Visit();
 
         Assert.InRange(counterexample.Faults.Count, 1, 2);
-        Assert.Equal(counterexample.Violation, repeated.Violation);
+        Assert.Equal(counterexample.Message, repeated.Message);
     }
 
     /// <summary>It keeps its data in memory, and answers nothing after a reboot.</summary>
@@ -72,7 +72,7 @@ public sealed class FaultyStoreTests
             if (message is not KeyValueRequest request || !IsFirst) return;
             var name = (request.ClientId, request.Sequence);
             if (mistake == Mistake.ForgetsRequests || !_replies.ContainsKey(name))
-                (_data[request.Key], _replies[name]) = request.On(_data.GetValueOrDefault(request.Key));
+                (_data[request.Key], _replies[name]) = request.Apply(_data.GetValueOrDefault(request.Key));
             from.Reply(_replies[name]);
         }
     }

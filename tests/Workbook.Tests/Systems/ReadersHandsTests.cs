@@ -105,7 +105,7 @@ public sealed class ReadersHandsTests
                 foreach (var file in node.Disk.Files()) node.Disk.Delete(file);
             }
         });
-        Assert.NotNull(played.Violation);
+        Assert.NotNull(played.Message);
     }
 
     [Theory, MemberData(nameof(Systems))]

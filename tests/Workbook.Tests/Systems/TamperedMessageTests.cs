@@ -18,7 +18,7 @@ public sealed class TamperedMessageTests
     public void A_missing_key_is_not_an_empty_one(Err err, string? value)
     {
         var store = new RpcCluster();
-        store.Run.Operations = [.. store.RequestsOn("x")];
+        store.Run.Operations = [.. store.ListOperationsOn("x")];
         if (err == Err.NoKey) store.Ask("c1", "put x").RunFor(1.Seconds()).Put("x", "");
         Alter<KeyValueReply>(store, _ => new(err, value));
 

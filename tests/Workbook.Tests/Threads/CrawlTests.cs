@@ -79,5 +79,5 @@ public sealed class CrawlTests
 
     [Fact]
     public void Go_before_the_serial_call_fetches_one_page() =>
-        Assert.Contains("Only 1 of 5 pages", ThreadScenarios.GoBeforeSerial(1).Violation!, StringComparison.Ordinal);
+        Assert.Contains("Only 1 of 5 pages", ThreadScenarios.GoBeforeSerial(1).Message!, StringComparison.Ordinal);
 }

@@ -18,7 +18,7 @@ public sealed class ThreadGroupTests
 
         Assert.True(explored.IsComplete);
         Assert.Equal((6, 4), (explored.Runs, explored.Violations.Count));
-        Assert.Equal("An addition is lost: n is 1 after 2 additions.", explored.Counterexample!.Violation);
+        Assert.Equal("An addition is lost: n is 1 after 2 additions.", explored.Counterexample!.Message);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class ThreadGroupTests
         Assert.Equal(
             "Two servers wait for each other: No thread can continue, because "
                 + "A waits for “lock of B”, which B holds; B waits for “lock of A”, which A holds.",
-            explored.Counterexample!.Violation);
+            explored.Counterexample!.Message);
     }
 
     [Fact]
@@ -179,7 +179,7 @@ public sealed class ThreadGroupTests
         Assert.Equal(explored.Runs, explored.Violations.Count);
         Assert.Contains(
             "main waits for a receiver on “lists”",
-            explored.Counterexample!.Violation!,
+            explored.Counterexample!.Message!,
             StringComparison.Ordinal);
     }
 

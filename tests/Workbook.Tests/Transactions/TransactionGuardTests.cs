@@ -21,7 +21,7 @@ public sealed class TransactionGuardTests
 
     [Fact]
     public void A_late_operation_does_not_open_a_prepared_transaction_again_after_a_reboot() =>
-        Assert.Null(TransactionScenarios.LateOperation(1).Violation);
+        Assert.Null(TransactionScenarios.LateOperation(1).Message);
 
     [Fact]
     public void A_lock_passes_over_a_waiter_that_has_timed_out_and_one_that_was_aborted()

@@ -22,8 +22,8 @@ public sealed class TransactionStoryTests
     {
         Assert.Equal(
             "Conservation of money", TransactionStories.PlayDuplicate(new() { FilterDuplicates = false }).Property);
-        Assert.Null(TransactionStories.PlayDuplicate(null).Violation);
+        Assert.Null(TransactionStories.PlayDuplicate(null).Message);
         Assert.Equal("Progress", TransactionStories.PlayDeadlock(new() { BreakDeadlocks = false }).Property);
-        Assert.Null(TransactionStories.PlayDeadlock(null).Violation);
+        Assert.Null(TransactionStories.PlayDeadlock(null).Message);
     }
 }

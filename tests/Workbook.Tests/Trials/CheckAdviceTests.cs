@@ -43,7 +43,7 @@ public sealed class CheckAdviceTests
     public void An_advised_model_gives_a_verdict(string text)
     {
         string?[] models =
-            [null, "sequential", "causal", .. HistoryAnswer.Levels, .. Model.All.Select(model => model.Name)];
+            [null, "sequential", "causal", .. HistoryAnswer.IsolationLevels, .. Model.All.Select(model => model.Name)];
         var advice = models.Select(model => Answer(text, model))
             .SelectMany(answer => Regex.Matches(answer, @"--model( (?<name>[\w-]+)( or (?<name>[\w-]+))?)?"))
             .SelectMany(match => match.Groups["name"].Captures.Select(name => name.Value).DefaultIfEmpty())
@@ -73,7 +73,7 @@ public sealed class CheckAdviceTests
     {
         try
         {
-            var answer = HistoryAnswer.Read(text, "history", model, start)(new());
+            var answer = HistoryAnswer.PrepareCheck(text, "history", model, start)(new());
             return answer.Refusal is { } refusal ? $"error {refusal}" : $"{answer}";
         }
         catch (InvalidDataException error)

@@ -95,7 +95,7 @@ public sealed class HistoryFileTests : IDisposable
     public void A_history_of_another_kind_is_refused_with_a_model_that_fits(string text, string model, string says) =>
         Assert.StartsWith(
             $"one.txt holds {says}",
-            Assert.Throws<InvalidDataException>(() => HistoryAnswer.Read(text, "one.txt", model, null)).Message,
+            Assert.Throws<InvalidDataException>(() => HistoryAnswer.PrepareCheck(text, "one.txt", model, null)).Message,
             StringComparison.Ordinal);
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class HistoryFileTests : IDisposable
         var answer = HistoryFile.Check(Repository.FullPath($"data/histories/{broken}.txt"));
 
         Assert.Equal(Verdict.No, answer.Verdict);
-        Assert.Equal(Verdict.No, HistoryFile.Check(Write("part", answer.Smallest())).Verdict);
+        Assert.Equal(Verdict.No, HistoryFile.Check(Write("part", answer.WriteCounterexample())).Verdict);
         Assert.Equal(Verdict.Yes, HistoryFile.Check(Repository.FullPath($"data/histories/{repaired}.txt")).Verdict);
     }
 

@@ -13,7 +13,7 @@ public sealed class ZooKeeperSessionTests
 
     [Fact]
     public void The_story_of_the_old_leader_waits_for_a_slow_election() =>
-        Assert.Null(ZooKeeperStories.SyncAtOldLeader(303).Violation);
+        Assert.Null(ZooKeeperStories.SyncAtOldLeader(303).Message);
 
     [Fact]
     public void A_read_between_a_sync_and_a_write_does_not_see_that_write()

@@ -68,8 +68,8 @@ public sealed partial class CausalHistory : IDisplay
         {
             var colon = Texts.IndexOfAny(line, ":");
             if (colon < 1) throw new FormatException($"“{line}” names no session: write “c1: Wx1 Ry-”.");
-            var session = Texts.Unquoted(line[..colon]) ?? line[..colon];
-            foreach (var step in Texts.Pieces(line.AsSpan(colon + 1), " \t")) operations.Add(ParseStep(session, step));
+            var session = Texts.Unquote(line[..colon]) ?? line[..colon];
+            foreach (var step in Texts.Split(line.AsSpan(colon + 1), " \t")) operations.Add(ParseStep(session, step));
         }
 
         return new CausalHistory(operations);
@@ -86,11 +86,11 @@ public sealed partial class CausalHistory : IDisplay
     /// <summary>
     /// The fewest steps with the same anomaly, to show to others; all of them when there is none.
     /// </summary>
-    public CausalHistory Smallest()
+    public CausalHistory Shrink()
     {
         var steps = Operations.ToList();
         var original = IsCausal();
-        if (original.Verdict == Verdict.No) Thinning.Thin(steps, HasSameAnomalyWithout, () => false);
+        if (original.Verdict == Verdict.No) DeltaDebugging.Minimize(steps, HasSameAnomalyWithout, () => false);
         return new CausalHistory(steps);
 
         bool HasSameAnomalyWithout(IReadOnlyList<CausalOperation> group)
@@ -108,17 +108,17 @@ public sealed partial class CausalHistory : IDisplay
         string.Join("\n", Operations.GroupBy(step => step.Session).Select(FormatSession));
 
     /// <summary>Whether a text begins as sessions do, and not as a drawing or a log.</summary>
-    internal static bool IsIn(string text) => SessionLinePattern().IsMatch(text);
+    internal static bool CanParse(string text) => SessionLinePattern().IsMatch(text);
 
     [GeneratedRegex(@"\A\s*[^\s:|{\[(;#]+:[ \t]*([WR]\S|put\(|get\(|get_trans\()")]
     private static partial Regex SessionLinePattern();
 
     private static string FormatSession(IGrouping<string, CausalOperation> session) =>
-        $"{Texts.Quoted(session.Key)}: {string.Join(' ', session.Select(FormatStep))}";
+        $"{Texts.Quote(session.Key)}: {string.Join(' ', session.Select(FormatStep))}";
 
     private static string FormatStep(CausalOperation step)
     {
-        var keys = string.Join(',', step.Values.Select(pair => Texts.Quoted(pair.Key)));
+        var keys = string.Join(',', step.Values.Select(pair => Texts.Quote(pair.Key)));
         var values = string.Join(',', step.Values.Select(pair => FormatValue(pair.Value)));
         if (step.IsPut) return $"put({keys},{values})";
         return step.Values.Count == 1 ? $"get({keys})={values}" : $"get_trans({keys})=({values})";
@@ -128,7 +128,7 @@ public sealed partial class CausalHistory : IDisplay
     {
         null => MissingValue,
         MissingValue => $"\"{MissingValue}\"",
-        _ => Texts.Quoted(value),
+        _ => Texts.Quote(value),
     };
 
     private static CausalOperation ParseStep(string session, string step) =>
@@ -153,12 +153,12 @@ public sealed partial class CausalHistory : IDisplay
     /// <summary>Parses <c>put(x,1)</c>, <c>get(x)=1</c> or <c>get_trans(x,y)=(1,2)</c>.</summary>
     private static CausalOperation? TryParseCall(string session, string step)
     {
-        if (Texts.Pieces(step, "=") is not [var call, .. var results]) return null;
+        if (Texts.Split(step, "=") is not [var call, .. var results]) return null;
         var parenthesis = call.IndexOf('(');
         if (parenthesis < 0 || !call.EndsWith(')')) return null;
 
         var function = call[..parenthesis];
-        var arguments = Texts.Pieces(call.AsSpan()[(parenthesis + 1)..^1], ",");
+        var arguments = Texts.Split(call.AsSpan()[(parenthesis + 1)..^1], ",");
         if (function is "put" or "W")
         {
             if (results.Count > 0 || arguments.Count != 2 || arguments[1] == MissingValue) return null;
@@ -166,16 +166,16 @@ public sealed partial class CausalHistory : IDisplay
         }
 
         if (function is not ("get" or "get_trans")) return null;
-        if (results.Count == 1 && results[0] is ['(', .. var resultList, ')']) results = Texts.Pieces(resultList, ",");
+        if (results.Count == 1 && results[0] is ['(', .. var resultList, ')']) results = Texts.Split(resultList, ",");
         if (results.Count == 0 || results.Count != arguments.Count) return null;
 
         var values = arguments.Zip(results, (key, value) => (ParseKey(key), ParseValue(value)));
         return new(session, IsPut: false, [.. values]);
     }
 
-    private static string ParseKey(string text) => Texts.Unquoted(text) ?? text;
+    private static string ParseKey(string text) => Texts.Unquote(text) ?? text;
 
-    private static string? ParseValue(string text) => text == MissingValue ? null : Texts.Unquoted(text) ?? text;
+    private static string? ParseValue(string text) => text == MissingValue ? null : Texts.Unquote(text) ?? text;
 
     [GeneratedRegex(@"^([WR])([a-z]+)(\d+|-)$")]
     private static partial Regex ShortStepPattern();

@@ -74,7 +74,7 @@ internal static class ObjectFields
 
     /// <summary>The compiler's own classes, such as iterators, are not the reader's.</summary>
     private static bool IsUserType(Type type) => !type.IsArray && !CompiledCode.IsGenerated(type)
-        && !CodePlace.IsLibrarys(type) && !CodePlace.IsDotNets(type.Assembly);
+        && !CodePlace.IsLibraryCode(type) && !CodePlace.IsFrameworkCode(type.Assembly);
 
     /// <summary>Such a type helps a process to run, and holds none of its data.</summary>
     private static bool IsInfrastructure(Type type) => type.IsPointer || type.IsAssignableTo(typeof(Delegate))
@@ -99,7 +99,7 @@ internal static class ObjectFields
 
     private static bool IsRecordLike(Type type)
     {
-        if (CodePlace.IsDotNets(type.Assembly)) return false;
+        if (CodePlace.IsFrameworkCode(type.Assembly)) return false;
         if (type.IsValueType || type.Name.Contains("__AnonymousType")) return true;
 
         // The compiler gives this method to every record class.

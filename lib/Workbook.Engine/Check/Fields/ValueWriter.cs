@@ -78,7 +78,7 @@ internal static class ValueWriter
         Caller caller => Write(caller.Node, width),
         Enum or VectorClock => Words.Cut($"{value}", LineWidth),
         BigInteger number when number.GetBitLength() > MaxNumberBits => $"a number of {number.GetBitLength()} bits",
-        IFormattable number and ValueType when CodePlace.IsDotNets(value.GetType().Assembly) =>
+        IFormattable number and ValueType when CodePlace.IsFrameworkCode(value.GetType().Assembly) =>
             WriteString(number.ToString(format: null, CultureInfo.InvariantCulture)),
         Process => null,
         _ when ReadCollection(value) is { } collection => $"[{JoinParts(collection.Items, width, collection.Count)}]",
@@ -98,7 +98,7 @@ internal static class ValueWriter
     private static string? WriteObject(object value, int width)
     {
         var type = value.GetType();
-        if (value is ITuple tuple && CodePlace.IsDotNets(type.Assembly))
+        if (value is ITuple tuple && CodePlace.IsFrameworkCode(type.Assembly))
         {
             var items = Enumerable.Range(0, tuple.Length).Select(index => tuple[index]);
             return $"({JoinParts(items, width)})";
@@ -178,7 +178,7 @@ internal static class ValueWriter
         var isCollectionExpression = type.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal);
         if (!type.IsArray && !isCollectionExpression)
         {
-            if (!CodePlace.IsDotNets(type.Assembly)) return null;
+            if (!CodePlace.IsFrameworkCode(type.Assembly)) return null;
             if (type.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) != true) return null;
             if (type.Namespace == "System.Collections.ObjectModel") return ReadCollection(Unwrap(value));
         }

@@ -238,7 +238,7 @@ internal sealed class ForkSearch
     {
         var text = new StringBuilder().Append(clientMask).Append(' ').Append(forksLeft);
         foreach (var client in ClientsIn(clientMask)) text.Append(' ').Append(progress[client]);
-        foreach (var value in values) text.Append(' ').Append(Texts.Quoted(value));
+        foreach (var value in values) text.Append(' ').Append(Texts.Quote(value));
         return text.ToString();
     }
 

@@ -62,7 +62,7 @@ internal readonly record struct Datum(DatumKind Kind, string Text, Datum[]? Item
     private static string FormatItem(Datum item)
     {
         if (item.IsNil) return "nil";
-        return item.Items is null ? Texts.Quoted(item.Text) : item.ToText()!;
+        return item.Items is null ? Texts.Quote(item.Text) : item.ToText()!;
     }
 
     private static string JoinSorted(IEnumerable<string> texts) =>

@@ -34,7 +34,7 @@ internal static class DrawingReader
     /// <summary>The rows with some of their bars, in the same columns as before.</summary>
     public static string CopyExcerpt(string text, Func<int, bool> isKept)
     {
-        var lines = Texts.Lines(text).Select(line => NormalizeBars(ExpandTabs(line.Line.Span)).TrimEnd()).ToList();
+        var lines = Texts.SplitLines(text).Select(line => NormalizeBars(ExpandTabs(line.Line.Span)).TrimEnd()).ToList();
 
         // Without any append of letters, the reads that are left could not be parsed.
         var appends = ReadBars(text).Index().Where(bar => bar.Item.AppendsLetters).Select(bar => bar.Index).ToList();
@@ -76,7 +76,7 @@ internal static class DrawingReader
     private static IEnumerable<DrawnOperation> ReadBars(string text)
     {
         var rowCount = 0;
-        foreach (var (number, line) in Texts.Lines(text))
+        foreach (var (number, line) in Texts.SplitLines(text))
         {
             var row = NormalizeBars(ExpandTabs(line.Span)).TrimEnd();
             var firstBar = row.IndexOf('|');
@@ -86,7 +86,8 @@ internal static class DrawingReader
                 // A heading, as the notes have above each drawing.
                 if (rowCount == 0 && row[^1] == ':') continue;
                 throw new HistoryFormatException(number,
-                    $"there is no bar in '{Texts.Shown(row)}'; an operation is drawn |-Wx1-|, and a line of words begins with #.");
+                    $"there is no bar in '{Texts.Abbreviate(row)}'; an operation is drawn |-Wx1-|, "
+                    + "and a line of words begins with #.");
             }
 
             rowCount++;
@@ -109,7 +110,8 @@ internal static class DrawingReader
         if (label.Length == 0) return string.Create(CultureInfo.InvariantCulture, $"row {row}");
         if (label.Length > 1 && label[^1] == ':') return label[..^1].TrimEnd();
         throw new HistoryFormatException(lineNumber,
-            $"'{Texts.Shown(label)}' stands before the first bar; the label of a row ends with a colon, C1:, and a bar begins with |-.");
+            $"'{Texts.Abbreviate(label)}' stands before the first bar; the label of a row ends with a colon, C1:, "
+            + "and a bar begins with |-.");
     }
 
     /// <summary>
@@ -170,7 +172,7 @@ internal readonly struct DrawnRow(string row, int line, string client)
         var opening = row.AsSpan(start, Math.Min(2, row.Length - start));
         if (opening is not "|-")
             throw new HistoryFormatException(
-                line, $"a bar begins with |-, but in column {start + 1} stands '{Texts.Shown(opening)}'.");
+                line, $"a bar begins with |-, but in column {start + 1} stands '{Texts.Abbreviate(opening)}'.");
 
         for (var at = start + 1; at < row.Length; at++)
         {
@@ -196,7 +198,8 @@ internal readonly struct DrawnRow(string row, int line, string client)
 
     private HistoryFormatException CreateMissingEndError(int start, int end) =>
         new(line,
-            $"the bar '{Texts.Shown(row.AsSpan(start, end - start))}' in column {start + 1} has no end; it ends with -|, or with dashes where no reply came.");
+            $"the bar '{Texts.Abbreviate(row.AsSpan(start, end - start))}' in column {start + 1} has no end; "
+            + "it ends with -|, or with dashes where no reply came.");
 
     /// <summary>The column of the next bar; -1 when there is none.</summary>
     private int FindNextBar(int end)
@@ -206,13 +209,14 @@ internal readonly struct DrawnRow(string row, int line, string client)
             if (row[at] == '|') return at;
             if (row[at] is not (' ' or '-'))
                 throw new HistoryFormatException(line,
-                    $"'{Texts.Shown(row.AsSpan(at))}' stands where the next bar should begin, |-; words after the bars begin with #.");
+                    $"'{Texts.Abbreviate(row.AsSpan(at))}' stands where the next bar should begin, |-; "
+                    + "words after the bars begin with #.");
             if (row[at] == ' ') continue;
 
             var isSharedEnd = at == end + 1 && row[end] == '|';
             if (isSharedEnd) return end;
             throw new HistoryFormatException(
-                line, $"'{Texts.Shown(row.AsSpan(at))}' stands where the next bar should begin, |-.");
+                line, $"'{Texts.Abbreviate(row.AsSpan(at))}' stands where the next bar should begin, |-.");
         }
 
         return -1;

@@ -45,7 +45,7 @@ internal readonly struct DrawnOperation(
             operation with { Function = ExpandFunctionLetter(text[..1])!, Argument = text[1..] },
         _ => throw new HistoryFormatException(
             line,
-            $"'{Texts.Shown(label)}' does not fit a drawing that appends letters to one string; "
+            $"'{Texts.Abbreviate(label)}' does not fit a drawing that appends letters to one string; "
                 + "write Ax, Rxy and R\"\", or give every append a key and a value, as in Ax1."),
     };
 
@@ -55,7 +55,8 @@ internal readonly struct DrawnOperation(
         {
             throw new HistoryFormatException(
                 line,
-                $"'{Texts.Shown(label)}' in a bar is no operation; write Wx1 (write), Rx1 (read), Ax1 (append), Cx1>2 (compare-and-set), "
+                $"'{Texts.Abbreviate(label)}' in a bar is no operation; write Wx1 (write), Rx1 (read), Ax1 (append), "
+                + "Cx1>2 (compare-and-set), "
                     + "or a call such as enqueue(q, 1).");
         }
 
@@ -66,7 +67,7 @@ internal readonly struct DrawnOperation(
             "read" => operation with { Result = operation.Outcome == Outcome.Ok ? ParseReadValue(value) : null },
             "cas" => ParseCompareAndSet(operation, value ?? ""),
             _ when string.IsNullOrEmpty(value) => throw CreateError("no value", "Wx1"),
-            _ => operation with { Argument = Texts.Unquoted(value) },
+            _ => operation with { Argument = Texts.Unquote(value) },
         };
     }
 
@@ -78,7 +79,7 @@ internal readonly struct DrawnOperation(
     {
         null => throw CreateError("no value that was read", "Rx1, or Rxnil if nothing was there"),
         "nil" => null,
-        _ => Texts.Unquoted(value),
+        _ => Texts.Unquote(value),
     };
 
     private Operation ParseCompareAndSet(Operation operation, string value)
@@ -91,14 +92,14 @@ internal readonly struct DrawnOperation(
             value = value[..equalsSign];
         }
 
-        var parts = Texts.Pieces(value, "→>");
+        var parts = Texts.Split(value, "→>");
         if (parts.Count != 2 || answer is not ("true" or "false"))
             throw CreateError(
                 "not what a compare-and-set expects and sets", "Cx1>2, or Cx1>2=false if it found another value");
         return operation with
         {
-            Expected = Texts.Unquoted(parts[0]),
-            Argument = Texts.Unquoted(parts[1]),
+            Expected = Texts.Unquote(parts[0]),
+            Argument = Texts.Unquote(parts[1]),
             Result = operation.Outcome == Outcome.Ok ? answer : null,
         };
     }
@@ -129,7 +130,7 @@ internal readonly struct DrawnOperation(
     /// </summary>
     private Operation ParseCall(Operation operation, string text)
     {
-        var call = Texts.Pieces(text, "=")[0];
+        var call = Texts.Split(text, "=")[0];
         var parenthesis = call.IndexOf('(');
         var name = call[..parenthesis].Trim();
         var resultClause = text[call.Length..].Trim();
@@ -137,9 +138,9 @@ internal readonly struct DrawnOperation(
             throw CreateError("no call that can be read", "put(x, 1), or get(x) = 1");
 
         name = ExpandFunctionLetter(name) ?? name;
-        var function = FunctionNames.Name(name);
+        var function = FunctionNames.Normalize(name);
         var argumentList = call.AsSpan()[(parenthesis + 1)..^1];
-        var arguments = Texts.Pieces(argumentList, ",").ConvertAll(Texts.Unquoted);
+        var arguments = Texts.Split(argumentList, ",").ConvertAll(Texts.Unquote);
 
         // The arguments are an optional key, and then the values.
         var isCas = function == FunctionNames.CompareAndSet;
@@ -163,10 +164,10 @@ internal readonly struct DrawnOperation(
             Key = arguments.Count == valueCount + 1 ? arguments[0] : null,
             Expected = isCas ? arguments[^2] : null,
             Argument = valueCount > 0 ? arguments.LastOrDefault() : null,
-            Result = result is null || operation.Outcome != Outcome.Ok ? null : Texts.Unquoted(result),
+            Result = result is null || operation.Outcome != Outcome.Ok ? null : Texts.Unquote(result),
         };
     }
 
     private HistoryFormatException CreateError(string problem, string advice) =>
-        new(line, $"'{Texts.Shown(label)}' says {problem}; write {advice}.");
+        new(line, $"'{Texts.Abbreviate(label)}' says {problem}; write {advice}.");
 }

@@ -35,7 +35,8 @@ internal static class EdnEvents
             else
             {
                 throw new HistoryFormatException(edn.Line,
-                    $"'{Texts.Shown(next.ToString())}' stands where an event should begin, {{:process 0, :type :invoke, :f :read, :value nil}}.");
+                    $"'{Texts.Abbreviate(next.ToString())}' stands where an event should begin, "
+                    + $"{{:process 0, :type :invoke, :f :read, :value nil}}.");
             }
         }
 
@@ -61,9 +62,10 @@ internal static class EdnEvents
             var name = edn.ReadValue();
             if (name.Kind is not (DatumKind.Keyword or DatumKind.Quoted or DatumKind.Word))
                 throw new HistoryFormatException(edn.Line,
-                    $"the name of a member must be a keyword such as :process, not '{Texts.Shown(name.ToText())}'.");
+                    $"the name of a member must be a keyword such as :process, "
+                    + $"not '{Texts.Abbreviate(name.ToText())}'.");
             if (edn.Peek() == '}')
-                throw new HistoryFormatException(edn.Line, $"the member '{Texts.Shown(name.Text)}' has no value.");
+                throw new HistoryFormatException(edn.Line, $"the member '{Texts.Abbreviate(name.Text)}' has no value.");
             var value = edn.ReadValue(depth: 1);
             members.Add(name.Text, value, edn.Line);
         }

@@ -120,7 +120,7 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
     }
 
     private string DescribeNextCharacter() =>
-        _position < text.Length ? Texts.Shown(text[_position].ToString()) : "the end of the text";
+        _position < text.Length ? Texts.Abbreviate(text[_position].ToString()) : "the end of the text";
 
     private string ReadToken()
     {
@@ -201,7 +201,7 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
                     Line, "the text ends in the middle of a text in quotes; was the file cut off?");
             default:
                 throw new HistoryFormatException(Line,
-                    $"the escape '\\{Texts.Shown(letter.ToString())}' is none that EDN has; "
+                    $"the escape '\\{Texts.Abbreviate(letter.ToString())}' is none that EDN has; "
                         + "write \\\\ for a backslash.");
         }
     }

@@ -73,7 +73,7 @@ internal sealed class EventMembers(int line)
         var name = RequireWord(_type, "type", "invoke, ok, fail or info");
         var type = RecordedEvent.ParseType(name)
             ?? throw new HistoryFormatException(
-                line, $"an event cannot be of the type '{Texts.Shown(name)}'; it is invoke, ok, fail or info.");
+                line, $"an event cannot be of the type '{Texts.Abbreviate(name)}'; it is invoke, ok, fail or info.");
         var process = RequireWord(_process, "process", "who called");
         var function = RequireWord(_function, "f", "what was called");
         return new(line, process, type, function)
@@ -108,7 +108,7 @@ internal sealed class EventMembers(int line)
         if (datum.Items is not null || datum.Text.Length == 0)
             throw new HistoryFormatException(
                 line,
-                $"the member '{name}' must be one word that says {purpose}, not '{Texts.Shown(datum.ToText())}'.");
+                $"the member '{name}' must be one word that says {purpose}, not '{Texts.Abbreviate(datum.ToText())}'.");
         return datum.Text;
     }
 }

@@ -82,8 +82,8 @@ internal sealed class EventPairs
         if (_openPairByProcess.TryGetValue(call.Process, out var openPair))
         {
             throw new HistoryFormatException(call.Line,
-                $"process {Texts.Shown(call.Process)} calls {Texts.Shown(call.Function)} while its "
-                    + $"{Texts.Shown(openPair.Call.Function)} of line {openPair.Call.Line} is still open; "
+                $"process {Texts.Abbreviate(call.Process)} calls {Texts.Abbreviate(call.Function)} while its "
+                    + $"{Texts.Abbreviate(openPair.Call.Function)} of line {openPair.Call.Line} is still open; "
                     + "a process has one call at a time.");
         }
 
@@ -98,8 +98,8 @@ internal sealed class EventPairs
         {
             var type = end.Type.ToString().ToLowerInvariant();
             throw new HistoryFormatException(end.Line,
-                $"process {Texts.Shown(end.Process)} has no open call that this "
-                    + $"'{type}' of {Texts.Shown(end.Function)} could belong to; is its invoke missing?");
+                $"process {Texts.Abbreviate(end.Process)} has no open call that this "
+                    + $"'{type}' of {Texts.Abbreviate(end.Function)} could belong to; is its invoke missing?");
         }
 
         CheckEndMatchesCall(pair.Call, end);
@@ -142,11 +142,11 @@ internal sealed class EventPairs
         var mustRepeatKey = end.Key is not null || end.Type == EventType.Ok;
         if (end.Function != call.Function || (mustRepeatKey && end.Key != call.Key))
             throw new HistoryFormatException(end.Line,
-                $"process {Texts.Shown(end.Process)} returns from {DescribeEvent(end)}, "
+                $"process {Texts.Abbreviate(end.Process)} returns from {DescribeEvent(end)}, "
                     + $"but its open call, of line {call.Line}, is {DescribeEvent(call)}.");
 
         static string DescribeEvent(RecordedEvent logEvent) =>
-            Texts.Shown(logEvent.Function + (logEvent.Key is { } key ? $" of {key}" : ""));
+            Texts.Abbreviate(logEvent.Function + (logEvent.Key is { } key ? $" of {key}" : ""));
     }
 
     /// <summary>
@@ -158,7 +158,7 @@ internal sealed class EventPairs
         && FunctionOf(call) != FunctionNames.Transaction
         && (FunctionOf(call) != FunctionNames.CompareAndSet || value.Items![1].IsPair);
 
-    private static string FunctionOf(RecordedEvent call) => FunctionNames.Name(call.Function);
+    private static string FunctionOf(RecordedEvent call) => FunctionNames.Normalize(call.Function);
 
     /// <summary>
     /// Refuses a history in which only some values have a key. Its pairs would count as the values
@@ -173,7 +173,7 @@ internal sealed class EventPairs
 
         var keylessCall = _pairs.First(pair => !HasKey(pair.Call)).Call;
         throw new HistoryFormatException(keylessCall.Line,
-            $"the value of this {Texts.Shown(keylessCall.Function)} has no key, "
+            $"the value of this {Texts.Abbreviate(keylessCall.Function)} has no key, "
                 + $"but the read of line {keyedRead.Call.Line} deals with a pair "
                 + "of a key and a value; give every call a pair such as [7 nil], or none.");
 

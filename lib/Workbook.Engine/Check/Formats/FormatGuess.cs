@@ -40,7 +40,7 @@ internal static class FormatGuess
         if (content[0] == ';') return HistoryFormat.Edn;
 
         throw new HistoryFormatException(LineNumberAt(head, head.Length - content.Length),
-            $"'{Texts.Shown(firstLine)}' begins no history; there should be a drawing (|-Wx1-|), "
+            $"'{Texts.Abbreviate(firstLine)}' begins no history; there should be a drawing (|-Wx1-|), "
             + "a line of Jepsen's history.txt or log (2 :invoke :cas [3 0]), EDN ({:process 0, :type :invoke, :f :read, :value nil}) or JSON.");
     }
 

@@ -67,13 +67,13 @@ public sealed partial class History
     internal IReadOnlyList<int> Lines { get; } = [];
 
     /// <summary>The unusual members of events that the reader has left out.</summary>
-    internal IReadOnlyList<string> LeftOut { get; private init; } = [];
+    internal IReadOnlyList<string> UnknownMembers { get; private init; } = [];
 
     /// <summary>
     /// The prefix <c>line N: </c> for a sentence about an operation; empty if the history was not
     /// parsed from text.
     /// </summary>
-    internal string Where(int operation) =>
+    internal string FormatLinePrefix(int operation) =>
         operation < Lines.Count ? string.Create(CultureInfo.InvariantCulture, $"line {Lines[operation]}: ") : "";
 
     /// <summary>Skips validation, for operations that are known to be well formed.</summary>
@@ -127,5 +127,5 @@ public sealed partial class History
     /// call open at a time.
     /// </summary>
     internal static History OfPairs(List<Operation> operations, List<int> lines, string[] unknownMembers) =>
-        new(operations, lines) { LeftOut = unknownMembers };
+        new(operations, lines) { UnknownMembers = unknownMembers };
 }

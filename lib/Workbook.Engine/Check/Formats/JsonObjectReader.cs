@@ -72,7 +72,7 @@ internal sealed class JsonObjectReader
 
         const int maxBytesPerCharacter = 4;
         var nextText = Encoding.UTF8.GetString(rest[..Math.Min(rest.Length, maxBytesPerCharacter)]);
-        var character = Texts.Shown(nextText.AsSpan(0, 1));
+        var character = Texts.Abbreviate(nextText.AsSpan(0, 1));
         var advice = character switch
         {
             "," => "objects on lines of their own have no commas between them, or they stand in one array, [ ].",

@@ -90,7 +90,7 @@ internal static class JsonOperations
             if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var time))
                 return time;
             throw new HistoryFormatException(
-                line, $"'{name}' must be a whole number of 64 bits, not '{Texts.Shown(text)}'.");
+                line, $"'{name}' must be a whole number of 64 bits, not '{Texts.Abbreviate(text)}'.");
         }
 
         HistoryFormatException CreateMissingError(string name, string purpose) =>
@@ -102,13 +102,13 @@ internal static class JsonOperations
         var duplicate = members.GroupBy(member => member.Name).FirstOrDefault(group => group.Count() > 1);
         if (duplicate is not null)
             throw new HistoryFormatException(
-                line, $"this operation has two members '{Texts.Shown(duplicate.Key)}'; which of them holds?");
+                line, $"this operation has two members '{Texts.Abbreviate(duplicate.Key)}'; which of them holds?");
 
         foreach (var (name, _) in members)
         {
             if (!MemberNames.Contains(name))
                 throw new HistoryFormatException(line,
-                    $"an operation has no member '{Texts.Shown(name)}'; it has {string.Join(", ", MemberNames)}.");
+                    $"an operation has no member '{Texts.Abbreviate(name)}'; it has {string.Join(", ", MemberNames)}.");
         }
     }
 
@@ -118,7 +118,7 @@ internal static class JsonOperations
         "failed" => Outcome.Failed,
         "unknown" => Outcome.Unknown,
         _ => throw new HistoryFormatException(
-            line, $"an outcome cannot be '{Texts.Shown(text)}'; it is ok, failed or unknown."),
+            line, $"an outcome cannot be '{Texts.Abbreviate(text)}'; it is ok, failed or unknown."),
     };
 
     private static string FormatOutcome(Outcome outcome) =>

@@ -26,7 +26,7 @@ internal static partial class LogEvents
     {
         var pool = new TextPool();
         var mayContinue = false;
-        foreach (var (lineNumber, line) in Texts.Lines(text))
+        foreach (var (lineNumber, line) in Texts.SplitLines(text))
         {
             var fields = line.Span.Trim();
             if (fields.IsEmpty || (mayContinue && !MayBeEvent(fields))) continue;
@@ -41,7 +41,7 @@ internal static partial class LogEvents
     {
         var pool = new TextPool();
         var hasEvents = false;
-        foreach (var (lineNumber, line) in Texts.Lines(text))
+        foreach (var (lineNumber, line) in Texts.SplitLines(text))
         {
             var fields = SkipLoggerName(line.Span);
             if (MayBeEvent(fields))
@@ -97,7 +97,7 @@ internal static partial class LogEvents
         if (RecordedEvent.ParseType(type[1..]) is not { } eventType)
             throw new HistoryFormatException(
                 lineNumber,
-                $"an event cannot be of the type '{Texts.Shown(type)}'; it is :invoke, :ok, :fail or :info.");
+                $"an event cannot be of the type '{Texts.Abbreviate(type)}'; it is :invoke, :ok, :fail or :info.");
         var value = ParseValue(lineNumber, fields, pool, mayHaveError: eventType is EventType.Fail or EventType.Info);
         return new(lineNumber, pool.Intern(process), eventType, pool.Intern(function[1..])) { Value = value };
     }
@@ -115,7 +115,7 @@ internal static partial class LogEvents
         var value = edn.ReadValue();
         if (edn.IsAtEnd() || edn.Peek() == ':' || mayHaveError) return value;
         throw new HistoryFormatException(
-            lineNumber, $"'{Texts.Shown(fields)}' is more than one value; put several into brackets, [3 0].");
+            lineNumber, $"'{Texts.Abbreviate(fields)}' is more than one value; put several into brackets, [3 0].");
     }
 
     /// <summary>Jepsen has moved its logging of events from one namespace to another.</summary>

@@ -10,7 +10,7 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
 {
     private RecordedEvent Call => pair.Call;
 
-    private string Function => FunctionNames.Name(Call.Function);
+    private string Function => FunctionNames.Normalize(Call.Function);
 
     /// <summary>The event that ends the call. Use it only if there is one.</summary>
     private RecordedEvent Answer => pair.End!.Value;
@@ -30,7 +30,7 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
         if (Call.Value is null && Function is FunctionNames.Write or FunctionNames.Put or FunctionNames.Append)
             throw new HistoryFormatException(
                 Call.Line,
-                $"this {Texts.Shown(Call.Function)} has no member 'value', which says what it writes.");
+                $"this {Texts.Abbreviate(Call.Function)} has no member 'value', which says what it writes.");
         var operation = new Operation(Call.Process, Call.Function, pair.Invoked, pair.Returned)
         {
             Key = Key,
@@ -107,8 +107,8 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
             && Function is not (FunctionNames.Contains or FunctionNames.Transaction))
         {
             throw new HistoryFormatException(Answer.Line,
-                $"the {Texts.Shown(Call.Function)} of {Texts.Shown(argument)} in line {Call.Line} "
-                    + $"returns with the value {Texts.Shown(result)}; it should be the same, or nil.");
+                $"the {Texts.Abbreviate(Call.Function)} of {Texts.Abbreviate(argument)} in line {Call.Line} "
+                    + $"returns with the value {Texts.Abbreviate(result)}; it should be the same, or nil.");
         }
 
         return operation with { Argument = argument, Result = result == argument ? null : result };
@@ -118,7 +118,8 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
     {
         if (!Argument.IsPair)
             throw new HistoryFormatException(Call.Line,
-                $"a cas needs the value it expects and the new one, [3 0], not '{Texts.Shown(Argument.ToText())}'.");
+                $"a cas needs the value it expects and the new one, [3 0], "
+                + $"not '{Texts.Abbreviate(Argument.ToText())}'.");
         if (result is not (null or "true" or "false") && result != Argument.ToText())
             throw CreateMismatchError($"the value {AbbreviateValue(result)}; "
                 + $"it should be {AbbreviateValue(Argument.ToText())}, true or false");
@@ -132,8 +133,8 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
         };
     }
 
-    private static string AbbreviateValue(string? value) => Texts.Shown(value ?? "nil");
+    private static string AbbreviateValue(string? value) => Texts.Abbreviate(value ?? "nil");
 
     private HistoryFormatException CreateMismatchError(string problem) =>
-        new(Answer.Line, $"the {Texts.Shown(Call.Function)} of line {Call.Line} returns with {problem}.");
+        new(Answer.Line, $"the {Texts.Abbreviate(Call.Function)} of line {Call.Line} returns with {problem}.");
 }

@@ -22,7 +22,7 @@ internal static class Texts
     /// Formats an item of a list: in quotes if it is empty or has delimiters, and <c>nil</c> for
     /// null.
     /// </summary>
-    public static string Quoted(string? text)
+    public static string Quote(string? text)
     {
         if (text is null) return "nil";
         if (text.Length > 0 && text != "nil" && !text.AsSpan().ContainsAny(Delimiters)) return text;
@@ -40,10 +40,10 @@ internal static class Texts
     /// ambiguous.
     /// </summary>
     public static string QuoteIfUnclear(string? text) =>
-        string.IsNullOrWhiteSpace(text) || Unquoted(text) != text ? Quoted(text) : text;
+        string.IsNullOrWhiteSpace(text) || Unquote(text) != text ? Quote(text) : text;
 
-    /// <summary>The inverse of <see cref="Quoted"/>.</summary>
-    public static string? Unquoted(string text)
+    /// <summary>The inverse of <see cref="Quote"/>.</summary>
+    public static string? Unquote(string text)
     {
         if (text == "nil") return null;
         if (!text.StartsWith('"')) return text;
@@ -92,7 +92,7 @@ internal static class Texts
     }
 
     /// <summary>Splits a text at separators, except inside quotes or brackets.</summary>
-    public static List<string> Pieces(ReadOnlySpan<char> text, ReadOnlySpan<char> separators)
+    public static List<string> Split(ReadOnlySpan<char> text, ReadOnlySpan<char> separators)
     {
         var pieces = new List<string>();
         var from = 0;
@@ -133,15 +133,15 @@ internal static class Texts
     public static IEnumerable<string?> ParseElements(string? text)
     {
         const string blanks = " ,\t\r\n";
-        var pieces = Pieces(text, blanks);
+        var pieces = Split(text, blanks);
         if (pieces.Count == 1)
         {
             var collection = pieces[0].AsSpan().TrimStart('#');
             var hasBrackets = collection is ['(' or '[' or '{', .., ')' or ']' or '}'];
-            if (hasBrackets) pieces = Pieces(collection[1..^1], blanks);
+            if (hasBrackets) pieces = Split(collection[1..^1], blanks);
         }
 
-        return pieces.Select(Unquoted);
+        return pieces.Select(Unquote);
     }
 
     /// <summary>
@@ -161,7 +161,7 @@ internal static class Texts
     /// <summary>
     /// Shortens a piece of input for an error message, and replaces invisible characters.
     /// </summary>
-    public static string Shown(ReadOnlySpan<char> text)
+    public static string Abbreviate(ReadOnlySpan<char> text)
     {
         text = text.Trim();
         var result = new StringBuilder();
@@ -177,7 +177,7 @@ internal static class Texts
     }
 
     /// <summary>Lines and their numbers, without their ends; the text is not copied.</summary>
-    public static IEnumerable<(int Number, ReadOnlyMemory<char> Line)> Lines(string text)
+    public static IEnumerable<(int Number, ReadOnlyMemory<char> Line)> SplitLines(string text)
     {
         var number = 0;
         var start = 0;

@@ -24,7 +24,7 @@ public sealed partial class History
     /// <summary>
     /// The history up to the given time. A call that was still open then never returns.
     /// </summary>
-    internal History Until(long time) => new(Operations
+    internal History TruncateAt(long time) => new(Operations
         .Where(operation => operation.Invoked <= time)
         .Select(operation => operation.Returned <= time ? operation : operation.ToPending()));
 

@@ -23,8 +23,8 @@ internal static class HistoryGaps
         from call in history.Operations
         select new KeyUse(
             call.Key,
-            Observes: Observes(call),
-            MayChange: call.Outcome != Outcome.Failed && Changes(call)));
+            Observes: ObservesState(call),
+            MayChange: call.Outcome != Outcome.Failed && MayChangeState(call)));
 
     public static string? Of(TransactionHistory history) => FindGap(
         from transaction in history.Transactions
@@ -47,11 +47,13 @@ internal static class HistoryGaps
         select new KeyUse(pair.Key, Observes: !step.IsPut, MayChange: step.IsPut));
 
     /// <summary>Whether the operation may change its object.</summary>
-    public static bool Changes(Operation call) =>
-        FunctionNames.Name(call) is not (FunctionNames.Read or FunctionNames.Get or FunctionNames.Contains);
+    public static bool MayChangeState(Operation call) =>
+        FunctionNames.Normalize(call) is not (FunctionNames.Read or FunctionNames.Get or FunctionNames.Contains);
 
     /// <summary>Whether an answer came that depends on the object's state.</summary>
-    public static bool Observes(Operation call) => call.Outcome == Outcome.Ok && FunctionNames.Name(call) switch
+    public static bool ObservesState(Operation call) => call.Outcome == Outcome.Ok && ReturnsState(call);
+
+    private static bool ReturnsState(Operation call) => FunctionNames.Normalize(call) switch
     {
         FunctionNames.Write or FunctionNames.Put or FunctionNames.Append
             or FunctionNames.Delete or FunctionNames.Enqueue => false,
@@ -62,7 +64,7 @@ internal static class HistoryGaps
 
     /// <summary>Whether the answer would be wrong if no other operation had happened.</summary>
     public static bool ShowsWrite(Operation call, Model model) =>
-        Observes(call)
+        ObservesState(call)
         && PartitionVerdict.Of([call], model, new SearchLimits(), shouldStop: null).End == SearchEnd.NoOrder;
 
     private static string? FindGap(IEnumerable<KeyUse> uses)

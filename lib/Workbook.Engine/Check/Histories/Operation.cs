@@ -145,6 +145,6 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
 
         // An argument with a comma in it would look like two.
         static string FormatArgument(string text) =>
-            Texts.Pieces(text, ",").Count == 1 ? Texts.QuoteIfUnclear(text) : Texts.Quoted(text);
+            Texts.Split(text, ",").Count == 1 ? Texts.QuoteIfUnclear(text) : Texts.Quote(text);
     }
 }

@@ -30,7 +30,7 @@ internal static class AppendAnomalies
     /// <param name="initial">The key's initial value.</param>
     public static Finding? Find(Operation get, IReadOnlyList<Operation> partition, string? initial)
     {
-        if (partition.Count > MaxOperations || FunctionNames.Name(get) != FunctionNames.Get) return null;
+        if (partition.Count > MaxOperations || FunctionNames.Normalize(get) != FunctionNames.Get) return null;
         if (IndexPieces(partition) is not { } pieces) return null;
 
         var call = get.ExamNotation ?? $"get({get.Key})";
@@ -103,7 +103,7 @@ internal static class AppendAnomalies
         return null;
 
         bool IsEarlierGet(Operation other) =>
-            FunctionNames.Name(other) == FunctionNames.Get && other.Outcome == Outcome.Ok && other.Precedes(get);
+            FunctionNames.Normalize(other) == FunctionNames.Get && other.Outcome == Outcome.Ok && other.Precedes(get);
 
         bool IsLost(Operation piece) => !piecesInResult.Contains(piece) && !MayBeOverwritten(piece);
 
@@ -111,10 +111,10 @@ internal static class AppendAnomalies
     }
 
     private static bool IsOverwrite(Operation operation) =>
-        FunctionNames.Name(operation) is FunctionNames.Put or FunctionNames.Delete or FunctionNames.CompareAndSet;
+        FunctionNames.Normalize(operation) is FunctionNames.Put or FunctionNames.Delete or FunctionNames.CompareAndSet;
 
     private static bool WritesPiece(Operation operation) =>
-        FunctionNames.Name(operation) is FunctionNames.Put or FunctionNames.Append or FunctionNames.CompareAndSet;
+        FunctionNames.Normalize(operation) is FunctionNames.Put or FunctionNames.Append or FunctionNames.CompareAndSet;
 
     /// <summary>The pieces of a text, up to the first place where none fits.</summary>
     private static IEnumerable<Operation> SplitIntoPieces(string text, Pieces pieces)

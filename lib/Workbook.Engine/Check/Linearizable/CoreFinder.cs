@@ -65,7 +65,7 @@ internal sealed class CoreFinder
         new(operation with { Outcome = Outcome.Unknown, Result = null }, IsRequired: false, Invoked: long.MinValue);
 
     private void Shrink(List<int> indexes) =>
-        Thinning.Thin(indexes, TryRelax, () => _work >= MaxWork || _shouldStop?.Invoke() == true);
+        DeltaDebugging.Minimize(indexes, TryRelax, () => _work >= MaxWork || _shouldStop?.Invoke() == true);
 
     /// <summary>Relaxes the operations if there is certainly still no order then.</summary>
     private bool TryRelax(IReadOnlyList<int> group)

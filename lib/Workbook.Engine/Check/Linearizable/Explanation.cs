@@ -103,7 +103,7 @@ internal sealed record Explanation(string Reason)
 
     private Explanation WithCycle(IReadOnlyList<Constraint> cycle, Model model)
     {
-        var description = new CycleWords(cycle, model);
+        var description = new CycleDescription(cycle, model);
         return this with { Reason = description.ToString(), Cycle = cycle, Core = description.Operations };
     }
 
@@ -123,7 +123,7 @@ internal sealed record Explanation(string Reason)
         IReadOnlyList<Operation> core, IReadOnlyList<Operation> partition, Model model)
     {
         if (core.Count > ValueOrder.MaxOperations
-            || partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Append))
+            || partition.Any(operation => FunctionNames.Normalize(operation) == FunctionNames.Append))
         {
             return null;
         }

@@ -161,7 +161,7 @@ public sealed record Linearizability : IDisplay
     /// The search's limits; 30 seconds and 2 GB by default. At a limit, the result is the smallest
     /// found so far.
     /// </param>
-    public IReadOnlyList<Operation> Smallest(SearchLimits? limits = null)
+    public IReadOnlyList<Operation> Shrink(SearchLimits? limits = null)
     {
         if (Stuck is null) return [];
 
@@ -178,7 +178,7 @@ public sealed record Linearizability : IDisplay
     /// <see cref="Model.StartingAt"/>.
     /// </summary>
     /// <param name="limits">The search's limits; 30 seconds and 2 GB by default.</param>
-    public string? PossibleStart(SearchLimits? limits = null)
+    public string? FindInitialValue(SearchLimits? limits = null)
     {
         if (Stuck is null) return null;
         if (Model!.InferInitialValue(Stuck) is not { } value) return null;

@@ -18,7 +18,7 @@ public sealed partial class History
         model ??= Model.Guess(this);
         if (model is null)
             return new(Verdict.Unknown, this, model: null) { IsUnsupported = true, Reason = ExplainMissingModel() };
-        if (model.Refusal(this) is { } refusal)
+        if (model.FindUnsupportedOperation(this) is { } refusal)
             return new Linearizability(Verdict.Unknown, this, model) { IsUnsupported = true, Reason = refusal };
         if (!Operations.Any(operation => operation.Outcome == Outcome.Ok))
             return new(Verdict.Unknown, this, model) { IsUnanswered = true, Reason = HistoryGaps.NoAnswer };
@@ -28,8 +28,8 @@ public sealed partial class History
     /// <summary>Why no model could be guessed.</summary>
     private string ExplainMissingModel()
     {
-        var prefix = Where(operation: 0);
-        if (Operations.Any(operation => FunctionNames.Name(operation) == FunctionNames.Transaction))
+        var prefix = FormatLinePrefix(operation: 0);
+        if (Operations.Any(operation => FunctionNames.Normalize(operation) == FunctionNames.Transaction))
             return prefix + Model.NoTransactions;
 
         var usedFunctions = Operations.Select(operation => operation.Function).Distinct().Take(3);

@@ -41,7 +41,7 @@ internal sealed class SmallestHistory
         var others = _partition.FindAll(operation => operation != stuck);
         others.Reverse();
         var mustExplainResult = CanExplainResult(stuck, others);
-        Thinning.Thin(others, CanRemove, _clock.HasEnded);
+        DeltaDebugging.Minimize(others, CanRemove, _clock.HasEnded);
         return [.. others.Append(stuck).OrderBy(operation => operation.Invoked)];
 
         bool CanRemove(IReadOnlyList<Operation> group)

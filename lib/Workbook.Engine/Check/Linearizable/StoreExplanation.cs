@@ -25,7 +25,7 @@ internal static class StoreExplanation
             : verdict.Reason;
         var violation = new Violation(Property.Linearizability, sentence)
         {
-            Explains = Answers(core.TakeLast(MaxOperations)),
+            Explains = ExplainAnswers(core.TakeLast(MaxOperations)),
         };
         if (core is not [.., { Function: "get" } read]) return violation;
         if (core.FindLast(operation => operation.Precedes(read)) is not { } previous) return violation;
@@ -52,7 +52,7 @@ internal static class StoreExplanation
     }
 
     /// <summary>Explains the messages that bring these operations their answers.</summary>
-    public static Func<TraceRecord, string?> Answers(IEnumerable<Operation> operations)
+    public static Func<TraceRecord, string?> ExplainAnswers(IEnumerable<Operation> operations)
     {
         return record =>
         {

@@ -42,7 +42,7 @@ internal sealed class ValueOrder
         IReadOnlyList<Operation> core, IReadOnlyList<Operation> partition, Model model)
     {
         if (core.Count > MaxOperations) return [];
-        if (partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Append)) return [];
+        if (partition.Any(operation => FunctionNames.Normalize(operation) == FunctionNames.Append)) return [];
 
         var operations = core.Where(HasKnownEffect).ToList();
         foreach (var operation in core)

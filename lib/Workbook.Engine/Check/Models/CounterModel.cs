@@ -15,7 +15,7 @@ internal sealed class CounterModel(BigInteger initial)
 
     internal override string? DescribeError(Operation operation)
     {
-        var function = FunctionNames.Name(operation);
+        var function = FunctionNames.Normalize(operation);
         var needsAmount = function == FunctionNames.Add
             || (function != FunctionNames.Read && operation.Argument is not null);
         if (needsAmount && !IsNumber(operation.Argument)) return $"{operation} does not say by which whole number";

@@ -29,7 +29,7 @@ internal sealed class DistinctQueue
     {
         public Operation? Enqueue => enqueue;
 
-        public string Name => Texts.Quoted(enqueue?.Argument);
+        public string Name => Texts.Quote(enqueue?.Argument);
 
         public Operation? Dequeue { get; set; }
 
@@ -93,7 +93,7 @@ internal sealed class DistinctQueue
         var dequeuedValues = removals.Select(removal => removal.Value).ToHashSet();
         foreach (var operation in partition)
         {
-            if (FunctionNames.Name(operation) != FunctionNames.Enqueue) continue;
+            if (FunctionNames.Normalize(operation) != FunctionNames.Enqueue) continue;
             var isDequeued = dequeuedValues.Contains(operation.Argument);
             if (!isDequeued && operation.Outcome != Outcome.Ok) continue;
 
@@ -126,7 +126,7 @@ internal sealed class DistinctQueue
     /// </summary>
     private static IEnumerable<Removal> ListRemovals(Operation operation)
     {
-        var function = FunctionNames.Name(operation);
+        var function = FunctionNames.Normalize(operation);
         if (function == FunctionNames.Dequeue) return [new(operation, operation.Result, ContinuesDrain: false)];
         if (function != FunctionNames.Drain) return [];
 
@@ -175,7 +175,7 @@ internal sealed class DistinctQueue
             element.DequeuedFrom = Math.Max(dequeue.Invoked, element.EnqueuedFrom);
         }
 
-        int CountPossibleRemovals(Operation operation) => FunctionNames.Name(operation) switch
+        int CountPossibleRemovals(Operation operation) => FunctionNames.Normalize(operation) switch
         {
             FunctionNames.Dequeue => 1,
             FunctionNames.Drain => remainingElements.Count,
@@ -280,13 +280,13 @@ internal sealed class DistinctQueue
 
     private static Explanation ExplainUnknownElement(Operation dequeue, string? value)
     {
-        var sentence = $"{dequeue.Description} took out {Texts.Quoted(value)}, which nothing put in.";
+        var sentence = $"{dequeue.Description} took out {Texts.Quote(value)}, which nothing put in.";
         return CreateExplanation(sentence, dequeue) with { UnwrittenValue = value };
     }
 
     private static Explanation ExplainDuplicate(string? value, Operation first, Operation second)
     {
-        var sentence = $"{Texts.Quoted(value)} was put in once, "
+        var sentence = $"{Texts.Quote(value)} was put in once, "
             + $"but taken out by {first.Description} and by {second.Description}.";
         return CreateExplanation(sentence, second, first);
     }

@@ -85,15 +85,15 @@ internal static class FunctionNames
     }.ToFrozenDictionary(name => name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Whether the library knows what the function means.</summary>
-    public static bool IsKnown(string function) => StandardNames.ContainsKey(Name(function));
+    public static bool IsKnown(string function) => StandardNames.ContainsKey(Normalize(function));
 
-    public static string Name(Operation operation) => Name(operation.Function);
+    public static string Normalize(Operation operation) => Normalize(operation.Function);
 
     /// <summary>
     /// The standard name of a function. Common names are matched without hashing, because this is
     /// called several times per operation.
     /// </summary>
-    public static string Name(string function)
+    public static string Normalize(string function)
     {
         if (function is Read or Write or CompareAndSet or Get or Put or Append) return function;
         if (StandardNames.TryGetValue(function, out var name)) return name;

@@ -32,7 +32,7 @@ internal sealed class GrowOnlySet
 
     private sealed class Element(string? name)
     {
-        public string Name => Texts.Quoted(name);
+        public string Name => Texts.Quote(name);
 
         /// <summary>The additions that may have brought it in, the earliest first.</summary>
         public List<Operation> Adds { get; set; } = [];
@@ -79,7 +79,7 @@ internal sealed class GrowOnlySet
         var reads = new List<SetRead>();
         foreach (var operation in partition)
         {
-            var function = FunctionNames.Name(operation);
+            var function = FunctionNames.Normalize(operation);
             if (function == FunctionNames.Remove) return null;
 
             if (function != FunctionNames.Read) RecordElementOperation(operation, function);
@@ -266,7 +266,7 @@ internal sealed class GrowOnlySet
             [_, Kind.Reads, _] =>
                 $"{earlier.Description} was done before {later.Description} began, "
                     + $"but {steps[1].Operation.Description} sees only the second.",
-            _ => new CycleWords(cycle).ToString(),
+            _ => new CycleDescription(cycle).ToString(),
         };
         return new(reason)
         {

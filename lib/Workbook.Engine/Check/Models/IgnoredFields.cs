@@ -11,7 +11,7 @@ internal static class IgnoredFields
     /// <param name="first">The first operation of the history.</param>
     public static string? Find(Model model, Operation operation, Operation first)
     {
-        var function = FunctionNames.Name(operation);
+        var function = FunctionNames.Normalize(operation);
         var result = operation.Result;
         var hasKey = operation.Key is not null;
         var firstHasKey = first.Key is not null;

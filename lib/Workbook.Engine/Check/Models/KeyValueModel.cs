@@ -17,7 +17,7 @@ internal sealed class KeyValueModel(string initial)
 
     internal override string? InitialValue => initial;
 
-    internal override Access? AccessOf(Operation operation) => FunctionNames.Name(operation) switch
+    internal override Access? AccessOf(Operation operation) => FunctionNames.Normalize(operation) switch
     {
         FunctionNames.Get when operation.Outcome == Outcome.Ok => Access.OfRead(operation.Result ?? ""),
         FunctionNames.Put => Access.OfWrite(operation.Argument ?? ""),
@@ -49,9 +49,9 @@ internal sealed class KeyValueModel(string initial)
 
         public Space(string initial, IReadOnlyList<Operation> partition)
         {
-            var gets = partition.Where(
-                operation => operation.Outcome == Outcome.Ok && FunctionNames.Name(operation) == FunctionNames.Get);
-            var swaps = partition.Where(operation => FunctionNames.Name(operation) == FunctionNames.CompareAndSet);
+            var gets = partition.Where(operation =>
+                operation.Outcome == Outcome.Ok && FunctionNames.Normalize(operation) == FunctionNames.Get);
+            var swaps = partition.Where(operation => FunctionNames.Normalize(operation) == FunctionNames.CompareAndSet);
             var readTexts = gets.Select(get => get.Result ?? "");
             var expectedTexts = swaps.Select(swap => swap.Expected ?? "");
             _texts = new(readTexts.Concat(expectedTexts));

@@ -9,7 +9,7 @@ internal sealed class LockModel(string name, bool hasOwner, string? holder = nul
     internal override Model? WithInitial(string value) => new LockModel(Name, hasOwner, value);
 
     internal override string? InferInitialValue(Operation operation) =>
-        FunctionNames.Name(operation) == FunctionNames.Release ? operation.Client : "somebody";
+        FunctionNames.Normalize(operation) == FunctionNames.Release ? operation.Client : "somebody";
 
     internal override string? DescribeError(Operation operation)
     {
@@ -22,7 +22,7 @@ internal sealed class LockModel(string name, bool hasOwner, string? holder = nul
         new Space(hasOwner, holder);
 
     private static bool IsAnsweredAcquire(Operation operation) =>
-        operation.Outcome == Outcome.Ok && FunctionNames.Name(operation) == FunctionNames.Acquire;
+        operation.Outcome == Outcome.Ok && FunctionNames.Normalize(operation) == FunctionNames.Acquire;
 
     /// <param name="HeldState">The state in which the caller holds the lock.</param>
     private readonly record struct CompiledClass(bool IsAcquire, bool IsRefused, int HeldState);
@@ -62,7 +62,7 @@ internal sealed class LockModel(string name, bool hasOwner, string? holder = nul
         protected override OperationClass Classify(Operation operation)
         {
             var result = IsAnsweredAcquire(operation) ? NormalizeBoolean(operation.Result ?? "true") : null;
-            return new(FunctionNames.Name(operation), Argument: null, Expected: null, result, IsResultKnown: true)
+            return new(FunctionNames.Normalize(operation), Argument: null, Expected: null, result, IsResultKnown: true)
             {
                 Client = _hasOwner ? operation.Client : null,
             };

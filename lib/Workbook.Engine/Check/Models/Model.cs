@@ -82,7 +82,7 @@ public abstract partial class Model
     /// </summary>
     public static Model? Guess(History history)
     {
-        var usedFunctions = history.Operations.Select(FunctionNames.Name).ToHashSet(StringComparer.Ordinal);
+        var usedFunctions = history.Operations.Select(FunctionNames.Normalize).ToHashSet(StringComparer.Ordinal);
         if (usedFunctions.Count == 0) return Register;
         if (UsesAny(FunctionNames.Get, FunctionNames.Put, FunctionNames.Append, FunctionNames.Delete)) return KeyValue;
         if (UsesAny(FunctionNames.Enqueue, FunctionNames.Dequeue, FunctionNames.Drain)) return Queue;
@@ -132,7 +132,7 @@ public abstract partial class Model
             + "TransactionHistory reads these, and says whether they are serializable.";
 
     /// <summary>Why the model cannot say anything about the history, or null when it can.</summary>
-    internal string? Refusal(History history)
+    internal string? FindUnsupportedOperation(History history)
     {
         // A text may have been misread, so it gets more checks. A program means what it records.
         var isBuiltIn = Functions.Count > 0;
@@ -142,11 +142,12 @@ public abstract partial class Model
         foreach (var (index, operation) in history.Operations.Index())
         {
             if (operation.Outcome == Outcome.Failed && !isStrict) continue;
-            if (isBuiltIn && !Functions.Contains(FunctionNames.Name(operation)))
+            if (isBuiltIn && !Functions.Contains(FunctionNames.Normalize(operation)))
             {
-                if (FunctionNames.Name(operation) == FunctionNames.Transaction)
-                    return history.Where(index) + NoTransactions;
-                return $"{history.Where(index)}A {Name} has no function {operation.Function}, which client {operation.Client} calls at {operation.Invoked}; "
+                if (FunctionNames.Normalize(operation) == FunctionNames.Transaction)
+                    return history.FormatLinePrefix(index) + NoTransactions;
+                return $"{history.FormatLinePrefix(index)}A {Name} has no function {operation.Function}, "
+                    + $"which client {operation.Client} calls at {operation.Invoked}; "
                     + $"it has {Words.List(Functions)}.";
             }
 
@@ -155,7 +156,7 @@ public abstract partial class Model
             var error = DescribeError(operation);
             if (isStrict) error ??= IgnoredFields.Find(this, operation, first);
             if (error is not null)
-                return $"{history.Where(index)}Client {operation.Client}'s operation at {operation.Invoked} "
+                return $"{history.FormatLinePrefix(index)}Client {operation.Client}'s operation at {operation.Invoked} "
                     + $"means nothing to a {Name}: {error}.";
         }
 
@@ -222,7 +223,7 @@ public abstract partial class Model
     /// <summary>The flaw in the result of a compare-and-set; null if there is none.</summary>
     private protected static string? DescribeCasError(Operation operation)
     {
-        if (FunctionNames.Name(operation) != FunctionNames.CompareAndSet) return null;
+        if (FunctionNames.Normalize(operation) != FunctionNames.CompareAndSet) return null;
         if (operation.Outcome != Outcome.Ok || operation.Result is not { } result) return null;
         if (NormalizeBoolean(result) is not null) return null;
         return $"{operation} returned {result}; a compare-and-set returns true or false";
@@ -235,9 +236,9 @@ public abstract partial class Model
     private static bool AddsNumbers(History history)
     {
         var reads = history.Operations.Where(
-            operation => FunctionNames.Name(operation) == FunctionNames.Read && operation.Outcome == Outcome.Ok)
+            operation => FunctionNames.Normalize(operation) == FunctionNames.Read && operation.Outcome == Outcome.Ok)
             .ToList();
-        var adds = history.Operations.Where(operation => FunctionNames.Name(operation) == FunctionNames.Add);
+        var adds = history.Operations.Where(operation => FunctionNames.Normalize(operation) == FunctionNames.Add);
         return reads.Count > 0
             && adds.All(add => CounterModel.IsNumber(add.Argument))
             && reads.All(read => CounterModel.IsNumber(read.Result));

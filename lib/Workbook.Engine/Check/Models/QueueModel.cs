@@ -10,10 +10,10 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
 {
     internal override Model? WithInitial(string value) => new QueueModel([.. Texts.ParseElements(value)]);
 
-    internal override string? InferInitialValue(Operation operation) => Texts.Quoted(operation.Result);
+    internal override string? InferInitialValue(Operation operation) => Texts.Quote(operation.Result);
 
     internal override string? DescribeError(Operation operation) =>
-        FunctionNames.Name(operation) == FunctionNames.Enqueue && operation.Argument is null
+        FunctionNames.Normalize(operation) == FunctionNames.Enqueue && operation.Argument is null
             ? $"{operation} does not say what is put in"
             : null;
 
@@ -21,7 +21,7 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
     {
         if (initial.Count == 0 && DistinctQueue.Check(partition) is { } verdict) return verdict;
 
-        var hasDrain = partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Drain);
+        var hasDrain = partition.Any(operation => FunctionNames.Normalize(operation) == FunctionNames.Drain);
         if (!hasDrain) return null;
         return new(SearchEnd.Stopped)
         {
@@ -98,7 +98,7 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
             if (length == 0) return "is empty";
 
             var values = Enumerable.Range(0, Math.Min(maxListed, length))
-                .Select(position => Texts.Quoted(_values.TextOf(ValueAt(state, position))));
+                .Select(position => Texts.Quote(_values.TextOf(ValueAt(state, position))));
             var ellipsis = length > maxListed ? " …" : "";
             return $"holds [{string.Join(' ', values)}{ellipsis}]";
         }

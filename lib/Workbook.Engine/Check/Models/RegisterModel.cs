@@ -18,7 +18,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
 
     internal override string? InitialValue => initial;
 
-    internal override Access? AccessOf(Operation operation) => FunctionNames.Name(operation) switch
+    internal override Access? AccessOf(Operation operation) => FunctionNames.Normalize(operation) switch
     {
         FunctionNames.Read => operation.Outcome == Outcome.Ok ? Access.OfRead(operation.Result) : null,
         FunctionNames.Write => Access.OfWrite(operation.Argument),
@@ -53,7 +53,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
             InitialState = _values.Intern(initial);
             foreach (var operation in partition)
             {
-                var function = FunctionNames.Name(operation);
+                var function = FunctionNames.Normalize(operation);
                 if (function == FunctionNames.Read && operation.Outcome == Outcome.Ok) _values.Intern(operation.Result);
                 else if (function == FunctionNames.CompareAndSet) _values.Intern(operation.Expected);
                 if (exact && function != FunctionNames.Read) _values.Intern(operation.Argument);

@@ -10,11 +10,11 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
     internal override Model? WithInitial(string value) => new SetModel([.. Texts.ParseElements(value)]);
 
     internal override string? InferInitialValue(Operation operation) =>
-        FunctionNames.Name(operation) == FunctionNames.Read ? operation.Result : Texts.Quoted(operation.Argument);
+        FunctionNames.Normalize(operation) == FunctionNames.Read ? operation.Result : Texts.Quote(operation.Argument);
 
     internal override string? DescribeError(Operation operation)
     {
-        var function = FunctionNames.Name(operation);
+        var function = FunctionNames.Normalize(operation);
         if (function != FunctionNames.Read && operation.Argument is null)
             return $"{operation} does not say which element";
         if (operation.Outcome != Outcome.Ok || function == FunctionNames.Read) return null;
@@ -36,7 +36,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
 
     private static IEnumerable<IReadOnlyList<Operation>> SplitByElement(IReadOnlyList<Operation> partition)
     {
-        var readsWholeSet = partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Read);
+        var readsWholeSet = partition.Any(operation => FunctionNames.Normalize(operation) == FunctionNames.Read);
         if (readsWholeSet) return [partition];
         return partition.GroupBy(operation => operation.Argument).Select(group => group.ToList());
     }
@@ -69,7 +69,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
             {
                 if (operation.Outcome != Outcome.Ok || operation.Result is not { } result) continue;
 
-                var function = FunctionNames.Name(operation);
+                var function = FunctionNames.Normalize(operation);
                 if (function == FunctionNames.Read)
                 {
                     _observedElements.UnionWith(Texts.ParseElements(result));
@@ -109,7 +109,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
             var texts = Enumerable.Range(0, _elements.Count)
                 .Where(_states[state].Contains)
                 .Take(maxListed + 1)
-                .Select(element => Texts.Quoted(_elements.TextOf(element)))
+                .Select(element => Texts.Quote(_elements.TextOf(element)))
                 .ToList();
             if (texts.Count == 0) return "is empty";
 

@@ -120,7 +120,7 @@ internal abstract class StateSpace
     /// <summary>The operation's class. A model leaves out the fields that it ignores.</summary>
     protected virtual OperationClass Classify(Operation operation) =>
         new(
-            FunctionNames.Name(operation),
+            FunctionNames.Normalize(operation),
             operation.Argument,
             operation.Expected,
             Result: operation.Outcome == Outcome.Ok ? operation.Result : null,

@@ -57,6 +57,6 @@ internal sealed class FaultModel(Simulation run)
             !swarm.Synchronous.Contains(to) && CanHitLink(FaultKinds.Holds | FaultKinds.Stragglers, from, to);
 
         bool CanHitLink(FaultKinds kinds, NodeId from, NodeId to) =>
-            (swarm.Kinds & kinds) != 0 && swarm.Covers(from, to);
+            (swarm.Kinds & kinds) != 0 && swarm.AllowsFaultBetween(from, to);
     }
 }

@@ -96,14 +96,14 @@ public sealed class Playback
         Run.AfterEach += () => EndEvent(changedNode);
         Run.AfterScript += () => Changed?.Invoke(null);
 
-        var result = new ScenarioRun(Violation: null, Run);
+        var result = new ScenarioRun(Message: null, Run);
         try
         {
             result = Explore.PlayScenario(_ => PlayToEnd(), Run.Schedule);
         }
         catch (ScenarioException failure) when (failure is { IsCancellation: false, InnerException: { } cause })
         {
-            if (!IsTooLong) Error = Simulation.Sentence(cause.Message);
+            if (!IsTooLong) Error = Simulation.ToSentence(cause.Message);
         }
 
         Changed?.Invoke(null);
@@ -141,7 +141,7 @@ public sealed class Playback
         var result = Script is Action<Simulation> plainScript
             ? ScenarioRun.PlayScript(Run, plainScript)
             : ScenarioRun.PlayScript(Run, (Action<Simulation, HistoryRecorder>)Script, WatchCalls);
-        if (result.Violation is not null || _moves.Count == 0) return result;
+        if (result.Message is not null || _moves.Count == 0) return result;
 
         var timeout = Run.Swarms.Select(swarm => swarm.Timeout).DefaultIfEmpty(1.Seconds()).Max();
         var end = Run.LastMove + TimeoutsAfterLastMove * timeout;
@@ -169,7 +169,7 @@ public sealed class Playback
         if (mayBeWrong && _calls is { Count: <= MaxJudgedCalls })
         {
             var verdict = _calls.ToHistory().IsLinearizable(model: null, SearchLimits.ForRuns);
-            if (verdict.ToViolation() is { } violation) Run.Break(violation);
+            if (verdict.ToViolation() is { } violation) Run.ReportViolation(violation);
         }
 
         Changed?.Invoke(changedNode);
@@ -182,7 +182,7 @@ public sealed class Playback
         if (move is HeldMessageFault { IsHeld: false } release && FindHeld(release) is { } held)
         {
             Run.Network.Release(held);
-            Run.Fault(held.From, $"a message to {held.To} is released", isRepair: true);
+            Run.RecordFault(held.From, $"a message to {held.To} is released", isRepair: true);
             return;
         }
 

@@ -17,7 +17,7 @@ internal sealed class FieldReplay(ScenarioRun scenario)
 
         var replay = builder.ToReplay(title);
         var steps = HideConstants(replay.Steps);
-        if (scenario.Violation is { } violation) AddEnding(steps, violation);
+        if (scenario.Message is { } violation) AddEnding(steps, violation);
         return new(title, replay.Nodes, steps);
     }
 

@@ -161,8 +161,8 @@ internal sealed class ReplayBuilder
     /// <summary>The lines that the nodes have printed since the last step.</summary>
     private List<string> TakePrintedLines()
     {
-        if (_run.Printed is not { } lines || lines.Total == _printedLinesRead) return [];
-        var newLines = lines.Last(lines.Total - _printedLinesRead);
+        if (_run.PrintedLines is not { } lines || lines.Total == _printedLinesRead) return [];
+        var newLines = lines.TakeLast(lines.Total - _printedLinesRead);
         _printedLinesRead = lines.Total;
         return [.. newLines.Select(line => $"{line.Node} prints: {line.Text}")];
     }
@@ -222,7 +222,7 @@ internal sealed class ReplayBuilder
         var changedVerdicts = new List<ReplayVerdict>();
         var verdicts = IsPassive
             ? _run.InvariantNames.Select(name => (name, Holds: _run.Failure?.Property != name))
-            : _properties.Concat(_run.Watched).Select(property => (property.Name, property.Holds()));
+            : _properties.Concat(_run.Invariants).Select(property => (property.Name, property.Holds()));
         foreach (var (name, holds) in verdicts)
         {
             if (_lastVerdictByName.TryGetValue(name, out var previous) && previous == holds) continue;

@@ -114,7 +114,7 @@ internal sealed class Interleavings
             ? "No operation can come first."
             : $"The longest attempt is {Linearizability.FormatOrder(order)}.";
         return $"No order keeps each client's own order and explains all results. {start} "
-            + string.Join(' ', obstacles.Take(3).Select(Words.Capital));
+            + string.Join(' ', obstacles.Take(3).Select(Words.Capitalize));
     }
 
     private string DescribeBlockedCall(Call call, int[] configuration)

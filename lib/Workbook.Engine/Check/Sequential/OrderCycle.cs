@@ -48,7 +48,7 @@ internal sealed class OrderCycle
                 .Where(write => _accesses[write]!.Value.ValueWritten == valueRead)
                 .ToList();
             if (valueRead == initial) sources.Add(InitialValue);
-            if (sources.Count == 0) return $"{Words.Capital(NameOf(read))} sees a value that nobody wrote.";
+            if (sources.Count == 0) return $"{Words.Capitalize(NameOf(read))} sees a value that nobody wrote.";
             if (sources.Count == 1) readsFrom.Add((read, sources[0]));
         }
 
@@ -68,7 +68,7 @@ internal sealed class OrderCycle
     }
 
     private bool WritesUnknownValue(int operation) =>
-        _accesses[operation] is null && HistoryGaps.Changes(_operations[operation]);
+        _accesses[operation] is null && HistoryGaps.MayChangeState(_operations[operation]);
 
     /// <summary>The cycle that takes the fewest sentences; null if there is none.</summary>
     private List<Arrow>? FindSimplestCycle()
@@ -128,7 +128,7 @@ internal sealed class OrderCycle
         foreach (var arrow in arrows)
         {
             if (arrow.Premise is not null) sentences.AddRange(ListSentences(arrow.Premise));
-            sentences.Add(Words.Capital(arrow.Sentence));
+            sentences.Add(Words.Capitalize(arrow.Sentence));
         }
 
         return [.. sentences.Distinct()];

@@ -17,7 +17,7 @@ public sealed partial class History
     public SequentialConsistency IsSequentiallyConsistent(Model? model = null, SearchLimits? limits = null)
     {
         model ??= Model.Guess(this);
-        var refusal = model is null ? ExplainMissingModel() : model.Refusal(this);
+        var refusal = model is null ? ExplainMissingModel() : model.FindUnsupportedOperation(this);
         if (refusal is not null) return new(Verdict.Unknown, this) { IsRefused = true, Reason = refusal };
 
         return Operations.Any(operation => operation.Outcome == Outcome.Ok)
@@ -61,7 +61,7 @@ public sealed partial class CausalHistory
     }
 
     /// <summary>The steps behind some operations of <see cref="AsHistory"/>.</summary>
-    internal CausalHistory Only(IEnumerable<Operation> operations) =>
+    internal CausalHistory SelectSteps(IEnumerable<Operation> operations) =>
         new(operations.Select(operation => Operations[(int)operation.Invoked]));
 }
 
@@ -150,7 +150,7 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
         var core = _operations.ToList();
         var search = fullSearch;
         var clock = new SearchClock(limits.Time);
-        Thinning.Thin(core, TryRemove, clock.HasEnded);
+        DeltaDebugging.Minimize(core, TryRemove, clock.HasEnded);
 
         var reason = OrderCycle.Explain(core, model) ?? search.DescribeDeadEnd();
         return new(Verdict.No, history) { Core = core, Reason = reason };
@@ -174,7 +174,7 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
     private bool AreUnobserved(IReadOnlyList<Operation> group, List<Operation> rest)
     {
         var accessesByKey = rest
-            .Where(operation => HistoryGaps.Changes(operation) || operation.Outcome == Outcome.Ok)
+            .Where(operation => HistoryGaps.MayChangeState(operation) || operation.Outcome == Outcome.Ok)
             .ToLookup(operation => operation.Key, model.AccessOf);
         var isBuiltInModel = model.Functions.Count > 0;
         return group.All(IsUnobserved);
@@ -182,7 +182,7 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
         bool IsUnobserved(Operation operation)
         {
             if (!accessesByKey.Contains(operation.Key)) return true;
-            if (isBuiltInModel && !HistoryGaps.Changes(operation)) return true;
+            if (isBuiltInModel && !HistoryGaps.MayChangeState(operation)) return true;
             if (model.AccessOf(operation) is not { Writes: true } write) return false;
             return !accessesByKey[operation.Key].Any(access => MayRead(access, write.ValueWritten));
         }

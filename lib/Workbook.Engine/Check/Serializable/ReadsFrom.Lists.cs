@@ -20,7 +20,7 @@ internal sealed partial class ReadsFrom
         var isFirstRead = record.LastReadLength < 0;
         if (!endsWithOwnAppends)
         {
-            var ownAppends = string.Join(' ', record.OwnAppends.Select(Texts.Quoted));
+            var ownAppends = string.Join(' ', record.OwnAppends.Select(Texts.Quote));
             ReportImpossibleRead(
                 $"{DescribeRead(reader, read)}, which does not end with what it had itself appended, {ownAppends}.",
                 reader);
@@ -57,7 +57,7 @@ internal sealed partial class ReadsFrom
             if (Unsafe.IsNullRef(ref writers))
             {
                 ReportImpossibleRead(
-                    $"{DescribeRead(reader, read)}, but nobody appended {Texts.Quoted(element)}.", reader);
+                    $"{DescribeRead(reader, read)}, but nobody appended {Texts.Quote(element)}.", reader);
                 return false;
             }
 
@@ -67,7 +67,7 @@ internal sealed partial class ReadsFrom
             if (isDuplicate)
             {
                 ReportImpossibleRead(
-                    $"{DescribeRead(reader, read)}, in which {Texts.Quoted(element)} stands twice.", reader);
+                    $"{DescribeRead(reader, read)}, in which {Texts.Quote(element)} stands twice.", reader);
                 return false;
             }
 
@@ -143,8 +143,8 @@ internal sealed partial class ReadsFrom
             if (position == 0) position = int.MaxValue;
             if (lastAppendByKey.TryGetValue(operation.Key, out var lastAppend) && lastAppend.Position > position)
             {
-                var first = Texts.Quoted(lastAppend.Value);
-                var second = Texts.Quoted(operation.Value);
+                var first = Texts.Quote(lastAppend.Value);
+                var second = Texts.Quote(operation.Value);
                 var sentence = $"{NameOf(transaction)} appended {first} to {operation.Key} and then {second}, "
                     + $"but {second} was read without {first} before it.";
                 ReportImpossibleRead(sentence, transaction);

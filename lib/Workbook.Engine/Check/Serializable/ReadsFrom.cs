@@ -202,7 +202,7 @@ internal sealed partial class ReadsFrom
     private int FindOnlyWriter(int reader, int key, TransactionOperation read)
     {
         var (count, writer) = _writersByValue.GetValueOrDefault((key, read.Value)).CountOthers(reader);
-        var isInitial = _history.Initial(read.Key) == read.Value;
+        var isInitial = _history.InitialValueOf(read.Key) == read.Value;
         var sourceCount = isInitial ? count + 1 : count;
         if (sourceCount > 1) throw CreateAmbiguityError(reader, key, read.Value, isInitial);
 
@@ -213,7 +213,9 @@ internal sealed partial class ReadsFrom
     private int FindNamedWriter(string name, int key, TransactionOperation read)
     {
         if (name == TransactionOperation.Initially)
-            return _history.Initial(read.Key) == read.Value ? RecordAccess.InitialVersion : RecordAccess.NoVersion;
+            return _history.InitialValueOf(read.Key) == read.Value
+                ? RecordAccess.InitialVersion
+                : RecordAccess.NoVersion;
 
         _transactionByName ??= _transactions.Index().ToDictionary(entry => entry.Item.Name, entry => entry.Index);
         if (!_transactionByName.TryGetValue(name, out var writer)) return RecordAccess.NoVersion;
@@ -267,7 +269,7 @@ internal sealed partial class ReadsFrom
     {
         if (IntermediateRead is not null) return;
 
-        var finalValue = Texts.Quoted(_finalWrites[(key, writer)]);
+        var finalValue = Texts.Quote(_finalWrites[(key, writer)]);
         var sentence = Records[key].IsList
             ? $"{DescribeRead(reader, read)}, to which {NameOf(writer)} itself then appended {finalValue}."
             : $"{DescribeRead(reader, read)}, which {NameOf(writer)} itself then replaced by {finalValue}.";
@@ -282,7 +284,7 @@ internal sealed partial class ReadsFrom
             ? $"was there at the beginning and was written by {NameOf(writers.CountOthers(reader).Writer)}"
             : $"was written twice, by {NameOf(writers.First)} and by {NameOf(writers.Second)}";
         return new(
-            $"{_history.FormatLinePrefix(reader)}{NameOf(reader)} read {record.Name} = {Texts.Quoted(value)}, "
+            $"{_history.FormatLinePrefix(reader)}{NameOf(reader)} read {record.Name} = {Texts.Quote(value)}, "
                 + $"which {problem}: write each value to a record once, "
                 + "or record with each read who wrote what it saw.");
     }

@@ -69,20 +69,20 @@ public sealed record TransactionOperation(TransactionFunction Function, string K
     public override string ToString()
     {
         var letter = Function switch { TransactionFunction.Read => "r", TransactionFunction.Write => "w", _ => "a" };
-        var writerPhrase = Writer is null ? "" : $" by {Texts.Quoted(Writer)}";
-        return $"{letter} {Texts.Quoted(Key)} {ValueText}{writerPhrase}";
+        var writerPhrase = Writer is null ? "" : $" by {Texts.Quote(Writer)}";
+        return $"{letter} {Texts.Quote(Key)} {ValueText}{writerPhrase}";
     }
 
     /// <summary>The value, or the whole list.</summary>
     internal string ValueText =>
-        Elements is null ? Texts.Quoted(Value) : $"[{string.Join(' ', Elements.Select(Texts.Quoted))}]";
+        Elements is null ? Texts.Quote(Value) : $"[{string.Join(' ', Elements.Select(Texts.Quote))}]";
 
     /// <summary>
     /// The same for a sentence or a picture, which have no room for a long list: its newest
     /// elements.
     /// </summary>
     internal string ShortValue => _elements is { Length: > 6 } list
-        ? $"[… {string.Join(' ', list[^4..].Select(Texts.Quoted))}]"
+        ? $"[… {string.Join(' ', list[^4..].Select(Texts.Quote))}]"
         : Words.Cut(ValueText, 40);
 }
 
@@ -113,8 +113,8 @@ public sealed record RecordedTransaction(string Name, string Client, long Invoke
         Outcome != TransactionOutcome.Unknown && Returned < other.Invoked;
 
     /// <summary>The name and the operations: <c>T1: r x 10, w x 11</c>.</summary>
-    public override string ToString() => $"{Name}: {string.Join(", ", Operations)}{Ending}";
+    public override string ToString() => $"{Name}: {string.Join(", ", Operations)}{OutcomeSuffix}";
 
-    internal string Ending =>
+    internal string OutcomeSuffix =>
         Outcome switch { TransactionOutcome.Aborted => " aborted", TransactionOutcome.Unknown => " ?", _ => "" };
 }

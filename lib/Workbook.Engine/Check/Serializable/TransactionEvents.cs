@@ -41,7 +41,8 @@ internal static class TransactionEvents
         {
             if (!IsAboutTransaction(pair.Call) && !IsTransaction(pair.End?.Value))
                 throw new HistoryFormatException(pair.Call.Line,
-                    $"'{Texts.Shown(pair.Call.Function)}' is no transaction (txn), as others here are; a history has one kind.");
+                    $"'{Texts.Abbreviate(pair.Call.Function)}' is no transaction (txn), as others here are; "
+                    + "a history has one kind.");
             transactions.Add(ParseTransaction(pair, transactions.Count + 1));
         }
 
@@ -64,7 +65,7 @@ internal static class TransactionEvents
 
     /// <summary>Jepsen's long-fork test calls its transactions read and write.</summary>
     private static bool IsAboutTransaction(RecordedEvent logEvent) =>
-        FunctionNames.Name(logEvent.Function) == FunctionNames.Transaction || IsTransaction(logEvent.Value);
+        FunctionNames.Normalize(logEvent.Function) == FunctionNames.Transaction || IsTransaction(logEvent.Value);
 
     private static EventPairs.Pair PairWithItself(RecordedEvent result)
     {
@@ -130,7 +131,7 @@ internal static class TransactionEvents
             var needsValue = outcome == TransactionOutcome.Committed || operation.Function != TransactionFunction.Read;
             if (needsValue && item.Items!.Length < 3)
                 throw new HistoryFormatException(
-                    source.Line, $"'{Texts.Shown(item.ToText())}' has no value; write one, or nil for nothing.");
+                    source.Line, $"'{Texts.Abbreviate(item.ToText())}' has no value; write one, or nil for nothing.");
         }
 
         // Logs often omit the reads of a transaction that did not commit, so nil means unknown
@@ -165,7 +166,8 @@ internal static class TransactionEvents
     {
         if (!IsOperation(item))
             throw new HistoryFormatException(line,
-                $"'{Texts.Shown(item.ToText())}' is no operation of a transaction; there are [:r :x 1], [:w :x 2] and [:append :y 3].");
+                $"'{Texts.Abbreviate(item.ToText())}' is no operation of a transaction; there are [:r :x 1], "
+                + "[:w :x 2] and [:append :y 3].");
         var function = ParseFunction(item.Items![0].Text)!.Value;
         var record = item.Items[1].ToText()!;
         var value = item.Items.Length > 2 ? item.Items[2] : Datum.Nil;

@@ -15,11 +15,11 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
         // A run may be judged before its first commit, and nobody has seen anything wrong then.
         if (verdict.Verdict == Verdict.Yes || verdict.Reason == HistoryGaps.NoCommit) return null;
         if (verdict.IsUnsupported) return run.WithViolation(new("the history can be checked", verdict.Reason));
-        if (verdict.Verdict == Verdict.Unknown) return run.Undecided();
+        if (verdict.Verdict == Verdict.Unknown) return run.MarkUndecided();
 
         var headline = Anomalies.WriteHeadline(verdict, MachineOf);
         var violation = new Violation(property, verdict.Reason) { Headline = headline };
-        return run.WithViolation(violation).ShownBy(trace => FindEvidence(trace, verdict, run.Run.View));
+        return run.WithViolation(violation).WithExplanation(trace => FindEvidence(trace, verdict, run.Run.View));
     }
 
     private IEnumerable<TraceRecord> FindEvidence(List<TraceRecord> trace, Serializability verdict, TraceView view)
@@ -42,7 +42,7 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
         var causes = FindCauses(traceSoFar, verdict, reads.Select(read => read.Peer.Name));
 
         // A crash matters if it hit a machine that made a mistake, or one that never came back.
-        var lastCrashes = traceSoFar.Crashes().Reverse().DistinctBy(crash => crash.Node);
+        var lastCrashes = traceSoFar.FindCrashes().Reverse().DistinctBy(crash => crash.Node);
         var crashes = lastCrashes.Where(crash => IsCulprit(crash.Node) || !HasRestarted(crash.Node));
         return [last, .. causes, .. crashes.Take(2), .. proof];
 
@@ -54,7 +54,7 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
             FindRecordsDuring(transaction).Where(step => view.Describes(step) is not null).TakeLast(1);
 
         IEnumerable<TraceRecord> FindRead(RecordedTransaction transaction, string key) =>
-            FindRecordsDuring(transaction).Arrivals(message => returnsKey(message, key)).Take(1);
+            FindRecordsDuring(transaction).FindArrivals(message => returnsKey(message, key)).Take(1);
 
         IEnumerable<TraceRecord> FindRecordsDuring(RecordedTransaction transaction) => trace.Where(record =>
             record.Node.Name == MachineOf(transaction)
@@ -67,12 +67,12 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
     /// </summary>
     private List<TraceRecord> FindCauses(List<TraceRecord> trace, Serializability verdict, IEnumerable<string> servers)
     {
-        var unusualRemarks = trace.Remarks().Where(remark => !isRoutine(remark));
+        var unusualRemarks = trace.FindRemarks().Where(remark => !isRoutine(remark));
         var names = verdict.Core.Select(transaction => transaction.Name);
         var keys = verdict.Cycle.Select(step => step.Key);
-        var remarksOnTransactions = unusualRemarks.Reverse().RemarksOn(names, keys.Concat(servers));
-        var causes = remarksOnTransactions.OnePerVerb().Take(2).ToList();
-        return causes.Count > 0 ? causes : [.. unusualRemarks.RemarksOn(keys).Take(1)];
+        var remarksOnTransactions = unusualRemarks.Reverse().FindRemarksOn(names, keys.Concat(servers));
+        var causes = remarksOnTransactions.DistinctByVerb().Take(2).ToList();
+        return causes.Count > 0 ? causes : [.. unusualRemarks.FindRemarksOn(keys).Take(1)];
     }
 
     private static bool HasWrites(RecordedTransaction transaction) =>

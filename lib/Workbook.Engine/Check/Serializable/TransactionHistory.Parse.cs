@@ -66,8 +66,8 @@ public sealed partial class TransactionHistory
     public override string ToString()
     {
         var initialValues = new List<string>();
-        if (InitialValue != "0") initialValues.Add(Texts.Quoted(InitialValue));
-        foreach (var (key, value) in Initially) initialValues.Add($"{Texts.Quoted(key)} {Texts.Quoted(value)}");
+        if (InitialValue != "0") initialValues.Add(Texts.Quote(InitialValue));
+        foreach (var (key, value) in Initially) initialValues.Add($"{Texts.Quote(key)} {Texts.Quote(value)}");
 
         var text = new StringBuilder();
         if (initialValues.Count > 0)
@@ -75,10 +75,11 @@ public sealed partial class TransactionHistory
 
         foreach (var transaction in Transactions)
         {
-            var client = transaction.Client == transaction.Name ? "" : $" {Texts.Quoted(transaction.Client)}";
+            var client = transaction.Client == transaction.Name ? "" : $" {Texts.Quote(transaction.Client)}";
             var end = transaction.Returned == Operation.Never ? "" : FormatTime(transaction.Returned);
-            var heading = $"{Texts.Quoted(transaction.Name)}{client} {FormatTime(transaction.Invoked)}-{end}: ";
-            text.Append(heading).AppendJoin(", ", transaction.Operations).Append(transaction.Ending).Append('\n');
+            var heading = $"{Texts.Quote(transaction.Name)}{client} {FormatTime(transaction.Invoked)}-{end}: ";
+            text.Append(heading).AppendJoin(", ", transaction.Operations).Append(transaction.OutcomeSuffix)
+                .Append('\n');
         }
 
         return text.ToString();

@@ -63,7 +63,7 @@ public sealed partial class TransactionHistory
     internal TransactionHistory WithTransactions(IEnumerable<RecordedTransaction> transactions) =>
         new([.. transactions]) { Initially = Initially, InitialValue = InitialValue, IsInTicks = IsInTicks };
 
-    internal string? Initial(string key) => Initially.GetValueOrDefault(key, InitialValue!);
+    internal string? InitialValueOf(string key) => Initially.GetValueOrDefault(key, InitialValue!);
 
     /// <summary>The prefix <c>line N: </c> for a sentence about a transaction.</summary>
     internal string FormatLinePrefix(int transaction)

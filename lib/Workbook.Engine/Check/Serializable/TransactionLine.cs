@@ -41,7 +41,7 @@ internal sealed class TransactionLine
     /// <summary>Whether the first line that says anything looks like one of these.</summary>
     public static bool CanParse(string text)
     {
-        var first = Texts.Lines(text)
+        var first = Texts.SplitLines(text)
             .Select(line => line.Line.ToString().Trim())
             .FirstOrDefault(line => line.Length > 0 && line[0] != '#') ?? "";
         if (first.StartsWith(TransactionOperation.Initially, StringComparison.Ordinal)) return true;
@@ -49,7 +49,7 @@ internal sealed class TransactionLine
         var colon = FindColon(first);
         if (colon <= 0) return false;
         if (colon + 1 < first.Length && first[colon + 1] != ' ') return false;
-        if (Texts.Pieces(first.AsSpan(0, colon), " ").Count > MaxHeadingWords) return false;
+        if (Texts.Split(first.AsSpan(0, colon), " ").Count > MaxHeadingWords) return false;
 
         var isEdnOrJson = first[0] is '{' or '[' or '(' or ';';
         return !isEdnOrJson && !DrawingReader.HasBars(first) && !LogEvents.IsLog(text);
@@ -57,7 +57,7 @@ internal sealed class TransactionLine
 
     /// <summary>Some of the lines, and those that say how things stood at first.</summary>
     public static string CopyExcerpt(string text, Func<int, bool> isKept) =>
-        string.Concat(Texts.Lines(text)
+        string.Concat(Texts.SplitLines(text)
             .Where(line => isKept(line.Number) || line.Line.Span.TrimStart().StartsWith(TransactionOperation.Initially))
             .Select(line => $"{line.Line}\n"));
 
@@ -66,7 +66,7 @@ internal sealed class TransactionLine
         var transactions = new List<RecordedTransaction>();
         var initialValues = new Dictionary<string, string>();
         string? defaultValue = "0";
-        foreach (var (number, line) in Texts.Lines(text))
+        foreach (var (number, line) in Texts.SplitLines(text))
         {
             var colon = FindColon(line.Span);
             var head = new TransactionLine(number, colon < 0 ? line.Span : line.Span[..colon]);
@@ -81,7 +81,7 @@ internal sealed class TransactionLine
             }
 
             if (colon < 0)
-                throw head.CreateError($"'{Texts.Shown(line.Span)}' has no colon after the transaction's name");
+                throw head.CreateError($"'{Texts.Abbreviate(line.Span)}' has no colon after the transaction's name");
             var body = new TransactionLine(number, line.Span[(colon + 1)..]);
             transactions.Add(body.ParseOperations(head.ParseHeading()));
         }
@@ -124,7 +124,8 @@ internal sealed class TransactionLine
     }
 
     private string ReadQuoted(ReadOnlySpan<char> line, ref int at) =>
-        Texts.ReadQuoted(line, ref at) ?? throw CreateError($"'{Texts.Shown(line[(at + 1)..])}' has no closing quote");
+        Texts.ReadQuoted(line, ref at)
+            ?? throw CreateError($"'{Texts.Abbreviate(line[(at + 1)..])}' has no closing quote");
 
     private void ParseInitialValues(Dictionary<string, string> initialValues, ref string? defaultValue)
     {
@@ -211,7 +212,7 @@ internal sealed class TransactionLine
         var name = ExpectWord("an operation");
         var function = TransactionEvents.ParseFunction(name)
             ?? throw CreateError(
-                $"'{Texts.Shown(name)}' is no operation; there are r (read), w (write) and a (append)");
+                $"'{Texts.Abbreviate(name)}' is no operation; there are r (read), w (write) and a (append)");
         var key = ExpectWord("a record") ?? throw CreateError("nil is no record");
         if (function == TransactionFunction.Read && IsAt("[")) return new(function, key) { Elements = ParseList() };
         var value = ExpectWord("a value");
@@ -250,7 +251,7 @@ internal sealed class TransactionLine
     }
 
     private HistoryFormatException CreateTokenError(string location) =>
-        CreateError($"'{Texts.Shown(_tokens[_position].Text)}' stands {location}");
+        CreateError($"'{Texts.Abbreviate(_tokens[_position].Text)}' stands {location}");
 
     private HistoryFormatException CreateError(string sentence) =>
         new(_lineNumber, $"{sentence}; a transaction is written {Example}.");

@@ -78,7 +78,7 @@ internal static class TransactionPicture
     {
         var operations = string.Join(", ", transaction.Operations.Take(MaxOperationsPerLabel).Select(WriteLabel));
         var ellipsis = transaction.Operations.Count > MaxOperationsPerLabel ? ", …" : "";
-        return $"{transaction.Name}: {operations}{ellipsis}{transaction.Ending}";
+        return $"{transaction.Name}: {operations}{ellipsis}{transaction.OutcomeSuffix}";
     }
 
     private static string WriteLabel(TransactionOperation operation)
@@ -101,10 +101,11 @@ internal static class TransactionPicture
         var steps = verdict.Cycle.Select(step => step.Reason).ToList();
         var reason = steps.Count == 0
             ? verdict.Reason
-            : verdict.Reason.Replace(string.Join(' ', steps), CycleWords.Numbered(steps), StringComparison.Ordinal);
+            : verdict.Reason.Replace(
+                string.Join(' ', steps), CycleDescription.NumberSentences(steps), StringComparison.Ordinal);
         var text = verdict.Verdict switch
         {
-            Verdict.Yes => $"Order: {verdict.Evidence}.",
+            Verdict.Yes => $"Order: {verdict.OrderText}.",
             Verdict.No => $"{reason} So the history is not {verdict.Level} (anomaly: {verdict.Anomaly}).",
             _ => verdict.Reason,
         };

@@ -95,7 +95,7 @@ public abstract record TransactionVerdict : IDisplay
     internal abstract string Level { get; }
 
     /// <summary>Yes: the order in words; of a long order, its beginning.</summary>
-    internal virtual string Evidence => FormatOrder(Order.Select(transaction => transaction.Name), " ");
+    internal virtual string OrderText => FormatOrder(Order.Select(transaction => transaction.Name), " ");
 
     /// <summary>
     /// No: the fewest transactions with the same anomaly, to show to others.
@@ -105,14 +105,14 @@ public abstract record TransactionVerdict : IDisplay
     /// The search's limits; 30 seconds by default. At a limit, the result is the smallest found so
     /// far.
     /// </param>
-    public IReadOnlyList<RecordedTransaction> Smallest(SearchLimits? limits = null)
+    public IReadOnlyList<RecordedTransaction> Shrink(SearchLimits? limits = null)
     {
         if (Verdict != Verdict.No) return [];
 
         limits ??= new();
         var transactions = History.Transactions.Reverse().ToList();
         var clock = new SearchClock(limits.Time);
-        Thinning.Thin(transactions, HasSameAnomalyWithout, clock.HasEnded);
+        DeltaDebugging.Minimize(transactions, HasSameAnomalyWithout, clock.HasEnded);
         return transactions;
 
         // Removing a writer leaves a read of a value that nobody wrote. That shows as another
@@ -129,7 +129,7 @@ public abstract record TransactionVerdict : IDisplay
     /// <see cref="TransactionHistory.StartingAt"/>.
     /// </summary>
     /// <param name="limits">The search's limits; 30 seconds by default.</param>
-    public string? PossibleStart(SearchLimits? limits = null)
+    public string? FindInitialValue(SearchLimits? limits = null)
     {
         if (UnwrittenValue is null) return null;
 
@@ -139,7 +139,7 @@ public abstract record TransactionVerdict : IDisplay
             .Any(operation => operation.Function == TransactionFunction.Write && operation.Value == UnwrittenValue);
         if (isWritten) return null;
 
-        var otherHistory = History.StartingAt(Texts.Quoted(UnwrittenValue));
+        var otherHistory = History.StartingAt(Texts.Quote(UnwrittenValue));
         return CheckAtSameLevel(otherHistory, limits).Verdict == Verdict.Yes ? UnwrittenValue : null;
     }
 
@@ -156,7 +156,7 @@ public abstract record TransactionVerdict : IDisplay
     /// </summary>
     public sealed override string ToString() => Verdict switch
     {
-        Verdict.Yes => $"yes: {Evidence}",
+        Verdict.Yes => $"yes: {OrderText}",
         Verdict.No => $"no: {Headline} ({Anomaly}). {Reason}",
         _ => $"unknown: {Reason}",
     };

@@ -32,7 +32,7 @@ public sealed record SnapshotIsolation : TransactionVerdict
 
     internal override string Level => IsStrong ? "strongly snapshot-isolated" : "snapshot-isolated";
 
-    internal override string Evidence => FormatOrder(Steps.Select(step => step.ToString()), ", ");
+    internal override string OrderText => FormatOrder(Steps.Select(step => step.ToString()), ", ");
 
     /// <summary>
     /// For a yes, the transactions from their starts to their commits. For a no, the transactions

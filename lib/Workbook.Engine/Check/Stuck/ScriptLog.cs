@@ -19,9 +19,9 @@ internal sealed class ScriptLog
     public ScriptLog(Simulation run)
     {
         _run = run;
-        run.Booting += process => _bootFieldsByProcess[process] = NodeFields.Read(process);
-        run.Calling += (host, call, request) => Calls.Add(new(host, call, request));
-        run.Discarding += mismatch => _wrongReplies.Add((run.Now.SinceStart, mismatch));
+        run.BeforeBoot += process => _bootFieldsByProcess[process] = NodeFields.Read(process);
+        run.AfterCall += (host, call, request) => Calls.Add(new(host, call, request));
+        run.OnWrongReply += mismatch => _wrongReplies.Add((run.Now.SinceStart, mismatch));
         run.Network.Sending += delivery => Messages[delivery.MessageId] = delivery;
     }
 

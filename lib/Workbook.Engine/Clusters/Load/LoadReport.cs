@@ -102,7 +102,7 @@ public sealed class LoadReport : IDisplay
             _servers,
             ("", server => server.Id),
             ("busy, %", server => Math.Round(100 * server.MeasureUtilization(_start, Length))));
-        return MimeBundle.Below(requestTable, serverTable);
+        return MimeBundle.Stack(requestTable, serverTable);
     }
 
     /// <summary>The tables as text.</summary>

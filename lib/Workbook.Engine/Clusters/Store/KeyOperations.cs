@@ -68,5 +68,5 @@ internal sealed class KeyOperations(Simulation run, string key)
         return StoreWords.Of(reply);
     }
 
-    private void ReportViolation(string sentence) => run.Break(new(Property.Linearizability, sentence));
+    private void ReportViolation(string sentence) => run.ReportViolation(new(Property.Linearizability, sentence));
 }

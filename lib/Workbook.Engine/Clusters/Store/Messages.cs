@@ -45,14 +45,14 @@ public abstract record KeyValueRequest(string ClientId, long Sequence, string Ke
     /// <summary>
     /// Applies the request to the key's old value, or to null. Returns the new value and the reply.
     /// </summary>
-    public abstract (string? Value, KeyValueReply Reply) On(string? oldValue);
+    public abstract (string? Value, KeyValueReply Reply) Apply(string? oldValue);
 }
 
 /// <summary>Reads the key's value.</summary>
 public sealed record Get(string ClientId, long Sequence, string Key) : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
-    public override (string? Value, KeyValueReply Reply) On(string? oldValue) =>
+    public override (string? Value, KeyValueReply Reply) Apply(string? oldValue) =>
         (oldValue, oldValue is null ? new(Err.NoKey) : new(Err.Ok, oldValue));
 
     /// <inheritdoc/>
@@ -64,7 +64,7 @@ public sealed record Put(string ClientId, long Sequence, string Key, string Valu
     : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
-    public override (string? Value, KeyValueReply Reply) On(string? oldValue) => (Value, new(Err.Ok));
+    public override (string? Value, KeyValueReply Reply) Apply(string? oldValue) => (Value, new(Err.Ok));
 
     /// <inheritdoc/>
     public override long WireBytes() => HeaderBytes + Key.Length + Value.Length;
@@ -77,7 +77,7 @@ public sealed record Append(string ClientId, long Sequence, string Key, string V
     : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
-    public override (string? Value, KeyValueReply Reply) On(string? oldValue) => (oldValue + Value, new(Err.Ok));
+    public override (string? Value, KeyValueReply Reply) Apply(string? oldValue) => (oldValue + Value, new(Err.Ok));
 
     /// <inheritdoc/>
     public override long WireBytes() => HeaderBytes + Key.Length + Value.Length;
@@ -91,7 +91,7 @@ public sealed record CompareAndSet(string ClientId, long Sequence, string Key, s
     : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
-    public override (string? Value, KeyValueReply Reply) On(string? oldValue)
+    public override (string? Value, KeyValueReply Reply) Apply(string? oldValue)
     {
         var isMatch = Expected == (oldValue ?? "");
         if (isMatch) return (Value, new(Err.Ok, "true"));
@@ -129,14 +129,14 @@ public static class StoreWords
     /// </summary>
     public static string Of(Message message) => message switch
     {
-        Put put => $"put {put.Key} “{Short(put.Value)}”",
-        Append append => $"append {append.Key} “{Short(append.Value)}”",
-        CompareAndSet set => $"cas {set.Key} “{Short(set.Value)}”",
+        Put put => $"put {put.Key} “{Shorten(put.Value)}”",
+        Append append => $"append {append.Key} “{Shorten(append.Value)}”",
+        CompareAndSet set => $"cas {set.Key} “{Shorten(set.Value)}”",
         KeyValueRequest request => $"get {request.Key}",
         KeyValueReply { Err: Err.WrongLeader } reply => reply.Leader is { } leader ? $"ask {leader}" : "ask another",
         KeyValueReply { Err: Err.WrongGroup } => "not mine",
         KeyValueReply { Err: Err.NoKey } => "nothing",
-        KeyValueReply reply => reply.Value is { } value ? $"“{Short(value)}”" : "done",
+        KeyValueReply reply => reply.Value is { } value ? $"“{Shorten(value)}”" : "done",
         _ => message.GetType().Name,
     };
 
@@ -145,10 +145,10 @@ public static class StoreWords
     /// </summary>
     public static string? Describe(TraceRecord record) => record.Message switch
     {
-        Put put => $"{record.Node} asks {record.Peer} to set {put.Key} to “{Short(put.Value)}”",
-        Append append => $"{record.Node} asks {record.Peer} to append “{Short(append.Value)}” to {append.Key}",
+        Put put => $"{record.Node} asks {record.Peer} to set {put.Key} to “{Shorten(put.Value)}”",
+        Append append => $"{record.Node} asks {record.Peer} to append “{Shorten(append.Value)}” to {append.Key}",
         CompareAndSet set =>
-            $"{record.Node} asks {record.Peer} to set {set.Key} to “{Short(set.Value)}” if it has not changed",
+            $"{record.Node} asks {record.Peer} to set {set.Key} to “{Shorten(set.Value)}” if it has not changed",
         Get get => $"{record.Node} asks {record.Peer} for {get.Key}",
         KeyValueReply { Err: Err.WrongLeader or Err.WrongGroup } =>
             $"{record.Node} tells {record.Peer} to ask elsewhere",
@@ -157,5 +157,5 @@ public static class StoreWords
     };
 
     /// <summary>The end of a value, without the comma that ends each value of a workload.</summary>
-    public static string Short(string value, int maxLength = 12) => Words.Tail(value.TrimEnd(','), maxLength);
+    public static string Shorten(string value, int maxLength = 12) => Words.Tail(value.TrimEnd(','), maxLength);
 }

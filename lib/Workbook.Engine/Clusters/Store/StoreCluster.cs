@@ -28,7 +28,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     private protected virtual TimeSpan LongestWait => 10.Seconds();
 
     /// <summary>A sentence for a timeout's error, which names the options to raise.</summary>
-    private protected virtual string OnSlowNetwork => "";
+    private protected virtual string SlowNetworkAdvice => "";
 
     /// <summary>The client of that name, which must be up.</summary>
     public StoreClient Client(NodeId name) => Run.Process<StoreClient>(name);
@@ -85,7 +85,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>A client that waits for an answer, in one sentence; null when none does.</summary>
-    public string? Unanswered()
+    public string? DescribeUnanswered()
     {
         foreach (var name in _clients)
         {
@@ -117,8 +117,8 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     {
         var timeout = within ?? 2.Seconds();
         if (!EndFaults(Servers)) return (TSelf)this;
-        Run.Eventually(Property.Answered, Unanswered, timeout).RunToDeadlines();
-        if (Unanswered() is not null) return (TSelf)this;
+        Run.Eventually(Property.Answered, DescribeUnanswered, timeout).RunToDeadlines();
+        if (DescribeUnanswered() is not null) return (TSelf)this;
 
         foreach (var client in _clients)
         {
@@ -128,7 +128,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
             });
         }
 
-        Run.Eventually(Property.Answered, Unanswered, timeout).RunToDeadlines();
+        Run.Eventually(Property.Answered, DescribeUnanswered, timeout).RunToDeadlines();
         return (TSelf)this;
     }
 
@@ -167,25 +167,25 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     {
         _clients.Add(name);
         Run.Add(name, () => createClient().WithHistory(_recorder, script));
-        Run.Operations = [.. Run.Operations, .. Operations(name)];
+        Run.Operations = [.. Run.Operations, .. ListOperations(name)];
     }
 
     /// <summary>The operations that each client can be asked to do.</summary>
-    protected virtual IEnumerable<ClientOperation> Operations(NodeId client) =>
+    protected virtual IEnumerable<ClientOperation> ListOperations(NodeId client) =>
     [
-        Operation(client, "put x", caller => caller.Put("x", caller.NewValue())),
-        Operation(client, "append to x", caller => caller.Append("x", caller.NewValue())),
-        Operation(client, "get x", caller => caller.Get("x")) with { IsRead = true },
+        CreateOperation(client, "put x", caller => caller.Put("x", caller.NewValue())),
+        CreateOperation(client, "append to x", caller => caller.Append("x", caller.NewValue())),
+        CreateOperation(client, "get x", caller => caller.Get("x")) with { IsRead = true },
     ];
 
     /// <summary>Every kind of request on one key, for each client.</summary>
-    internal IEnumerable<ClientOperation> RequestsOn(string key) =>
+    internal IEnumerable<ClientOperation> ListOperationsOn(string key) =>
         _clients.SelectMany(new KeyOperations(Run, key).ListOperations);
 
     /// <summary>
     /// Demands that a client can write a new key and read it. Giving up does not count.
     /// </summary>
-    private protected void WriteOnceMore()
+    private protected void CheckNewKeyIsWritable()
     {
         const string key = "x-last";
         if (Run.IsTruncated || _clients.Count == 0) return;
@@ -201,7 +201,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>A request of a client, whose answer is shown as pictures show it.</summary>
-    protected static ClientOperation Operation(
+    protected static ClientOperation CreateOperation(
         NodeId client, string name, Func<StoreClient, Task<KeyValueReply>> request) =>
         new(client, name, async process => StoreWords.Of(await request((StoreClient)process)));
 
@@ -212,12 +212,12 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     {
         var history = History;
         var (violation, gaveUp) = StoreJudge.Judge(history);
-        if (gaveUp) played = played.Undecided();
+        if (gaveUp) played = played.MarkUndecided();
         if (violation is null) return played with { History = history };
         return played.WithViolation(violation) with
         {
             History = history,
-            SeenBy = () => StoreJudge.SeenBy(history, violation.Property.Name),
+            FindViolationTime = () => StoreJudge.FindTimeOfViolation(history, violation.Property.Name),
         };
     }
 
@@ -232,7 +232,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         if (Run.RunUntil(() => reply is not null, LongestWait)) return reply!;
 
         var message = $"{name} had no answer in {LongestWait.TotalSeconds:0} s: is there a server that can answer, "
-            + $"and that it can reach? Its request is still open. {OnSlowNetwork}";
+            + $"and that it can reach? Its request is still open. {SlowNetworkAdvice}";
         throw new TimeoutException(message.TrimEnd());
     }
 }

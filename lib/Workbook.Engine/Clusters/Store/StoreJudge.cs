@@ -7,15 +7,15 @@ namespace Workbook.Clusters;
 public static class StoreJudge
 {
     // The names of the properties that it checks.
-    internal const string Linearizable = "Linearizability";
-    internal const string Once = "Exactly once";
+    internal const string LinearizabilityName = "Linearizability";
+    internal const string ExactlyOnceName = "Exactly once";
 
     // The limits of a value that a violation quotes, in characters.
     private const int MaxQuoteLength = 80;
     private const int MaxQuotedDistance = 40;
 
     internal static readonly Property ExactlyOnce =
-        new(Once, "A request takes effect once, however often it is sent.", "An append takes effect twice");
+        new(ExactlyOnceName, "A request takes effect once, however often it is sent.", "An append takes effect twice");
 
     /// <summary>
     /// The violation; null if there is none. A duplicate append gets its own sentence, and the
@@ -24,7 +24,7 @@ public static class StoreJudge
     /// <exception cref="ArgumentException">The calls are not a key/value store's.</exception>
     public static Violation? FindViolation(History history)
     {
-        if (Model.KeyValue.Refusal(history) is { } refusal) throw new ArgumentException(refusal);
+        if (Model.KeyValue.FindUnsupportedOperation(history) is { } refusal) throw new ArgumentException(refusal);
         return Judge(history).Violation;
     }
 
@@ -34,7 +34,7 @@ public static class StoreJudge
     internal static (Violation? Violation, bool GaveUp) Judge(History history)
     {
         if (FindDuplicateAppend(history) is { } duplicate) return (duplicate, GaveUp: false);
-        var verdict = Verdict(history);
+        var verdict = CheckLinearizability(history);
         return (verdict.ToViolation(), verdict.GaveUp);
     }
 
@@ -42,7 +42,7 @@ public static class StoreJudge
     /// The end of the shortest prefix of the history that breaks the property; null if the whole
     /// history does not.
     /// </summary>
-    internal static TimeSpan? SeenBy(History history, string property)
+    internal static TimeSpan? FindTimeOfViolation(History history, string property)
     {
         long[] returnTimes = [.. history.Operations.Select(operation => operation.Returned)
             .Where(time => time != Operation.Never)
@@ -55,7 +55,7 @@ public static class StoreJudge
         while (firstBroken - lastCorrect > 1)
         {
             var middle = (lastCorrect + firstBroken) / 2;
-            if (IsBroken(history.Until(returnTimes[middle]))) firstBroken = middle;
+            if (IsBroken(history.TruncateAt(returnTimes[middle]))) firstBroken = middle;
             else lastCorrect = middle;
         }
 
@@ -67,7 +67,7 @@ public static class StoreJudge
     /// <summary>
     /// Whether the history is linearizable, within bounds that are the same on every machine.
     /// </summary>
-    public static Linearizability Verdict(History history) =>
+    public static Linearizability CheckLinearizability(History history) =>
         history.IsLinearizable(Model.KeyValue, SearchLimits.ForRuns);
 
     /// <summary>
@@ -86,14 +86,14 @@ public static class StoreJudge
             if (!appendsByKey.TryGetValue(get.Key ?? "", out var appends)) continue;
             if (appends.FindRepeatIn(value) is not { } append) continue;
 
-            var appendedText = StoreWords.Short(append.Argument!, MaxQuoteLength);
-            var readText = StoreWords.Short(QuoteDuplicate(value, append.Argument!), MaxQuoteLength);
+            var appendedText = StoreWords.Shorten(append.Argument!, MaxQuoteLength);
+            var readText = StoreWords.Shorten(QuoteDuplicate(value, append.Argument!), MaxQuoteLength);
             var sentence = $"{append.Client} appended “{appendedText}” to {append.Key} once, "
                 + $"and {get.Client} got “{readText}”.";
             return new(ExactlyOnce, sentence)
             {
                 Headline = $"{append.Client}'s append takes effect twice",
-                Explains = StoreExplanation.Answers([append, get]),
+                Explains = StoreExplanation.ExplainAnswers([append, get]),
             };
         }
 

@@ -69,7 +69,7 @@ public sealed record BoxDiagram : IDisplay
     /// range, or a link names no box.</exception>
     public BoxDiagram(string title, IEnumerable<DiagramBox> boxes, IEnumerable<DiagramLink> links)
     {
-        Title = Figure.Wanted(title, "a title");
+        Title = Figure.RequireText(title, "a title");
         Boxes = [.. boxes];
         Links = [.. links];
         Validate();
@@ -92,7 +92,7 @@ public sealed record BoxDiagram : IDisplay
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Fitting.Bundle(Title, maxWidth => BoxSvg.For(this, maxWidth).ToString(), ToString(), Note);
+        Fitting.DrawForPageAndPhone(Title, maxWidth => BoxSvg.For(this, maxWidth).ToString(), ToString(), Note);
 
     /// <summary>The boxes and arrows in words, a line each.</summary>
     public override string ToString()

@@ -195,7 +195,7 @@ internal sealed class BoxSvg
     }
 
     /// <summary>The boxes of trees and pipelines are data, whatever their names are.</summary>
-    private string? SymbolOf(DiagramBox box) => _diagram.Layout == BoxLayout.Sketch ? Cast.For(box.Label) : null;
+    private string? SymbolOf(DiagramBox box) => _diagram.Layout == BoxLayout.Sketch ? Cast.FindSymbol(box.Label) : null;
 
     private double SymbolHeightOf(DiagramBox box) => SymbolOf(box) is null ? 0 : SymbolHeight;
 
@@ -361,7 +361,7 @@ internal sealed class BoxSvg
     private double MaxOverBoxes(Func<DiagramBox, double> measure) =>
         _boxesByName.Values.Select(measure).DefaultIfEmpty().Max();
 
-    private static double MeasureWidth(string[] lines) => lines.Max(line => line.Length) * Svg.Character;
+    private static double MeasureWidth(string[] lines) => lines.Max(line => line.Length) * Svg.CharacterWidth;
 
     private static IEnumerable<XElement> DrawCenteredText(string cssClass, Point center, string[] lines)
     {

@@ -35,7 +35,7 @@ public sealed partial record Figure
             .With("x", xs).With("y", ys);
         var xRange = Extent.Of(sortedValues);
         var yRange = new Extent(0, 1);
-        var description = FigureAlt.Spread(sortedValues);
+        var description = FigureAlt.DescribeDistribution(sortedValues);
 
         var figure = Y.Title.Length > 0 ? this : YAxis("share of values", range: (0, 1.02));
         return figure.AddTrace(new(SeriesKind.Distribution, name, members, xRange, yRange, description, "line.color"));

@@ -18,7 +18,7 @@ public sealed partial record Figure
     /// </summary>
     /// <exception cref="ArgumentException">A coordinate is not finite.</exception>
     public Figure Note(double x, double y, string text) =>
-        AddReference(new(ReferenceKind.Note, RequireFinite(x), RequireFinite(y), Wanted(text, "a note")));
+        AddReference(new(ReferenceKind.Note, RequireFinite(x), RequireFinite(y), RequireText(text, "a note")));
 
     private Figure AddReference(Reference reference) => Panels.IsEmpty
         ? this with { References = References.Add(reference) }

@@ -18,7 +18,7 @@ public sealed partial record Figure
         var members = CreateTraceMembers("scatter", name).With("mode", "lines").With("x", xs).With("y", ys);
         if (stepped) members = members.With("line.shape", "hv");
 
-        var description = FigureAlt.Course(xs, ys);
+        var description = FigureAlt.DescribeLine(xs, ys);
         return AddTrace(new(SeriesKind.Line, name, members, Extent.Of(xs), Extent.Of(ys), description, "line.color"));
     }
 
@@ -52,7 +52,7 @@ public sealed partial record Figure
             members = members.With("text", tooltips);
         }
 
-        var description = FigureAlt.Cloud(xs, ys);
+        var description = FigureAlt.DescribeScatter(xs, ys);
         return AddTrace(
             new(SeriesKind.Scatter, name, members, Extent.Of(xs), Extent.Of(ys), description, "marker.color"));
     }
@@ -86,7 +86,7 @@ public sealed partial record Figure
 
         var labels = categoryNames.Select(PlotlyText.Escape);
         var range = Extent.Of(numbers).With(0);
-        var description = FigureAlt.Bars(categoryNames, numbers);
+        var description = FigureAlt.DescribeBars(categoryNames, numbers);
         if (horizontal)
         {
             var members = CreateTraceMembers("bar", name).With("orientation", "h").With("x", numbers).With("y", labels);

@@ -55,7 +55,7 @@ public sealed partial record Figure : IDisplay
     public string Alt => Description ?? FigureAlt.Of(this);
 
     /// <summary>Replaces the generated alt text. The new text must not be empty.</summary>
-    public Figure Describe(string alt) => this with { Description = Wanted(alt, "a text alternative") };
+    public Figure Describe(string alt) => this with { Description = RequireText(alt, "a text alternative") };
 
     /// <summary>Sets the horizontal axis. A logarithmic axis shows only positive values.</summary>
     /// <exception cref="ArgumentException">The range is empty, or does not fit the
@@ -116,8 +116,8 @@ public sealed partial record Figure : IDisplay
 
     public override string ToString() => Alt;
 
-    internal static string Wanted(string text, string description) => string.IsNullOrWhiteSpace(text)
-        ? throw new ArgumentException($"{Words.Capital(description)} must not be empty.", nameof(text))
+    internal static string RequireText(string text, string description) => string.IsNullOrWhiteSpace(text)
+        ? throw new ArgumentException($"{Words.Capitalize(description)} must not be empty.", nameof(text))
         : text;
 
     private static Axis ValidateAxis(Axis axis)

@@ -24,20 +24,20 @@ internal static class FigureHtml
     /// <summary>SHA-384 of that file, in the form of the attribute <c>integrity</c>.</summary>
     public const string Integrity = "sha384-53bFwj3AXyrFzPyqXWI5rZuuEa3GbWeuLmgC04XqmiE7CairskQMPvcdXh+OLuir";
 
-    private static readonly Lazy<string> Script = new(() => EmbeddedAssets.Engine.Text("figure.js"));
+    private static readonly Lazy<string> Script = new(() => EmbeddedAssets.Engine.ReadText("figure.js"));
 
     /// <summary>A JavaScript expression that loads plotly.js, and returns a promise.</summary>
-    public static string Loader
+    public static string LoaderScript
     {
         get
         {
-            var loadFunction = EmbeddedAssets.Engine.Text("plotly-loader.js").TrimEnd();
+            var loadFunction = EmbeddedAssets.Engine.ReadText("plotly-loader.js").TrimEnd();
             return $"{loadFunction}(\"{PlotlyUrl}\", \"{Integrity}\")";
         }
     }
 
     /// <summary>A function that finds out what is missing in a drawn chart.</summary>
-    public static string Check => EmbeddedAssets.Engine.Text("chart-check.js").TrimEnd();
+    public static string CheckScript => EmbeddedAssets.Engine.ReadText("chart-check.js").TrimEnd();
 
     /// <param name="json">The figure's JSON, with every <c>&lt;</c> escaped.</param>
     /// <param name="alt">The text alternative.</param>
@@ -50,7 +50,7 @@ internal static class FigureHtml
         return string.Create(CultureInfo.InvariantCulture, $"""
             <div class="wb-figure" {attributes} style="min-width:240px">{encodedAlt}</div>
             <script>
-            {drawFunction}({json}, "{hash}", {Check}, () => {Loader});
+            {drawFunction}({json}, "{hash}", {CheckScript}, () => {LoaderScript});
             </script>
             """);
     }

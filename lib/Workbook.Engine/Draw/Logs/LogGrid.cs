@@ -20,7 +20,7 @@ public sealed record LogGrid : IDisplay
     /// lies inside its row's snapshot.</exception>
     public LogGrid(string title, params IEnumerable<LogRow> rows)
     {
-        Title = Figure.Wanted(title, "a title");
+        Title = Figure.RequireText(title, "a title");
         Rows = [.. rows];
         if (Rows.Count == 0) throw new ArgumentException("A log grid needs at least one log.", nameof(rows));
         if (Rows.FirstOrDefault(row => row.First < 0) is { } negativeRow)
@@ -48,7 +48,7 @@ public sealed record LogGrid : IDisplay
             var servers = $"{Words.Count(ServerNames.Count, "server")} ({Words.List(ServerNames)})";
             var indexes = FormattableString.Invariant($"indexes {FirstShownIndex} to {LastShownIndex}");
             if (FirstShownIndex > FirstIndex) indexes += "; earlier ones are not shown";
-            return $"{FigureAlt.Sentence(Title)} Logs of {servers}, {indexes}.";
+            return $"{FigureAlt.EndSentence(Title)} Logs of {servers}, {indexes}.";
         }
     }
 
@@ -104,7 +104,7 @@ public sealed record LogGrid : IDisplay
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Fitting.Bundle(Title, maxWidth => new LogGridSvg(this, maxWidth).ToString(), ToText(), note: "");
+        Fitting.DrawForPageAndPhone(Title, maxWidth => new LogGridSvg(this, maxWidth).ToString(), ToText(), note: "");
 
     public override string ToString() => Alt;
 

@@ -70,7 +70,7 @@ internal sealed class LogGridSvg
     {
         var cells = grid.Rows.SelectMany(row => grid.ListShownIndexes().Select(index => row[index]));
         var longestLabelLength = cells.Max(cell => cell?.Label?.Length ?? 0);
-        var labelWidth = Math.Min(longestLabelLength, MaxLabelLength) * Svg.Character + 10;
+        var labelWidth = Math.Min(longestLabelLength, MaxLabelLength) * Svg.CharacterWidth + 10;
         var indexWidth = $"{grid.LastShownIndex}".Length * DigitWidth;
         return Math.Max(labelWidth, indexWidth);
     }
@@ -91,7 +91,7 @@ internal sealed class LogGridSvg
         return Cast.IsLeaderRole(row.Note) ? "server-leader" : "server";
     }
 
-    private static double NoteWidthOf(LogRow row) => NoteOf(row).Length * Svg.Character + 10;
+    private static double NoteWidthOf(LogRow row) => NoteOf(row).Length * Svg.CharacterWidth + 10;
 
     private void DrawRow(LogRow row)
     {
@@ -208,7 +208,7 @@ internal sealed class LogGridSvg
         var x = left;
         foreach (var (cssClass, text) in entries)
         {
-            var entryWidth = textOffset + text.Length * Svg.Character;
+            var entryWidth = textOffset + text.Length * Svg.CharacterWidth;
             var needsNewLine = x > left && x + entryWidth > _width;
             if (needsNewLine)
             {

@@ -37,7 +37,7 @@ internal static class ReplayAlt
             ("field", row => row.Field),
             ("first", row => FormatValue(firstState, row.Node, row.Field)),
             ("last", row => FormatValue(lastState, row.Node, row.Field)));
-        return table.Rows(400);
+        return table.WithMaxRows(400);
     }
 
     private static string FormatValue(ReplayState state, string node, string field) =>

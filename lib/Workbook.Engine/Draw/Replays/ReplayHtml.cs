@@ -9,7 +9,7 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class ReplayHtml
 {
-    private static readonly Lazy<string> Style = new(() => EmbeddedAssets.Engine.Style("replay.css", "wb-replay"));
+    private static readonly Lazy<string> Style = new(() => EmbeddedAssets.Engine.GetStyle("replay.css", "wb-replay"));
 
     public static string Of(
         string title, string id, string alt, IEnumerable<string> nodes, IEnumerable<Table> states, string json)
@@ -29,7 +29,7 @@ internal static class ReplayHtml
             {{Cast.DefineSymbols([.. symbols, "request"])}}
             <script data-shared="">
             window.workbookReplay = (function () {
-            {{EmbeddedAssets.Engine.Script("Draw/Replays/replay.js")}}return workbookReplay;
+            {{EmbeddedAssets.Engine.GetScript("Draw/Replays/replay.js")}}return workbookReplay;
             })();
             </script>
             <script>workbookReplay("{{hash}}");</script>

@@ -24,7 +24,7 @@ internal static class SpaceTimeAlt
         if (states.Count > 0) text.Append($" States: {Words.List(states.Select(DescribeStart))}.");
 
         if (window.Note.Length > 0) text.Append($" Shown: {window.Note}.");
-        if (diagram.Omitted > 0) text.Append($" {diagram.OmittedNote}");
+        if (diagram.OmittedMessageCount > 0) text.Append($" {diagram.OmittedNote}");
         if (diagram.Subtitle.Length > 0) text.Append($" {diagram.Subtitle}");
         if (diagram.Note.Length > 0) text.Append($" {diagram.Note}");
         return text.ToString();

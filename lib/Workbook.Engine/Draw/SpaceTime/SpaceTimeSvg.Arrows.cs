@@ -143,7 +143,7 @@ internal sealed partial class SpaceTimeSvg
         var arrowWidth = Math.Abs(end.X - start.X);
         var maxWidth = isThick ? _width - 40 : Math.Max(MaxLabelWidth, arrowWidth - 10);
         var text = TruncateToWidth(arrow.Label, maxWidth);
-        var width = text.Length * (isThick ? Svg.BoldCharacterWidth : Svg.Character);
+        var width = text.Length * (isThick ? Svg.BoldCharacterWidth : Svg.CharacterWidth);
 
         // A lost message needs more room for its cross.
         var clearance = arrow.Fate == ArrowFate.Received ? 0 : 5;

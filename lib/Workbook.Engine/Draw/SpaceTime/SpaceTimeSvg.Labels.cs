@@ -15,7 +15,7 @@ internal sealed partial class SpaceTimeSvg
     private XElement? DrawLabelBeside(double x, double y, string text, string cssClass, bool isRequired = false)
     {
         var isRegularFont = cssClass is "wb-st-label" or "wb-st-soft";
-        var characterWidth = isRegularFont ? Svg.Character : Svg.BoldCharacterWidth;
+        var characterWidth = isRegularFont ? Svg.CharacterWidth : Svg.BoldCharacterWidth;
         var roomOnWiderSide = Math.Max(x, _width - x) - 26;
         var lines = WrapToWidth(text, Math.Min(MaxLabelWidth, roomOnWiderSide), characterWidth);
         if (lines.Count == 0) return null;

@@ -14,7 +14,7 @@ internal sealed partial class SpaceTimeSvg
     /// <summary>One entry of a log, or the whole text of any other value.</summary>
     private readonly record struct Tile(string Text, string CssClass, long? Term = null)
     {
-        public double Width => Text.Length * Svg.Character + 10;
+        public double Width => Text.Length * Svg.CharacterWidth + 10;
     }
 
     /// <summary>

@@ -164,7 +164,7 @@ internal sealed partial class SpaceTimeSvg
         string text,
         ref double y,
         string cssClass = "wb-st-soft",
-        double characterWidth = Svg.Character,
+        double characterWidth = Svg.CharacterWidth,
         double left = TextMargin)
     {
         var top = y;
@@ -310,14 +310,14 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>Cuts a text to fit. The tooltip has the whole text.</summary>
-    private static string TruncateToWidth(string text, double maxWidth, double characterWidth = Svg.Character)
+    private static string TruncateToWidth(string text, double maxWidth, double characterWidth = Svg.CharacterWidth)
     {
         var maxLength = CountFittingCharacters(maxWidth, characterWidth);
         return text.Length <= maxLength ? text : text[..Math.Max(1, maxLength - 1)].TrimEnd() + "…";
     }
 
     /// <summary>Wraps a text, and cuts it after three lines.</summary>
-    private static List<string> WrapToWidth(string text, double maxWidth, double characterWidth = Svg.Character)
+    private static List<string> WrapToWidth(string text, double maxWidth, double characterWidth = Svg.CharacterWidth)
     {
         var maxLength = CountFittingCharacters(maxWidth, characterWidth);
         var lines = Words.Wrap(text, maxLength);
@@ -331,7 +331,7 @@ internal sealed partial class SpaceTimeSvg
     private static int CountFittingCharacters(double maxWidth, double characterWidth) =>
         Math.Max(1, (int)(maxWidth / characterWidth));
 
-    private static double MeasureWidth(string text) => text.Length * Svg.Character;
+    private static double MeasureWidth(string text) => text.Length * Svg.CharacterWidth;
 
     private static XElement DrawCross(double x, double y, double size) => Svg.Path("wb-st-cross",
         $"M{x - size} {y - size}L{x + size} {y + size}M{x - size} {y + size}L{x + size} {y - size}");

@@ -32,14 +32,14 @@ public sealed record Story(string Headline, IReadOnlyList<StoryFrame> Frames) : 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
-        var style = EmbeddedAssets.Engine.Style("story.css", "wb-story");
+        var style = EmbeddedAssets.Engine.GetStyle("story.css", "wb-story");
         var frames = Cast.RemoveRepeatedSymbols(string.Concat(Frames.Select(RenderFrame)));
         var html = $"""
             <div class="wb-story"><style>{style}</style>
             {RenderParagraph("headline", Headline)}{RenderParagraph("small", Subtitle)}
             <ol>{frames}</ol></div>
             """;
-        return new(MimeBundle.WithStylesOnce(html), ToString());
+        return new(MimeBundle.RemoveRepeatedStyles(html), ToString());
     }
 
     /// <summary>The headline and the sentences, a line each.</summary>

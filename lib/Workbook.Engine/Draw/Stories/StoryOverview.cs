@@ -9,7 +9,7 @@ internal static class StoryOverview
     private const double Height = 300;
 
     /// <summary>Joins the frames of a run. Any other story is shown by its last picture.</summary>
-    public static string? Html(Story story)
+    public static string? RenderHtml(Story story)
     {
         if (story.Frames.Count == 0) return null;
 
@@ -21,7 +21,7 @@ internal static class StoryOverview
         svg.SetElementValue(Svg.Namespace + "desc", Svg.ToPrintable(story.ToString()));
         var tooltips = svg.Elements().Descendants(Svg.Namespace + "title");
         tooltips.Remove();
-        return MimeBundle.Later(Svg.ToMarkup(svg));
+        return MimeBundle.MarkForLazyLoading(Svg.ToMarkup(svg));
     }
 
     /// <summary>

@@ -29,7 +29,7 @@ public sealed record StripDiagram : IDisplay
     /// it.</exception>
     public StripDiagram(string title, IEnumerable<Strip> strips)
     {
-        Title = Figure.Wanted(title, "a title");
+        Title = Figure.RequireText(title, "a title");
         Strips = [.. strips];
         foreach (var strip in Strips) ValidateCells(strip);
     }
@@ -56,13 +56,13 @@ public sealed record StripDiagram : IDisplay
         var rows = string.Concat(Strips.Select(strip => RenderStrip(strip, range)));
         if (Ticks.Count > 0) rows += RenderAxis(range);
 
-        var symbols = Strips.Select(strip => Cast.For(strip.Name)).OfType<string>();
+        var symbols = Strips.Select(strip => Cast.FindSymbol(strip.Name)).OfType<string>();
         var html = $"""
-            <div class="wb-sp"><style>{EmbeddedAssets.Engine.Style("strips.css", "wb-sp")}</style>
+            <div class="wb-sp"><style>{EmbeddedAssets.Engine.GetStyle("strips.css", "wb-sp")}</style>
             <p class="wb-sp-title">{EscapeHtml(Title)}</p>
             <div class="wb-sp-rows" role="img" aria-label="{EscapeHtml(ToString())}">{rows}</div>
             {Cast.DefineSymbols(symbols)}
-            </div>{MimeBundle.Caption(Note)}
+            </div>{MimeBundle.RenderCaption(Note)}
             """;
         return new(html, ToString());
     }
@@ -132,7 +132,7 @@ public sealed record StripDiagram : IDisplay
 
     private static string RenderSymbol(Strip strip)
     {
-        if (Cast.For(strip.Name) is not { } symbol) return "";
+        if (Cast.FindSymbol(strip.Name) is not { } symbol) return "";
         return Svg.ToMarkup(Svg.Element("svg", Cast.Draw(symbol, x: 12, y: 31, scale: 0.36)));
     }
 

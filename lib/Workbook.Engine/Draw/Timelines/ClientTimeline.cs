@@ -28,7 +28,7 @@ public sealed record ClientTimeline : IDisplay
     /// </exception>
     public ClientTimeline(string title, IEnumerable<TimelineBar> bars, IEnumerable<TimelineArrow>? arrows = null)
     {
-        Title = Figure.Wanted(title, "a title");
+        Title = Figure.RequireText(title, "a title");
         Bars = [.. bars];
         Arrows = [.. arrows ?? []];
         Validate();
@@ -71,7 +71,7 @@ public sealed record ClientTimeline : IDisplay
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Fitting.Bundle(Title, maxWidth => new TimelineSvg(this, maxWidth).ToString(), ToText(), Note);
+        Fitting.DrawForPageAndPhone(Title, maxWidth => new TimelineSvg(this, maxWidth).ToString(), ToText(), Note);
 
     public override string ToString() => Alt;
 

@@ -71,7 +71,7 @@ internal sealed class TimelineLayout
     {
         const double padding = 16;
         var longestLineLength = WrapLabel(bar).Select(line => line.Length).DefaultIfEmpty().Max();
-        var characterWidth = bar.StandsOut ? 8 : Svg.Character;
+        var characterWidth = bar.StandsOut ? 8 : Svg.CharacterWidth;
         return Math.Max(2, longestLineLength) * characterWidth + padding;
     }
 

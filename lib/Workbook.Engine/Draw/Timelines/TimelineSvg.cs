@@ -151,7 +151,7 @@ internal sealed partial class TimelineSvg
     }
 
     private string SymbolOf(string client) =>
-        Cast.For(client) ?? Cast.SymbolOfClient(_clients.FindIndex(row => row.Client == client));
+        Cast.FindSymbol(client) ?? Cast.SymbolOfClient(_clients.FindIndex(row => row.Client == client));
 
     /// <summary>A wide drawing repeats the clients' names, so that nobody has to scroll.</summary>
     private IEnumerable<XElement> DrawRepeatedNames()
@@ -162,7 +162,7 @@ internal sealed partial class TimelineSvg
             foreach (var (client, row) in _clients)
             {
                 var name = Words.Cut(client, MaxNameLength);
-                var width = name.Length * Svg.Character + 8;
+                var width = name.Length * Svg.CharacterWidth + 8;
                 if (FindFreeX(row, x, width) is { } freeX)
                     yield return Svg.Text("wb-tl-soft", freeX, CenterYOfRow(row) - 4, name);
             }
@@ -207,7 +207,7 @@ internal sealed partial class TimelineSvg
     private XElement DrawBar(int bar)
     {
         var operation = _timeline.Bars[bar];
-        var hue = Cast.Shirt(SymbolOf(operation.Client));
+        var hue = Cast.ShirtHueOf(SymbolOf(operation.Client));
         var group = Svg.Group(CssClassOf(operation), Svg.Hue(hue), Svg.Title(TimelineAlt.Of(operation)));
         if (operation.IsOpen) group.Add(DrawOpenOutline(bar));
         else group.Add(DrawClosedOutline(bar));
@@ -283,7 +283,7 @@ internal sealed partial class TimelineSvg
         y += 26;
         foreach (var (sample, text) in ListLegendEntries())
         {
-            var entryWidth = sampleWidth + text.Length * Svg.Character + entryGap;
+            var entryWidth = sampleWidth + text.Length * Svg.CharacterWidth + entryGap;
             var needsNewLine = x > left && x + entryWidth > _width;
             if (needsNewLine)
             {

@@ -118,7 +118,7 @@ public sealed class SimulatedDisk : IDisk
             throw new ArgumentException(
                 $"{_node.Id} has no bit {bit} in a file {file}; it has {string.Join(", ", Files())}.");
 
-        _node.Simulation.Fault(_node.Id, new BitFlipped(file, bit));
+        _node.Simulation.RecordFault(_node.Id, new BitFlipped(file, bit));
         List<FileBytes> flippedVersions = [];
         FlipOnceIn(bytes);
 

@@ -32,7 +32,7 @@ internal sealed class BlindSpot
     }
 
     /// <summary>Plays a reader's script, and watches the code outside the processes.</summary>
-    public static void Watch(Simulation run, Action<Simulation> script)
+    public static void WatchScript(Simulation run, Action<Simulation> script)
     {
         RuntimeWatch.Start();
         var outerRun = s_watchedRun;
@@ -69,7 +69,7 @@ internal sealed class BlindSpot
     }
 
     /// <summary>The first warning, or null. The runs must be unreachable by now.</summary>
-    public static string? FirstOf(IReadOnlyList<BlindSpot> spots)
+    public static string? FindFirstWarning(IReadOnlyList<BlindSpot> spots)
     {
         if (spots.Count > 0 && !OperatingSystem.IsBrowser())
         {

@@ -33,9 +33,9 @@ internal static class CodePlace
     {
         foreach (var frame in stack.GetFrames())
         {
-            if (frame.GetMethod() is not { } method || !IsReaders(method)) continue;
+            if (frame.GetMethod() is not { } method || !IsUserCode(method)) continue;
 
-            var name = Written(method);
+            var name = SourceNameOf(method);
             var file = frame.GetFileName();
             var line = frame.GetFileLineNumber();
             return file is not null && line > 0 ? $"{name} ({Path.GetFileName(file)}, line {line})" : name;
@@ -63,39 +63,39 @@ internal static class CodePlace
     {
         // The innermost frames are our listener's. Then come those of .NET, and then its caller.
         var caller = ListMethods(stack)
-            .SkipWhile(method => !IsDotNets(method))
-            .SkipWhile(IsDotNets)
+            .SkipWhile(method => !IsFrameworkCode(method))
+            .SkipWhile(IsFrameworkCode)
             .FirstOrDefault();
-        return caller is not null && IsReaders(caller);
+        return caller is not null && IsUserCode(caller);
     }
 
     /// <summary>The methods on a stack, from the innermost.</summary>
     public static IEnumerable<MethodBase> ListMethods(StackTrace stack) =>
         stack.GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>();
 
-    public static bool IsDotNets(MethodBase method) => IsDotNets(method.Module.Assembly);
+    public static bool IsFrameworkCode(MethodBase method) => IsFrameworkCode(method.Module.Assembly);
 
-    public static bool IsDotNets(Assembly assembly) => OwnerOf(assembly) == Owner.DotNet;
+    public static bool IsFrameworkCode(Assembly assembly) => OwnerOf(assembly) == Owner.DotNet;
 
     /// <summary>Whether a type belongs to the engine or to the course's library.</summary>
-    public static bool IsLibrarys(Type? type) => type is not null && IsLibrarys(type.Assembly);
+    public static bool IsLibraryCode(Type? type) => type is not null && IsLibraryCode(type.Assembly);
 
-    public static bool IsLibrarys(Assembly assembly) => OwnerOf(assembly) is Owner.Library or Owner.Mutant;
+    public static bool IsLibraryCode(Assembly assembly) => OwnerOf(assembly) is Owner.Library or Owner.Mutant;
 
     /// <summary>
     /// Whether an assembly is a system of the course, compiled again with an edit.
     /// </summary>
     public static bool IsMutant(Assembly assembly) => OwnerOf(assembly) == Owner.Mutant;
 
-    public static bool IsReaders(MethodBase method) =>
-        method.DeclaringType is { } type && !IsLibrarys(type) && !IsDotNets(method)
+    public static bool IsUserCode(MethodBase method) =>
+        method.DeclaringType is { } type && !IsLibraryCode(type) && !IsFrameworkCode(method)
         && !method.IsDefined(typeof(StackTraceHiddenAttribute), inherit: false);
 
     /// <summary>
     /// The compiler moves async code and lambdas into methods with generated names:
     /// <c>&lt;Start&gt;b__0</c>, <c>&lt;Start&gt;d__3.MoveNext</c>.
     /// </summary>
-    public static string Written(MethodBase method)
+    public static string SourceNameOf(MethodBase method)
     {
         var type = method.DeclaringType;
         var name = method.Name;

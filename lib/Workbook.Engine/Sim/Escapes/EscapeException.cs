@@ -34,10 +34,10 @@ internal sealed class EscapeException(string mistake, StackTrace? stack = null, 
     private static string DescribeCaller(StackTrace? stack, MethodBase? code)
     {
         if (stack is null || CodePlace.Of(stack) is not { } place)
-            return code is null ? "its code" : $"a task in {CodePlace.Written(code)}";
+            return code is null ? "its code" : $"a task in {CodePlace.SourceNameOf(code)}";
 
         var apiMethod = CodePlace.ListMethods(stack)
-            .TakeWhile(method => !CodePlace.IsReaders(method))
+            .TakeWhile(method => !CodePlace.IsUserCode(method))
             .LastOrDefault(IsPublicApi);
         if (apiMethod is null) return $"the code in {place}";
 
@@ -53,6 +53,6 @@ internal sealed class EscapeException(string mistake, StackTrace? stack = null, 
     /// </summary>
     private static bool IsPublicApi(MethodBase method) =>
         method.DeclaringType is { IsPublic: true, Namespace: not "System.Diagnostics.Tracing" } type
-        && CodePlace.IsDotNets(method)
+        && CodePlace.IsFrameworkCode(method)
         && type.GetMember(method.Name).Length > 0;
 }

@@ -55,7 +55,7 @@ internal abstract class RunContext : SynchronizationContext
 
     public sealed override void Post(SendOrPostCallback code, object? state)
     {
-        if (!Simulation.HasEscaped(Owner)) Resume(() => code(state));
+        if (!Simulation.HasEscaped(Owner)) ScheduleContinuation(() => code(state));
     }
 
     public sealed override void Send(SendOrPostCallback code, object? state) =>
@@ -69,7 +69,7 @@ internal abstract class RunContext : SynchronizationContext
     {
         var stack = new StackTrace();
         var isForTask = CodePlace.ListMethods(stack)
-            .TakeWhile(method => !CodePlace.IsReaders(method))
+            .TakeWhile(method => !CodePlace.IsUserCode(method))
             .Any(method => method.DeclaringType?.Name is nameof(ManualResetEventSlim) or nameof(SemaphoreSlim));
         if (!isForTask || !CodePlace.IsCalledByUser(stack) || RuntimeWatch.IsPrinting)
             return base.Wait(waitHandles, waitAll, millisecondsTimeout);
@@ -80,13 +80,13 @@ internal abstract class RunContext : SynchronizationContext
     }
 
     /// <summary>Plans code for the current point in time.</summary>
-    protected abstract void Resume(Action code);
+    protected abstract void ScheduleContinuation(Action code);
 
     /// <summary>Ends the run.</summary>
     protected virtual void Fail(EscapeException escape) => Simulation.Fail(Owner, escape);
 
     /// <summary>Makes this the current context, until the result is disposed.</summary>
-    protected Scope Begin() => new(this);
+    protected Scope BeginScope() => new(this);
 
     /// <summary>
     /// Runs the continuations that were meant for the thread pool. Any other work is an escape, and
@@ -114,7 +114,7 @@ internal abstract class RunContext : SynchronizationContext
             {
                 if (IsOver) break;
                 if (round < MaxRoundsInPlace) PoolQueue.Run(item);
-                else Resume(() => PoolQueue.Run(item));
+                else ScheduleContinuation(() => PoolQueue.Run(item));
             }
         }
     }

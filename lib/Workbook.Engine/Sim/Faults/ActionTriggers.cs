@@ -11,7 +11,7 @@ internal abstract record ActionTrigger(TimeSpan At, TimeSpan Wait, int Skip) : P
     public override TimeSpan Ends => At + Wait;
 
     /// <summary>A trigger that fires is replaced by its fault in the run's list.</summary>
-    public sealed override string ToString() => Line($"a trigger waits");
+    public sealed override string ToString() => FormatLine($"a trigger waits");
 
     internal override void Apply(Simulation run)
     {
@@ -93,7 +93,7 @@ internal sealed record MessageTrigger(
 
         var deliversLate = Kind is not (FaultKinds.Losses or FaultKinds.Cuts);
         if (deliversLate && Swarm.Synchronous.Contains(to)) return false;
-        return Swarm.Covers(from, to) && network.Connects(from, to);
+        return Swarm.AllowsFaultBetween(from, to) && network.Connects(from, to);
     }
 
     private protected override void Fire(Simulation run, Delivery? delivery)
@@ -103,7 +103,7 @@ internal sealed record MessageTrigger(
         var to = delivery.To.Id;
         PlannedFault fault = Kind switch
         {
-            FaultKinds.Losses => new LostMessageFault(now, from, to, delivery.Link.Sent + 1),
+            FaultKinds.Losses => new LostMessageFault(now, from, to, delivery.Link.SentCount + 1),
             FaultKinds.Cuts when IsTwoWay => new TwoWayCutFault(now, Length, from, to),
             FaultKinds.Cuts => new OneWayCutFault(now, Length, from, to),
             FaultKinds.Holds => new SlowLinkFault(now, Length, from, to, By: Length),
@@ -133,5 +133,5 @@ internal sealed record OutageFault(TimeSpan At, TimeSpan Length, NodeId Node, Sw
     }
 
     public override string ToString() =>
-        Swarm.Restarts ? Line($"crash {Node} for {Length.TotalSeconds:0.###}s") : Line($"crash {Node}");
+        Swarm.Restarts ? FormatLine($"crash {Node} for {Length.TotalSeconds:0.###}s") : FormatLine($"crash {Node}");
 }

@@ -12,13 +12,13 @@ internal static class FaultText
     private const decimal MaxMilliseconds = 1e12m;
 
     /// <summary>The fault without its time: <c>crash s1</c>.</summary>
-    public static string Words(PlannedFault fault) => fault.ToString().Split(' ', 2)[1];
+    public static string Describe(PlannedFault fault) => fault.ToString().Split(' ', 2)[1];
 
     /// <summary>The fault with its exact time, as <see cref="Read"/> takes it.</summary>
     public static string Write(PlannedFault fault)
     {
         var milliseconds = fault.At.Ticks / (decimal)TimeSpan.TicksPerMillisecond;
-        return FormattableString.Invariant($"{milliseconds}ms {Words(fault)}");
+        return FormattableString.Invariant($"{milliseconds}ms {Describe(fault)}");
     }
 
     /// <exception cref="FormatException">The text does not describe a fault.</exception>

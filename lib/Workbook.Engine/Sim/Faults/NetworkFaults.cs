@@ -59,7 +59,7 @@ internal sealed record LateDeliveryFault(TimeSpan At, TimeSpan By, Delivery Deli
     {
         var message = $"{Delivery.Message.GetType().Name} from {Delivery.From.Id} to {Delivery.To.Id}";
         var subject = IsCopy ? $"a copy of {message}" : message;
-        return Line($"delay {subject} by {By.TotalMilliseconds:0.###}ms");
+        return FormatLine($"delay {subject} by {By.TotalMilliseconds:0.###}ms");
     }
 }
 
@@ -134,13 +134,14 @@ internal sealed record LateMessagesFault(TimeSpan At, TimeSpan Length, Type Type
     private protected override void Begin(Simulation run)
     {
         run.Network.DelayFaults.Add(this);
-        run.Fault(node: default, FormattableString.Invariant($"{Messages} is {By.TotalMilliseconds:0.###}ms late"));
+        run.RecordFault(
+            node: default, FormattableString.Invariant($"{Messages} is {By.TotalMilliseconds:0.###}ms late"));
     }
 
     private protected override void End(Simulation run)
     {
         run.Network.DelayFaults.Remove(this);
-        run.Fault(node: default, $"{Messages} is on time again", isRepair: true);
+        run.RecordFault(node: default, $"{Messages} is on time again", isRepair: true);
     }
 
     public override string ToString() => FormatWithLength($"delay {Messages} by {By.TotalMilliseconds:0.###}ms");
@@ -153,11 +154,11 @@ internal sealed record OldMessagesFault(TimeSpan At, Delivery[] Messages) : Plan
 
     internal override void Apply(Simulation run)
     {
-        run.Fault(Messages[0].To.Id, $"gets {Copies} again");
-        foreach (var message in Messages) run.Plan(run.Now, message.Again());
+        run.RecordFault(Messages[0].To.Id, $"gets {Copies} again");
+        foreach (var message in Messages) run.Plan(run.Now, message.Duplicate());
     }
 
-    public override string ToString() => Line($"repeat {Copies} to {Messages[0].To.Id}");
+    public override string ToString() => FormatLine($"repeat {Copies} to {Messages[0].To.Id}");
 }
 
 /// <summary>The whole network is slow: each message takes that many times as long.</summary>
@@ -177,9 +178,9 @@ public sealed record SlowNetworkFault(TimeSpan At, TimeSpan Length, double Facto
 /// <param name="Number">The message's number on that link, from 1.</param>
 public sealed record LostMessageFault(TimeSpan At, NodeId From, NodeId To, int Number) : PlannedFault(At)
 {
-    internal override void Apply(Simulation run) => run.Network.Lose(From, To, Number);
+    internal override void Apply(Simulation run) => run.Network.LoseMessage(From, To, Number);
 
-    public override string ToString() => Line($"lose message {Number} from {From} to {To}");
+    public override string ToString() => FormatLine($"lose message {Number} from {From} to {To}");
 }
 
 /// <summary>
@@ -198,14 +199,14 @@ public sealed record HeldMessageFault(TimeSpan At, NodeId From, NodeId To, int N
 {
     internal override void Apply(Simulation run)
     {
-        if (IsHeld) run.Network.Park(From, To, Number);
-        else run.Network.Unpark(From, To, Number);
+        if (IsHeld) run.Network.ParkMessage(From, To, Number);
+        else run.Network.UnparkMessage(From, To, Number);
     }
 
     public override string ToString()
     {
         var verb = IsHeld ? "hold" : "release";
-        return Line($"{verb} message {Number} from {From} to {To}");
+        return FormatLine($"{verb} message {Number} from {From} to {To}");
     }
 }
 
@@ -228,7 +229,7 @@ public sealed record LinkFault(TimeSpan At, NodeId Node, NodeId? Other, bool IsC
 
     public override string ToString()
     {
-        if (Other is null) return IsCut ? Line($"isolate {Node}") : Line($"reconnect {Node}");
-        return IsCut ? Line($"cut {Node} {Other}") : Line($"heal {Node} {Other}");
+        if (Other is null) return IsCut ? FormatLine($"isolate {Node}") : FormatLine($"reconnect {Node}");
+        return IsCut ? FormatLine($"cut {Node} {Other}") : FormatLine($"heal {Node} {Other}");
     }
 }

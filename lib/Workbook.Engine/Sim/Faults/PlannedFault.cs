@@ -17,7 +17,7 @@ public abstract record PlannedFault(TimeSpan At)
     internal abstract void Apply(Simulation run);
 
     /// <summary>Formats the fault in the invariant culture: <c>1.25s crash s1</c>.</summary>
-    private protected string Line(FormattableString description) =>
+    private protected string FormatLine(FormattableString description) =>
         string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s ")
         + FormattableString.Invariant(description);
 }
@@ -38,7 +38,7 @@ public sealed record CrashFault(TimeSpan At, NodeId Node) : PlannedFault(At)
     }
 
     public override string ToString() =>
-        Loss == CrashLoss.All ? Line($"crash {Node}, unflushed writes lost") : Line($"crash {Node}");
+        Loss == CrashLoss.All ? FormatLine($"crash {Node}, unflushed writes lost") : FormatLine($"crash {Node}");
 }
 
 /// <summary>A node that is down boots again.</summary>
@@ -46,7 +46,7 @@ public sealed record RestartFault(TimeSpan At, NodeId Node) : PlannedFault(At)
 {
     internal override void Apply(Simulation run) => run.Restart(Node);
 
-    public override string ToString() => Line($"restart {Node}");
+    public override string ToString() => FormatLine($"restart {Node}");
 }
 
 /// <summary>A fault that lasts for a while and then ends.</summary>
@@ -66,7 +66,7 @@ public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault
     private protected abstract void End(Simulation run);
 
     private protected string FormatWithLength(FormattableString description) =>
-        Line(description) + string.Create(CultureInfo.InvariantCulture, $" for {Length.TotalSeconds:0.###}s");
+        FormatLine(description) + string.Create(CultureInfo.InvariantCulture, $" for {Length.TotalSeconds:0.###}s");
 }
 
 /// <summary>A node's process stands still for a while (<see cref="Simulation.Pause"/>).</summary>
@@ -92,7 +92,7 @@ public sealed record SlowDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, Ti
     private void AddDelay(Simulation run, TimeSpan by)
     {
         run[Node].DiskDelay += by;
-        run.Fault(Node, FormattableString.Invariant(
+        run.RecordFault(Node, FormattableString.Invariant(
             $"each disk transfer takes {run[Node].DiskDelay.TotalMilliseconds:0.###}ms longer"));
     }
 
@@ -105,13 +105,13 @@ public sealed record FailingDiskFault(TimeSpan At, TimeSpan Length, NodeId Node)
     private protected override void Begin(Simulation run)
     {
         run[Node].Disk.IsFailing = true;
-        run.Fault(Node, "the disk fails");
+        run.RecordFault(Node, "the disk fails");
     }
 
     private protected override void End(Simulation run)
     {
         run[Node].Disk.IsFailing = false;
-        run.Fault(Node, "the disk works again", isRepair: true);
+        run.RecordFault(Node, "the disk works again", isRepair: true);
     }
 
     public override string ToString() => FormatWithLength($"disk of {Node} fails");
@@ -126,13 +126,13 @@ public sealed record FullDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, lo
     private protected override void Begin(Simulation run)
     {
         run[Node].Disk.Capacity = run[Node].Disk.Used + Room;
-        run.Fault(Node, $"the disk has room for {Room} bytes more");
+        run.RecordFault(Node, $"the disk has room for {Room} bytes more");
     }
 
     private protected override void End(Simulation run)
     {
         run[Node].Disk.Capacity = null;
-        run.Fault(Node, "the disk has room again", isRepair: true);
+        run.RecordFault(Node, "the disk has room again", isRepair: true);
     }
 
     public override string ToString() => FormatWithLength($"disk of {Node} has room for {Room} bytes more");
@@ -163,7 +163,7 @@ public sealed record BitFlipFault(TimeSpan At, NodeId Node, double Where) : Plan
         }
     }
 
-    public override string ToString() => Line($"flip a bit of {Node}, {Where * 100:0.#} % into its disk");
+    public override string ToString() => FormatLine($"flip a bit of {Node}, {Where * 100:0.#} % into its disk");
 }
 
 /// <summary>
@@ -215,7 +215,7 @@ public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeS
         var clock = run[Node].Clock;
         clock.SetOffset(clock.Offset + jump);
         clock.SetDrift(Math.Round(clock.Drift + drift, digits: 12));
-        run.Fault(Node, description);
+        run.RecordFault(Node, description);
     }
 
     public override string ToString() => FormatWithLength($"{Node}: {Description}");
@@ -231,7 +231,7 @@ public sealed record DriftFault(TimeSpan At, NodeId Node, double Drift) : Planne
 {
     internal override void Apply(Simulation run) => run.SetClockDrift(Node, Drift);
 
-    public override string ToString() => Line($"{Node}: the clock runs {ClockFault.DescribeDrift(Drift)}");
+    public override string ToString() => FormatLine($"{Node}: the clock runs {ClockFault.DescribeDrift(Drift)}");
 }
 
 /// <summary>Puts planned faults into a run.</summary>

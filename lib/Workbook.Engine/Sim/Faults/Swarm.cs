@@ -145,6 +145,6 @@ public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
     }
 
     /// <summary>Whether the link between two nodes may be faulty.</summary>
-    internal bool Covers(NodeId from, NodeId to) =>
+    internal bool AllowsFaultBetween(NodeId from, NodeId to) =>
         Among is null || (Among.Contains(from) && Among.Contains(to));
 }

@@ -51,7 +51,7 @@ internal sealed record TriggeredFault(
     /// <summary>The action and the faults that followed it, once it has happened.</summary>
     private string? Outcome { get; init; }
 
-    public override string ToString() => Outcome ?? Line($"a trigger waits ({Harm})");
+    public override string ToString() => Outcome ?? FormatLine($"a trigger waits ({Harm})");
 
     /// <summary>Does the harm if it fits this action. Null stands for a flush.</summary>
     public bool TryFire(Node actor, Delivery? delivery)
@@ -65,7 +65,7 @@ internal sealed record TriggeredFault(
             ? "flush its disk"
             : $"send {delivery.Message.GetType().Name} to {delivery.To.Id}";
         var firedTrigger = this with { At = now };
-        var cause = firedTrigger.Line($"{actor.Id} is about to {action}");
+        var cause = firedTrigger.FormatLine($"{actor.Id} is about to {action}");
         var effects = string.Join(", ", faults.OrderBy(fault => fault.At));
         run.ReplaceFault(this, this with { Outcome = $"{cause}: {effects}" });
 

@@ -24,10 +24,10 @@ internal sealed class Link(Node from, Node to, Rng random)
     public Lane Lane { get; } = new();
 
     /// <summary>The number of messages sent over this link.</summary>
-    public int Sent { get; set; }
+    public int SentCount { get; set; }
 
     /// <summary>The numbers of future messages that will be lost; null for none.</summary>
-    public HashSet<int>? Lost { get; set; }
+    public HashSet<int>? NumbersToLose { get; set; }
 
     /// <summary>Messages that were stopped on their way, with the time they still need.</summary>
     public List<(Delivery Delivery, TimeSpan TimeLeft)>? Parked { get; set; }

@@ -38,7 +38,7 @@ internal sealed class OpenCalls<TCall> where TCall : class, IOpenCall
     /// Finds the call that a reply completes; null when nobody waits for it now. A reply that comes
     /// between two attempts is kept for the next.
     /// </summary>
-    public TCall? CompletedBy(NodeId from, long number, Message reply)
+    public TCall? MatchReply(NodeId from, long number, Message reply)
     {
         if (!_callByNumber.TryGetValue(number, out var call)) return null;
 

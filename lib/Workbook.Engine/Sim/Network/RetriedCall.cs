@@ -24,7 +24,7 @@ public sealed class RetriedCall(Func<Message, bool>? settles = null)
     internal void KeepLateReply(Message answer) => _lateReply = answer;
 
     /// <summary>The answer that came between two attempts; null when none did.</summary>
-    internal Message? TakeLate()
+    internal Message? TakeLateReply()
     {
         var reply = _lateReply;
         _lateReply = null;

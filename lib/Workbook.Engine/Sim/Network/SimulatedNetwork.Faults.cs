@@ -17,7 +17,7 @@ public sealed partial class SimulatedNetwork
         var link = GetLink(from, to);
         link.ExtraDelay += by;
         if (link.ExtraDelay < TimeSpan.Zero) link.ExtraDelay = TimeSpan.Zero;
-        _simulation.Fault(from, new LinkSlowed(to, link.ExtraDelay));
+        _simulation.RecordFault(from, new LinkSlowed(to, link.ExtraDelay));
     }
 
     /// <summary>Cuts one link in one direction: nothing sent from now on gets through.</summary>
@@ -27,7 +27,7 @@ public sealed partial class SimulatedNetwork
         if (link.IsCut) return;
         link.IsCut = true;
         _cuts.Add(link);
-        _simulation.Fault(from, new LinkCut(to));
+        _simulation.RecordFault(from, new LinkCut(to));
     }
 
     /// <summary>Heals one link, one way.</summary>
@@ -35,7 +35,7 @@ public sealed partial class SimulatedNetwork
     {
         var link = GetLink(from, to);
         link.IsCut = false;
-        if (_cuts.Remove(link)) _simulation.Fault(from, new LinkHealed(to));
+        if (_cuts.Remove(link)) _simulation.RecordFault(from, new LinkHealed(to));
     }
 
     /// <summary>
@@ -52,13 +52,14 @@ public sealed partial class SimulatedNetwork
         }
 
         _partitions[name] = groupOfNode;
-        _simulation.Fault(node: default, new NetworkPartitioned(name, [.. groups.Select(side => side.ToArray())]));
+        _simulation.RecordFault(
+            node: default, new NetworkPartitioned(name, [.. groups.Select(side => side.ToArray())]));
     }
 
     /// <summary>Ends the partition of that name, if there is one.</summary>
     public void Heal(string name)
     {
-        if (_partitions.Remove(name)) _simulation.Fault(node: default, new NetworkHealed(name));
+        if (_partitions.Remove(name)) _simulation.RecordFault(node: default, new NetworkHealed(name));
     }
 
     /// <summary>Ends all cuts and partitions.</summary>
@@ -68,20 +69,20 @@ public sealed partial class SimulatedNetwork
         foreach (var link in _cuts) link.IsCut = false;
         _cuts.Clear();
         _partitions.Clear();
-        _simulation.Fault(node: default, new NetworkHealed(Name: null));
+        _simulation.RecordFault(node: default, new NetworkHealed(Name: null));
     }
 
     /// <summary>
     /// Loses one message, given by its number on the link, from 1. It may be in flight or not yet
     /// sent. A message that has arrived is not affected.
     /// </summary>
-    internal void Lose(NodeId from, NodeId to, int number)
+    internal void LoseMessage(NodeId from, NodeId to, int number)
     {
         var link = GetLink(from, to);
-        if (number > link.Sent)
+        if (number > link.SentCount)
         {
-            link.Lost ??= [];
-            link.Lost.Add(number);
+            link.NumbersToLose ??= [];
+            link.NumbersToLose.Add(number);
         }
         else if (FindInFlight(link, number) is { } delivery)
         {
@@ -91,11 +92,11 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>Stops a traveling message, and those that must not overtake it.</summary>
-    internal void Park(NodeId from, NodeId to, int number)
+    internal void ParkMessage(NodeId from, NodeId to, int number)
     {
         var link = GetLink(from, to);
         if (FindInFlight(link, number) is null) return;
-        foreach (var delivery in _simulation.UnderWay().Where(delivery => delivery.Link == link))
+        foreach (var delivery in _simulation.ListInFlight().Where(delivery => delivery.Link == link))
         {
             var mustWaitBehind = Options.InOrder && delivery.Number > number;
             if (delivery.Number != number && !mustWaitBehind) continue;
@@ -105,11 +106,11 @@ public sealed partial class SimulatedNetwork
             _simulation.Cancel(delivery);
         }
 
-        _simulation.Fault(from, $"a message to {to} is held back");
+        _simulation.RecordFault(from, $"a message to {to} is held back");
     }
 
     /// <summary>Releases a stopped message; on a link that keeps order, all of them.</summary>
-    internal void Unpark(NodeId from, NodeId to, int number)
+    internal void UnparkMessage(NodeId from, NodeId to, int number)
     {
         var link = GetLink(from, to);
         if (link.Parked is null || !link.Parked.Exists(parked => parked.Delivery.Number == number)) return;
@@ -122,11 +123,11 @@ public sealed partial class SimulatedNetwork
             _simulation.Replan(arrival, parked.Delivery);
         }
 
-        _simulation.Fault(from, $"a message to {to} is released", isRepair: true);
+        _simulation.RecordFault(from, $"a message to {to} is released", isRepair: true);
     }
 
     /// <summary>The messages that may still arrive: they are traveling, or held back.</summary>
-    internal IEnumerable<Delivery> Coming() => _simulation.UnderWay()
+    internal IEnumerable<Delivery> ListUndelivered() => _simulation.ListInFlight()
         .Concat(_heldMessages.Select(held => held.Delivery))
         .Concat(ListParked());
 
@@ -137,14 +138,14 @@ public sealed partial class SimulatedNetwork
         select parked.Delivery;
 
     private Delivery? FindInFlight(Link link, int number) =>
-        _simulation.UnderWay().Find(delivery => delivery.Link == link && delivery.Number == number);
+        _simulation.ListInFlight().Find(delivery => delivery.Link == link && delivery.Number == number);
 
     /// <summary>Multiplies the delays of all future messages by the factor.</summary>
     internal void ScaleDelays(double factor)
     {
         _delayFactor *= factor;
         var text = FormattableString.Invariant($"messages take {_delayFactor:0.###} times as long");
-        _simulation.Fault(node: default, text, isRepair: factor < 1);
+        _simulation.RecordFault(node: default, text, isRepair: factor < 1);
     }
 
     internal void BeginLoss(double share)

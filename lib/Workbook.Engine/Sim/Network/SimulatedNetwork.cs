@@ -106,15 +106,15 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>Delivers one more copy of a message that was sent earlier.</summary>
-    internal void Repeat(HeldMessage message) => _simulation.Plan(_simulation.Now, message.Delivery.Again());
+    internal void Repeat(HeldMessage message) => _simulation.Plan(_simulation.Now, message.Delivery.Duplicate());
 
     internal void Send(Delivery delivery)
     {
         _simulation.BeforeAction?.Invoke(delivery.From, delivery);
         delivery.From.EventOfLastSend = _simulation.Events;
         Sent++;
-        delivery.Link.Sent++;
-        var number = delivery.Link.Sent;
+        delivery.Link.SentCount++;
+        var number = delivery.Link.SentCount;
         delivery.MessageId = Sent;
         delivery.Number = number;
         Sending?.Invoke(delivery);
@@ -132,7 +132,7 @@ public sealed partial class SimulatedNetwork
             return;
         }
 
-        var isPlannedLoss = delivery.Link.Lost?.Remove(number) ?? false;
+        var isPlannedLoss = delivery.Link.NumbersToLose?.Remove(number) ?? false;
         if (isPlannedLoss)
         {
             Drop(delivery, Lost);
@@ -181,7 +181,7 @@ public sealed partial class SimulatedNetwork
             return;
         }
 
-        if (_simulation.Chosen is not null)
+        if (_simulation.ChosenOrder is not null)
         {
             _simulation.Plan(_simulation.Now, delivery);
             return;
@@ -198,12 +198,12 @@ public sealed partial class SimulatedNetwork
         var isDuplicated = Options.Duplication > 0 && link.FaultRandom.Chance(Options.Duplication);
         if (!isDuplicated) return;
         var delayOfCopy = DrawDelay(link, link.FaultRandom);
-        _simulation.Plan(ComputeArrival(delivery, delayOfCopy), delivery.Again());
+        _simulation.Plan(ComputeArrival(delivery, delayOfCopy), delivery.Duplicate());
     }
 
     private bool DecideLoss(Link link)
     {
-        if (_simulation.Chosen is { } order) return order.DecideLoss();
+        if (_simulation.ChosenOrder is { } order) return order.DecideLoss();
         return LossRate > 0 && link.FaultRandom.Chance(LossRate);
     }
 

@@ -2,8 +2,8 @@ namespace Workbook.Sim;
 
 /// <summary>A point in a run at which several events could come next.</summary>
 /// <param name="Chosen">The option that was taken, counted from 0.</param>
-/// <param name="Others">The later options that would lead to different runs.</param>
-internal readonly record struct Decision(int Chosen, IReadOnlyList<int> Others);
+/// <param name="Alternatives">The later options that would lead to different runs.</param>
+internal readonly record struct Decision(int Chosen, IReadOnlyList<int> Alternatives);
 
 /// <summary>
 /// Implements <see cref="Schedule.Choices"/>: it makes and records every decision of the run.
@@ -25,10 +25,10 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     private int _crashCount;
     private int _lossCount;
 
-    public IReadOnlyList<Decision> Made => _decisions;
+    public IReadOnlyList<Decision> Decisions => _decisions;
 
     /// <summary>Set when the run was longer than its bound.</summary>
-    public bool IsCut { get; private set; }
+    public bool IsTruncated { get; private set; }
 
     /// <summary>
     /// Set when other runs already cover everything that could still happen. They differ from this
@@ -38,12 +38,12 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
 
     public override SimEvent? TakeNextEvent(EventQueue queue, Instant end)
     {
-        if (IsCut || IsRedundant) return null;
+        if (IsTruncated || IsRedundant) return null;
         var readyEvents = ListReadyEvents(queue, end, _bounds.Slack);
         if (readyEvents.Count == 0) return null;
         if (run.Events >= _bounds.Steps)
         {
-            IsCut = true;
+            IsTruncated = true;
             return null;
         }
 

@@ -51,7 +51,7 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     /// <summary>The time that all faults together have added to its delay, for pictures.</summary>
     public TimeSpan Lateness { get; set; }
 
-    public Delivery Again() => new(link, Message, kind, call)
+    public Delivery Duplicate() => new(link, Message, kind, call)
     {
         MessageId = MessageId,
         Number = Number,
@@ -126,7 +126,7 @@ internal sealed class WakeUp(SimulatedHost host, bool isSleep) : SimEvent
 
     public override Node? Node => host.Node;
 
-    public override void Happen() => host.Enter(_completion.SetResult);
+    public override void Happen() => host.RunCode(_completion.SetResult);
 }
 
 /// <summary>Resumes <c>async</c> code at the same point in virtual time.</summary>
@@ -134,7 +134,7 @@ internal sealed class Continuation(SimulatedHost host, Action code) : SimEvent
 {
     public override Node? Node => host.Node;
 
-    public override void Happen() => host.Enter(code);
+    public override void Happen() => host.RunCode(code);
 }
 
 /// <summary>A process's timer.</summary>
@@ -165,7 +165,7 @@ internal sealed class AlarmEvent : SimEvent
     {
         if (_host.IsOver) return;
         if (_name is not null) _host.Node.Simulation.Record(TraceKind.Timer, _host.Node.Id, _name);
-        _host.Enter(_action);
+        _host.RunCode(_action);
     }
 
     private sealed class AlarmHandle(AlarmEvent timer) : TimerHandle

@@ -23,9 +23,9 @@ internal sealed class PrintedLines
     public long Total { get; private set; }
 
     /// <summary>Keeps the lines of a run's nodes from the console. Other text passes.</summary>
-    public static void Catch(Simulation run)
+    public static void CaptureConsole(Simulation run)
     {
-        run.Printed = new();
+        run.PrintedLines = new();
 
         // A notebook gives each cell a new console.
         InstallWriter(Console.Out, Console.SetOut);
@@ -42,7 +42,7 @@ internal sealed class PrintedLines
     }
 
     /// <summary>The newest lines, at most so many, oldest first.</summary>
-    public IReadOnlyList<PrintedLine> Last(long count = MaxLines)
+    public IReadOnlyList<PrintedLine> TakeLast(long count = MaxLines)
     {
         lock (_lines)
         {
@@ -109,7 +109,7 @@ internal sealed class PrintedLines
 
         public override void Write(ReadOnlySpan<char> buffer)
         {
-            if (SynchronizationContext.Current is SimulatedHost host && host.Simulation.Printed is { } lines)
+            if (SynchronizationContext.Current is SimulatedHost host && host.Simulation.PrintedLines is { } lines)
                 lines.Add(host.Node, buffer);
             else
                 console.Write(buffer);

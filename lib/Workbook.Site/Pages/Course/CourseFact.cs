@@ -101,9 +101,9 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
 
     private static IEnumerable<CourseFact> FindProtocols(Notebook notebook, NotebookRun run)
     {
-        foreach (var section in ProtocolSection.In(notebook))
+        foreach (var section in ProtocolSection.FindAll(notebook))
         {
-            if (!section.Protocol.Has(CellTag.FirstPage)) continue;
+            if (!section.Protocol.HasTag(CellTag.FirstPage)) continue;
             if (ProtocolRecording.Of(section, notebook, run) is not { } recording) continue;
 
             var elementId = PageIds.OfCell(section.Protocol.Id);

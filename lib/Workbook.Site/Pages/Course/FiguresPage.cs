@@ -101,7 +101,7 @@ public sealed record FiguresPage(IReadOnlyList<PaperFigures> Papers, IReadOnlyLi
         var distinctFigures = figures.DistinctBy(figure => (figure.Source, figure.Figure));
         foreach (var paper in distinctFigures.GroupBy(figure => figure.Source))
         {
-            var id = ids.Take(paper.Key);
+            var id = ids.Allocate(paper.Key);
             var entries = paper.Select(figure => AssignIds(figure, ids, seenDrawings)).ToList();
             papers.Add(new PaperFigures(id, paper.Key, entries));
         }
@@ -112,13 +112,13 @@ public sealed record FiguresPage(IReadOnlyList<PaperFigures> Papers, IReadOnlyLi
     /// <summary>Gives a figure and its parts their ids. A repeated drawing is dropped.</summary>
     private static FigureEntry AssignIds(FigureEntry figure, PageIds ids, HashSet<string> seenDrawings)
     {
-        var id = ids.Take($"{figure.Source} {figure.Figure}");
-        var rows = figure.Rows.Select(row => row with { Id = ids.Take(row.Quantity) }).ToList();
+        var id = ids.Allocate($"{figure.Source} {figure.Figure}");
+        var rows = figure.Rows.Select(row => row with { Id = ids.Allocate(row.Quantity) }).ToList();
         var drawing = figure.Drawing;
         if (drawing is not null)
         {
             var isNew = seenDrawings.Add(drawing.Json);
-            drawing = isNew ? drawing with { Id = ids.Take("figure") } : null;
+            drawing = isNew ? drawing with { Id = ids.Allocate("figure") } : null;
         }
 
         return figure with { Id = id, Rows = rows, Drawing = drawing };
@@ -148,6 +148,6 @@ public sealed record FiguresPage(IReadOnlyList<PaperFigures> Papers, IReadOnlyLi
     private static FigureOutput? ReadDrawing(CourseFact fact)
     {
         if (fact.Drawing is null || PlotlyJson.Read(fact.Drawing) is not { } drawing) return null;
-        return new FigureOutput(Id: "", drawing.Json, drawing.Height, drawing.Moves, fact.DrawingInWords);
+        return new FigureOutput(Id: "", drawing.Json, drawing.Height, drawing.IsAnimated, fact.DrawingInWords);
     }
 }

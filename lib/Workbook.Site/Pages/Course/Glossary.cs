@@ -124,7 +124,7 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
             }
         }
 
-        var id = ids.Take(part.Name);
+        var id = ids.Allocate(part.Name);
         var html = LinkOrImageTagRegex().Replace(part.Html, "");
         var term = new GlossaryTerm(id, part.Name, part.PlainText, html, origin, otherForms, notebooks, isQuiet);
         return (term with { IsLocal = isLocal, Chinese = chinese }, "");

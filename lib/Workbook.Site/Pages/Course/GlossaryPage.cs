@@ -46,7 +46,7 @@ public sealed record GlossaryPage(IReadOnlyList<GlossaryLetter> Letters, string?
         var letters = new List<GlossaryLetter>();
         foreach (var terms in glossary.Terms.GroupBy(FirstLetterOf))
         {
-            var slug = PageIds.Slug(terms.Key);
+            var slug = PageIds.ToSlug(terms.Key);
             var id = slug.Length == 0 ? "letter-other" : $"letter-{slug}";
             var entries = terms.Select(term => new GlossaryEntry(term, [.. FindUses(term, lectures)]));
             letters.Add(new GlossaryLetter(id, terms.Key, [.. entries]));

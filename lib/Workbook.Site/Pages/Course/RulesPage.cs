@@ -223,10 +223,10 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
 
     private static SystemRules CreateSystemRules(string name, IReadOnlyList<Row> rows, PageIds ids)
     {
-        var id = ids.Take(name);
+        var id = ids.Allocate(name);
         var rules = rows.Where(row => !row.IsControl)
             .DistinctBy(row => row.Entry.Name)
-            .Select(row => row.Entry with { Id = ids.Take($"{name} {row.Entry.Name}") })
+            .Select(row => row.Entry with { Id = ids.Allocate($"{name} {row.Entry.Name}") })
             .ToList();
         var controlSentence = rows.FirstOrDefault(row => row.IsControl)?.ControlSentence;
         var places = rows.Select(row => row.Entry.Place).Distinct();
@@ -250,7 +250,7 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
             .DistinctBy(rule => rule.System)
             .Take(ExamplesInARow)
             .Select(rule => rule with { Overview = sharedParts.ExtractFrom(rule.Overview) });
-        return new MistakeEntry(ids.Take(part.Name), part, rules, [.. examples])
+        return new MistakeEntry(ids.Allocate(part.Name), part, rules, [.. examples])
         {
             Challenges = [.. challenges.Where(challenge => rules.Exists(challenge.NeedsRuleOff))],
         };

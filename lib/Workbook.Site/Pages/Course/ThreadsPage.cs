@@ -24,7 +24,7 @@ public sealed record CourseThread(string Id, string Name, IReadOnlyList<string> 
             var lectureNames = part.Items.SelectMany(item => CourseMap.FindByPrefix(item.Name, lectures))
                 .Select(lecture => lecture.Name)
                 .Distinct();
-            threads.Add(new CourseThread(PageIds.Slug(name), name, [.. lectureNames]));
+            threads.Add(new CourseThread(PageIds.ToSlug(name), name, [.. lectureNames]));
         }
 
         return threads;

@@ -32,6 +32,6 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
 
     /// <summary>The element with which a page asks for the script.</summary>
     public string MetaTag =>
-        $"<meta name=\"workbook-{Package}\" content=\"assets/{Name}#{Bytes}\" data-remote=\"{Remote}#{Bytes}\" "
+        $"<meta name=\"workbook-{Package}\" content=\"assets/{Name}#{Bytes}\" data-remote=\"{RemoteUrl}#{Bytes}\" "
         + $"data-integrity=\"sha384-{Sha384}\">";
 }

@@ -114,7 +114,7 @@ public static class SiteAssets
 
     /// <summary>The script that loads plotly.js as soon as something waits for it.</summary>
     public static string PlotlyPromiseScript { get; } =
-        $"{ReadAsset("plotly-promise.js")};window.workbookCheckChart = {Draw.FigureHtml.Check};";
+        $"{ReadAsset("plotly-promise.js")};window.workbookCheckChart = {Draw.FigureHtml.CheckScript};";
 
     /// <summary>The script that says when a browser is too old. Each page contains it.</summary>
     public static string SupportScript { get; } = ReadAsset("support.js");

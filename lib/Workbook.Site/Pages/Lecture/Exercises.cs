@@ -22,7 +22,7 @@ internal sealed partial class Exercises
         Cell? text = null;
         foreach (var cell in notebook.Cells)
         {
-            if (!cell.Has(CellTag.Exercise) || cell.Has(CellTag.Solution, CellTag.RemoveCell))
+            if (!cell.HasTag(CellTag.Exercise) || cell.HasTag(CellTag.Solution, CellTag.RemoveCell))
             {
                 text = null;
             }
@@ -33,11 +33,11 @@ internal sealed partial class Exercises
             else if (text is not null)
             {
                 _textIdByCodeId[cell.Id] = text.Id;
-                if (!text.Has(CellTag.OpenEnded)) _checkIdByTextId[text.Id] = cell.Id;
+                if (!text.HasTag(CellTag.OpenEnded)) _checkIdByTextId[text.Id] = cell.Id;
             }
         }
 
-        foreach (var section in ProtocolSection.In(notebook))
+        foreach (var section in ProtocolSection.FindAll(notebook))
         {
             if (section.Exercise is { } exercise) _checkIdByTextId[exercise.Id] = section.Check.Id;
         }
@@ -52,14 +52,14 @@ internal sealed partial class Exercises
     /// </summary>
     public CodeCellBlock PrepareCode(Cell cell, CodeCellBlock code)
     {
-        if (!cell.Has(CellTag.Exercise) || cell.Has(CellTag.Solution)) return code;
+        if (!cell.HasTag(CellTag.Exercise) || cell.HasTag(CellTag.Solution)) return code;
 
         var textId = _textIdByCodeId.GetValueOrDefault(cell.Id);
         code = code with { FollowsItsText = textId is not null };
         var result = code.Outputs.OfType<MarkupOutput>()
             .Select(output => CheckResultRegex().Match(output.Html))
             .LastOrDefault(match => match.Success);
-        if (cell.Has(CellTag.Workbench)) code = AssignWorkbenchRole(cell, code, result?.Groups["name"].Value);
+        if (cell.HasTag(CellTag.Workbench)) code = AssignWorkbenchRole(cell, code, result?.Groups["name"].Value);
         if (result is null || code.Outcome == CellOutcome.Failed) return code;
 
         if (textId is not null && _checkIdByTextId.GetValueOrDefault(textId) == cell.Id)

@@ -27,7 +27,7 @@ public static partial class LectureReader
             .Where(cell => cell.Kind == CellKind.Markdown).Select(cell => cell.Source);
         var (title, summary) = MarkdownText.FindTitleAndSummary(texts);
         var codeCells = notebook.Cells.Count(cell => cell.Kind == CellKind.Code);
-        var predictions = ListVisibleCells(notebook).Where(Prediction.IsOne);
+        var predictions = ListVisibleCells(notebook).Where(Prediction.IsPrediction);
 
         var card = new LectureCard(
             notebook.Name, title ?? ChooseTitle(notebook), summary ?? "", codeCells, Failures: 0, HasFigure: false)
@@ -55,7 +55,7 @@ public static partial class LectureReader
     }
 
     private static IEnumerable<Cell> ListVisibleCells(Notebook notebook) =>
-        notebook.Cells.Where(cell => !cell.Has(CellTag.RemoveCell));
+        notebook.Cells.Where(cell => !cell.HasTag(CellTag.RemoveCell));
 
     /// <summary>
     /// The reading time, in steps of five minutes. Folded parts and "Test yourself" don't count.
@@ -64,17 +64,17 @@ public static partial class LectureReader
     {
         var cells = MainPath.Of([.. ListVisibleCells(notebook)])
             .TakeWhile(cell => !MainPath.BeginsTest(cell))
-            .Where(cell => !cell.Has(CellTag.Solution, CellTag.HideCell))
+            .Where(cell => !cell.HasTag(CellTag.Solution, CellTag.HideCell))
             .ToList();
         var texts = cells.Where(cell => cell.Kind == CellKind.Markdown)
-            .Select(cell => Prediction.IsOne(cell) ? cell.Source : Folds.RemoveDetails(cell.Source));
+            .Select(cell => Prediction.IsPrediction(cell) ? cell.Source : Folds.RemoveDetails(cell.Source));
         var words = texts.Sum(text => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
-        var codeCells = cells.Count(cell => cell.Kind == CellKind.Code && !SetupLines.AreAll(cell.Source));
+        var codeCells = cells.Count(cell => cell.Kind == CellKind.Code && !SetupLines.IsOnlySetup(cell.Source));
         var exercises = cells.Count(cell => cell.Kind == CellKind.Markdown && KindOf(cell) == CellTag.Exercise);
 
         var seconds = words / WordsPerSecond
             + SecondsPerCodeCell * codeCells
-            + SecondsPerPrediction * cells.Count(Prediction.IsOne)
+            + SecondsPerPrediction * cells.Count(Prediction.IsPrediction)
             + SecondsPerExercise * exercises;
         var steps = (int)Math.Round(seconds / (60.0 * MinutesPerStep));
         return Math.Max(1, steps) * MinutesPerStep;
@@ -124,17 +124,17 @@ public static partial class LectureReader
         var search = new SearchRecords(card.Href, card.Title);
         var highlighter = new CodeHighlighter(Path.GetDirectoryName(Path.GetFullPath(notebook.Path))!, symbols)
         {
-            Library = course is null ? null : LibraryFiles.In(course.Home),
+            Library = course is null ? null : LibraryFiles.PathIn(course.Home),
         };
-        var file = course?.PublicPath(notebook.Path) ?? "notebooks/";
+        var file = course?.PublicPathOf(notebook.Path) ?? "notebooks/";
         var links = new PageLinks(lectures.ToHashSet(), course) { Folder = file[..file.LastIndexOf('/')] };
         var markdown = new MarkdownText(ids, highlighter, links, search, words?.For(card.Name));
         var sharedParts = new SharedParts();
         var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), sharedParts.ExtractFrom);
 
-        var cellsToRun = notebook.CellsToRun();
-        var runnableIds = CellPlan.WithoutPackage(cellsToRun.Select(cell => (cell.Id, cell.Source)));
-        runnableIds.ExceptWith(OutsideCell.In(notebook).Select(outside => outside.Cell.Id));
+        var cellsToRun = notebook.ListCellsToRun();
+        var runnableIds = CellPlan.FindCellsWithoutPackage(cellsToRun.Select(cell => (cell.Id, cell.Source)));
+        runnableIds.ExceptWith(OutsideCell.FindAll(notebook).Select(outside => outside.Cell.Id));
         var runsById = run.Cells.DistinctBy(cell => cell.CellId)
             .ToDictionary(cell => cell.CellId, StringComparer.Ordinal);
         var highlightedCells = new Queue<string>(highlighter.ToHtml([.. cellsToRun.Select(cell => cell.Source)]));
@@ -143,7 +143,7 @@ public static partial class LectureReader
         var exercises = new Exercises(notebook);
         var blocks = new List<PageBlock>();
         var shownCells = new List<ShownCell>();
-        var mainPathCells = MainPath.Of(notebook.Cells).Where(cell => !cell.Has(CellTag.HideCell)).ToHashSet();
+        var mainPathCells = MainPath.Of(notebook.Cells).Where(cell => !cell.HasTag(CellTag.HideCell)).ToHashSet();
         foreach (var cell in notebook.Cells)
         {
             var html = cell.Kind == CellKind.Code ? highlightedCells.Dequeue() : null;
@@ -154,7 +154,7 @@ public static partial class LectureReader
             links.Attachments = cell.Attachments;
             var cellRun = runsById.GetValueOrDefault(cell.Id);
             var cellBlocks = ReadCell(cell, html, cellRun);
-            if (cellBlocks is [.., var lastBlock] && IsVisible(lastBlock) && !cell.Has(CellTag.Solution))
+            if (cellBlocks is [.., var lastBlock] && IsVisible(lastBlock) && !cell.HasTag(CellTag.Solution))
             {
                 var heading = markdown.Headings.Count > 0 ? markdown.Headings[^1] : null;
                 shownCells.Add(new ShownCell(cell, lastBlock, heading, mainPathCells.Contains(cell)));
@@ -168,7 +168,7 @@ public static partial class LectureReader
             }
         }
 
-        foreach (var section in ProtocolSection.In(notebook))
+        foreach (var section in ProtocolSection.FindAll(notebook))
         {
             if (ProtocolRecording.Of(section, notebook, run) is not { } recording) continue;
             var address = recording.AddScript(sharedParts, outputs, section.MakeSkeleton());
@@ -198,10 +198,10 @@ public static partial class LectureReader
                 return [exercises.PrepareCode(cell, code)];
             }
 
-            if (cell.Has(CellTag.RemoveCell)) return [];
+            if (cell.HasTag(CellTag.RemoveCell)) return [];
             if (cell.Kind != CellKind.Markdown)
                 return [new TextBlock($"<pre class=\"code\">{WebUtility.HtmlEncode(cell.Source)}</pre>", KindOf(cell))];
-            if (Prediction.IsOne(cell)) return [predictions.Read(cell)];
+            if (Prediction.IsPrediction(cell)) return [predictions.Read(cell)];
             return [.. ReadTextCell(cell, markdown, exercises.HasCheck(cell))];
         }
     }
@@ -211,8 +211,8 @@ public static partial class LectureReader
     /// <summary>A cell's block, folded as its tags ask. A failure is never optional.</summary>
     private static IEnumerable<PageBlock> FoldByTags(PageBlock block, Cell cell, CellRun? run)
     {
-        if (cell.Has(CellTag.Solution)) return [new SolutionBlock([block])];
-        var isOptional = cell.Has(CellTag.HideCell) && !cell.Has(CellTag.RemoveCell);
+        if (cell.HasTag(CellTag.Solution)) return [new SolutionBlock([block])];
+        var isOptional = cell.HasTag(CellTag.HideCell) && !cell.HasTag(CellTag.RemoveCell);
         return isOptional && run?.Outcome != CellOutcome.Failed ? Folds.Hide(block, cell, run) : [block];
     }
 
@@ -247,11 +247,11 @@ public static partial class LectureReader
     /// </summary>
     private static IEnumerable<PageBlock> ReadTextCell(Cell cell, MarkdownText markdown, bool hasCheck)
     {
-        var source = cell.Has(CellTag.Solution) ? Folds.UnwrapDetails(cell.Source) : cell.Source;
+        var source = cell.HasTag(CellTag.Solution) ? Folds.UnwrapDetails(cell.Source) : cell.Source;
         var sections = markdown.ToSections(source);
         if (KindOf(cell) is not { } kind)
         {
-            var isReference = cell.Has(CellTag.Workbench);
+            var isReference = cell.HasTag(CellTag.Workbench);
             return sections.Select(section =>
                 new TextBlock(section.Html, Kind: null) { Level = section.Level, IsReference = isReference });
         }
@@ -267,14 +267,14 @@ public static partial class LectureReader
         var lines = cell.Source.TrimEnd().Count(character => character == '\n') + 1;
         // No tag hides a failure.
         var hasFailed = run?.Outcome == CellOutcome.Failed;
-        var isOutputRemoved = !hasFailed && cell.Has(CellTag.RemoveOutput, CellTag.RemoveCell);
-        var isOnlySetup = canRun && SetupLines.AreAll(cell.Source);
-        var isFolded = cell.IsSourceHidden || cell.Has(CellTag.HideInput);
+        var isOutputRemoved = !hasFailed && cell.HasTag(CellTag.RemoveOutput, CellTag.RemoveCell);
+        var isOnlySetup = canRun && SetupLines.IsOnlySetup(cell.Source);
+        var isFolded = cell.IsSourceHidden || cell.HasTag(CellTag.HideInput);
         var blocks = isOutputRemoved || run is null ? [] : run.Outputs.Select(outputs.Read).ToArray();
         // In an exercise and in its solution, the reader comes for the code.
-        var isAboutCode = hasFailed || cell.Has(CellTag.Exercise, CellTag.Solution);
+        var isAboutCode = hasFailed || cell.HasTag(CellTag.Exercise, CellTag.Solution);
 
-        var id = ids.Take(PageIds.OfCell(cell.Id));
+        var id = ids.Allocate(PageIds.OfCell(cell.Id));
         var outcome = run?.Outcome ?? CellOutcome.NotRun;
         var duration = FormatDuration(run?.Elapsed ?? TimeSpan.Zero);
         return new CodeCellBlock(
@@ -283,12 +283,12 @@ public static partial class LectureReader
             CanRun = canRun,
             SetupLineCount = SetupLines.Count(cell.Source),
             RecordedOn = run?.RecordedOn,
-            IsProtocol = cell.Has(CellTag.Protocol),
-            OpensFile = cell.Has(CellTag.OwnFile),
+            IsProtocol = cell.HasTag(CellTag.Protocol),
+            OpensFile = cell.HasTag(CellTag.OwnFile),
             IsInert = cell.WhyNotRun is not null || cell.Language is not null,
-            IsInputRemoved = !hasFailed && (cell.Has(CellTag.RemoveInput, CellTag.RemoveCell) || isOnlySetup),
+            IsInputRemoved = !hasFailed && (cell.HasTag(CellTag.RemoveInput, CellTag.RemoveCell) || isOnlySetup),
             IsPictureFirst = !isAboutCode && blocks.Any(IsPicture),
-            IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput)),
+            IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.HasTag(CellTag.HideOutput)),
         };
     }
 

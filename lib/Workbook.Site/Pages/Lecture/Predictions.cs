@@ -16,9 +16,9 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
     /// <summary>The block of a prediction.</summary>
     public PredictionBlock Read(Cell cell)
     {
-        var prediction = Prediction.Of(_order.Shuffled(cell));
+        var prediction = Prediction.Of(_order.ShuffleChoices(cell));
         var choices = prediction.Choices.OrderBy(choice => choice.Number).ToList();
-        var id = ids.Take("cell-" + cell.Id);
+        var id = ids.Allocate("cell-" + cell.Id);
         var questionHtml = markdown.ToHtml(prediction.Question, linksTerms: false);
         var choicesHtml = choices.ConvertAll(choice => markdown.ToPhrase(choice.Markdown, isSearched: true));
 
@@ -28,7 +28,7 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
                 ? [.. choices.Select(choice => markdown.ToPhrase(choice.Reason, isSearched: false))]
                 : [],
             Order = [.. prediction.Choices.Select(choice => choice.Number)],
-            CoverId = ids.Take("after-" + cell.Id),
+            CoverId = ids.Allocate("after-" + cell.Id),
         };
     }
 

@@ -23,7 +23,7 @@ internal static partial class ForeignMarkup
     {
         var examplesByProblem =
             from cell in notebook.Cells
-            where !cell.Has(CellTag.RemoveCell)
+            where !cell.HasTag(CellTag.RemoveCell)
             from finding in FindProblems(cell)
             group QuoteFinding(finding, notebook, cell) by finding.Problem;
 

@@ -151,7 +151,7 @@ internal sealed partial class MarkdownText
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTableRenderer>(new ScrollingTable());
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTaskListRenderer>(new LabeledCheckbox());
         renderer.ObjectRenderers.Add(new GlossaryLinks.Renderer());
-        var footnotes = _ids.Take("footnotes");
+        var footnotes = _ids.Allocate("footnotes");
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlFootnoteGroupRenderer>(new FootnoteList(footnotes));
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlFootnoteLinkRenderer>(new FootnoteMark(footnotes));
         return renderer;
@@ -202,7 +202,7 @@ internal sealed partial class MarkdownText
     private void RegisterHeading(HeadingBlock heading, bool isOutput)
     {
         var text = GetHeadingText(heading);
-        var id = _ids.Take(text);
+        var id = _ids.Allocate(text);
         heading.GetAttributes().Id = id;
         if (isOutput) return;
 

@@ -116,7 +116,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     /// <param name="linkPath">Its path as written. A bare name finds a lecture anywhere.</param>
     private string? FindPageName(string file, string linkPath)
     {
-        if (file == Course.Own) return CoursePage.First.Name;
+        if (file == Course.InstructorFolder) return CoursePage.First.Name;
         var name = Path.GetFileNameWithoutExtension(file);
         var extension = Path.GetExtension(file);
         if (course?.Pages.FirstOrDefault(page => IsTarget(page.File)) is { } listedPage)
@@ -128,7 +128,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
 
         if (extension is not (".ipynb" or ".dib" or ".html" or "")) return null;
         var isBareName = !linkPath.Contains('/');
-        var isInLectureFolder = file.Split('/') is ["notebooks" or Course.Own, _];
+        var isInLectureFolder = file.Split('/') is ["notebooks" or Course.InstructorFolder, _];
         if (!isBareName && !isInLectureFolder) return null;
 
         if (lectures.Contains(name) || (extension == ".html" && CoursePage.Reserved.ContainsKey(name))) return name;
@@ -137,7 +137,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         // A link may name the file, its page, or the file without extension.
         bool IsTarget(string page)
         {
-            var stem = Path.ChangeExtension(course!.PublicPath(page), null);
+            var stem = Path.ChangeExtension(course!.PublicPathOf(page), null);
             string[] endings = [Path.GetExtension(page), ".html", ""];
             return endings.Any(ending => file.Equals(stem + ending, StringComparison.OrdinalIgnoreCase));
         }
@@ -154,11 +154,13 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     private List<string>? ResolveSegments(string path)
     {
         // As in Quarto, a slash stands for an instructor's folder.
-        var isInstructorPage = Folder.Split('/')[0] == Course.Own;
+        var isInstructorPage = Folder.Split('/')[0] == Course.InstructorFolder;
         var isRooted = path[0] is '/' or '\\';
         if (isRooted && !isInstructorPage) return null;
 
-        List<string> segments = isRooted ? [Course.Own] : [.. Folder.Split('/', StringSplitOptions.RemoveEmptyEntries)];
+        List<string> segments = isRooted
+            ? [Course.InstructorFolder]
+            : [.. Folder.Split('/', StringSplitOptions.RemoveEmptyEntries)];
         foreach (var segment in path.Split('/', '\\').Where(segment => segment is not ("" or ".")))
         {
             if (segment != "..") segments.Add(segment);
@@ -167,7 +169,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         }
 
         // An instructor's copy of a lecture may still link to the library and its data.
-        var isAllowed = !isInstructorPage || segments.FirstOrDefault() is Course.Own or "lib" or "data";
+        var isAllowed = !isInstructorPage || segments.FirstOrDefault() is Course.InstructorFolder or "lib" or "data";
         return isAllowed ? segments : null;
     }
 

@@ -32,7 +32,7 @@ internal sealed partial record LectureTasks(
     /// <summary>A prediction without a single right choice is no question.</summary>
     public static IEnumerable<StudyTask> FindQuestions(ShownCell cell)
     {
-        if (cell.Cell.Has(CellTag.OpenEnded)) return [];
+        if (cell.Cell.HasTag(CellTag.OpenEnded)) return [];
         if (cell.Block is PredictionBlock { Answer: { } answer } prediction)
             return [new StudyTask(prediction.Cell, cell.IsMain, prediction.Version, answer)];
 

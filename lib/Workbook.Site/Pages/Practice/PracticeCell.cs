@@ -32,8 +32,8 @@ public sealed record PracticeCell(
     {
         var previousPrediction = cellsAbove.FindLastIndex(cell => cell.Block is PredictionBlock);
         var candidates = cellsAbove[(previousPrediction + 1)..];
-        var taggedCells = candidates.FindAll(cell => cell.Cell.Has(CellTag.Context));
-        var hasExplicitContext = taggedCells.Count > 0 || question.Cell.Has(CellTag.Context);
+        var taggedCells = candidates.FindAll(cell => cell.Cell.HasTag(CellTag.Context));
+        var hasExplicitContext = taggedCells.Count > 0 || question.Cell.HasTag(CellTag.Context);
         return hasExplicitContext ? taggedCells : candidates.TakeLast(1);
     }
 

@@ -38,7 +38,7 @@ internal sealed class CodeHighlighter
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
             usings: CellLanguage.Imports,
-            metadataReferenceResolver: AssemblyFiles.ResolverIn(folder));
+            metadataReferenceResolver: AssemblyFiles.CreateResolver(folder));
         _emptyCompilation = CSharpCompilation.Create("Cells", [], AssemblyFiles.Runtime, options);
         _symbols = symbols;
     }

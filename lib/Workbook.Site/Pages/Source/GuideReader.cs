@@ -67,7 +67,8 @@ internal static partial class GuideReader
         string RewritePicture(Match picture)
         {
             var address = picture.Groups["file"];
-            if (address.Value.StartsWith($"{PageLinks.FilesFolder}{Course.Own}/", StringComparison.Ordinal))
+            var instructorFiles = $"{PageLinks.FilesFolder}{Course.InstructorFolder}/";
+            if (address.Value.StartsWith(instructorFiles, StringComparison.Ordinal))
                 return picture.Value.Insert(address.Index - picture.Index, sitePath);
 
             var drawing = linkedTexts.FirstOrDefault(file => PageLinks.FilesFolder + file.Key == address.Value).Value;
@@ -78,7 +79,7 @@ internal static partial class GuideReader
         {
             var page = link.Groups["page"].Value;
             var words = link.Groups["words"].Value;
-            var section = PageIds.Slug(Uri.UnescapeDataString(link.Groups["section"].Value));
+            var section = PageIds.ToSlug(Uri.UnescapeDataString(link.Groups["section"].Value));
             var isPublished = !page.Contains('/') || linkedTexts.Keys.Any(file => SourcePlace.PageOf(file) == page);
             if (!isPublished || (page == "" && section == "")) return words;
 

@@ -57,7 +57,7 @@ internal sealed class SymbolTable(SourceLinks? sources)
     public SymbolMark? MarkSymbol(ISymbol symbol, string? library)
     {
         if (SymbolText.Of(symbol) is not { } declaration) return null;
-        var summary = library is null ? null : Summaries.Beside(library).Of(symbol);
+        var summary = library is null ? null : Summaries.ForLibrary(library).Of(symbol);
         var href = library is null ? null : sources?.Find(symbol, library)?.Href;
 
         var entry = new SymbolEntry(declaration, summary, href);

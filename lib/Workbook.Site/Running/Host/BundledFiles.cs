@@ -16,11 +16,11 @@ internal sealed class BundledFiles(string folder)
     private const string DataPrefix = $"{ParentPrefix}data/";
 
     /// <summary>In a clone, a missing file is a mistake that a copy would only hide.</summary>
-    private readonly bool _isOutsideClone = RepositoryRoot.Around(folder) is null;
+    private readonly bool _isOutsideClone = RepositoryRoot.FindOrNull(folder) is null;
 
     /// <summary>The library for a notebook that names none: the clone's, or the copy.</summary>
-    internal string NearestLibrary => RepositoryRoot.Around(folder) is { } root
-        ? LibraryFiles.In(root)
+    internal string NearestLibrary => RepositoryRoot.FindOrNull(folder) is { } root
+        ? LibraryFiles.PathIn(root)
         : Path.Combine(AppContext.BaseDirectory, "Workbook.dll");
 
     /// <summary>The library, if a <c>#r</c> names it without a valid path; or null.</summary>

@@ -26,7 +26,7 @@ internal sealed class LibraryContext : AssemblyLoadContext
     /// <summary>The library, and all assemblies beside it that its cells can use.</summary>
     internal IReadOnlyList<Assembly> LoadAll() =>
     [
-        .. LibraryFiles.With(Library.Location)
+        .. LibraryFiles.WithDependencies(Library.Location)
             .Where(file => !AssemblyFiles.IsOwn(file))
             .Select(LoadFromAssemblyPath),
     ];

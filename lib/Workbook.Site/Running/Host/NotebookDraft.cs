@@ -70,13 +70,13 @@ internal sealed class NotebookDraft(string folder, PackageRestore restore)
         .SelectMany(submission => submission.Code.DirectiveReferences.OfType<PortableExecutableReference>())
         .Select(reference => reference.FilePath!)
         .Where(LibraryFiles.IsWorkbook)
-        .SelectMany(LibraryFiles.With);
+        .SelectMany(LibraryFiles.WithDependencies);
 
     /// <summary>A script can't continue from code with errors, but a compilation can.</summary>
     private Compilation CompilePart(CellEngine engine, DraftPart part, IEnumerable<string> assemblies)
     {
         var code = engine.CompileDraft(PackageDirective.CommentOut(part.Source))
-            .AddReferences(assemblies.Select(AssemblyFiles.Reference));
+            .AddReferences(assemblies.Select(AssemblyFiles.GetReference));
         if (_submissions.Count == 0) return code;
 
         var scriptInfo = code.ScriptCompilationInfo!.WithPreviousScriptCompilation(_submissions[^1].Code);
@@ -93,7 +93,7 @@ internal sealed class NotebookDraft(string folder, PackageRestore restore)
             return new(File: null, cell, start.Line, start.Character);
         }
 
-        if (RepositoryRoot.Around(folder) is not { } root) return null;
+        if (RepositoryRoot.FindOrNull(folder) is not { } root) return null;
         if (SymbolTable.LibraryOf(symbol, code) is not { } library) return null;
         if (new SourceLinks(root).Find(symbol, library) is not { } place) return null;
         return new(Path.GetFullPath(place.Path, root), Cell: null, place.Line - 1, Column: 0);

@@ -84,11 +84,12 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         try
         {
             project.Write(folder);
-            var sources = DotNet.Property("RestoreRootConfigDirectory", notebookFolder);
-            var restore = DotNet.Command(folder, "restore", RestoreProject.FileName, sources);
+            var sources = DotNet.FormatProperty("RestoreRootConfigDirectory", notebookFolder);
+            var restore = DotNet.CreateCommand(folder, "restore", RestoreProject.FileName, sources);
             var result = await restore.RunAsync(options.RestoreTimeout, stop);
             if (result is null)
-                return CreateFailure(project, $"it took longer than {Durations.Seconds(options.RestoreTimeout)}.");
+                return CreateFailure(
+                    project, $"it took longer than {Durations.FormatSeconds(options.RestoreTimeout)}.");
             var problem = project.FindProblem(result.ExitCode, result.StandardOutput + result.StandardError);
             if (problem is not null) return CreateFailure(project, problem + ".");
 

@@ -184,12 +184,12 @@ internal sealed class CommitHarness : PacketHarness
         if (process is not Replica { Service: TransactionServer server }) return ProcessFields.OfStudentClass(process);
 
         var records = server.Records.Select(record => $"{record.Key}={record.Value.Number}");
-        var locks = server.Held.Select(heldLock => $"{heldLock.Key}={heldLock.Holder}");
+        var locks = server.HeldLocks.Select(heldLock => $"{heldLock.Key}={heldLock.Holder}");
         return
         [
             ("records", ReplayView.List(records)),
             ("locks", ReplayView.List(locks)),
-            ("promises", ReplayView.List(server.Promises)),
+            ("promises", ReplayView.List(server.PreparedTransactions)),
         ];
     }
 
@@ -216,7 +216,7 @@ internal sealed class CommitHarness : PacketHarness
         protected override void Receive(Message message, Sender from) => from.Reply(message switch
         {
             Execute execute =>
-                new Executed(execute.Step.On(InitialCell, execute.Transaction), InitialCell, Session: "1", execute),
+                new Executed(execute.Step.Apply(InitialCell, execute.Transaction), InitialCell, Session: "1", execute),
             Prepare => new Vote(IsYes: false),
             _ => new Acknowledged(),
         });

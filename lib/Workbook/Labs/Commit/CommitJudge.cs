@@ -70,7 +70,7 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
     private void CheckStep(Packet reply, Execute execute, Executed answer)
     {
         var (name, _, step) = execute;
-        if (answer.Before is null || answer.Result != step.On(answer.Before, name))
+        if (answer.Before is null || answer.Result != step.Apply(answer.Before, name))
         {
             var sentence = $"{reply.From}'s answer to “{step}” has Before = {FormatCell(answer.Before)} "
                 + $"and Result = {FormatCell(answer.Result)}. The result must be Step.On(Before, Transaction).";

@@ -92,7 +92,7 @@ public abstract class ClerkHarness : GroupHarness
     private protected T GuardMessagesOf<T>(T process)
         where T : Process
     {
-        if (Options.GuardMessages && !CodePlace.IsLibrarys(process.GetType())) Traffic.GuardMessages();
+        if (Options.GuardMessages && !CodePlace.IsLibraryCode(process.GetType())) Traffic.GuardMessages();
         return process;
     }
 

@@ -43,7 +43,7 @@ public abstract class GroupHarness : Harness
         if (!keepsStates) return;
 
         var logs = new StudentLogs(Run);
-        var recorder = RaftDiagrams.Record(Run, process => ProcessFields.Of(process, logs));
+        var recorder = RaftDiagrams.CreateRecorder(Run, process => ProcessFields.Of(process, logs));
         Recorder = recorder.Landmark("leader", step => step.Changes.Any(
             change => change.Field == ProcessFields.RoleField && change.View is ReplayText { IsLeader: true }));
     }
@@ -133,13 +133,13 @@ public abstract class GroupHarness : Harness
         }
 
         // Figure 3's properties cannot be checked inside a reader's own Raft.
-        if (PeerOf(_servers[0]) is RaftServer) Recorder?.Watch(_safetyCheckers[0]);
+        if (PeerOf(_servers[0]) is RaftServer) Recorder?.WatchProperties(_safetyCheckers[0]);
     }
 
     /// <inheritdoc/>
     protected override void AfterEvent()
     {
-        if (Run.LastRan is { Process: Replica replica } node) CheckElectionSafety(node.Id, replica.Raft);
+        if (Run.LastActiveNode is { Process: Replica replica } node) CheckElectionSafety(node.Id, replica.Raft);
         if (_violation is not null) return;
 
         foreach (var safety in _safetyCheckers) _violation ??= safety.Check();
@@ -156,7 +156,7 @@ public abstract class GroupHarness : Harness
     private protected T? CallPeer<T>(NodeId server, Func<RaftPeer, T> call)
     {
         T? answer = default;
-        if (PeerOf(server) is { } peer) Run[server].Host!.Enter(() => answer = call(peer));
+        if (PeerOf(server) is { } peer) Run[server].Host!.RunCode(() => answer = call(peer));
         return answer;
     }
 
@@ -210,7 +210,7 @@ public abstract class GroupHarness : Harness
         var sentence = $"{server} says that it leads term {term}, which {firstLeader} has led already.";
         var violation = new Violation(RaftProperties.ElectionSafety, sentence)
         {
-            Explains = Explanation.Captions(new RaftExplanation(Run).TwoLeaders(firstLeader, server, term)),
+            Explains = Explanation.ToCaptions(new RaftExplanation(Run).ExplainTwoLeaders(firstLeader, server, term)),
         };
         ReportFailure("Two leaders", sentence, verdict: violation);
     }

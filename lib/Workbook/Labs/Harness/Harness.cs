@@ -51,11 +51,11 @@ public abstract class Harness
     protected Harness(HarnessOptions options)
     {
         Options = options;
-        Run = new Simulation(options.Schedule, Reliable) { OwnThread = Environment.CurrentManagedThreadId };
+        Run = new Simulation(options.Schedule, Reliable) { OwnerThreadId = Environment.CurrentManagedThreadId };
         Random = Run.Random.Fork("test");
         _context = new ScriptContext(Run);
         Traffic = new Traffic(this);
-        PrintedLines.Catch(Run);
+        PrintedLines.CaptureConsole(Run);
         options.Watchdog?.BeginRun(this);
     }
 
@@ -209,7 +209,7 @@ public abstract class Harness
         }
         finally
         {
-            Run.OwnThread = 0;
+            Run.OwnerThreadId = 0;
             ReleaseResources();
         }
 
@@ -221,7 +221,7 @@ public abstract class Harness
     internal ICluster BootForStage()
     {
         var cluster = new StageCluster(Run, Recorder);
-        Run.OwnThread = 0;
+        Run.OwnerThreadId = 0;
         BootServers();
         Run.AfterEach += AfterEvent;
         return cluster;
@@ -233,7 +233,7 @@ public abstract class Harness
 
         public ScenarioRun RunToCompletion(Action<Simulation> story) => ScenarioRun.Play(Run, story);
 
-        public ScenarioRun Verdict() => new(null, Run) { Recorded = Recorder is null ? null : Recorder.ToReplay };
+        public ScenarioRun Verdict() => new(null, Run) { CreateReplay = Recorder is null ? null : Recorder.ToReplay };
     }
 
     /// <summary>
@@ -241,7 +241,7 @@ public abstract class Harness
     /// </summary>
     internal LabRun AbandonRun(LabTest test, bool isSlow)
     {
-        var server = Run.LastRan is { } node ? $"{node.Id}" : "a machine";
+        var server = Run.LastActiveNode is { } node ? $"{node.Id}" : "a machine";
         var kind = isSlow ? "Too slow" : LabFailures.Standstill;
         var sentence = isSlow ? DescribeSlowRun(server) : DescribeStandstill(server);
         var failure = new LabFailure(kind, PrefixTime(sentence), IsCertain: true)
@@ -299,7 +299,7 @@ public abstract class Harness
 
         if (Run.Events - _eventsAtSecondStart > MaxEventsInOneSecond)
         {
-            var server = Run.LastRan?.Id.Name ?? "no server";
+            var server = Run.LastActiveNode?.Id.Name ?? "no server";
             ReportFailure(
                 LabFailures.EventStorm,
                 $"more than {MaxEventsInOneSecond:N0} events in one second of virtual time, the last on {server}: "
@@ -324,11 +324,11 @@ public abstract class Harness
         var scenario = new ScenarioRun(failure?.Sentence, Run)
         {
             Property = failure?.Kind,
-            Broken = failure?.ToViolation(),
+            Violation = failure?.ToViolation(),
             IsSafety = failure?.IsCertain == true,
             SometimesReached = SometimesReached,
             Faults = [.. _steps],
-            Recorded = recorder is null ? null : recorder.ToReplay,
+            CreateReplay = recorder is null ? null : recorder.ToReplay,
         };
         if (failure is not null) scenario = ToCounterexample(scenario, test, failure);
 
@@ -350,7 +350,7 @@ public abstract class Harness
         return scenario with
         {
             History = history,
-            SeenBy = history is null ? null : () => StoreJudge.SeenBy(history, failure.Kind),
+            FindViolationTime = history is null ? null : () => StoreJudge.FindTimeOfViolation(history, failure.Kind),
             BeforeShrinking = () => search.Restart(Run.Events),
             WithFaults = keptSteps =>
                 test.TrySmallerRun(

@@ -91,7 +91,7 @@ internal static class LabRunner
         if (SynchronizationContext.Current is not SimulatedHost host) return null;
 
         var run = host.Node.Simulation;
-        var isLabRun = run.Printed is not null;
+        var isLabRun = run.PrintedLines is not null;
         return isLabRun ? (run, run.Events) : null;
     }
 

@@ -61,7 +61,7 @@ internal abstract class PacketHarness : Harness
     public void StopLosing() => _lossFilter = null;
 
     /// <summary>Delivers one more copy of a message, now.</summary>
-    public void Redeliver(Packet packet) => Run.Plan(Run.Now, packet.Delivery.Again());
+    public void Redeliver(Packet packet) => Run.Plan(Run.Now, packet.Delivery.Duplicate());
 
     /// <summary>Waits for a task, and says whether it has ended in time.</summary>
     public async Task<bool> WaitFor(Task task, TimeSpan timeout) =>
@@ -170,8 +170,8 @@ internal abstract class PacketHarness : Harness
 
         if (_lossFilter is not null && _lossFilter(packet))
         {
-            delivery.Link.Lost ??= [];
-            delivery.Link.Lost.Add(delivery.Number);
+            delivery.Link.NumbersToLose ??= [];
+            delivery.Link.NumbersToLose.Add(delivery.Number);
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class ScriptContext(Simulation run) : RunContext(run)
     /// <summary>Runs code whose <c>await</c>s come back here.</summary>
     public void Enter(Action code)
     {
-        using var scope = Begin();
+        using var scope = BeginScope();
         code();
     }
 
@@ -28,5 +28,6 @@ internal sealed class ScriptContext(Simulation run) : RunContext(run)
     /// An awaited task has completed in the middle of other code, perhaps a server's. The test
     /// continues after that code.
     /// </summary>
-    protected override void Resume(Action code) => Simulation.At(Simulation.Now.SinceStart, () => Enter(code));
+    protected override void ScheduleContinuation(Action code) =>
+        Simulation.At(Simulation.Now.SinceStart, () => Enter(code));
 }

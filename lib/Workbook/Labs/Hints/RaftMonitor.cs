@@ -116,7 +116,7 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
 
     protected override void OnEventEnd()
     {
-        if (Run.LastRan is { } node) MarkActive(node.Id);
+        if (Run.LastActiveNode is { } node) MarkActive(node.Id);
         if (_arrival is { } arrival) CheckHandledRequest(_servers[arrival.To], arrival.From, arrival.Message);
         foreach (var server in _activeServers.FindAll(server => Run[server.Id].IsUp)) CheckServer(server);
 

@@ -19,7 +19,7 @@ internal static class StudentRecords
     public static RaftMessage? RecognizeMessage(Message message)
     {
         if (message is not RaftMessage raftMessage) return null;
-        if (CodePlace.IsLibrarys(message.GetType())) return raftMessage;
+        if (CodePlace.IsLibraryCode(message.GetType())) return raftMessage;
 
         var isPreVote = ReadMember(message, "PreVote", "IsPreVote") is not null
             || message.GetType().Name.Contains("PreVote");
@@ -132,7 +132,7 @@ internal static class StudentRecords
     private static LogEntry ToLogEntry(object? entry) =>
         new(ReadNumber(entry, "Term") ?? 0, $"{ReadMember(entry, "Command")}");
 
-    private static bool IsFromDotNet(object value) => CodePlace.IsDotNets(value.GetType().Assembly);
+    private static bool IsFromDotNet(object value) => CodePlace.IsFrameworkCode(value.GetType().Assembly);
 
     private static long? ReadNumber(object? owner, string name) => ReadNumber(ReadMember(owner, name));
 

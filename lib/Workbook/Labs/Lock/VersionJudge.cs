@@ -53,7 +53,7 @@ internal static class VersionJudge
         var verdict = new History(calls.Select(ToOperation)).IsLinearizable(VersionedKeyModel, SearchLimits.ForRuns);
         if (verdict.Verdict != Verdict.No) return null;
 
-        var smallestHistory = verdict.Smallest(SearchLimits.ForRuns);
+        var smallestHistory = verdict.Shrink(SearchLimits.ForRuns);
         var proof = smallestHistory.Select(operation => callsByOrder[operation.Invoked]).ToList();
         return new("Not linearizable", Property.Linearizability.Headline,
             $"no order of the calls on {proof[0].Key} explains their answers.", [.. proof.TakeLast(5)]);

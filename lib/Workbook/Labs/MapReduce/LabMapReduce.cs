@@ -111,7 +111,7 @@ public abstract class LabWorker : Process
     }
 
     /// <summary>The reduce task that gets a key: the lab's <c>ihash(key) % nReduce</c>.</summary>
-    protected static int Bucket(string key, int reducers) => StableHash.Bucket(StableHash.Of(key), reducers);
+    protected static int Bucket(string key, int reducers) => StableHash.BucketOf(StableHash.Of(key), reducers);
 
     /// <inheritdoc/>
     protected sealed override void Start() => Spawn(async () =>

@@ -83,11 +83,11 @@ public abstract class PeerStage : SystemStage
         return new($"term {term}");
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         RequestVote => "vote for me?",
         RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",
-        AppendEntries { Entries: [_, ..] } request => $"store {ReplicationStage.Commands(request.Entries)}",
+        AppendEntries { Entries: [_, ..] } request => $"store {ReplicationStage.NameCommands(request.Entries)}",
         AppendEntriesReply { Success: false } => "refused",
         AppendEntriesReply reply when reply.MatchIndex > reply.PrevLogIndex => "stored",
         AppendEntries or AppendEntriesReply => "",

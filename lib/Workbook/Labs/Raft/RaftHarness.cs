@@ -306,7 +306,7 @@ public sealed class RaftHarness : GroupHarness
     {
         var index = LastAppliedOf(server);
         RaftMonitor?.BeforeSnapshot(server, index);
-        Run[server].Host!.Enter(() => PeerOf(server)!.Snapshot(index, SnapshotAt(index)));
+        Run[server].Host!.RunCode(() => PeerOf(server)!.Snapshot(index, SnapshotAt(index)));
     }
 
     internal void OnRestore(NodeId server, long index, string state)

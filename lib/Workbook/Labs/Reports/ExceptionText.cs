@@ -18,7 +18,7 @@ internal static class ExceptionText
         if (cause is EscapeException)
         {
             var firstSentence = cause.Message.Split(". ")[0];
-            return Words.Capital(firstSentence);
+            return Words.Capitalize(firstSentence);
         }
 
         if (IsEndlessLoop(error)) return "A loop never ends";

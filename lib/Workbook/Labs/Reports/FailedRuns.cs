@@ -46,7 +46,7 @@ internal static class FailedRuns
         if (original?.Origin is null) throw new FormatException("This run is no longer in memory: run the cell again.");
 
         var run = wantsShrunk ? RecordShrunkRun(original) : RecordWholeRun(original);
-        if (run.Passed || run.Scenario.Recorded is null)
+        if (run.Passed || run.Scenario.CreateReplay is null)
             throw new FormatException("The same seed gives another run now. Does your code keep static state?");
 
         // Only the whole run has the moment that a monitor has found.

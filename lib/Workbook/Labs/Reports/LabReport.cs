@@ -69,7 +69,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
             Warnings = [.. WarningSentences],
             Note = $"{DescribeObstacle()} {DescribePrinting()}".Trim(),
         };
-        return new MimeBundle(MimeBundle.WithStylesOnce(table.ToHtml()), ToString()).AsCheck(Title, Passed);
+        return new MimeBundle(MimeBundle.RemoveRepeatedStyles(table.ToHtml()), ToString()).AsCheck(Title, Passed);
     }
 
     /// <summary>

@@ -20,12 +20,12 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     private const int MaxPrintedLines = 20;
 
     /// <summary>Whether the test was passed.</summary>
-    public bool Passed => Scenario.Violation is null;
+    public bool Passed => Scenario.Message is null;
 
     /// <summary>
     /// The failure in a sentence, with its server and its virtual time; null if the test passed.
     /// </summary>
-    public string? Message => Scenario.Violation;
+    public string? Message => Scenario.Message;
 
     /// <summary>
     /// The property of Figure 3 that was broken first, where it was watched, and after how many
@@ -47,7 +47,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     internal bool IsShrunk { get; private init; }
 
     /// <summary>The number of lines that the servers have printed.</summary>
-    internal long PrintedLineCount => Scenario.Run.Printed?.Total ?? 0;
+    internal long PrintedLineCount => Scenario.Run.PrintedLines?.Total ?? 0;
 
     /// <summary>Lets you explore a lab's test like any other scenario.</summary>
     public static implicit operator ScenarioRun(LabRun run) => run.Scenario;
@@ -69,7 +69,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <summary>This run with its servers' states. It is played again if it has none.</summary>
     internal LabRun WithRecording()
     {
-        if (Scenario.Recorded is not null || Origin is null || Failure is { CanBeRepeated: false }) return this;
+        if (Scenario.CreateReplay is not null || Origin is null || Failure is { CanBeRepeated: false }) return this;
 
         var (test, options) = Origin.Value;
         return test.Run(options with { Trace = TraceLimit.Unlimited });
@@ -80,20 +80,20 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// are left out.
     /// </summary>
     /// <param name="all">Draws them too.</param>
-    public SpaceTimeDiagram SpaceTime(bool all = false) => DrawLastEvents(TracePictures.ManyEvents, all);
+    public SpaceTimeDiagram SpaceTime(bool all = false) => DrawLastEvents(TracePictures.MaxEvents, all);
 
     private SpaceTimeDiagram DrawLastEvents(int events, bool all = false)
     {
-        if (Passed) return Scenario.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scenario.Run);
+        if (Passed) return Scenario.Run.SpaceTime($"{Name}, seed {Seed}", all).KeepLastEvents(events, Scenario.Run);
 
         // A test notices a wrong value, but only the checker knows which answers prove it wrong.
-        var violation = Scenario.Broken;
+        var violation = Scenario.Violation;
         if (violation is { IsLiveness: false, Explains: null } && Scenario.History is { } history)
             violation = violation with { Explains = StoreJudge.Judge(history).Violation?.Explains };
 
         if (violation?.Explains is { } captionOf)
             violation = violation with { Explains = record => WithCause(record, captionOf(record)) };
-        return (Scenario with { Broken = violation }).Ending(events, all);
+        return (Scenario with { Violation = violation }).DrawEnding(events, all);
     }
 
     /// <summary>Names two common mistakes that the history alone cannot show.</summary>
@@ -109,11 +109,11 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
 
     private bool IsInstantWriteReply(TraceRecord answer)
     {
-        var send = Highlight.Last(
+        var send = Highlight.FindLastRecord(
             Scenario.Run, record => record.Kind == TraceKind.Sent && record.MessageId == answer.MessageId);
         if (send is null) return false;
 
-        var trigger = Highlight.Trigger(Scenario.Run, send.Value);
+        var trigger = Highlight.FindTrigger(Scenario.Run, send.Value);
         return trigger is { Kind: TraceKind.Delivered, Message: Put or Append } request
             && request.Peer == answer.Node;
     }
@@ -153,7 +153,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <summary>The run's printed lines as HTML; empty if there are none.</summary>
     internal string RenderPrintedLines()
     {
-        var lines = Scenario.Run.Printed?.Last();
+        var lines = Scenario.Run.PrintedLines?.TakeLast();
         if (lines is null || lines.Count == 0) return "";
 
         var prefix = lines.Count < PrintedLineCount ? FormattableString.Invariant($"The last {lines.Count:N0}") : "The";
@@ -164,7 +164,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <summary>The last printed lines, below a heading; empty if there are none.</summary>
     internal string FormatPrintedLines()
     {
-        var lines = Scenario.Run.Printed?.Last(MaxPrintedLines);
+        var lines = Scenario.Run.PrintedLines?.TakeLast(MaxPrintedLines);
         if (lines is null || lines.Count == 0) return "";
 
         var heading = lines.Count < PrintedLineCount ? "Your code printed these lines last" : "Your code printed";
@@ -179,7 +179,8 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
         // The sentence is already printed above the pictures.
         var diagram = DrawLastEvents(MaxDrawnEvents) with { Note = "" };
         var diagramHtml = diagram.ToMimeBundle().Html;
-        if (Scenario.History is { } history && StoreJudge.Verdict(history) is { Verdict: Verdict.No } verdict)
+        if (Scenario.History is { } history
+            && StoreJudge.CheckLinearizability(history) is { Verdict: Verdict.No } verdict)
             return $"{verdict.ToMimeBundle().Html}\n{diagramHtml}";
         return diagramHtml;
     }
@@ -206,11 +207,11 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// </summary>
     internal LabRun MarkUnrepeatable(string firstMessage)
     {
-        var scenario = Repeats.Otherwise(Scenario, firstMessage);
+        var scenario = Determinism.MarkUnrepeatable(Scenario, firstMessage);
         return this with
         {
             Scenario = scenario,
-            Failure = new("Not repeatable", scenario.Violation!, IsCertain: false),
+            Failure = new("Not repeatable", scenario.Message!, IsCertain: false),
         };
     }
 

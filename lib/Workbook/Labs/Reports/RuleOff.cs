@@ -28,7 +28,7 @@ internal sealed record RuleOff(
 {
     /// <summary>The safety properties. Every other failure counts as one of liveness.</summary>
     private static readonly string[] SafetyProperties =
-        [.. RaftSafety.Properties, StoreJudge.Linearizable, StoreJudge.Once];
+        [.. RaftSafety.Properties, StoreJudge.LinearizabilityName, StoreJudge.ExactlyOnceName];
 
     /// <summary>
     /// Raft's rules, which lab 2 should notice, with one whose absence only costs requests.

@@ -74,7 +74,7 @@ internal sealed partial class StudentLogs
         if (entries.Count > 0 && _firstIndexByLog.TryGetValue((peer, field), out var firstIndex)) return firstIndex;
 
         // A log that is empty, or has just been read from disk, begins after its snapshot.
-        return peer.HandedOver + 1;
+        return peer.LastDeliveredIndex + 1;
     }
 
     private long IndexOf(Entry entry) => entry.Item is not null && _indexByEntry.TryGetValue(entry.Item, out var index)

@@ -70,7 +70,7 @@ internal sealed record TestTable(string Heading, IReadOnlyList<TestRow> Rows)
         var hasReplays = IsOver && Rows.Any(row => row.Key is not null);
         var script = hasReplays ? RenderScript() : "";
         return $"""
-            <style>{CourseAssets.Files.Style("test-table.css", "wb-tests")}</style>
+            <style>{CourseAssets.Files.GetStyle("test-table.css", "wb-tests")}</style>
             <div class="wb-tests" data-state="{NameOf(OverallState)}">{RenderParagraph("tt-heading", Heading)}
             {RenderAdvice("A hint.", Hint)}{string.Concat(warnings)}
             {string.Join('\n', rows)}
@@ -82,7 +82,7 @@ internal sealed record TestTable(string Heading, IReadOnlyList<TestRow> Rows)
 
         <script data-shared="">
         window.workbookTests = (function () {
-        {{CourseAssets.Files.Script("Labs/Reports/test-table.js")}}return openTestTables;
+        {{CourseAssets.Files.GetScript("Labs/Reports/test-table.js")}}return openTestTables;
         })();
         </script>
         <script>workbookTests();</script>

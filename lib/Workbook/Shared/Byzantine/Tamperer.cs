@@ -25,7 +25,7 @@ internal sealed class Tamperer(Rng random)
     private readonly Dictionary<Type, PropertyInfo[]> _fieldsByType = [];
 
     /// <summary>The messages that it remembers, the oldest first.</summary>
-    public IReadOnlyList<object> Seen => _seenMessages;
+    public IReadOnlyList<object> SeenMessages => _seenMessages;
 
     /// <summary>
     /// Gets each changed record, the innermost first. The liar may sign or mine it again here.

@@ -49,7 +49,7 @@ public sealed class HashTree
     public TreeHash Root => RootOf(Count);
 
     /// <summary>The hash of an entry: SHA-256 of a zero byte and the entry.</summary>
-    public static TreeHash Leaf(ReadOnlySpan<byte> entry)
+    public static TreeHash HashLeaf(ReadOnlySpan<byte> entry)
     {
         var bytes = new byte[1 + entry.Length];
         entry.CopyTo(bytes.AsSpan(1));
@@ -57,7 +57,7 @@ public sealed class HashTree
     }
 
     /// <summary>The hash of two hashes: SHA-256 of a one byte and both.</summary>
-    public static TreeHash Node(TreeHash left, TreeHash right)
+    public static TreeHash HashChildren(TreeHash left, TreeHash right)
     {
         Span<byte> bytes = stackalloc byte[1 + (2 * TreeHash.Length)];
         bytes[0] = 1;
@@ -67,7 +67,7 @@ public sealed class HashTree
     }
 
     /// <summary>Adds an entry at the end.</summary>
-    public void Add(ReadOnlySpan<byte> entry) => Add(Leaf(entry));
+    public void Add(ReadOnlySpan<byte> entry) => Add(HashLeaf(entry));
 
     /// <summary>Adds an entry of which only the hash is known.</summary>
     public void Add(TreeHash leaf)
@@ -79,7 +79,7 @@ public sealed class HashTree
         {
             var level = _hashesByHeight[height];
             if (_hashesByHeight.Count == height + 1) _hashesByHeight.Add([]);
-            _hashesByHeight[height + 1].Add(Node(level[^2], level[^1]));
+            _hashesByHeight[height + 1].Add(HashChildren(level[^2], level[^1]));
         }
     }
 
@@ -100,7 +100,7 @@ public sealed class HashTree
     /// <param name="count">
     /// The number of entries in the tree to prove it for; all by default.
     /// </param>
-    public IReadOnlyList<TreeHash> Path(long index, long? count = null)
+    public IReadOnlyList<TreeHash> ProveInclusion(long index, long? count = null)
     {
         var size = count ?? Count;
         if (size < 1 || size > Count || index < 0 || index >= size)
@@ -116,7 +116,7 @@ public sealed class HashTree
     /// </summary>
     /// <param name="first">The size of the earlier tree; 1 or more.</param>
     /// <param name="second">The size of the later tree; the current size by default.</param>
-    public IReadOnlyList<TreeHash> Proof(long first, long? second = null)
+    public IReadOnlyList<TreeHash> ProveConsistency(long first, long? second = null)
     {
         var size = second ?? Count;
         if (first < 1 || first > size || size > Count)
@@ -129,7 +129,7 @@ public sealed class HashTree
 
     /// <summary>Checks that an entry is in a tree (RFC 9162, §2.1.3.2).</summary>
     /// <returns>Null if it is proved; otherwise what is wrong.</returns>
-    public static string? CheckPath(
+    public static string? CheckInclusion(
         ulong index, ulong count, TreeHash leaf, IReadOnlyList<TreeHash> path, TreeHash root)
     {
         if (index >= count) return $"There is no entry {index} among {count}.";
@@ -140,7 +140,7 @@ public sealed class HashTree
         {
             if (position.IsRoot) return "There are more hashes than the tree is high.";
             position = position.SkipLevelsWithoutSibling();
-            hash = position.IsRightChild ? Node(sibling, hash) : Node(hash, sibling);
+            hash = position.IsRightChild ? HashChildren(sibling, hash) : HashChildren(hash, sibling);
             position = position.ToParent();
         }
 
@@ -151,7 +151,7 @@ public sealed class HashTree
 
     /// <summary>Checks that a tree is the beginning of a later one (RFC 9162, §2.1.4.2).</summary>
     /// <returns>Null if it is proved; otherwise what is wrong.</returns>
-    public static string? CheckProof(
+    public static string? CheckConsistency(
         ulong first, ulong second, TreeHash firstRoot, TreeHash secondRoot, IReadOnlyList<TreeHash> proof)
     {
         if (first == 0 || first > second) return $"{second} entries cannot go on from {first}.";
@@ -174,12 +174,12 @@ public sealed class HashTree
             position = position.SkipLevelsWithoutSibling();
             if (position.IsRightChild)
             {
-                firstHash = Node(sibling, firstHash);
-                secondHash = Node(sibling, secondHash);
+                firstHash = HashChildren(sibling, firstHash);
+                secondHash = HashChildren(sibling, secondHash);
             }
             else
             {
-                secondHash = Node(secondHash, sibling);
+                secondHash = HashChildren(secondHash, sibling);
             }
 
             position = position.ToParent();
@@ -210,7 +210,7 @@ public sealed class HashTree
         }
 
         var leftSize = LeftSubtreeSizeOf(count);
-        return Node(HashSubtree(start, leftSize), HashSubtree(start + leftSize, count - leftSize));
+        return HashChildren(HashSubtree(start, leftSize), HashSubtree(start + leftSize, count - leftSize));
     }
 
     private void AppendPath(long start, long count, long index, List<TreeHash> path)

@@ -23,8 +23,8 @@ internal static class BuiltInCodecs
     private static object? For(Type type)
     {
         if (CodecByType.TryGetValue(type, out var codec)) return codec;
-        if (RecordType.Is(type, typeof(ValueTuple<,>))) return CreateTupleCodec(typeof(PairCodec<,>), type);
-        if (RecordType.Is(type, typeof(ValueTuple<,,>))) return CreateTupleCodec(typeof(TripleCodec<,,>), type);
+        if (RecordType.IsGeneric(type, typeof(ValueTuple<,>))) return CreateTupleCodec(typeof(PairCodec<,>), type);
+        if (RecordType.IsGeneric(type, typeof(ValueTuple<,,>))) return CreateTupleCodec(typeof(TripleCodec<,,>), type);
         return null;
     }
 

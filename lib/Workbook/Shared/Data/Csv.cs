@@ -8,7 +8,7 @@ internal static class Csv
     /// <summary>The trimmed fields, or null if a quoted one goes on in the next line.</summary>
     /// <param name="row">The row, which is not blank.</param>
     /// <param name="separator">A space stands for any run of spaces and tabs.</param>
-    public static string[]? Fields(string row, char separator)
+    public static string[]? SplitRow(string row, char separator)
     {
         var hasQuotes = row.Contains('"');
         if (separator != ' ')

@@ -56,7 +56,7 @@ internal sealed class LineReader(Stream input, Split split, ErrorFactory createE
     public Func<long> CountLinesBefore { get; init; } = () => 0;
 
     /// <summary>The line's number, from 1. This may read all earlier splits of a file.</summary>
-    public long LineNumber() => CountLinesBefore() + _linesRead;
+    public long GetLineNumber() => CountLinesBefore() + _linesRead;
 
     /// <summary>Reads the next line. Returns false after the split's last line.</summary>
     public bool MoveNext()
@@ -112,7 +112,7 @@ internal sealed class LineReader(Stream input, Split split, ErrorFactory createE
     {
         if (Format is null) return;
         if (Current.Span.Contains((byte)0)) throw Format.CreateNulBytesError(File);
-        if (!Utf8.IsValid(Current.Span)) throw Format.CreateNotUtf8Error($"Line {LineNumber()} of {File}");
+        if (!Utf8.IsValid(Current.Span)) throw Format.CreateNotUtf8Error($"Line {GetLineNumber()} of {File}");
     }
 
     private void FillBuffer()
@@ -123,7 +123,7 @@ internal sealed class LineReader(Stream input, Split split, ErrorFactory createE
 
         if (_end == MaxLineBytes)
             throw createError(
-                $"Line {LineNumber() + 1} of {File} has 256 MB or more: cut the input into shorter lines.");
+                $"Line {GetLineNumber() + 1} of {File} has 256 MB or more: cut the input into shorter lines.");
         if (_end == _buffer.Length) Array.Resize(ref _buffer, Math.Min(2 * _end, MaxLineBytes));
 
         var bytesRead = ReadInput(_buffer.AsSpan(_end));

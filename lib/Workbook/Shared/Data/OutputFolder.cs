@@ -33,8 +33,8 @@ internal sealed class OutputFolder : IDisposable
             var prefix = $".{Path.GetFileName(_output)}.unfinished-";
             foreach (var folder in Directory.GetDirectories(parent, $"{prefix}*")) RemoveIfAbandoned(folder);
             _hiddenFolder = Path.Combine(parent, $"{prefix}{Guid.NewGuid():N}");
-            Intermediate = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "intermediate")).FullName;
-            Finished = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "output")).FullName;
+            IntermediateFolder = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "intermediate")).FullName;
+            StagingFolder = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "output")).FullName;
             _lockFile = new FileStream(LockFileOf(_hiddenFolder), FileMode.Create, FileAccess.Write, FileShare.None);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -52,10 +52,10 @@ internal sealed class OutputFolder : IDisposable
     }
 
     /// <summary>The folder for files that are not part of the output.</summary>
-    public string Intermediate { get; }
+    public string IntermediateFolder { get; }
 
     /// <summary>The folder for output files, until they are published.</summary>
-    public string Finished { get; }
+    public string StagingFolder { get; }
 
     /// <summary>Moves the output into place. Any old output is removed only after that.</summary>
     public void Publish()
@@ -66,7 +66,7 @@ internal sealed class OutputFolder : IDisposable
         if (Directory.Exists(_output)) BusyFiles.MoveFolder(_output, OldOutputOf(_hiddenFolder));
         try
         {
-            BusyFiles.MoveFolder(Finished, _output);
+            BusyFiles.MoveFolder(StagingFolder, _output);
         }
         catch (IOException) when (Directory.Exists(OldOutputOf(_hiddenFolder)) && !Directory.Exists(_output))
         {

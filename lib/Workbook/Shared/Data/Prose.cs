@@ -58,7 +58,7 @@ public static class Prose
     }
 
     /// <summary>Where each word is in the text.</summary>
-    internal static IEnumerable<Range> Places(string text)
+    internal static IEnumerable<Range> FindWordRanges(string text)
     {
         var word = FindWord(text, from: 0);
         while (word is { } range)

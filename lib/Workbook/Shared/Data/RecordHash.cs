@@ -20,15 +20,15 @@ namespace Workbook.Data;
 internal static class RecordHash
 {
     /// <summary>The reason why a type cannot be a key, and what to do. Null if it can.</summary>
-    public static string? WhyNot<TKey>() => Hasher<TKey>.Error;
+    public static string? ExplainInvalidKeyType<TKey>() => Hasher<TKey>.Error;
 
     /// <summary>The hash of a key.</summary>
     /// <exception cref="ArgumentNullException">The key is null. Its parts may be null.</exception>
     /// <exception cref="NotSupportedException">The key's type cannot be hashed.</exception>
-    public static ulong Of<TKey>(TKey key) => key is null ? throw NullKey() : HashPart(key);
+    public static ulong Of<TKey>(TKey key) => key is null ? throw CreateNullKeyError() : HashPart(key);
 
     /// <summary>The exception for a key that is null.</summary>
-    public static ArgumentNullException NullKey() => new(paramName: null, "a key is null");
+    public static ArgumentNullException CreateNullKeyError() => new(paramName: null, "a key is null");
 
     private static ulong HashPart<T>(T value) => value switch
     {
@@ -93,9 +93,10 @@ internal static class RecordHash
         var type = typeof(T);
         if (RecordType.IsScalar(type)) return HashScalar;
         if (Nullable.GetUnderlyingType(type) is { } underlyingType)
-            return RecordType.Bind<Func<T, ulong>>(typeof(RecordHash), nameof(HashNullable), underlyingType);
-        if (RecordType.Is(type, typeof(ValueTuple<,>)))
-            return RecordType.Bind<Func<T, ulong>>(typeof(RecordHash), nameof(HashPair), type.GenericTypeArguments);
+            return RecordType.BindMethod<Func<T, ulong>>(typeof(RecordHash), nameof(HashNullable), underlyingType);
+        if (RecordType.IsGeneric(type, typeof(ValueTuple<,>)))
+            return RecordType.BindMethod<Func<T, ulong>>(
+                typeof(RecordHash), nameof(HashPair), type.GenericTypeArguments);
 
         var hash = CompileFieldHasher<T>();
         if (type.IsValueType) return hash;
@@ -128,7 +129,7 @@ internal static class RecordHash
     /// <summary>The reason why a type is not compared field by field, or null.</summary>
     private static string? ExplainUnusableEquality(Type type)
     {
-        if (type.IsArray || RecordType.Is(type, typeof(ImmutableArray<>)))
+        if (type.IsArray || RecordType.IsGeneric(type, typeof(ImmutableArray<>)))
             return "an array equals only itself, not another with the same items";
         if (type == typeof(object) || type.IsAbstract || type.IsPointer || type.IsFunctionPointer)
             return "its values may be of any type, each with its own Equals";
@@ -159,7 +160,7 @@ internal static class RecordHash
 
     private static string? FindKeyError(Type type)
     {
-        var reason = RecordType.FirstObjection(type, ExplainUnusableEquality);
+        var reason = RecordType.FindFirstProblem(type, ExplainUnusableEquality);
         if (reason is null) return null;
         return $"Values of type {TypeNames.Of(type)} cannot be keys: {reason}. "
             + "Map the keys to a number, a text, or a tuple or record of these first.";

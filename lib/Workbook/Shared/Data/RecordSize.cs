@@ -54,8 +54,9 @@ internal static class RecordSize
     /// <summary>The size that all values of a type share. Null if their sizes differ.</summary>
     private static int? FixedSizeOf(Type type)
     {
-        if (RecordType.WhyNotPlain(type) is not null) return GuessedBytes;
-        if (!type.IsValueType || type == typeof(BigInteger) || RecordType.Is(type, typeof(Nullable<>))) return null;
+        if (RecordType.ExplainWhyNotPlain(type) is not null) return GuessedBytes;
+        if (!type.IsValueType || type == typeof(BigInteger) || RecordType.IsGeneric(type, typeof(Nullable<>)))
+            return null;
         if (RecordType.IsScalar(type)) return RuntimeHelpers.SizeOf(type.TypeHandle);
 
         var sizes = Array.ConvertAll(RecordType.FieldsOf(type), field => FixedSizeOf(field.FieldType));
@@ -69,15 +70,15 @@ internal static class RecordSize
         if (type == typeof(string)) return (text, _) => MeasureString((string?)(object?)text);
         if (type == typeof(BigInteger)) return (number, _) => MeasureInteger((BigInteger)(object)number!);
         if (Nullable.GetUnderlyingType(type) is { } valueType) return BindMethod(nameof(MeasureNullable), valueType);
-        if (RecordType.Is(type, typeof(ValueTuple<,>)))
+        if (RecordType.IsGeneric(type, typeof(ValueTuple<,>)))
             return BindMethod(nameof(MeasurePair), type.GenericTypeArguments);
-        if (RecordType.Is(type, typeof(ImmutableArray<>)))
+        if (RecordType.IsGeneric(type, typeof(ImmutableArray<>)))
             return BindMethod(nameof(MeasureImmutableArray), type.GenericTypeArguments);
         if (RecordType.ItemTypeOf(type) is { } itemType) return BindMethod(nameof(MeasureCollection), itemType);
         return CompileFieldMeasurer<T>();
 
         static Func<T, int, long> BindMethod(string method, params Type[] types) =>
-            RecordType.Bind<Func<T, int, long>>(typeof(RecordSize), method, types);
+            RecordType.BindMethod<Func<T, int, long>>(typeof(RecordSize), method, types);
     }
 
     private static long MeasureString(string? text)

@@ -35,7 +35,7 @@ internal static class RecordType
     public static bool IsScalar(Type type) => type.IsPrimitive || type.IsEnum || ScalarTypes.Contains(type);
 
     /// <summary>Whether the type is a generic type such as <c>List&lt;&gt;</c>.</summary>
-    public static bool Is(Type type, Type generic) =>
+    public static bool IsGeneric(Type type, Type generic) =>
         type.IsGenericType && type.GetGenericTypeDefinition() == generic;
 
     /// <summary>Whether the type is one of .NET's tuples.</summary>
@@ -45,9 +45,9 @@ internal static class RecordType
     public static Type? ItemTypeOf(Type type)
     {
         if (type.IsSZArray) return type.GetElementType();
-        if (Is(type, typeof(Dictionary<,>)))
+        if (IsGeneric(type, typeof(Dictionary<,>)))
             return typeof(KeyValuePair<,>).MakeGenericType(type.GenericTypeArguments);
-        if (CollectionTypes.Any(collection => Is(type, collection))) return type.GenericTypeArguments[0];
+        if (CollectionTypes.Any(collection => IsGeneric(type, collection))) return type.GenericTypeArguments[0];
         return null;
     }
 
@@ -73,10 +73,10 @@ internal static class RecordType
     /// <summary>
     /// The reason why a type is more than its items or fields. Null if it is plain data.
     /// </summary>
-    public static string? WhyNotPlain(Type type)
+    public static string? ExplainWhyNotPlain(Type type)
     {
         if (IsScalar(type) || ItemTypeOf(type) is not null || IsTuple(type)) return null;
-        if (Is(type, typeof(Nullable<>)) || Is(type, typeof(KeyValuePair<,>))) return null;
+        if (IsGeneric(type, typeof(Nullable<>)) || IsGeneric(type, typeof(KeyValuePair<,>))) return null;
         if (type.IsAssignableTo(typeof(Delegate))) return "a delegate is code, not data";
         if (type == typeof(object) || type.IsAbstract) return "its values may be of any derived type";
 
@@ -93,7 +93,7 @@ internal static class RecordType
     /// Checks a type and every type inside it. Returns the first problem together with its place,
     /// or null if there is none.
     /// </summary>
-    public static string? FirstObjection(Type root, Func<Type, string?> findProblem)
+    public static string? FindFirstProblem(Type root, Func<Type, string?> findProblem)
     {
         var visitedTypes = new HashSet<Type>();
         return CheckType(root, TypeNames.Of(root), depth: 0);
@@ -115,7 +115,7 @@ internal static class RecordType
     }
 
     /// <summary>Makes a delegate of a private generic method at run time.</summary>
-    public static TDelegate Bind<TDelegate>(Type owner, string method, params Type[] types)
+    public static TDelegate BindMethod<TDelegate>(Type owner, string method, params Type[] types)
         where TDelegate : Delegate =>
         owner.GetMethod(method, BindingFlags.Static | BindingFlags.NonPublic)!
             .MakeGenericMethod(types).CreateDelegate<TDelegate>();

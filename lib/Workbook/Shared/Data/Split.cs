@@ -28,7 +28,7 @@ public sealed record Split(string File, long Offset, long Length)
     /// </summary>
     internal static IReadOnlyList<Split> Cut(string file, long length, long size, Func<long, long> findLineStart)
     {
-        if (size < 1) throw new ArgumentException(TooSmall(size));
+        if (size < 1) throw new ArgumentException(DescribeInvalidSize(size));
         var splits = new List<Split>();
         var start = 0L;
         while (start < length)
@@ -42,7 +42,7 @@ public sealed record Split(string File, long Offset, long Length)
         return splits;
     }
 
-    internal static string TooSmall(long size) =>
+    internal static string DescribeInvalidSize(long size) =>
         $"A split of {size} bytes can hold nothing: choose a split size of 1 byte or more.";
 
     private static long FindLineStart(ReadOnlySpan<byte> bytes, long from)

@@ -86,7 +86,7 @@ public static class StableHash
     /// (Lemire's method) where a remainder would need a slow division.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static int Bucket(ulong hash, int buckets) => (int)Math.BigMul(hash, (ulong)buckets, out _);
+    public static int BucketOf(ulong hash, int buckets) => (int)Math.BigMul(hash, (ulong)buckets, out _);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong MultiplyAndFold(ulong a, ulong b)

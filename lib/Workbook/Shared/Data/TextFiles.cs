@@ -15,7 +15,7 @@ public static class TextFiles
     /// leave out names that start with a dot.
     /// </param>
     /// <exception cref="IOException">The path names no file.</exception>
-    public static IReadOnlyList<string> Find(string path) => FileSearch.Find(path, Refuse);
+    public static IReadOnlyList<string> Find(string path) => FileSearch.Find(path, CreateError);
 
     /// <summary>The lines of a file, a folder or a pattern, read on demand.</summary>
     /// <param name="path">A file, a folder, or a pattern such as <c>books/*.txt</c>.</param>
@@ -23,9 +23,9 @@ public static class TextFiles
     /// <exception cref="IOException">A file is missing, or can't be read as text.</exception>
     public static IEnumerable<string> ReadLines(string path, string? encoding = null)
     {
-        var input = new TextInput(Refuse, encoding);
-        return Find(path).SelectMany(file => input.Strings(Split.ToEnd(file)));
+        var input = new TextInput(CreateError, encoding);
+        return Find(path).SelectMany(file => input.ReadLines(Split.ToEnd(file)));
     }
 
-    internal static IOException Refuse(string sentence, Exception? cause) => new(sentence, cause);
+    internal static IOException CreateError(string sentence, Exception? cause) => new(sentence, cause);
 }

@@ -25,7 +25,7 @@ internal static class ForeignChartAlt
         if (traces.Count > MaxSeries) series.Add($"and {traces.Count - MaxSeries} more");
         if (series.Count > 0) parts.Add($"Data: {string.Join("; ", series)}");
 
-        var sentences = parts.Where(part => part.Length > 0).Select(FigureAlt.Sentence);
+        var sentences = parts.Where(part => part.Length > 0).Select(FigureAlt.EndSentence);
         var text = string.Join(' ', sentences).Replace("<br>", " ");
         return Regex.Replace(text, StyleTagPattern, "");
     }
@@ -85,7 +85,7 @@ internal static class ForeignChartAlt
         var x = ReadNumbers(trace["x"]);
         var y = ReadNumbers(trace["y"]);
         if (x.Any(double.IsFinite) && y.Any(double.IsFinite))
-            return IsLine(trace) ? FigureAlt.Course(x, y) : FigureAlt.Cloud(x, y);
+            return IsLine(trace) ? FigureAlt.DescribeLine(x, y) : FigureAlt.DescribeScatter(x, y);
 
         // One axis has labels instead of numbers.
         if (y.Any(double.IsFinite)) return DescribeBars(labels: trace["x"], values: trace["y"], "point");
@@ -99,11 +99,11 @@ internal static class ForeignChartAlt
         var names = labels is JsonArray labelArray
             ? labelArray.Select(label => label?.ToString() ?? "")
             : numbers.Select((_, index) => $"at {index}:");
-        return FigureAlt.Bars([.. names], numbers, noun);
+        return FigureAlt.DescribeBars([.. names], numbers, noun);
     }
 
     private static string? DescribeSpread(JsonNode? values) =>
-        FigureAlt.Spread(ReadNumbers(values).FindAll(double.IsFinite));
+        FigureAlt.DescribeDistribution(ReadNumbers(values).FindAll(double.IsFinite));
 
     /// <summary>The elements of an array, or of its rows. A text or a gap becomes NaN.</summary>
     private static List<double> ReadNumbers(JsonNode? values)

@@ -107,7 +107,7 @@ public static class NotebookSetup
         foreach (var mimeType in ChartMimeTypes)
         {
             Action<object, TextWriter> write = (value, writer) =>
-                writer.Write(DisplayFormatter.Text(ForeignChart.Of(value)!, mimeType));
+                writer.Write(DisplayFormatter.SelectText(ForeignChart.Of(value)!, mimeType));
             register.Invoke(obj: null, [chartType, write, mimeType]);
         }
 

@@ -87,5 +87,5 @@ internal static class EditorRegistration
 
     /// <summary>A browser has no sockets, so it must not even load the server's types.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void AdaptOutputs() => DisplayFormatter.ForEditor = new EditorOutputs().Prepare;
+    private static void AdaptOutputs() => DisplayFormatter.EditorAdapter = new EditorOutputs().Prepare;
 }

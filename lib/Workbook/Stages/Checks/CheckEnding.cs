@@ -44,26 +44,26 @@ internal sealed partial record CheckEnding(EndingKind Kind, string Headline, str
             ? CheckNarration.DescribeExcessMoves(moves)
             : null;
         var harm = Words.Cut(DescribeHarm(result), MaxTextLength);
-        if (counterexample is { Broken.IsLiveness: true })
+        if (counterexample is { Violation.IsLiveness: true })
         {
             var text = Join(DescribeMissingProgress(counterexample), DescribeWaits(playback));
             return new(EndingKind.Stuck, "The run is stuck.", text);
         }
 
-        if (playback.Error is not null || (hasMoves && result.Broken is { IsInconclusive: true }))
+        if (playback.Error is not null || (hasMoves && result.Violation is { IsInconclusive: true }))
         {
             var error = Words.Cut(playback.Error ?? harm, MaxTextLength);
             return new(EndingKind.Stopped, "The check can't go on from here.", Join(error, excessNote));
         }
 
-        if (result.Broken is { IsLiveness: true } livenessViolation)
+        if (result.Violation is { IsLiveness: true } livenessViolation)
         {
             var advice = excessNote ?? (hasMoves ? "Undo a fault, and see whether the run goes on." : null);
             var headline = $"The check still waits until “{livenessViolation.Property.Name}”.";
             return new(EndingKind.Waiting, headline, Join(DescribeWaits(playback), advice));
         }
 
-        if (result.Violation is not null)
+        if (result.Message is not null)
         {
             var kind = excessNote is null ? EndingKind.Broken : EndingKind.Lesson;
             // The verdict above the stage has the counterexample's headline.
@@ -79,10 +79,10 @@ internal sealed partial record CheckEnding(EndingKind Kind, string Headline, str
     /// <summary>A stage shows no history, so its shorthand, such as Wx1, is spelled out.</summary>
     private static string DescribeHarm(ScenarioRun result)
     {
-        if (result.Broken?.Property != Property.Linearizability) return result.Harm;
+        if (result.Violation?.Property != Property.Linearizability) return result.Harm;
         var text = RegisterCallPattern().Replace(result.Harm, SpellOutCall);
         var steps = StepNumberPattern().Split(text);
-        return string.Concat(steps.Select(Words.Capital));
+        return string.Concat(steps.Select(Words.Capitalize));
     }
 
     private static string SpellOutCall(Match call)

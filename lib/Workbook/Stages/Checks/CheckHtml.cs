@@ -9,8 +9,8 @@ internal static class CheckHtml
 {
     private const int MaxDrawnMessages = 1_000;
 
-    private static readonly string Style = EmbeddedAssets.Engine.Style("kit.css", "wb-verdict")
-        + ColorFallbacks.AddTo("\n" + CourseAssets.Files.Text("check-verdict.css").TrimEnd());
+    private static readonly string Style = EmbeddedAssets.Engine.GetStyle("kit.css", "wb-verdict")
+        + ColorFallbacks.AddTo("\n" + CourseAssets.Files.ReadText("check-verdict.css").TrimEnd());
 
     public static string Write(Exploration check, string stageHtml, ScenarioRun? shownRun, string schedule)
     {
@@ -29,7 +29,7 @@ internal static class CheckHtml
         return $"""
             <div class="wb-check" data-passed="{passedAttribute}"
               data-schedule="{WebUtility.HtmlEncode(schedule)}">
-            <div class="wb-verdict" data-kind="{kind}"><b>{Words.Capital(kind)}</b>
+            <div class="wb-verdict" data-kind="{kind}"><b>{Words.Capitalize(kind)}</b>
             <span><strong>{WebUtility.HtmlEncode(headline)}</strong> {WebUtility.HtmlEncode(detail)}</span></div>
             <style>{Style}</style>
             {stageHtml}
@@ -61,7 +61,7 @@ internal static class CheckHtml
         return check.IsSlow ? new("slow", verdictLine, Detail: lines[1]) : new("passed", verdictLine, Detail: "");
     }
 
-    private static string ClassifyFailure(ScenarioRun counterexample) => counterexample.Broken switch
+    private static string ClassifyFailure(ScenarioRun counterexample) => counterexample.Violation switch
     {
         null or { IsInconclusive: true } => "error",
         { IsLiveness: true } => "stuck",

@@ -32,7 +32,7 @@ internal sealed class CheckMachine(Node node, Simulation run)
     public string Role { get; private set; } = "";
 
     /// <summary>The figure that diagrams draw for its name; null for most names.</summary>
-    public string? Symbol { get; } = Cast.For(node.Id.Name);
+    public string? Symbol { get; } = Cast.FindSymbol(node.Id.Name);
 
     public Shape Shape => Symbol?.Split('-')[0] switch
     {

@@ -34,7 +34,7 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
             _ => "this delay",
         }).Distinct().ToList();
         var verb = faults.Count == 1 ? "goes" : "go";
-        return $"{Words.Capital(Words.List(faults))} {verb} beyond the faults that the protocol is built for.";
+        return $"{Words.Capitalize(Words.List(faults))} {verb} beyond the faults that the protocol is built for.";
     }
 
     public void AddAnswer(Operation call) => _answers.Add((Run.Now.SinceStart, DescribeAnswer(call)));
@@ -159,7 +159,7 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
     {
         var subject = clause.Split(' ', '\'', ',')[0];
         var sentence = Words.Cut(clause.TrimEnd('.') + ".", MaxClauseLength);
-        return Run.Nodes.Any(node => node.Id.Name == subject) ? sentence : Words.Capital(sentence);
+        return Run.Nodes.Any(node => node.Id.Name == subject) ? sentence : Words.Capitalize(sentence);
     }
 
     private string DescribeLinkMove(LinkFault link) => link switch

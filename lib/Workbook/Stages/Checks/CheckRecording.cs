@@ -34,7 +34,7 @@ internal sealed class CheckRecording
         _machines.ReadFinalState();
 
         // A check chooses a failing run only as its counterexample.
-        if (isChosen && Result.Violation is not null) counterexample ??= Result;
+        if (isChosen && Result.Message is not null) counterexample ??= Result;
         Ending = CheckEnding.Of(playback, Result, counterexample, hasMoves: script.Moves.Count > 0);
         if (Ending.IsFinal) _messages.LabelLastArrivals();
         _lines = _narration.ListLines(isCounterexample: counterexample is not null, _messages.FloodStart);

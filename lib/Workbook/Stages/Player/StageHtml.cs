@@ -10,7 +10,7 @@ internal static class StageHtml
 {
     private static readonly string Style = LoadStyle();
 
-    private static readonly string SymbolsJson = StageJson.Of(EmbeddedAssets.Engine.Text("cast.svg")).Text;
+    private static readonly string SymbolsJson = StageJson.Of(EmbeddedAssets.Engine.ReadText("cast.svg")).Text;
 
     public static MimeBundle Of(
         string title, IReadOnlyList<string> lines, string json, string atlasJson, IEnumerable<string> challenges,
@@ -30,7 +30,7 @@ internal static class StageHtml
             </div>
             <script data-shared="">
             window.workbookStages = (function () {
-            {{CourseAssets.Files.Script("Stages/Player/stage.js")}}return () => openStages({{SymbolsJson}});
+            {{CourseAssets.Files.GetScript("Stages/Player/stage.js")}}return () => openStages({{SymbolsJson}});
             })();
             </script>
             <script>workbookStages();</script>
@@ -40,9 +40,9 @@ internal static class StageHtml
 
     private static string LoadStyle()
     {
-        var kitStyle = EmbeddedAssets.Engine.Style("kit.css", "wb-stage");
-        var files = CourseAssets.Files.EndingIn("-view.css").Prepend("stage.css");
-        var stageStyle = string.Concat(files.Select(CourseAssets.Files.Text)).TrimEnd();
+        var kitStyle = EmbeddedAssets.Engine.GetStyle("kit.css", "wb-stage");
+        var files = CourseAssets.Files.ListNamesEndingIn("-view.css").Prepend("stage.css");
+        var stageStyle = string.Concat(files.Select(CourseAssets.Files.ReadText)).TrimEnd();
         return kitStyle + ColorFallbacks.AddTo("\n" + stageStyle);
     }
 }

@@ -70,7 +70,7 @@ public sealed partial class AuroraDatabase
             return;
         }
 
-        var (value, reply) = request.On(leaf.Keys.GetValueOrDefault(request.Key));
+        var (value, reply) = request.Apply(leaf.Keys.GetValueOrDefault(request.Key));
         if (request is Get)
         {
             // A crash may still undo the value that was read.

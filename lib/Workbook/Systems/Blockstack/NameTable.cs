@@ -240,8 +240,8 @@ public sealed class NameTable
     {
         if (!_rules.BurnPrice || paid >= NameOperation.PriceOf(name)) return null;
 
-        var price = Satoshis.Text(NameOperation.PriceOf(name));
-        return Reject(sent, $"costs {price}, and {Satoshis.Text(paid)} were burned");
+        var price = Satoshis.Format(NameOperation.PriceOf(name));
+        return Reject(sent, $"costs {price}, and {Satoshis.Format(paid)} were burned");
     }
 
     private Rejection Reject(SentOperation sent, string reason) => new(Height, sent.Txid, reason);

@@ -50,10 +50,10 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
     {
         if (!_rules.AuditPromises || _promise is not { Entry: var entry }) return;
 
-        var leaf = HashTree.Leaf(entry.ToBytes());
+        var leaf = HashTree.HashLeaf(entry.ToBytes());
         var reply = await CallUntilAnswered<GetProofByHashReply>(Log, new GetProofByHash(leaf, head.Count));
         var isIncluded = reply.Path is { } path
-            && HashTree.CheckPath((ulong)reply.Index, (ulong)head.Count, leaf, path, head.Root) is null;
+            && HashTree.CheckInclusion((ulong)reply.Index, (ulong)head.Count, leaf, path, head.Root) is null;
         if (isIncluded)
             _promise = null;
         else if (head.Signed > entry.Promised + TransparencyLog.MaxMergeDelay)

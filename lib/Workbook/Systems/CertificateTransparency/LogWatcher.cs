@@ -128,7 +128,7 @@ public abstract class LogWatcher(NodeId peer, TimeSpan checkInterval, Transparen
             : (await CallUntilAnswered<GetConsistencyReply>(Log, request)).Proof;
         var proofError = proof is null
             ? "it gives no proof"
-            : HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
+            : HashTree.CheckConsistency((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
         if (proofError is null) return;
 
         RefuteTree(small.Count == large.Count

@@ -144,14 +144,14 @@ public sealed class TransparencyLog(LogAttack attack) : Process
                 break;
             case GetConsistency request when request.First >= 1 && request.First <= request.Second:
                 var proof = request.Second <= entries.Count
-                    ? TreeOf(entries).Proof(request.First, request.Second)
+                    ? TreeOf(entries).ProveConsistency(request.First, request.Second)
                     : null;
                 from.Reply(new GetConsistencyReply(proof));
                 break;
             case GetProofByHash request:
-                var index = entries.FindIndex(entry => HashTree.Leaf(entry.ToBytes()) == request.Leaf);
+                var index = entries.FindIndex(entry => HashTree.HashLeaf(entry.ToBytes()) == request.Leaf);
                 var isIncluded = index >= 0 && index < request.Count && request.Count <= entries.Count;
-                var path = isIncluded ? TreeOf(entries).Path(index, request.Count) : null;
+                var path = isIncluded ? TreeOf(entries).ProveInclusion(index, request.Count) : null;
                 from.Reply(new GetProofByHashReply(index, path));
                 break;
             case GetEntries request:

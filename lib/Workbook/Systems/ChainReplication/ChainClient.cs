@@ -21,11 +21,11 @@ public abstract class ConfiguredClient(NodeId master, Configuration initial, Cha
     /// <summary>The server that it asks when it may choose; null picks one at random.</summary>
     public NodeId? Nearest { get; set; }
 
-    private protected NodeId AnyServer() =>
+    private protected NodeId PickNearestOrRandomServer() =>
         Nearest is { } nearest && Configuration.Has(nearest) ? nearest : Random.Pick(Configuration.Servers);
 
     /// <summary>Picks the server for a request.</summary>
-    protected abstract NodeId Server(KeyValueRequest request);
+    protected abstract NodeId PickServer(KeyValueRequest request);
 
     /// <summary>Picks the node that the client asks for the current configuration.</summary>
     protected virtual NodeId PickConfigurationSource() => master;
@@ -45,7 +45,7 @@ public abstract class ConfiguredClient(NodeId master, Configuration initial, Cha
     /// </summary>
     protected override async Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
     {
-        var server = Server(request);
+        var server = PickServer(request);
         var call = Ask(server, request, atMost);
         while (await Task.WhenAny(call, _configurationChanged.Task) != call)
         {
@@ -68,10 +68,10 @@ public sealed class ChainClient(NodeId master, Configuration initial, ChainRules
     : ConfiguredClient(master, initial, options)
 {
     /// <inheritdoc/>
-    protected override NodeId Server(KeyValueRequest request)
+    protected override NodeId PickServer(KeyValueRequest request)
     {
         if (request is not Clusters.Get) return Configuration.Head;
-        return rules.QueryAtTail ? Configuration.Tail : AnyServer();
+        return rules.QueryAtTail ? Configuration.Tail : PickNearestOrRandomServer();
     }
 
     /// <inheritdoc/>

@@ -114,7 +114,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     /// </param>
     protected virtual void Receive(Get query, Caller client, bool isPassedOn)
     {
-        if (AnswersQueries) Reply(client, query.On(_objects.GetValueOrDefault(query.Key)).Reply);
+        if (AnswersQueries) Reply(client, query.Apply(_objects.GetValueOrDefault(query.Key)).Reply);
         else if (Configuration?.Tail == Self) _waitingQueries.Add((query, client));
         else if (!isPassedOn && Configuration is { } chain) Send(chain.Tail, new Forwarded(query, client));
     }
@@ -137,7 +137,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
             // moved on, nobody waits for a reply.
             if (known.Number == update.Sequence && known.Sequence <= Acknowledged) Reply(client, known.Reply);
         }
-        else if (Outcome(update) is { } outcome)
+        else if (ComputeOutcome(update) is { } outcome)
         {
             var (value, reply) = outcome;
             var change = new StateChange(
@@ -149,8 +149,8 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     /// <summary>
     /// Computes the result of an update at the head. Returns null if the client has to retry.
     /// </summary>
-    protected virtual (string? Value, KeyValueReply Reply)? Outcome(KeyValueRequest update) =>
-        update.On(_objects.GetValueOrDefault(update.Key));
+    protected virtual (string? Value, KeyValueReply Reply)? ComputeOutcome(KeyValueRequest update) =>
+        update.Apply(_objects.GetValueOrDefault(update.Key));
 
     private void Receive(StateChange change, NodeId from)
     {
@@ -354,7 +354,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
 
     private void Receive(Copy copy)
     {
-        Forget();
+        DropData();
         foreach (var (key, value) in copy.Objects) _objects[key] = value;
         foreach (var (client, request) in copy.Requests) _lastUpdateByClient[client] = request;
         LastSequence = CopiedUpTo = Acknowledged = copy.Sequence;
@@ -362,7 +362,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     }
 
     /// <inheritdoc/>
-    protected override void Forget()
+    protected override void DropData()
     {
         _objects.Clear();
         _lastUpdateByClient.Clear();

@@ -66,7 +66,7 @@ public abstract class ConfiguredServer(NodeId master, Configuration? initial, Ch
     /// <summary>
     /// Drops all data after this server was removed, because the data may be stale.
     /// </summary>
-    protected abstract void Forget();
+    protected abstract void DropData();
 
     /// <summary>Runs when the server gets or renews its lease.</summary>
     protected virtual void AnswerWaitingQueries()
@@ -97,7 +97,7 @@ public abstract class ConfiguredServer(NodeId master, Configuration? initial, Ch
         if (!announced.Has(Self))
         {
             if (Configuration is null || announced.Number < Configuration.Number) return;
-            Forget();
+            DropData();
             Configuration = null;
             IsMember = false;
         }

@@ -88,7 +88,7 @@ public sealed class PrimaryBackupServer(
         }
         else
         {
-            var (value, reply) = request.On(_objects.GetValueOrDefault(request.Key));
+            var (value, reply) = request.Apply(_objects.GetValueOrDefault(request.Key));
             var change = new StateChange(
                 Configuration!.Number, LastSequence + 1, request.Key, value, reply, request.ClientId, request.Sequence,
                 client);
@@ -145,7 +145,7 @@ public sealed class PrimaryBackupServer(
         if (!IsPrimary || (rules.PrimaryLease && !HasLease)) return;
         foreach (var (query, client) in _waitingQueries)
         {
-            if (IsCommitted(query.Key)) Reply(client, query.On(_objects.GetValueOrDefault(query.Key)).Reply);
+            if (IsCommitted(query.Key)) Reply(client, query.Apply(_objects.GetValueOrDefault(query.Key)).Reply);
         }
 
         _waitingQueries.RemoveAll(waiting => IsCommitted(waiting.Query.Key));
@@ -196,7 +196,7 @@ public sealed class PrimaryBackupServer(
     }
 
     /// <inheritdoc/>
-    protected override void Forget()
+    protected override void DropData()
     {
         _objects.Clear();
         _lastUpdateByClient.Clear();
@@ -241,5 +241,5 @@ public sealed class PrimaryBackupClient(NodeId master, Configuration initial, Ch
     : ConfiguredClient(master, initial, options)
 {
     /// <inheritdoc/>
-    protected override NodeId Server(KeyValueRequest request) => Configuration.Head;
+    protected override NodeId PickServer(KeyValueRequest request) => Configuration.Head;
 }

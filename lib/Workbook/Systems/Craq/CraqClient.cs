@@ -20,10 +20,10 @@ public sealed class CraqClient(NodeId master, Configuration initialChain, CraqRu
         Call<KeyValueReply>(server, new WeakGet(key, consistency), atMost);
 
     /// <inheritdoc/>
-    protected override NodeId Server(KeyValueRequest request)
+    protected override NodeId PickServer(KeyValueRequest request)
     {
         if (request is not Clusters.Get) return Configuration.Head;
         if (!rules.ReadAnywhere) return Configuration.Tail;
-        return AnyServer();
+        return PickNearestOrRandomServer();
     }
 }

@@ -153,15 +153,15 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
     /// The head refuses a test-and-set while its object is dirty (§4.1.1), and the client retries.
     /// All other updates use the head's newest version, clean or not.
     /// </summary>
-    protected override (string? Value, KeyValueReply Reply)? Outcome(KeyValueRequest update)
+    protected override (string? Value, KeyValueReply Reply)? ComputeOutcome(KeyValueRequest update)
     {
-        if (update is not CompareAndSet) return base.Outcome(update);
+        if (update is not CompareAndSet) return base.ComputeOutcome(update);
         var versions = VersionsOf(update.Key);
 
         // A clean version replaces all older ones (§2.3).
         Assert(_isAnyRuleOff || !IsClean(versions[^1]) || versions.Count == 1);
         var mustWait = rules.TestAndSetOnlyWhenClean && !IsClean(versions[^1]);
-        return mustWait ? null : update.On(versions[0].Value);
+        return mustWait ? null : update.Apply(versions[0].Value);
     }
 
     /// <summary>
@@ -174,10 +174,10 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
     }
 
     /// <inheritdoc/>
-    protected override void Forget()
+    protected override void DropData()
     {
         if (rules.CatchUpBeforeServing) _versionsByKey.Clear();
-        base.Forget();
+        base.DropData();
     }
 
     private static KeyValueReply ToReply(ObjectVersion version) =>

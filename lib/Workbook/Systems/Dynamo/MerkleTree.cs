@@ -51,11 +51,11 @@ internal sealed class MerkleTree
                 from version in stored.Siblings.Versions
                 select $"{stored.Key} {version.Dot} {version.Put}";
             var bytes = Encoding.UTF8.GetBytes(string.Join('\n', lines));
-            return _keysByLeaf.Contains(place) ? HashTree.Leaf(bytes) : default;
+            return _keysByLeaf.Contains(place) ? HashTree.HashLeaf(bytes) : default;
         }
 
         var left = this[2 * place];
         var right = this[2 * place + 1];
-        return left == default && right == default ? default : HashTree.Node(left, right);
+        return left == default && right == default ? default : HashTree.HashChildren(left, right);
     }
 }

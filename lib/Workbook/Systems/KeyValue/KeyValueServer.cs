@@ -137,7 +137,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
 
     private KeyValueReply Execute(KeyValueRequest request)
     {
-        var (value, reply) = request.On(_data.GetValueOrDefault(request.Key));
+        var (value, reply) = request.Apply(_data.GetValueOrDefault(request.Key));
         if (value is null) _data.Remove(request.Key);
         else _data[request.Key] = value;
         return reply;
@@ -158,7 +158,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// The reply that the request would get if it were executed now. Nothing is changed.
     /// </summary>
     private KeyValueReply PreviewReply(KeyValueRequest request) =>
-        request.On(_data.GetValueOrDefault(request.Key)).Reply;
+        request.Apply(_data.GetValueOrDefault(request.Key)).Reply;
 
     /// <summary>Answers a get without a log entry (end of lecture 7; extended paper §8).</summary>
     private void ConfirmAndRead(Get get, Sender from)

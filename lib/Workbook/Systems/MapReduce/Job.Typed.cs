@@ -62,7 +62,7 @@ public sealed class Job<TKey, TValue, TResult> : Job
     internal int PartitionOf(ByteString keyBytes, int reducers, ulong seed = 0)
     {
         if (_step.Partitioner is not { } partition)
-            return StableHash.Bucket(StableHash.Of(keyBytes.Span, seed), reducers);
+            return StableHash.BucketOf(StableHash.Of(keyBytes.Span, seed), reducers);
 
         var key = KeyCodec.Decode(keyBytes.Span);
         int reducer;

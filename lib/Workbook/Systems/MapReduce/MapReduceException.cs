@@ -31,7 +31,7 @@ public sealed class MapReduceException(string message, Exception? inner = null) 
     /// <summary>The map function threw on the reader's current line.</summary>
     internal static MapReduceException FromMapError(LineReader lines, Exception error)
     {
-        var number = lines.LineNumber();
+        var number = lines.GetLineNumber();
         var place = $"line {number} of {lines.File}, {Quote(lines.Current.Span)}";
         return new MapReduceException($"The map function failed on {place}: {DescribeError(error)}.", error)
         {

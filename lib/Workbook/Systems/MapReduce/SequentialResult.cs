@@ -33,7 +33,7 @@ public sealed record SequentialResult(IReadOnlyList<byte[]> Files) : IDisplay
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Table.Of("Output", Lines(), ("line", line => line)).Rows(10).ToMimeBundle();
+        Table.Of("Output", Lines(), ("line", line => line)).WithMaxRows(10).ToMimeBundle();
 
     /// <inheritdoc/>
     public override string ToString() => $"{Files.Count} files, {Files.Sum(file => file.LongLength):N0} bytes";

@@ -67,7 +67,7 @@ public sealed partial class MultiPaxosServer
         var lastApplied = _duplicateTable.GetValueOrDefault(command.ClientId);
         if (command.Sequence > lastApplied.Sequence || !_rules.FilterDuplicates)
         {
-            var (value, reply) = command.On(_data.GetValueOrDefault(command.Key));
+            var (value, reply) = command.Apply(_data.GetValueOrDefault(command.Key));
             if (value is not null) _data[command.Key] = value;
             lastApplied = (command.Sequence, reply);
             _duplicateTable[command.ClientId] = lastApplied;

@@ -73,7 +73,7 @@ public sealed partial class MultiPaxosServer
         else if (request is Get && !_rules.ReadThroughLog)
         {
             var localValue = _data.GetValueOrDefault(request.Key);
-            from.Reply(request.On(localValue).Reply);
+            from.Reply(request.Apply(localValue).Reply);
         }
         else
         {

@@ -140,7 +140,7 @@ public partial class PbftReplica
 
     private void Execute(KeyValueRequest operation)
     {
-        var (value, result) = operation.On(_store.GetValueOrDefault(operation.Key));
+        var (value, result) = operation.Apply(_store.GetValueOrDefault(operation.Key));
         if (value is not null) _store[operation.Key] = value;
 
         var answer = new Answer(operation.ClientId, operation.Sequence, result);

@@ -15,7 +15,7 @@ internal sealed class Groups(IReadOnlyDictionary<string, IReadOnlyList<NodeId>> 
     private readonly Dictionary<string, int> _failuresByGroup = [];
 
     /// <summary>Multiplies the timeouts of a Raft group.</summary>
-    public static RaftOptions Times(RaftOptions options, double factor) => options with
+    public static RaftOptions ScaleTimeouts(RaftOptions options, double factor) => options with
     {
         ElectionTimeoutMin = options.ElectionTimeoutMin * factor,
         ElectionTimeoutMax = options.ElectionTimeoutMax * factor,
@@ -201,7 +201,7 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     /// The life in which the work began. If that is over, nothing is logged: even a server that
     /// leads again must not act on what it knew before other leaders came between.
     /// </param>
-    protected Task Force(TEntry entry, long life)
+    protected Task ForceToLog(TEntry entry, long life)
     {
         var completion = new TaskCompletionSource();
         if (!IsServing() || life != Life) return completion.Task;

@@ -79,7 +79,7 @@ public sealed record RaftOptions
     public int MaxEntries { get; init; } = 1000;
 
     /// <summary>A sentence for errors about a group that does not answer (§5.6).</summary>
-    internal static string OnSlowNetwork =>
+    internal static string SlowNetworkAdvice =>
         "On a slow network, raise ElectionTimeoutMin and ElectionTimeoutMax in RaftOptions to 3 and 6 round trips.";
 
     /// <summary>The time after which a cluster's methods stop waiting for the group.</summary>

@@ -59,7 +59,7 @@ public abstract class RaftPeer : Process
     /// </summary>
     protected void Apply(long index, string command)
     {
-        HandedOver = index;
+        LastDeliveredIndex = index;
         Applying?.Invoke(index, command);
         _service?.Applied(index, command);
     }
@@ -70,7 +70,7 @@ public abstract class RaftPeer : Process
     /// </summary>
     protected void ApplySnapshot(long index, string state)
     {
-        HandedOver = index;
+        LastDeliveredIndex = index;
         Restoring?.Invoke(index);
         _service?.Restored(index, state);
     }
@@ -102,7 +102,7 @@ public abstract class RaftPeer : Process
     protected string? ReadSnapshot() => File.ReadSnapshot();
 
     /// <summary>The last index that the service has got since this boot.</summary>
-    internal long HandedOver { get; private set; }
+    internal long LastDeliveredIndex { get; private set; }
 
     /// <summary>Lets a lab see each command before the service does.</summary>
     internal Action<long, string>? Applying { get; set; }

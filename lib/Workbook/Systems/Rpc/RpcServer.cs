@@ -94,7 +94,7 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         Assert(_isRuleOff || _pendingCalls.ContainsKey((call.ClientId, call.Sequence)));
         Assert(_isRuleOff || !SessionOf(call).Replies.ContainsKey(call.Sequence));
 
-        var (value, reply) = call.On(_state.Data.GetValueOrDefault(call.Key));
+        var (value, reply) = call.Apply(_state.Data.GetValueOrDefault(call.Key));
         _state.Data[call.Key] = value;
         if (rules.FilterDuplicates && rules.KeepUntilSeen) SessionOf(call).Replies[call.Sequence] = reply;
         ExecutionCount++;

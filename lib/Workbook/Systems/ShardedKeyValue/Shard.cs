@@ -62,7 +62,7 @@ public sealed class Shard(ShardState state, ShardContents? contents = null)
     /// </summary>
     internal KeyValueReply Execute(KeyValueRequest request)
     {
-        var (value, reply) = request.On(_data.GetValueOrDefault(request.Key));
+        var (value, reply) = request.Apply(_data.GetValueOrDefault(request.Key));
         if (value is not null) _data[request.Key] = value;
         return reply;
     }

@@ -44,6 +44,6 @@ public sealed record SpannerOptions
         VoteTimeout = VoteTimeout * factor,
         IdleTimeout = IdleTimeout * factor,
         ClientTimeout = ClientTimeout * factor,
-        Raft = Groups.Times(Raft, factor),
+        Raft = Groups.ScaleTimeouts(Raft, factor),
     };
 }

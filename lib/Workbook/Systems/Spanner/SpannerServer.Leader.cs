@@ -91,7 +91,7 @@ internal sealed partial class SpannerServer
                 Spawn(async () =>
                 {
                     _lastTimestamp = Max(_lastTimestamp, advance.To);
-                    await Force(new Promise(_lastTimestamp), Life);
+                    await ForceToLog(new Promise(_lastTimestamp), Life);
                     from.Reply(new Advanced());
                 });
                 break;
@@ -261,7 +261,7 @@ internal sealed partial class SpannerServer
         List<string> locks = [.. _locks.KeysLockedBy(name)];
         var timestamp = AssignTimestamp(name, clock.Now().Latest);
         var prepare = new Prepare(name, timestamp, request.Coordinator, request.Writes, locks);
-        await Force(prepare, Life);
+        await ForceToLog(prepare, Life);
         await VoteYesAndAwaitDecision(prepare);
     }
 
@@ -286,7 +286,7 @@ internal sealed partial class SpannerServer
         if (outcome is null || life != Life) return;
         Assert(_isRuleOff || prepare.Locks.SequenceEqual(_locks.KeysLockedBy(prepare.Name)));
         _lastTimestamp = Max(_lastTimestamp, outcome.At);
-        await Force(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes), life);
+        await ForceToLog(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes), life);
         AnnounceOutcome(outcome);
 
         bool IsUndecided() => life == Life && _preparesByTransaction.ContainsKey(prepare.Name);
@@ -316,7 +316,7 @@ internal sealed partial class SpannerServer
     /// <summary>Logs the decision, and announces it only after commit wait.</summary>
     private async Task LogAndAnnounce(Decision decision, long life)
     {
-        await Force(decision, life);
+        await ForceToLog(decision, life);
         var outcome = _outcomes[decision.Name];
         if (!rules.CommitWait && outcome.IsCommitted) Note($"announces {outcome.Name} at once");
         await WaitUntilPast(outcome.At);

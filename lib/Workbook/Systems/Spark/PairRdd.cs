@@ -124,7 +124,7 @@ public static class PairRdd
     /// </summary>
     private static void CheckKeyType<TKey>(string operation, Rdd pairs)
     {
-        if (RecordHash.WhyNot<TKey>() is { } reason)
+        if (RecordHash.ExplainInvalidKeyType<TKey>() is { } reason)
             throw new SparkException($"{operation} on {pairs.Label}: {reason}");
     }
 

@@ -38,7 +38,7 @@ public abstract class Partitioner
     {
         public override int PartitionOf<TKey>(TKey key)
         {
-            if (key is null) throw RecordHash.NullKey();
+            if (key is null) throw RecordHash.CreateNullKeyError();
             if (key is not T typedKey)
                 throw new SparkException(
                     $"The partitioner {name} is for keys of type {TypeNames.Of(typeof(T))}; the key '{key}' is none.");
@@ -73,5 +73,5 @@ public sealed class HashPartitioner(int partitions) : Partitioner(partitions), I
     /// <inheritdoc/>
     public override string ToString() => $"hash({Partitions})";
 
-    internal int BucketOf<TKey>(TKey key) => StableHash.Bucket(RecordHash.Of(key), Partitions);
+    internal int BucketOf<TKey>(TKey key) => StableHash.BucketOf(RecordHash.Of(key), Partitions);
 }

@@ -38,7 +38,7 @@ public sealed class RangePartitioner<TKey> : Partitioner, IEquatable<RangePartit
     /// <inheritdoc/>
     public override int PartitionOf<TOther>(TOther key)
     {
-        if (key is null) throw RecordHash.NullKey();
+        if (key is null) throw RecordHash.CreateNullKeyError();
         if (key is not TKey typedKey)
             throw new SparkException(
                 $"These ranges are of keys of type {TypeNames.Of(typeof(TKey))}; the key '{key}' is none.");

@@ -21,7 +21,7 @@ public sealed record Step(Verb Verb, string Key, long Number = 0)
     /// <summary>The record as a transaction sees it after this step.</summary>
     /// <param name="before">The record as the transaction saw it before.</param>
     /// <param name="transaction">The transaction. It is the writer of a changed record.</param>
-    public Cell On(Cell before, string transaction) => Verb switch
+    public Cell Apply(Cell before, string transaction) => Verb switch
     {
         Verb.Put => new(Number, transaction),
         Verb.Add => new(before.Number + Number, transaction),

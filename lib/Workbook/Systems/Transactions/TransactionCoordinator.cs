@@ -131,7 +131,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         }
 
         var committed = new Committed(name, servers);
-        if (rules.ForceDecision) await Force(committed, life);
+        if (rules.ForceDecision) await ForceToLog(committed, life);
         else Apply(committed);
         if (!rules.ForceDecision) Note(new DecisionKeptInMemory(name));
         Spawn(() => AnnounceCommit(committed));
@@ -166,7 +166,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
 
         // A server that asks after this is told to abort, so none may still need to ask.
         Assert(_isRuleOff || !acks.Contains(null));
-        await Force(new Finished(committed.Transaction), life);
+        await ForceToLog(new Finished(committed.Transaction), life);
 
         bool ShouldRetry() => life == Life && rules.ForgetAfterAllAcks;
     }

@@ -42,6 +42,6 @@ public sealed record TransactionOptions
         IdleTimeout = IdleTimeout * factor,
         InquireEvery = InquireEvery * factor,
         RequestTimeout = RequestTimeout * factor,
-        Raft = Groups.Times(Raft, factor),
+        Raft = Groups.ScaleTimeouts(Raft, factor),
     };
 }

@@ -63,12 +63,12 @@ internal abstract class ConsistencyModel(string name, string meaning)
 
     /// <summary>The reason why the model forbids an outcome; null if it allows it.</summary>
     /// <param name="outcome">Its executions. One that is allowed is enough.</param>
-    public string? WhyForbidden(IEnumerable<Execution> outcome)
+    public string? ExplainWhyForbidden(IEnumerable<Execution> outcome)
     {
         List<string> reasons = [];
         foreach (var execution in outcome)
         {
-            if (Objection(execution) is not { } reason) return null;
+            if (FindViolation(execution) is not { } reason) return null;
             reasons.Add(reason);
         }
 
@@ -77,28 +77,29 @@ internal abstract class ConsistencyModel(string name, string meaning)
     }
 
     /// <summary>The same for the results of a run that no conceivable execution gives.</summary>
-    public virtual string? WhyForbidden(LitmusTest test, IReadOnlyList<string> results) =>
+    public virtual string? ExplainWhyForbidden(LitmusTest test, IReadOnlyList<string> results) =>
         "The writes cannot make these values if each takes effect once.";
 
     /// <summary>The reason why the model forbids an execution; null if it allows it.</summary>
-    public abstract string? Objection(Execution execution);
+    public abstract string? FindViolation(Execution execution);
 
     /// <summary>Each list of writes that a get of this key may see.</summary>
-    public virtual IEnumerable<LitmusStep[]> Sources(LitmusTest test, string key) => test.ListPossibleValues(key);
+    public virtual IEnumerable<LitmusStep[]> ListReadSources(LitmusTest test, string key) =>
+        test.ListPossibleValues(key);
 
     /// <summary>The result of a get that sees writes with these values.</summary>
-    public virtual string Combine(IEnumerable<string> values) => string.Concat(values);
+    public virtual string CombineValues(IEnumerable<string> values) => string.Concat(values);
 
     /// <summary>
     /// An order of the steps that gives the outcome if they run one at a time; null if none does.
     /// </summary>
-    public virtual IReadOnlyList<LitmusStep>? SerialOrder(Execution execution) =>
+    public virtual IReadOnlyList<LitmusStep>? FindSerialOrder(Execution execution) =>
         OrderCheck.Of(execution, Ordering.Linearizable).Order;
 
     private sealed class OrderingModel(string name, string meaning, Ordering ordering)
         : ConsistencyModel(name, meaning)
     {
-        public override string? Objection(Execution execution) => OrderCheck.Of(execution, ordering).Reason;
+        public override string? FindViolation(Execution execution) => OrderCheck.Of(execution, ordering).Reason;
     }
 
     /// <summary>An <c>after</c> step is no cause here, because the system cannot see it.</summary>
@@ -107,9 +108,9 @@ internal abstract class ConsistencyModel(string name, string meaning)
         "A client that sees a write also sees the writes that led to it, "
             + "and all clients agree on the order of a key's writes.")
     {
-        public override string? Objection(Execution execution)
+        public override string? FindViolation(Execution execution)
         {
-            if (Eventual.Objection(execution) is { } reason) return reason;
+            if (Eventual.FindViolation(execution) is { } reason) return reason;
 
             var operations = execution.Steps
                 .Where(step => step.IsWrite || step.HasResult)
@@ -120,7 +121,7 @@ internal abstract class ConsistencyModel(string name, string meaning)
 
         private static CausalOperation ToOperation(LitmusStep step, Execution execution)
         {
-            var write = step.IsWrite ? step : execution.SeenBy(step).SingleOrDefault();
+            var write = step.IsWrite ? step : execution.WritesSeenBy(step).SingleOrDefault();
             var value = write is null ? null : execution.UniqueValueOf(write);
             return new(step.Program, step.IsWrite, [(step.Key, value)]);
         }
@@ -134,17 +135,17 @@ internal abstract class ConsistencyModel(string name, string meaning)
         "eventual consistency with read-your-writes",
         "A read may be stale, but a client that has written a key no longer sees its initial value.")
     {
-        public override string? Objection(Execution execution)
+        public override string? FindViolation(Execution execution)
         {
-            if (Eventual.Objection(execution) is { } reason) return reason;
+            if (Eventual.FindViolation(execution) is { } reason) return reason;
 
-            var getsOfInitialValue = execution.Gets.Where(get => execution.SeenBy(get) is []);
+            var getsOfInitialValue = execution.Gets.Where(get => execution.WritesSeenBy(get) is []);
             foreach (var get in getsOfInitialValue)
             {
                 var ownPut = execution.WritesOf(get.Key)
                     .FirstOrDefault(put => put.Program == get.Program && put.Index < get.Index);
                 if (ownPut is not null)
-                    return $"{execution.Returns(get)}, so {get.Program} misses its own “{ownPut}”.";
+                    return $"{execution.DescribeGet(get)}, so {get.Program} misses its own “{ownPut}”.";
             }
 
             return null;

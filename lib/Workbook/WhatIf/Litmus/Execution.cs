@@ -55,7 +55,7 @@ internal sealed class Execution
     /// <summary>Whether the conditions agree with the choices that made this execution.</summary>
     private bool IsConsistent => !_isCircular
         && Test.Steps.Where(step => step.HasResult).All(IsSkipConsistent)
-        && Gets.All(get => SeenBy(get).All(Steps.Contains) && SeesOwnPut(get))
+        && Gets.All(get => WritesSeenBy(get).All(Steps.Contains) && SeesOwnPut(get))
         && Test.Transactions.All(IsAbortConsistent);
 
     /// <exception cref="FormatException">There are too many, or a formula fails.</exception>
@@ -77,27 +77,27 @@ internal sealed class Execution
         new("These programs have too many conceivable outcomes: remove a get or a write.");
 
     /// <summary>The writes that make a get's result; none for the initial value.</summary>
-    public LitmusStep[] SeenBy(LitmusStep get) => _sourcesByStep[get.Index]!;
+    public LitmusStep[] WritesSeenBy(LitmusStep get) => _sourcesByStep[get.Index]!;
 
     /// <summary>The writes of a key that run.</summary>
     public IEnumerable<LitmusStep> WritesOf(string key) => Steps.Where(step => step.IsWrite && step.Key == key);
 
-    public string ValueOf(LitmusStep write) => Test.ValueOf(write, ResultOf) ?? LitmusTest.Initial;
+    public string ValueOf(LitmusStep write) => Test.ValueOf(write, ResultOf) ?? LitmusTest.InitialValue;
 
     /// <summary>
     /// A get in a sentence: <c>c2's “get x” returns 1</c>. It may add who wrote that value.
     /// </summary>
-    public string Returns(LitmusStep get)
+    public string DescribeGet(LitmusStep get)
     {
-        var value = SeenBy(get) is [var write] ? UniqueValueOf(write) : Results[get.Index];
-        return $"{get.Named} returns {value}";
+        var value = WritesSeenBy(get) is [var write] ? UniqueValueOf(write) : Results[get.Index];
+        return $"{get.FullName} returns {value}";
     }
 
     /// <summary>A write's value, with its step if the value alone is ambiguous.</summary>
     public string UniqueValueOf(LitmusStep write)
     {
         var value = ValueOf(write);
-        var valuesOfKey = WritesOf(write.Key).Select(ValueOf).Append(LitmusTest.Initial);
+        var valuesOfKey = WritesOf(write.Key).Select(ValueOf).Append(LitmusTest.InitialValue);
         if (valuesOfKey.Count(other => other == value) == 1) return value;
 
         var stepNumber = write.Index - Test.StepsOf(write.Program).First().Index + 1;
@@ -140,7 +140,7 @@ internal sealed class Execution
     private static LitmusStep[]?[] ListSourceChoices(LitmusTest test, ConsistencyModel model, LitmusStep step)
     {
         if (!step.HasResult) return [null];
-        var sources = model.Sources(test, step.Key)
+        var sources = model.ListReadSources(test, step.Key)
             .Where(writes => !writes.Any(write => test.Precedes(step, write)));
         var mayBeSkipped = step.Condition != "";
         return mayBeSkipped ? [null, .. sources] : [.. sources];
@@ -192,7 +192,7 @@ internal sealed class Execution
     {
         var ownPut = WritesOf(get.Key)
             .LastOrDefault(put => put.Index < get.Index && Test.TransactionOf(put) == Test.TransactionOf(get));
-        return ownPut is null || SeenBy(get).Contains(ownPut);
+        return ownPut is null || WritesSeenBy(get).Contains(ownPut);
     }
 
     private string ResultOf(LitmusStep step) => step.Verb switch
@@ -211,15 +211,15 @@ internal sealed class Execution
         _isVisited[get.Index] = true;
 
         if (_isCircular || _sourcesByStep[get.Index] is not { } writes) return LitmusTest.Skipped;
-        if (writes is [] || writes.Any(ShouldSkip)) return LitmusTest.Initial;
-        return _model.Combine(writes.Select(ValueOf));
+        if (writes is [] || writes.Any(ShouldSkip)) return LitmusTest.InitialValue;
+        return _model.CombineValues(writes.Select(ValueOf));
     }
 
     private TransactionOperation ToOperation(LitmusStep step)
     {
         if (step.IsWrite) return new(TransactionFunction.Write, step.Key, ValueOf(step));
 
-        var writer = SeenBy(step) is [var put] ? Test.TransactionOf(put)!.Name : TransactionOperation.Initially;
+        var writer = WritesSeenBy(step) is [var put] ? Test.TransactionOf(put)!.Name : TransactionOperation.Initially;
         return new(TransactionFunction.Read, step.Key, Results[step.Index]) { Writer = writer };
     }
 

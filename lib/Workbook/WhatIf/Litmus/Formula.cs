@@ -30,7 +30,7 @@ internal sealed partial record Formula(string Token, params Formula[] Operands)
 
     /// <summary>The leaves that are not numbers.</summary>
     public IEnumerable<string> Names =>
-        Parts.Where(part => part.Operands is [] && Number(part.Token) is null).Select(part => part.Token);
+        Parts.Where(part => part.Operands is [] && ParseNumber(part.Token) is null).Select(part => part.Token);
 
     private bool IsLogical => Operands is not [] && (OrOperators.Contains(Token) || AndOperators.Contains(Token));
 
@@ -92,7 +92,7 @@ internal sealed partial record Formula(string Token, params Formula[] Operands)
     }
 
     /// <summary>The number that a value stands for; null for any other word.</summary>
-    public static long? Number(string value) =>
+    public static long? ParseNumber(string value) =>
         long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? number
             : null;
@@ -103,7 +103,7 @@ internal sealed partial record Formula(string Token, params Formula[] Operands)
     /// <exception cref="FormatException">It computes with a word, or overflows.</exception>
     public string? Evaluate(Func<string, string?> valueOf)
     {
-        if (Operands is []) return Number(Token) is null ? valueOf(Token) : Token;
+        if (Operands is []) return ParseNumber(Token) is null ? valueOf(Token) : Token;
 
         var left = Operands[0].Evaluate(valueOf);
         if (AndOperators.Contains(Token) && left != True) return left;
@@ -125,7 +125,7 @@ internal sealed partial record Formula(string Token, params Formula[] Operands)
             _ => FormatBool(left == right),
         };
 
-        Int128 ToNumber(string value) => Number(value) ?? throw new FormatException(
+        Int128 ToNumber(string value) => ParseNumber(value) ?? throw new FormatException(
             $"“{Token}” needs numbers, but may get {LitmusParser.Quote(value)}: "
             + "use numbers, and keys that hold numbers.");
 

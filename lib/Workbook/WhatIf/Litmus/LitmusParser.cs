@@ -7,7 +7,7 @@ namespace Workbook.Litmus;
 internal static partial class LitmusParser
 {
     /// <summary>The length of the longest name, key or value.</summary>
-    public const int LongestWord = 8;
+    public const int MaxWordLength = 8;
 
     private const int MaxTextLength = 1000;
     private const int MaxPrograms = 4;
@@ -61,10 +61,10 @@ internal static partial class LitmusParser
 
     public static string ExampleOf(LitmusVerb verb) => Array.Find(StepForms, form => form.Verb == verb).Example;
 
-    public static string CheckWord(string word) => word.Length <= LongestWord && word.All(char.IsAsciiLetterOrDigit)
+    public static string CheckWord(string word) => word.Length <= MaxWordLength && word.All(char.IsAsciiLetterOrDigit)
         ? word
         : throw new FormatException(
-            $"{Quote(word)} cannot be a name, a key or a value: write up to {LongestWord} letters and digits.");
+            $"{Quote(word)} cannot be a name, a key or a value: write up to {MaxWordLength} letters and digits.");
 
     private static void AddProgram(string line, List<LitmusStep> steps)
     {
@@ -141,7 +141,7 @@ internal static partial class LitmusParser
                 throw new FormatException(
                     $"No program is called {Quote(wait.Key)}: the programs are {Words.List(test.Programs)}.");
             if (test.Precedes(wait, wait))
-                throw new FormatException($"{wait.Named} would make {wait.Program} wait for itself: remove it.");
+                throw new FormatException($"{wait.FullName} would make {wait.Program} wait for itself: remove it.");
         }
     }
 
@@ -154,9 +154,11 @@ internal static partial class LitmusParser
             var unread = keys.Find(key => test.FindLastRead(key, step, GetBestCaseResult) is null);
             if (unread is not null)
                 throw new FormatException(
-                    $"{step.Named} uses {unread}, which {step.Program} has not read: write “get {unread}” before it.");
+                    $"{step.FullName} uses {unread}, which {step.Program} has not read: "
+                    + $"write “get {unread}” before it.");
             if (part.IsComparison && keys.Count == 0)
-                throw new FormatException($"{step.Named} compares no key that {step.Program} has read: get one first.");
+                throw new FormatException(
+                    $"{step.FullName} compares no key that {step.Program} has read: get one first.");
         }
 
         // In the best case, no get is skipped, and only the program itself aborts.

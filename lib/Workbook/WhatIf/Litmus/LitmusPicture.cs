@@ -48,7 +48,7 @@ internal sealed partial class LitmusPicture
         var title = $"{_run.Question.System}: {_run.Outcome}";
         var diagram = new SpaceTimeDiagram(title, lanes, arrows, spans, marks.Concat(MarkResults()))
         {
-            Begins = _run.StartTime,
+            SetupEnd = _run.StartTime,
             HidesIdle = true,
             Note = string.Join(' ', DescribeCircumstances()),
         };

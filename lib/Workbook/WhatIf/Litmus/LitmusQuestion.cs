@@ -35,10 +35,10 @@ public sealed record LitmusQuestion(LitmusSystem System, LitmusTest Test)
     }
 
     /// <summary>A record of rules in which only the rules of this question are off.</summary>
-    internal TRules Rules<TRules>() where TRules : class, new()
+    internal TRules CreateRules<TRules>() where TRules : class, new()
     {
         var rules = new TRules();
-        foreach (var name in RulesOff) rules = RuleTable<TRules>.Without(name, rules) ?? rules;
+        foreach (var name in RulesOff) rules = RuleTable<TRules>.SwitchOffRule(name, rules) ?? rules;
         return rules;
     }
 }

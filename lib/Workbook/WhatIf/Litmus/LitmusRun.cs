@@ -98,7 +98,7 @@ internal sealed class LitmusRun
         {
             var get = new LitmusStep(Index: 0, read.Program, LitmusVerb.Get, read.Key);
             var request = SendRequest(get, onAnswer: _ => { });
-            Run.RunUntil(() => !request.IsOpen, Question.System.Recovery);
+            Run.RunUntil(() => !request.IsOpen, Question.System.RecoveryTime);
         }
 
         foreach (var link in Plan.Perturbations.OfType<SlowLink>())
@@ -111,7 +111,7 @@ internal sealed class LitmusRun
         while (!IsOver())
         {
             var endedBefore = _endedSteps;
-            Run.RunUntil(IsOver, TimeoutFactor * Question.System.Recovery);
+            Run.RunUntil(IsOver, TimeoutFactor * Question.System.RecoveryTime);
             if (_endedSteps == endedBefore) return;
         }
 
@@ -162,7 +162,7 @@ internal sealed class LitmusRun
     private void EndStep(LitmusStep step, string? result)
     {
         _hasUnclearResult |= result is null;
-        if (step.Verb == LitmusVerb.Get && result == "") result = LitmusTest.Initial;
+        if (step.Verb == LitmusVerb.Get && result == "") result = LitmusTest.InitialValue;
         _results[step.Index] = result ?? "";
         _endTimes[step.Index] = Run.Now.SinceStart;
         _endedSteps++;

@@ -32,17 +32,17 @@ internal sealed class LitmusSearch
     public LitmusSearch(LitmusQuestion question)
     {
         Question = question;
-        Model = question.System.Model(question);
+        Model = question.System.ModelFor(question);
         _plans = new(() => new RandomPlans(question, question.System.Boot(question, CreateUntracedSchedule(seed: 0))));
 
         List<LitmusOutcome> outcomes = [];
         foreach (var outcome in Model.ListCandidateOutcomes(question.Test))
         {
-            var reason = Model.WhyForbidden(outcome);
+            var reason = Model.ExplainWhyForbidden(outcome);
             outcomes.Add(new(this, outcome.Key, reason));
             if (reason is not null) continue;
 
-            var serialOrder = outcome.Select(Model.SerialOrder).FirstOrDefault(order => order is not null);
+            var serialOrder = outcome.Select(Model.FindSerialOrder).FirstOrDefault(order => order is not null);
             if (serialOrder is not null) _serialOrders.Add(serialOrder);
         }
 
@@ -100,7 +100,7 @@ internal sealed class LitmusSearch
         List<Perturbation> pauses = [];
         foreach (var (step, nextStep) in order.Zip(order.Skip(1)))
         {
-            if (step.Verb != LitmusVerb.Get) pauses.Add(new ThinkTime(nextStep, Question.System.Spread));
+            if (step.Verb != LitmusVerb.Get) pauses.Add(new ThinkTime(nextStep, Question.System.ReplicationTime));
         }
 
         return new(Seed: 0, pauses) { Order = order };

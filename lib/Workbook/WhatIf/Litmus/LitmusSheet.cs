@@ -43,7 +43,7 @@ internal static class LitmusSheet
             OutcomeVerdict.NotFound => OutcomeMark.Undecided,
             _ => OutcomeMark.Forbidden,
         };
-        var headline = $"{Words.Capital(list.VerdictOn(outcome))}.";
+        var headline = $"{Words.Capitalize(list.VerdictOn(outcome))}.";
         return new(outcome.Text, mark, headline, list.ReasonFor(outcome) ?? "")
         {
             Run = outcome.Witness?.Number.ToString(CultureInfo.InvariantCulture) ?? "",
@@ -53,7 +53,7 @@ internal static class LitmusSheet
 
     private static OutcomeSystem ToSystemOption(LitmusSystem system)
     {
-        var rules = system.Rules.Select(rule => (Name: rule, Words: Words.Capital(Words.Spaced(rule))));
+        var rules = system.Rules.Select(rule => (Name: rule, Words: Words.Capitalize(Words.SplitPascalCase(rule))));
         List<(string Example, string Hint)> steps =
         [
             .. system.Verbs.Select(verb => (LitmusParser.ExampleOf(verb), HintFor(verb))),

@@ -57,7 +57,7 @@ public sealed record LitmusStep(int Index, string Program, LitmusVerb Verb, stri
     internal bool HasResult => Verb is LitmusVerb.Get;
 
     /// <summary>The step in a sentence: <c>c1's “put x 1”</c>.</summary>
-    internal string Named => $"{Program}'s “{this}”";
+    internal string FullName => $"{Program}'s “{this}”";
 
     /// <summary>The step as a program writes it: <c>put x 1</c>.</summary>
     public override string ToString()

@@ -56,16 +56,16 @@ public abstract class LitmusSystem
     internal virtual IReadOnlyList<string> UnusedRules => [];
 
     /// <summary>The time in which a write reaches every copy, if no link is slow.</summary>
-    internal virtual TimeSpan Spread => 10.Milliseconds();
+    internal virtual TimeSpan ReplicationTime => 10.Milliseconds();
 
     /// <summary>The longest delay of a slow link. It must not look like a failure.</summary>
-    internal virtual TimeSpan Slowest => 60.Milliseconds();
+    internal virtual TimeSpan MaxLinkDelay => 60.Milliseconds();
 
     /// <summary>The time that the system works on a step, if no link is slow.</summary>
-    internal virtual TimeSpan Request => 6.Milliseconds();
+    internal virtual TimeSpan RequestTime => 6.Milliseconds();
 
     /// <summary>The time that the system needs to go on without a failed server.</summary>
-    internal abstract TimeSpan Recovery { get; }
+    internal abstract TimeSpan RecoveryTime { get; }
 
     /// <summary>The system of that name, in upper or lower case.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
@@ -79,13 +79,13 @@ public abstract class LitmusSystem
     public override string ToString() => Name;
 
     /// <summary>The model that its paper gives for this question, with all rules on.</summary>
-    internal abstract ConsistencyModel Model(LitmusQuestion question);
+    internal abstract ConsistencyModel ModelFor(LitmusQuestion question);
 
     /// <summary>
     /// Sentences for the answer. They name everything that the adapter, or our version of the
     /// system, adds or leaves out, if that can change an outcome.
     /// </summary>
-    internal abstract IEnumerable<string> Notes(LitmusQuestion question);
+    internal abstract IEnumerable<string> ListNotes(LitmusQuestion question);
 
     /// <summary>Boots a cluster that is ready for the programs, with no key written yet.</summary>
     internal abstract LitmusCluster Boot(LitmusQuestion question, Schedule schedule);
@@ -100,7 +100,7 @@ public abstract class LitmusSystem
     }
 
     /// <summary>Does a step on a client of the engine's key/value stores.</summary>
-    private protected static async Task<string?> OnStore(Process process, LitmusStep step)
+    private protected static async Task<string?> RunStepOnStore(Process process, LitmusStep step)
     {
         var client = (StoreClient)process;
         var request = step.Verb switch

@@ -78,7 +78,7 @@ public sealed class LitmusTable : IDisplay
     {
         var question = row[0].List.Question;
         var title = question.System.Name + (question.WrongClocks ? ", wrong clocks" : "");
-        var model = Words.Capital(row[0].List.Model);
+        var model = Words.Capitalize(row[0].List.Model);
         var notes = string.Join(' ', row.SelectMany(cell => cell.Notes).Distinct());
         return new(title, model, notes, [.. row.Select(cell => cell.ToRows(isDrawn))]);
     }
@@ -87,7 +87,7 @@ public sealed class LitmusTable : IDisplay
     /// <param name="Anomaly">The outcome that the test looks for.</param>
     private sealed record Cell(OutcomeList List, LitmusOutcome Anomaly)
     {
-        public IEnumerable<string> Notes => List.Question.System.Notes(List.Question);
+        public IEnumerable<string> Notes => List.Question.System.ListNotes(List.Question);
 
         /// <summary>Searches for the allowed outcome that is nearest to the anomaly.</summary>
         public static Cell Of(LitmusQuestion question, string anomaly, int runs)

@@ -7,7 +7,7 @@ namespace Workbook.Litmus;
 public sealed class LitmusTest
 {
     /// <summary>The result of a get that finds no write.</summary>
-    internal const string Initial = "0";
+    internal const string InitialValue = "0";
 
     /// <summary>The result of a step that does not run. No value looks like it.</summary>
     internal const string Skipped = "(skipped)";

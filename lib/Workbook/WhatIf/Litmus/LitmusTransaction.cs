@@ -79,11 +79,11 @@ internal sealed class LitmusTransaction(string name, IReadOnlyList<LitmusStep> s
             var mayEnd = step.Verb is LitmusVerb.Commit or LitmusVerb.Abort;
             var isEnd = mayEnd && step.Condition == "";
             if (beginStep is null && mayEnd)
-                throw new FormatException($"{step.Named} ends no transaction: write one like “{Example}”.");
+                throw new FormatException($"{step.FullName} ends no transaction: write one like “{Example}”.");
             if (beginStep is not null && !mayEnd && step.Verb is not (LitmusVerb.Get or LitmusVerb.Put))
-                throw new FormatException($"{step.Named} cannot be inside a transaction: write “commit” before it.");
+                throw new FormatException($"{step.FullName} cannot be inside a transaction: write “commit” before it.");
             if (isEnd && parts[^1].Count == 1)
-                throw new FormatException($"{step.Named} ends an empty transaction: add a get or a put before it.");
+                throw new FormatException($"{step.FullName} ends an empty transaction: add a get or a put before it.");
 
             if (beginStep is not null) parts[^1].Add(step);
             else if (step.Verb != LitmusVerb.After) parts.Add([step]);
@@ -93,6 +93,6 @@ internal sealed class LitmusTransaction(string name, IReadOnlyList<LitmusStep> s
         }
 
         if (beginStep is null) return parts;
-        throw new FormatException($"{beginStep.Named} has no end: add “commit” or “abort”.");
+        throw new FormatException($"{beginStep.FullName} has no end: add “commit” or “abort”.");
     }
 }

@@ -82,7 +82,7 @@ internal sealed class OrderCheck
         check.AddProgramOrder();
         foreach (var get in execution.Gets)
         {
-            var seenWrites = execution.SeenBy(get);
+            var seenWrites = execution.WritesSeenBy(get);
             check.AddSeenWrites(get, seenWrites);
             if (ordering == Ordering.AnyOldValue) continue;
             foreach (var write in execution.WritesOf(get.Key).Except(seenWrites))
@@ -123,10 +123,10 @@ internal sealed class OrderCheck
             foreach (var second in Test.Steps.Where(second => Test.Precedes(first, second)))
             {
                 if (first.Program == second.Program)
-                    AddFact(EndOf(first), EffectOf(second), () => $"{first.Named} comes before its “{second}”.");
+                    AddFact(EndOf(first), EffectOf(second), () => $"{first.FullName} comes before its “{second}”.");
                 else if (_ordering != Ordering.StaleReads || GoesToLeader(second))
                     AddFact(EndOf(first), EffectOf(second),
-                        () => $"{first.Named} is over before {second.Named} begins.");
+                        () => $"{first.FullName} is over before {second.FullName} begins.");
             }
         }
 
@@ -136,13 +136,13 @@ internal sealed class OrderCheck
 
     private void AddSeenWrites(LitmusStep get, LitmusStep[] seenWrites)
     {
-        string DescribeGet() => _execution.Returns(get);
+        string DescribeGet() => _execution.DescribeGet(get);
         foreach (var write in seenWrites)
-            AddFact(EffectOf(write), EffectOf(get), () => $"{DescribeGet()}, so it comes after {write.Named}.");
+            AddFact(EffectOf(write), EffectOf(get), () => $"{DescribeGet()}, so it comes after {write.FullName}.");
         if (_ordering == Ordering.AnyOldValue) return;
         foreach (var (first, second) in seenWrites.Zip(seenWrites.Skip(1)))
             AddFact(EffectOf(first), EffectOf(second),
-                () => $"{DescribeGet()}, so {first.Named} comes before {second.Named}.");
+                () => $"{DescribeGet()}, so {first.FullName} comes before {second.FullName}.");
     }
 
     /// <summary>
@@ -184,10 +184,10 @@ internal sealed class OrderCheck
         var prefix = EndOf(write) == EffectOf(write) ? "" : "the end of ";
         var suffix = seenWrites is [{ Verb: LitmusVerb.Put } put, ..] ? $", which follows “{put}”" : "";
         AddFact(EffectOf(get), EndOf(write),
-            () => $"{_execution.Returns(get)}, so it comes before {prefix}{write.Named}{suffix}.");
+            () => $"{_execution.DescribeGet(get)}, so it comes before {prefix}{write.FullName}{suffix}.");
         if (seenWrites is [.., var last])
             AddFact(EffectOf(last), EffectOf(write),
-                () => $"{_execution.Returns(get)}, so {last.Named} comes before {write.Named}.");
+                () => $"{_execution.DescribeGet(get)}, so {last.FullName} comes before {write.FullName}.");
         return this;
     }
 
@@ -195,7 +195,8 @@ internal sealed class OrderCheck
     {
         var (write, get, seenWrites) = unseen;
         AddFact(EffectOf(write), EffectOf(seenWrites[0]),
-            () => $"{_execution.Returns(get)} after {write.Named}, so {seenWrites[0].Named} is the later write.");
+            () => $"{_execution.DescribeGet(get)} after {write.FullName}, "
+                + $"so {seenWrites[0].FullName} is the later write.");
         return this;
     }
 

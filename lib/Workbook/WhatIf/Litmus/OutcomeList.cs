@@ -103,7 +103,7 @@ public sealed class OutcomeList : IDisplay
         {
             foreach (var rule in Question.RulesOff.Intersect(Question.System.UnusedRules))
                 yield return $"These programs never use the rule {rule}, so switching it off changes nothing.";
-            foreach (var note in Question.System.Notes(Question)) yield return note;
+            foreach (var note in Question.System.ListNotes(Question)) yield return note;
             if (Question.Failures)
                 yield return "A run has up to two crashes or network faults, which are repaired. No client crashes.";
             if (Unanswered > 0)
@@ -213,7 +213,7 @@ public sealed class OutcomeList : IDisplay
         var witness = run.Witness with { Number = Runs - 1 };
         var index = _outcomes.FindIndex(outcome => outcome.Text == text);
         if (index < 0)
-            _outcomes.Add(new(_search, text, _search.Model.WhyForbidden(Question.Test, run.Results), witness));
+            _outcomes.Add(new(_search, text, _search.Model.ExplainWhyForbidden(Question.Test, run.Results), witness));
         else if (_outcomes[index].Witness is not { } oldWitness || witness.IsSimplerThan(oldWitness))
             _outcomes[index] = new(_search, text, _outcomes[index].Reason, witness);
     }

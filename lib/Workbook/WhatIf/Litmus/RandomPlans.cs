@@ -25,7 +25,7 @@ internal sealed class RandomPlans(LitmusQuestion question, LitmusCluster cluster
         if (number % runsPerRace == 1)
             return new((ulong)number, [.. DrawRace(random, clients), new Placement(clients)]);
 
-        var slowDelay = _system.Slowest * random.NextLogUniform(0.2, 1);
+        var slowDelay = _system.MaxLinkDelay * random.NextLogUniform(0.2, 1);
         List<Perturbation> perturbations = [];
         var hasFailures = question.Failures && random.Chance(0.8);
         var areFailuresBrief = number % 8 == 2; // One run in eight, and never a race.
@@ -48,11 +48,11 @@ internal sealed class RandomPlans(LitmusQuestion question, LitmusCluster cluster
     /// </summary>
     private List<Perturbation> DrawRace(Rng random, NodeId[] clients)
     {
-        var start = random.Next(TimeSpan.Zero, _system.Spread + (_system.Slowest / 2));
+        var start = random.Next(TimeSpan.Zero, _system.ReplicationTime + (_system.MaxLinkDelay / 2));
         var readers = _test.Programs.Select(program => _test.StepsOf(program).First()).Where(step => step.HasResult);
         return
         [
-            .. DrawSlowLinks(random, clients, _system.Slowest),
+            .. DrawSlowLinks(random, clients, _system.MaxLinkDelay),
             .. DrawEarlierReads(random),
             .. readers.Select(step => new ThinkTime(step, WritesLater(step) ? start / 2 : start)),
         ];
@@ -120,7 +120,7 @@ internal sealed class RandomPlans(LitmusQuestion question, LitmusCluster cluster
     {
         var laterStepShare = random.Pick([0.1, 0.6]);
         var writerShare = random.Pick([0.1, 0.8]);
-        var maxPause = random.Pick([slowDelay, 2 * slowDelay, _system.Spread]);
+        var maxPause = random.Pick([slowDelay, 2 * slowDelay, _system.ReplicationTime]);
         List<Perturbation> pauses = [];
         foreach (var step in _requests)
         {
@@ -128,7 +128,7 @@ internal sealed class RandomPlans(LitmusQuestion question, LitmusCluster cluster
             var firstStepShare = step.IsWrite ? writerShare : 1;
             var share = isFirst && !isSerial ? firstStepShare : laterStepShare;
             if (awaitsRecovery && random.Chance(0.2))
-                pauses.Add(new ThinkTime(step, random.Next(TimeSpan.Zero, 2 * _system.Recovery)));
+                pauses.Add(new ThinkTime(step, random.Next(TimeSpan.Zero, 2 * _system.RecoveryTime)));
             else if (random.Chance(share)) pauses.Add(new ThinkTime(step, random.Next(TimeSpan.Zero, maxPause)));
         }
 
@@ -142,8 +142,8 @@ internal sealed class RandomPlans(LitmusQuestion question, LitmusCluster cluster
         for (var index = 0; index < count; index++)
         {
             // Half of the failures strike while a request is on its way.
-            var delay = random.Chance(0.5) ? TimeSpan.Zero : random.Next(TimeSpan.Zero, _system.Request);
-            var baseLength = areBrief ? _system.Recovery / 12 : _system.Recovery;
+            var delay = random.Chance(0.5) ? TimeSpan.Zero : random.Next(TimeSpan.Zero, _system.RequestTime);
+            var baseLength = areBrief ? _system.RecoveryTime / 12 : _system.RecoveryTime;
             var outage = new Outage(random.Pick(_requests), delay, baseLength * random.NextLogUniform(0.5, 6));
             var server = random.Pick(cluster.Servers);
             var others = cluster.Run.Nodes.Select(node => node.Id).Except([server, .. cluster.Clients]).ToList();

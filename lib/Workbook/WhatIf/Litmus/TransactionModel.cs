@@ -16,7 +16,7 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
         isStrict: false);
 
     /// <summary>Each transaction runs alone. No such run makes the system abort one.</summary>
-    public override IReadOnlyList<LitmusStep>? SerialOrder(Execution execution)
+    public override IReadOnlyList<LitmusStep>? FindSerialOrder(Execution execution)
     {
         var test = execution.Test;
         if (test.Transactions.Any(transaction => !transaction.RollsBack && transaction.IsAborted(execution.Results)))
@@ -37,7 +37,7 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
             test.Steps.Where(earlier => test.Precedes(earlier, step)).OrderBy(CountPredecessors).Append(step);
     }
 
-    public override string? Objection(Execution execution)
+    public override string? FindViolation(Execution execution)
     {
         var result = execution.ToHistory(withRealTime: false).IsSerializable();
         if (result.Verdict == Verdict.No) return $"{result.Headline} ({result.Anomaly}). {result.Reason}";

@@ -19,7 +19,7 @@ internal sealed class TransactionSteps(TransactionSystem system, LitmusTest test
     private readonly Dictionary<LitmusTransaction, Task<string?>> _taskByTransaction = [];
 
     /// <inheritdoc cref="LitmusCluster.RunStep"/>
-    public async Task<string?> Do(Process client, LitmusStep step)
+    public async Task<string?> RunStep(Process client, LitmusStep step)
     {
         var transaction = test.TransactionOf(step)!;
         var answer = _answers[step.Index].Task;
@@ -81,7 +81,7 @@ internal sealed class TransactionSteps(TransactionSystem system, LitmusTest test
             var resolvedStep = await _turns[step.Index].Task;
             if (resolvedStep is null) continue;
             if (step.Verb == LitmusVerb.Abort) throw new StopException(LitmusTransaction.Aborted);
-            if (step.IsWrite) await records.Put(step.Key, Formula.Number(resolvedStep.Value)!.Value);
+            if (step.IsWrite) await records.Put(step.Key, Formula.ParseNumber(resolvedStep.Value)!.Value);
             result = step.Verb switch
             {
                 LitmusVerb.Get => Formula.FormatNumber(await records.Get(step.Key)),

@@ -11,22 +11,22 @@ internal abstract class TransactionSystem : LitmusSystem
         LitmusVerb.After,
     ];
 
-    internal override ConsistencyModel Model(LitmusQuestion question) => TransactionModel.StrictlySerializable;
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) => TransactionModel.StrictlySerializable;
 
     internal override void Check(LitmusTest test)
     {
         base.Check(test);
         foreach (var put in test.Steps.Where(step => step.IsWrite))
         {
-            var value = test.ValueOf(put, _ => LitmusTest.Initial)!;
-            if (Formula.Number(value) is not { } number || Formula.FormatNumber(number) != value)
+            var value = test.ValueOf(put, _ => LitmusTest.InitialValue)!;
+            if (Formula.ParseNumber(value) is not { } number || Formula.FormatNumber(number) != value)
                 throw new FormatException(
-                    $"{put.Named} writes neither a plain number nor a key, but {Name} stores only numbers: "
+                    $"{put.FullName} writes neither a plain number nor a key, but {Name} stores only numbers: "
                     + $"write “put {put.Key} 1”.");
         }
     }
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         var transactions = question.Test.Transactions;
         if (transactions.Any(transaction => !transaction.IsTriedOnce))

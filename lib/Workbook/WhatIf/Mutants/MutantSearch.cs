@@ -61,7 +61,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
             Runs = _runs,
             Reached = _runsReachingEdit,
             IsProbed = mutant.IsProbed,
-            Spoiled = _inconclusiveRuns,
+            InconclusiveRuns = _inconclusiveRuns,
             FalseAssertion = _falseAssertion,
             Scenario = _worstFinding?.Scenario.Name,
             Seed = _worstFinding?.Schedule.Seed,
@@ -107,7 +107,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
         if (!isWorse && !isFirstFalseAssertion) return;
 
         var original = mutant.PlayOriginal(scenario, schedule);
-        if (original is null || original.Violation is not null) return;
+        if (original is null || original.Message is not null) return;
         _falseAssertion ??= probe.FalseAssertion?.Message;
         if (!isWorse) return;
 
@@ -115,7 +115,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
         else if (probe.StopReason is { } why) KeepIfWorse(Judgment.Endless, why);
         else if (FailsByChance(scenario, run!)) return;
         else if (kind == Judgment.Stuck) JudgeLateRun(run!);
-        else KeepIfWorse(kind, run!.Violation!, run);
+        else KeepIfWorse(kind, run!.Message!, run);
 
         void JudgeFlood(Simulation? floodedRun, Simulation originalRun)
         {
@@ -137,9 +137,9 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
             var longerRun = mutant.Play(() => scenario.Play(relaxedSchedule), secondProbe);
             var outcome = secondProbe.StopReason is null ? MutantVerdict.KindOf(longerRun) : Judgment.Stuck;
             const string lateMessage = "The work gets done, but misses a deadline.";
-            if (outcome == Judgment.Stuck) KeepIfWorse(outcome, lateRun.Violation!, lateRun);
+            if (outcome == Judgment.Stuck) KeepIfWorse(outcome, lateRun.Message!, lateRun);
             else if (outcome == Judgment.Inconclusive) _inconclusiveRuns++;
-            else if (longerRun!.Violation is { } violation) KeepIfWorse(outcome, violation, longerRun);
+            else if (longerRun!.Message is { } violation) KeepIfWorse(outcome, violation, longerRun);
             else KeepIfWorse(Judgment.Slower, $"{lateMessage} At that time: {lateRun.Harm}");
         }
 
@@ -187,7 +187,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
     {
         if (probe.StopReason is not null) return true;
         var secondRun = mutant.Play(() => scenario.Play(schedule), new Probe(mutantNumber));
-        return secondRun?.Run.Course == run?.Run.Course;
+        return secondRun?.Run.TimingHash == run?.Run.TimingHash;
     }
 
     /// <summary>
@@ -199,12 +199,12 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
         foreach (var schedule in ListNextSchedules(failingRun))
         {
             var run = PlayWithProbe(() => scenario.Play(schedule));
-            if (run.Violation is null || run.Property != failingRun.Property) continue;
-            if (mutant.PlayOriginal(scenario, schedule) is { Violation: null }) candidates.Add(run);
+            if (run.Message is null || run.Property != failingRun.Property) continue;
+            if (mutant.PlayOriginal(scenario, schedule) is { Message: null }) candidates.Add(run);
         }
 
-        var smallest = Shrinking.Best(candidates, out _);
-        return smallest.Violation is null ? WithProbedReplays(failingRun) : smallest;
+        var smallest = Shrinker.ShrinkShortest(candidates, out _);
+        return smallest.Message is null ? WithProbedReplays(failingRun) : smallest;
 
         // A smaller run that spoils the script, never ends, or does other harm is of no use.
         ScenarioRun PlayWithProbe(Func<ScenarioRun> play)
@@ -217,7 +217,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
         }
 
         bool DoesOtherHarm(ScenarioRun run) =>
-            run.Violation is not null && MutantVerdict.KindOf(run) != MutantVerdict.KindOf(failingRun);
+            run.Message is not null && MutantVerdict.KindOf(run) != MutantVerdict.KindOf(failingRun);
 
         ScenarioRun WithProbedReplays(ScenarioRun run)
         {

@@ -113,7 +113,7 @@ public sealed class MutantVerdict : IDisplay
         Judgment.NoCounterexample => DescribeCoverage(),
         Judgment.NotReached => $"The edited code never ran in {FormatRuns(Runs)}, so nothing has tested it.",
         Judgment.Inconclusive => $"{FormatRuns(Reached)} reached the edit, but no scenario could follow its script.",
-        _ => Counterexample?.Violation ?? FirstFailure!,
+        _ => Counterexample?.Message ?? FirstFailure!,
     };
 
     /// <summary>Further lines about the search, each after a line break.</summary>
@@ -133,7 +133,7 @@ public sealed class MutantVerdict : IDisplay
     internal bool IsProbed { get; init; }
 
     /// <summary>The runs in which the edit spoiled the scenario's own script.</summary>
-    internal int Spoiled { get; init; }
+    internal int InconclusiveRuns { get; init; }
 
     /// <summary>The seed of the first failing run.</summary>
     internal ulong? Seed { get; init; }
@@ -161,7 +161,7 @@ public sealed class MutantVerdict : IDisplay
         if (Counterexample is { } run)
         {
             var heading = new Story($"{Headline}, found in {FormatRuns(Runs)}", []) { Subtitle = Notes.Trim() };
-            return MimeBundle.Below(heading, run.Story());
+            return MimeBundle.Stack(heading, run.Story());
         }
 
         var headlineHtml = new Story(Headline, []).ToMimeBundle().Html;
@@ -173,11 +173,11 @@ public sealed class MutantVerdict : IDisplay
     /// <summary>The verdict on one run, which is null if its script has given up.</summary>
     internal static Judgment KindOf(ScenarioRun? run) => run switch
     {
-        null or { Broken.IsInconclusive: true } => Judgment.Inconclusive,
-        { Violation: null } => Judgment.NoCounterexample,
-        { Broken: null, Run.Failure: not null } => Judgment.Crashes,
-        { Broken.Kind: PropertyKind.Liveness } => Judgment.Stuck,
-        { Broken.Kind: PropertyKind.Cost } => Judgment.Slower,
+        null or { Violation.IsInconclusive: true } => Judgment.Inconclusive,
+        { Message: null } => Judgment.NoCounterexample,
+        { Violation: null, Run.Failure: not null } => Judgment.Crashes,
+        { Violation.Kind: PropertyKind.Liveness } => Judgment.Stuck,
+        { Violation.Kind: PropertyKind.Cost } => Judgment.Slower,
         _ => Judgment.Unsafe,
     };
 
@@ -187,7 +187,8 @@ public sealed class MutantVerdict : IDisplay
     private string DescribeCoverage()
     {
         var text = IsProbed ? $"{FormatRuns(Reached)} reached the edit. " : UnprobedNote;
-        if (Spoiled > 0) text += $"In {FormatRuns(Spoiled)}, the scenario could not follow its script. ";
+        if (InconclusiveRuns > 0)
+            text += $"In {FormatRuns(InconclusiveRuns)}, the scenario could not follow its script. ";
         return text + "That is no proof: the bad run may be one that nobody has tried.";
     }
 

@@ -45,7 +45,7 @@ internal sealed record MutationSweep(string System, int Runs, string[] Files)
     /// All mutations, in the seed's order. A hash gives each its place, so a change in the protocol
     /// leaves the order of the others as it is.
     /// </summary>
-    public IEnumerable<SourceEdit> Drawn(ulong seed) => SystemSources.Paths
+    public IEnumerable<SourceEdit> ListMutations(ulong seed) => SystemSources.Paths
         .Where(path => Files.Any(file => path.StartsWith($"{System}/{file}", StringComparison.Ordinal)))
         .SelectMany(Mutations.Of)
         .OrderBy(mutation => StableHash.Of(IdOf(mutation), seed));
@@ -54,7 +54,7 @@ internal sealed record MutationSweep(string System, int Runs, string[] Files)
     /// Compiles the mutants together, and gives each its judge. If they don't compile, each half is
     /// tried alone, until those are found that are at fault.
     /// </summary>
-    /// <param name="mutations">Mutations from one call of <see cref="Drawn"/>.</param>
+    /// <param name="mutations">Mutations from one call of <see cref="ListMutations"/>.</param>
     public List<Func<SweptMutant>> Compile(List<SourceEdit> mutations)
     {
         var compiled = Mutant.Compiler.Value.Compile(mutations, Mutant.SystemsFor(System));

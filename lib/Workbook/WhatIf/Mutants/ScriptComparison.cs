@@ -77,7 +77,7 @@ public sealed record ScriptOutcome(string Text, Judgment? Kind = null, ScenarioR
 
     private static ScriptOutcome Judge(ScenarioRun run)
     {
-        if (run.Violation is { } violation) return FromFailure(MutantVerdict.KindOf(run), violation, run);
+        if (run.Message is { } violation) return FromFailure(MutantVerdict.KindOf(run), violation, run);
         if (run.SometimesReached.Contains(ScenarioRun.CheckerGaveUp))
             return FromFailure(Judgment.Inconclusive, "The checker gave up.", run);
         return new("The checks found nothing unsafe, but they don't cover every harm.", Judgment.NoCounterexample, run);

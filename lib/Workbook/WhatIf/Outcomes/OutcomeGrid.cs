@@ -28,8 +28,8 @@ internal sealed record OutcomeGrid(
     {
         var headings = Tests.Select(test => $"<span role=\"columnheader\">{HtmlEncode(test.Name)}</span>");
         var groups = Rows.GroupBy(row => row.Model).Select(WriteModelGroup);
-        return new(MimeBundle.WithStylesOnce($$"""
-            <style>{{OutcomeSheet.Style}}</style><style>{{CourseAssets.Files.Text("outcome-grid.css")}}</style>
+        return new(MimeBundle.RemoveRepeatedStyles($$"""
+            <style>{{OutcomeSheet.Style}}</style><style>{{CourseAssets.Files.ReadText("outcome-grid.css")}}</style>
             <div class="wb-outcomes oc-grid" role="table" aria-label="Systems and litmus tests"
               style="--tests:{{Tests.Count}}">
             <div role="row" class="oc-heads"><span role="columnheader">System</span>{{string.Concat(headings)}}</div>
@@ -37,7 +37,7 @@ internal sealed record OutcomeGrid(
             </div>
             <script>
             (function () {
-            {{CourseAssets.Files.Script("WhatIf/Outcomes/outcome-grid.js")}}})();
+            {{CourseAssets.Files.GetScript("WhatIf/Outcomes/outcome-grid.js")}}})();
             </script>
             """), ToString());
     }

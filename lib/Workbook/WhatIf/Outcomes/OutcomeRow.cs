@@ -50,7 +50,7 @@ internal sealed record OutcomeRow(string Outcome, OutcomeMark Mark, string Headl
     /// <summary>The site keeps a picture in a file, until a reader opens it.</summary>
     public string RunHtml => Picture is null
         ? "<div class=\"oc-run\" data-undrawn></div>"
-        : $"<div class=\"oc-run\">{MimeBundle.Later(Picture.ToMimeBundle().Html)}</div>";
+        : $"<div class=\"oc-run\">{MimeBundle.MarkForLazyLoading(Picture.ToMimeBundle().Html)}</div>";
 
     public string ToHtml()
     {

@@ -83,8 +83,8 @@ internal sealed record OutcomeSheet(
 
     /// <summary>The table of litmus tests has the same style.</summary>
     internal static readonly string Style =
-        EmbeddedAssets.Engine.Style("kit.css", "wb-outcomes")
-        + "\n" + CourseAssets.Files.Text("outcomes.css").TrimEnd();
+        EmbeddedAssets.Engine.GetStyle("kit.css", "wb-outcomes")
+        + "\n" + CourseAssets.Files.ReadText("outcomes.css").TrimEnd();
 
     public string ToHtml()
     {
@@ -97,7 +97,7 @@ internal sealed record OutcomeSheet(
         var rules = Question.Without.DefaultIfEmpty("")
             .Select(rule => $"<label>Rule off {WriteSelect("rule", ruleOptions, rule)}</label>");
         var clocksAttribute = system.HasClocks ? "" : " hidden";
-        return MimeBundle.WithStylesOnce($$"""
+        return MimeBundle.RemoveRepeatedStyles($$"""
             <style>{{Style}}</style>
             <div class="wb-outcomes" role="group" aria-label="What can happen?"
               data-question="{{HtmlEncode(Question.Id)}}" data-version="{{Answer.Version}}">
@@ -119,7 +119,7 @@ internal sealed record OutcomeSheet(
 
             <script data-shared="">
             window.workbookOutcomes = (function () {
-            {{CourseAssets.Files.Script("WhatIf/Outcomes/outcomes.js")}}return openOutcomeSheets;
+            {{CourseAssets.Files.GetScript("WhatIf/Outcomes/outcomes.js")}}return openOutcomeSheets;
             })();
             </script>
             <script>workbookOutcomes();</script>

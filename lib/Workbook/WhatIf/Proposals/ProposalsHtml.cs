@@ -18,8 +18,8 @@ internal static partial class ProposalsHtml
 
     private const string RulesNote = "All `rules` are switched on.";
 
-    private static readonly string Style = EmbeddedAssets.Engine.Style("kit.css", "wb-change")
-        + ColorFallbacks.AddTo($"\n{CourseAssets.Files.Text("proposals.css").TrimEnd()}");
+    private static readonly string Style = EmbeddedAssets.Engine.GetStyle("kit.css", "wb-change")
+        + ColorFallbacks.AddTo($"\n{CourseAssets.Files.ReadText("proposals.css").TrimEnd()}");
 
     /// <param name="questions">The proposals. An edit of a lecture's cell has no verdict.</param>
     /// <param name="systems">The files whose lines the reader may edit.</param>
@@ -35,7 +35,7 @@ internal static partial class ProposalsHtml
         </div>
         <script data-shared="">
         window.workbookProposals = (function () {
-        {{CourseAssets.Files.Script("WhatIf/Proposals/proposals.js")}}return openProposals;
+        {{CourseAssets.Files.GetScript("WhatIf/Proposals/proposals.js")}}return openProposals;
         })();
         </script>
         <script>workbookProposals();</script>
@@ -136,7 +136,7 @@ internal static partial class ProposalsHtml
 
     /// <summary>A site loads the picture with a script, so the words are there, too.</summary>
     private static string WriteCounterexample(RecordedVerdict verdict) => verdict.Picture.Length == 0 ? "" : $"""
-        <div class="cl-run">{WriteIntroduction(verdict.Kind)}{MimeBundle.Later(verdict.ToPictureHtml())}
+        <div class="cl-run">{WriteIntroduction(verdict.Kind)}{MimeBundle.MarkForLazyLoading(verdict.ToPictureHtml())}
         <noscript>{string.Concat(verdict.Story.Select(WriteSentence))}</noscript></div>
         """;
 

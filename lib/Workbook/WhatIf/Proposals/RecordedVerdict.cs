@@ -31,7 +31,7 @@ internal sealed partial record RecordedVerdict(
     {
         var story = verdict.Counterexample?.Story().ToMimeBundle();
         var html = proposal.IsAsked ? story?.Html : null;
-        var picture = StyleElementPattern().Replace(MimeBundle.WithStylesOnce(html ?? ""), ToStyleReference);
+        var picture = StyleElementPattern().Replace(MimeBundle.RemoveRepeatedStyles(html ?? ""), ToStyleReference);
         var storyLines = story?.Plain.Split('\n') ?? [];
         return new(proposal.Diff, verdict.Kind, HeadlineOf(verdict), verdict.Reason, storyLines, picture);
     }
@@ -64,7 +64,7 @@ internal sealed partial record RecordedVerdict(
     {
         var file = reference.Groups[1].Value;
         var cssClass = reference.Groups[2].Value;
-        return $"<style>{EmbeddedAssets.Engine.Style(file, cssClass)}</style>";
+        return $"<style>{EmbeddedAssets.Engine.GetStyle(file, cssClass)}</style>";
     }
 
     [GeneratedRegex("<style>(.*?)</style>", RegexOptions.Singleline)]

@@ -27,7 +27,7 @@ public sealed class LightClientTests
         _chain.Grow(3);
         Assert.Null(_light.Add(_chain.Blocks.Select(block => block.Header)));
         Assert.Equal((4, 10), (_light.CountConfirmations(shown), _light.Height));
-        Assert.Equal(_chain.Confirmations(_payment.Txid), _light.CountConfirmations(shown));
+        Assert.Equal(_chain.CountConfirmations(_payment.Txid), _light.CountConfirmations(shown));
     }
 
     [Fact]

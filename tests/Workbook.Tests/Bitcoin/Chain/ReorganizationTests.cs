@@ -20,8 +20,8 @@ public sealed class ReorganizationTests
         Assert.Equal(BlockOutcome.Reorganized, change.Outcome);
         Assert.Equal([a1], change.Disconnected);
         Assert.Equal([b1, _chain.Tip], change.Connected);
-        Assert.Equal((0, 2), (_chain.Confirmations(a1.Block!.Transactions[1].Txid),
-            _chain.Confirmations(b1.Block!.Transactions[1].Txid)));
+        Assert.Equal((0, 2), (_chain.CountConfirmations(a1.Block!.Transactions[1].Txid),
+            _chain.CountConfirmations(b1.Block!.Transactions[1].Txid)));
         Assert.True(_chain.Unspent.HasSameOutputsAs(_chain.Rebuilt()));
     }
 
@@ -118,10 +118,10 @@ public sealed class ReorganizationTests
             Assert.Null(pool.Add(payment));
             var fork = chain.Tip;
             pool.ApplyChange(chain.Add(pool.CreateTemplate(Chains.Anybody, fork.Header.Time + 600, "a").Build()));
-            Assert.Equal((1, 0), (chain.Confirmations(payment.Txid), pool.Count));
+            Assert.Equal((1, 0), (chain.CountConfirmations(payment.Txid), pool.Count));
             pool.ApplyChange(chain.Add(chain.BlockOn(fork, "b")));
             pool.ApplyChange(chain.Add(chain.BlockOn(chain.Tree.Blocks[^1], "b")));
-            return chain.Confirmations(payment.Txid) == 0 && pool.Find(payment.Txid) is null;
+            return chain.CountConfirmations(payment.Txid) == 0 && pool.Find(payment.Txid) is null;
         }
     }
 }

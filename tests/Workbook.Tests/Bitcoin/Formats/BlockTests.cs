@@ -115,7 +115,7 @@ public sealed class BlockTests
     [InlineData("21,000,000 BTC", Satoshis.MaxValue)]
     [InlineData("-0.5 BTC", -50_000_000)]
     public void Amounts_are_written_in_bitcoins(string text, long satoshis) =>
-        Assert.Equal(text, Satoshis.Text(satoshis));
+        Assert.Equal(text, Satoshis.Format(satoshis));
 
     [Fact]
     public void Bitcoins_are_whole_numbers_of_satoshis()

@@ -7,7 +7,7 @@ namespace Workbook.Tests.Bitcoin;
 public sealed class BitcoinRecoveryTests
 {
     private readonly BitcoinCluster _cluster =
-        new BitcoinCluster(1, BitcoinStage.MinedByHand with { Peers = 2 }).RunFor(5.Seconds());
+        new BitcoinCluster(1, BitcoinStage.ManualMiningOptions with { Peers = 2 }).RunFor(5.Seconds());
 
     [Fact]
     public void A_peer_that_has_given_up_on_a_parent_asks_again_when_it_hears_of_the_child()
@@ -24,7 +24,8 @@ public sealed class BitcoinRecoveryTests
     {
         var gift = _cluster["p2"].Pay(BitcoinCluster.ScriptOf("p1"), 2.Bitcoins());
         var payment = Payment.Spend(WalletCoin.Of(gift, 0))
-            .Pay(BitcoinCluster.ScriptOf("p2"), 2.Bitcoins() - BitcoinWallet.UsualFee).Sign(_cluster["p1"].Wallet.Key);
+            .Pay(BitcoinCluster.ScriptOf("p2"), 2.Bitcoins() - BitcoinWallet.DefaultFee)
+            .Sign(_cluster["p1"].Wallet.Key);
         Assert.Null(_cluster.RunFor(5.Seconds()).Partition("p1")["p1"].Submit(payment));
 
         // After a crash p1 has its own payment, but not the one that it depends on.
@@ -39,7 +40,7 @@ public sealed class BitcoinRecoveryTests
         var all = _cluster["p1"].Chain.Unspent.CoinsOf(BitcoinCluster.ScriptOf("p1"));
         Mine(_cluster, "p2", 2).RunFor(10.Seconds());
         _cluster["p1"].Submit(Payment.Spend(all)
-            .Pay(BitcoinCluster.ScriptOf("p2"), all.Sum(coin => coin.Amount) - BitcoinWallet.UsualFee)
+            .Pay(BitcoinCluster.ScriptOf("p2"), all.Sum(coin => coin.Amount) - BitcoinWallet.DefaultFee)
             .Sign(_cluster["p1"].Wallet.Key));
         Mine(_cluster.RunFor(5.Seconds()), "p2", 1).RunFor(5.Seconds()).Partition("p1");
         Mine(Mine(_cluster, "p1", 2).Ask("p1", "pay p2 1 bitcoin"), "p2", 5).Heal().RunFor(5.Minutes());
@@ -59,7 +60,7 @@ public sealed class BitcoinRecoveryTests
 
     private static BitcoinCluster Mine(BitcoinCluster cluster, NodeId peer, int blocks)
     {
-        for (var block = 0; block < blocks; block++) cluster.Ask(peer, BitcoinCluster.FindBlock);
+        for (var block = 0; block < blocks; block++) cluster.Ask(peer, BitcoinCluster.FindBlockOperation);
         return cluster;
     }
 }

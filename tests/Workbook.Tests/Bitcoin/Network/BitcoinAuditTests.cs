@@ -16,7 +16,7 @@ public sealed class BitcoinAuditTests
         var played =
             _cluster.Play(_ => _cluster.Run.Eventually(BitcoinProperties.Convergence, () => false, 1.Seconds()));
 
-        Assert.Equal(BitcoinProperties.SpentOnce, played.Broken?.Property);
+        Assert.Equal(BitcoinProperties.SpentOnce, played.Violation?.Property);
     }
 
     [Fact]
@@ -24,10 +24,10 @@ public sealed class BitcoinAuditTests
     {
         var seller = _cluster["p2"].Wallet;
         var payment = _cluster["p1"].Pay(seller.Script, 1.Bitcoins());
-        Assert.Null(_cluster.RunFor(10.Seconds()).FindDamage());
+        Assert.Null(_cluster.RunFor(10.Seconds()).FindViolation());
 
         seller.Accept(payment.Txid, TimeSpan.Zero);
 
-        Assert.Equal(BitcoinProperties.CorrectWallets, _cluster.FindDamage()?.Property);
+        Assert.Equal(BitcoinProperties.CorrectWallets, _cluster.FindViolation()?.Property);
     }
 }

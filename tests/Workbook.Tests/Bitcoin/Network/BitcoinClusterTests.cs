@@ -16,11 +16,11 @@ public sealed class BitcoinClusterTests
         cluster.RunFor(1.Minutes());
 
         Assert.All(cluster.Peers, peer => Assert.True(peer.Pool.Find(payment.Txid) is not null
-            || peer.Chain.Confirmations(payment.Txid) > 0));
+            || peer.Chain.CountConfirmations(payment.Txid) > 0));
         var seller = cluster["p2"].Wallet;
         Assert.Empty(seller.Accepted);
         Assert.True(cluster.Run.RunUntil(() => seller.Accepted.Count > 0, cluster.Interval * 50));
-        Assert.Equal(3, cluster["p2"].Chain.Confirmations(payment.Txid));
+        Assert.Equal(3, cluster["p2"].Chain.CountConfirmations(payment.Txid));
         Assert.Equal(new Acceptance(payment.Txid, 10.Bitcoins(), 3, cluster.Run.Now.SinceStart), seller.Accepted[0]);
     }
 
@@ -31,8 +31,8 @@ public sealed class BitcoinClusterTests
         var cluster = new BitcoinCluster(seed: 4);
         cluster.Partition("p1", "p2");
         var payment = cluster["p1"].Pay(BitcoinCluster.ScriptOf("p3"), 10.Bitcoins());
-        Assert.True(
-            cluster.Run.RunUntil(() => cluster["p1"].Chain.Confirmations(payment.Txid) > 0, cluster.Interval * 60));
+        Assert.True(cluster.Run.RunUntil(
+            () => cluster["p1"].Chain.CountConfirmations(payment.Txid) > 0, cluster.Interval * 60));
         cluster.RunFor(cluster.Interval * 20);
         var (here, there) = (cluster["p1"].Chain.Tip, cluster["p5"].Chain.Tip);
         Assert.NotEqual(here.Hash, there.Hash);
@@ -42,8 +42,8 @@ public sealed class BitcoinClusterTests
         var change = Assert.Single(cluster["p1"].Switches, change => change.Depth > 1);
         Assert.Equal(here.Hash, change.From.Hash);
         Assert.Equal(there.Hash, cluster["p1"].Chain[there.Height].Hash);
-        Assert.True(
-            cluster.Run.RunUntil(() => cluster["p5"].Chain.Confirmations(payment.Txid) > 0, cluster.Interval * 30));
+        Assert.True(cluster.Run.RunUntil(
+            () => cluster["p5"].Chain.CountConfirmations(payment.Txid) > 0, cluster.Interval * 30));
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class BitcoinClusterTests
         var played = cluster.Play(_ =>
             cluster.Partition("p1", "p2").Ask("p1", "pay p2 1 bitcoin").RunFor(cluster.Interval * 12).Quiesce());
         Assert.StartsWith("in block", Assert.Single(cluster.Run.Requests, asked => !asked.Operation.IsRead).Answer);
-        Assert.Equal(isReturned, played.Violation is null);
+        Assert.Equal(isReturned, played.Message is null);
     }
 
     [Fact]
@@ -149,7 +149,7 @@ public sealed class BitcoinClusterTests
 
         cluster.RunFor(2.Minutes());
         Assert.Empty(answers);
-        Assert.Equal((block.Hash, 1), (peer.Chain.Tip.Hash, peer.Chain.Confirmations(payment.Txid)));
+        Assert.Equal((block.Hash, 1), (peer.Chain.Tip.Hash, peer.Chain.CountConfirmations(payment.Txid)));
 
         static BitcoinTransaction Stripped(BitcoinTransaction whole) =>
             whole with { Inputs = [.. whole.Inputs.Select(input => input with { Witness = Witness.Empty })] };

@@ -119,7 +119,7 @@ public sealed class ScriptTests
     [InlineData("5102abcd", null)]
     public void Only_whole_pushes_after_OP_RETURN_are_data(string script, string? data) =>
         Assert.Equal(
-            data, StandardOutput.DataIn(new BitcoinScript(Hex.Parse(script))) is { } found ? Hex.Of(found) : null);
+            data, StandardOutput.ReadData(new BitcoinScript(Hex.Parse(script))) is { } found ? Hex.Of(found) : null);
 
     [Fact]
     public void Signature_checks_are_counted_before_anything_runs()

@@ -59,7 +59,7 @@ public sealed class TransparencyStageTests
         new TransparencyStage
         {
             Script = $"{until}; 1ms isolate browser; 2ms browser visit shop; 950000ms reconnect browser",
-        }.Play().Run.Unanswered());
+        }.Play().Run.DescribeUnanswered());
 
     private static string Sketch(string script) => WithoutDigits(TileSketch.Of<TransparencyStage>(script));
 

@@ -42,6 +42,6 @@ public sealed class ChainStageTests
 
         Assert.Equal(500.Milliseconds(), stage.Record().Run.Death?.At);
         Assert.Contains("lost for good", stage.ToMimeBundle().Plain);
-        Assert.Null(stage.Visit().Violation);
+        Assert.Null(stage.Visit().Message);
     }
 }

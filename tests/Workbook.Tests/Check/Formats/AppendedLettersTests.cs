@@ -40,7 +40,7 @@ public sealed class AppendedLettersTests
     {
         const string drawing = "|-Ax-| |-Ay-|\n|-Rq-|";
         var history = History.Parse(drawing);
-        var excerpt = history.Excerpt(drawing, history.IsLinearizable().Smallest());
+        var excerpt = history.Excerpt(drawing, history.IsLinearizable().Shrink());
         Assert.Equal(Verdict.No, History.Parse(excerpt).IsLinearizable().Verdict);
     }
 }

@@ -22,22 +22,23 @@ public sealed class StartTests
 
         Assert.Equal(Verdict.Yes, history.IsLinearizable(model.StartingAt(start)).Verdict);
         Assert.Equal(Verdict.No, history.IsLinearizable(model).Verdict);
-        Assert.Equal(start, history.IsLinearizable(model).PossibleStart());
+        Assert.Equal(start, history.IsLinearizable(model).FindInitialValue());
     }
 
     [Fact]
     public void No_initial_value_is_suggested_if_none_explains_the_history()
     {
-        Assert.Null(Sketch.History("c1 1-2 write 1; c1 3-4 read = 2").IsLinearizable().PossibleStart());
-        Assert.Null(TransactionHistory.Parse("T1 0-1: w x 1\nT2 2-3: r x 2").IsStrictlySerializable().PossibleStart());
-        Assert.Null(TransactionHistory.Parse("T1 0-1: r x 2\nT2: w x 2").IsSerializable().PossibleStart());
+        Assert.Null(Sketch.History("c1 1-2 write 1; c1 3-4 read = 2").IsLinearizable().FindInitialValue());
+        Assert.Null(
+            TransactionHistory.Parse("T1 0-1: w x 1\nT2 2-3: r x 2").IsStrictlySerializable().FindInitialValue());
+        Assert.Null(TransactionHistory.Parse("T1 0-1: r x 2\nT2: w x 2").IsSerializable().FindInitialValue());
     }
 
     [Fact]
     public void Registers_of_transactions_may_begin_with_any_value()
     {
         var history = TransactionHistory.Parse("T1: r x 10, w x 11\nT2: r y 10, r x 11");
-        Assert.Equal("10", history.IsSerializable().PossibleStart());
+        Assert.Equal("10", history.IsSerializable().FindInitialValue());
         Assert.Equal(Verdict.Yes, history.StartingAt("10").IsSerializable().Verdict);
         Assert.Equal(Verdict.Yes, history.StartingAt("x 10, y 10").IsSerializable().Verdict);
         Assert.Equal(Verdict.No, history.StartingAt("x 10").IsSerializable().Verdict);

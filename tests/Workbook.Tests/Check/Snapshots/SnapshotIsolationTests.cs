@@ -66,7 +66,7 @@ public sealed class SnapshotIsolationTests
     [Fact]
     public void The_smallest_part_keeps_the_level() => Assert.Equal(
         ["T1", "T2", "T3", "T4"],
-        Parse($"A: r a 0, w b 1|B: r b 0, w a 1|{LongFork}").IsSnapshotIsolated().Smallest()
+        Parse($"A: r a 0, w b 1|B: r b 0, w a 1|{LongFork}").IsSnapshotIsolated().Shrink()
             .Select(transaction => transaction.Name).Order());
 
     [Fact]

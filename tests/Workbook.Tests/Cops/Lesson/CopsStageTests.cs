@@ -36,7 +36,7 @@ public sealed class CopsStageTests
         var photos = Enumerable.Range(0, 8).Select(photo => $"{1 + (20 * photo)}ms c1 add photo");
         var views = Enumerable.Range(0, 200).Select(view => $"200.{view:000}ms c1 view album");
 
-        Assert.Null(new CopsStage { Script = string.Join("; ", photos.Concat(views)) }.Visit().Violation);
+        Assert.Null(new CopsStage { Script = string.Join("; ", photos.Concat(views)) }.Visit().Message);
     }
 
     private static string OnlyEurope(string sketch) =>

@@ -55,5 +55,5 @@ public sealed class EthereumStageTests
         Assert.Null(new EthereumStage
         {
             Script = "seed 1000992; 2725.1234ms m1 mine; 2817.8458ms crash m2; 6468.0226ms mallory forge block",
-        }.Visit().Violation);
+        }.Visit().Message);
 }

@@ -38,7 +38,7 @@ public sealed class FarmStageTests
         for (var back = 20; back <= 36; back++)
         {
             var script = $"seed 1 until 0.5s; 1ms crash P1; 5ms isolate B1; {back}ms reconnect B1; 60ms C2 x = x+1";
-            Assert.Null(new FarmStage { Script = script }.Play().Run.Unanswered());
+            Assert.Null(new FarmStage { Script = script }.Play().Run.DescribeUnanswered());
         }
     }
 }

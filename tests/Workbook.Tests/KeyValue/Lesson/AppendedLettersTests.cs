@@ -14,8 +14,8 @@ public sealed class AppendedLettersTests
     [Fact]
     public void The_append_after_Z_is_not_taken_for_a_duplicate()
     {
-        Assert.Null(new KeyValueStage { Script = Clicks + "6000ms c1 get x" }.Play().Violation);
-        Assert.Null(new ShardStage { Script = Clicks + "6000ms c1 get x" }.Play().Violation);
+        Assert.Null(new KeyValueStage { Script = Clicks + "6000ms c1 get x" }.Play().Message);
+        Assert.Null(new ShardStage { Script = Clicks + "6000ms c1 get x" }.Play().Message);
     }
 
     [Fact]
@@ -26,8 +26,8 @@ public sealed class AppendedLettersTests
 
         var played = new KeyValueStage { Script = script }.Play();
 
-        Assert.Equal(StoreJudge.Once, played.Property);
-        Assert.Contains("appended (28) once", played.Violation);
+        Assert.Equal(StoreJudge.ExactlyOnceName, played.Property);
+        Assert.Contains("appended (28) once", played.Message);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class KeyValueLessonTests
     public void A_get_in_a_deposed_leader_is_not_answered(ReadMode reads)
     {
         var story = KeyValueExamples.DeposedLeader(reads);
-        Assert.Null(story.Violation);
+        Assert.Null(story.Message);
         Assert.StartsWith("no answer", Assert.Single(story.SometimesReached));
         Assert.Equal(Outcome.Unknown, story.History!.Operations[^1].Outcome);
     }
@@ -38,7 +38,7 @@ public sealed class KeyValueLessonTests
 
         var played = store.Put("x", "20", "c1").HealOneWay(leader, "c2").Play(_ => store.RunFor(1.Seconds()));
 
-        Assert.Equal(("10", null), (answer, played.Violation));
+        Assert.Equal(("10", null), (answer, played.Message));
     }
 
     [Fact]

@@ -157,7 +157,7 @@ internal sealed class StudentParticipant(
         var before = mutant != IgnoresOwnWrites && open.Writes.TryGetValue(step.Key, out var own)
             ? own
             : _records[step.Key];
-        var after = mutant == ForgetsTheWriter ? new Cell(step.On(before, name).Number) : step.On(before, name);
+        var after = mutant == ForgetsTheWriter ? new Cell(step.Apply(before, name).Number) : step.Apply(before, name);
         if (step.Verb != Verb.Get) (mutant == WritesInPlace ? _records : open.Writes)[step.Key] = after;
         from.Reply(open.Reply = new Executed(after, before, open.Session, execute));
         if (mutant == UnlocksAfterEachStep) Unlock(name);

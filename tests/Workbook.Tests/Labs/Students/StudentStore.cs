@@ -12,7 +12,7 @@ internal sealed record Shelf(Dictionary<string, string> Data, Dictionary<string,
 
     public KeyValueReply Execute(KeyValueRequest request, bool skipsDuplicates = true)
     {
-        var (value, reply) = request.On(Data.GetValueOrDefault(request.Key));
+        var (value, reply) = request.Apply(Data.GetValueOrDefault(request.Key));
         if (request is Get || (skipsDuplicates && HasSeen(request))) return reply;
         (Data[request.Key], Seen[request.ClientId]) = (value!, request.Sequence);
         return reply;
@@ -71,8 +71,8 @@ internal sealed class StudentServer(long? most, Mutant mutant)
             _ => false,
         };
         if (_mutant == Mutant.WritesOnArrival && Raft.GetState().IsLeader && request is not Get)
-            _shelf.Data[request.Key] = request.On(_shelf.Data.GetValueOrDefault(request.Key)).Value!;
-        if (isAnsweredAtOnce) from.Reply(request.On(_shelf.Data.GetValueOrDefault(request.Key)).Reply);
+            _shelf.Data[request.Key] = request.Apply(_shelf.Data.GetValueOrDefault(request.Key)).Value!;
+        if (isAnsweredAtOnce) from.Reply(request.Apply(_shelf.Data.GetValueOrDefault(request.Key)).Reply);
         else Submit(request, from);
     }
 

@@ -9,7 +9,7 @@ public sealed class MapReduceVerdictTests
     public void A_finished_job_must_have_the_right_output()
     {
         var cluster = new MapReduceCluster();
-        Assert.Null(cluster.Play(_ => { }).Violation);
+        Assert.Null(cluster.Play(_ => { }).Message);
 
         var played = cluster.RunToEnd().Play(_ => cluster.Files.Delete("mr-out-0"));
 

@@ -39,8 +39,8 @@ public sealed class RulesTests
         var found = Explore.Seeds(Seeds.Count(80), seed => MapReduceScenarios.WordCount(seed, without));
         Assert.Contains(found.Violations, run => run.Violation.Contains(anomaly));
         TestContext.Current.TestOutputHelper!.WriteLine(found.ToString());
-        Assert.NotNull(found.Counterexample!.Violation);
-        Assert.Null(MapReduceScenarios.WordCount(found.Counterexample.Run.Schedule).Violation);
+        Assert.NotNull(found.Counterexample!.Message);
+        Assert.Null(MapReduceScenarios.WordCount(found.Counterexample.Run.Schedule).Message);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class RulesTests
         var run = MapReduceScenarios.WordCount("seed 40 faults 2-4", new() { RerunCompletedMaps = false });
 
         Assert.Single(run.Run.Nodes, node => node.IsUp);
-        Assert.Null(run.Violation);
+        Assert.Null(run.Message);
     }
 
     [Fact]

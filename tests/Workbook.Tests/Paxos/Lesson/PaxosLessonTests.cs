@@ -102,7 +102,8 @@ public sealed class PaxosLessonTests
     [InlineData(nameof(PaxosRules.RaisePromiseOnAccept), "reports “1: Alice”. It must report its highest")]
     public void Only_a_complete_acceptor_solves_the_exercise(string without, string words) => Assert.Contains(
         words,
-        $"{PaxosExercises.CheckAcceptor(() => new PaxosAcceptor(RuleTable<PaxosRules>.Without(without) ?? new()))}");
+        PaxosExercises.CheckAcceptor(() => new PaxosAcceptor(RuleTable<PaxosRules>.SwitchOffRule(without) ?? new()))
+            .ToString());
 
     [Theory]
     [InlineData(Lamport, "✓")]

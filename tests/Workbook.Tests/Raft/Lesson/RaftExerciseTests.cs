@@ -70,7 +70,7 @@ public sealed class RaftExerciseTests
     {
         Assert.Contains(Enumerable.Range(0, 500), seed =>
             RaftMutants.Run(
-                number, Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off }).Violation is not null);
+                number, Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off }).Message is not null);
         Assert.True(RaftMutants.Check(number, answer).IsRight);
         Assert.Contains(
             "go wrong in another way",

@@ -13,7 +13,7 @@ public sealed class RaftLessonTests
         Assert.Contains("s3 leads term 2, and adds entry 1 to its log. The copies that it sends are lost.", story);
         Assert.Contains("s1 wins term 3", story);
         Assert.Contains("commits entry 1, which is from term 1", story);
-        Assert.Null(RaftMistakes.PlayScenario("CommitOnlyOwnTerm", isOn: true)!.Violation);
+        Assert.Null(RaftMistakes.PlayScenario("CommitOnlyOwnTerm", isOn: true)!.Message);
     }
 
     [Fact]

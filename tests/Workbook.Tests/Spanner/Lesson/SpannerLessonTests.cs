@@ -10,7 +10,7 @@ public sealed class SpannerLessonTests
     public void A_deposed_Spanner_leader_does_not_announce_a_write_that_it_has_lost() => Assert.Null(new SpannerStage
     {
         Script = "10ms c2 read x; 11ms cut A1 A3; 12ms cut A1 A2; 60ms c1 write x; 1000ms heal A1 A3",
-    }.Visit().Violation);
+    }.Visit().Message);
 
     [Fact]
     public void A_transfer_and_a_local_read_have_a_caption_for_each_step()

@@ -42,6 +42,6 @@ public sealed class SlowNetworkTests
     {
         ICluster shell =
             new SparkShell(new SparkCluster(3, 1, options), new SparkOptions(), ShellQuestion.CreateAllQuestions);
-        return shell.RunToCompletion(_ => { }).Violation;
+        return shell.RunToCompletion(_ => { }).Message;
     }
 }

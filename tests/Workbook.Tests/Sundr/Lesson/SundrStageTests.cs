@@ -53,6 +53,6 @@ public sealed class SundrStageTests
             n => $"{(500 * n) + 1}ms Alice write login; {(500 * n) + 50}ms crash Alice; "
                 + $"{(500 * n) + 100}ms restart Alice; ");
 
-        Assert.Null(new SundrStage { Script = $"{string.Concat(clicks)}11000ms Carol read login" }.Visit().Violation);
+        Assert.Null(new SundrStage { Script = $"{string.Concat(clicks)}11000ms Carol read login" }.Visit().Message);
     }
 }

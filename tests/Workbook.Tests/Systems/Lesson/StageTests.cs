@@ -138,7 +138,7 @@ public sealed class StageTests
             1ms Alice write login; 50ms hold message 2 from Alice to server; 1200ms Alice write login
             1205ms Bob write net; 1215ms release message 2 from Alice to server; 1500ms Carol read net
             """,
-    }.Play().Violation);
+    }.Play().Message);
 
     [Fact]
     public void A_readers_run_is_shrunk_to_the_moves_that_matter()
@@ -151,7 +151,7 @@ public sealed class StageTests
         var counterexample = Shrink.Run(mine.Play());
 
         Assert.Equal("Election Safety", counterexample.Property);
-        Assert.Equal(["s1 time out", "s3 time out"], counterexample.Faults.Select(FaultText.Words));
+        Assert.Equal(["s1 time out", "s3 time out"], counterexample.Faults.Select(FaultText.Describe));
         Assert.Equal(5, Explore.Seeds(5, mine.Play).Violations.Count);
         Assert.Contains("<svg", counterexample.SpaceTime().ToMimeBundle().Html);
     }

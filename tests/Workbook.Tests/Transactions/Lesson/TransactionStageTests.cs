@@ -43,5 +43,5 @@ public sealed class TransactionStageTests
                 103.5ms lose message 3 from c1 to A; 105ms c2 audit; 108.5ms hold message 1 from A to c2
                 110ms release message 2 from c1 to A; 112ms release message 1 from A to c1
                 """,
-        }.Visit().Violation);
+        }.Visit().Message);
 }

@@ -45,7 +45,7 @@ public sealed class VirtualMachineStageTests
 
         Assert.Equal(2.Seconds(), at);
         Assert.Contains("lost for good", why, StringComparison.Ordinal);
-        Assert.Null(stage.Visit().Violation);
+        Assert.Null(stage.Visit().Message);
         Assert.Contains(HardScenario.Unrecoverable, stage.Visit().SometimesReached);
     }
 }

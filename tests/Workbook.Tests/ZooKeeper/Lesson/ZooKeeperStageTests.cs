@@ -33,5 +33,5 @@ public sealed class ZooKeeperStageTests
 
     [Fact]
     public void The_stage_lets_a_client_wait_for_a_lock_that_nobody_gives_back() =>
-        Assert.Null(new ZooKeeperStage { Script = "1ms c2 lock/unlock; 80ms c1 lock/unlock" }.Visit().Violation);
+        Assert.Null(new ZooKeeperStage { Script = "1ms c2 lock/unlock; 80ms c1 lock/unlock" }.Visit().Message);
 }

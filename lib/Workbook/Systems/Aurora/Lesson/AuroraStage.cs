@@ -42,7 +42,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override TimeSpan Pace => 2.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(AuroraRules.WriteQuorumOfFour),
         nameof(AuroraRules.FourAreEnough),
         nameof(AuroraRules.ReadWhereComplete));
@@ -107,7 +107,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 1.7ms db1 drop cached x — Make db1 depend on storage.
                 2ms c1 get x — Only C1 can answer.
                 """,
-            Missed = () => _picture.NewestRecordCopies == AuroraCluster.Storage.Count && _x.Written > 0
+            Missed = () => _picture.NewestRecordCopies == AuroraCluster.Storage.Count && _x.HighestWritten > 0
                 ? "All six nodes have caught up, so no disk has an old x."
                 : null,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: ReadPageReply { Page: null } }
@@ -160,7 +160,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     };
 
     /// <summary>The volume has a second protection group, which stays empty and hidden.</summary>
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         WriteRecords when IsLogCutBefore(_captions.AnsweredUpTo) => null,
         WriteRecords { Records: [.., var last] } write => write.MinReadPoint.Lsn == 0 ? "log" : $"x = {ValueOf(last)}",
@@ -172,7 +172,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         LogState => "my log",
         GossipReply { Records: [.., var last] } => $"log up to x = {ValueOf(last)}",
         GetWriter or GetWriterReply => "",
-        _ => RisingValue.Label(message),
+        _ => RisingValue.LabelOf(message),
     };
 
     protected internal override Violation? Judge() => _x.Reword(base.Judge());

@@ -117,7 +117,7 @@ internal sealed class AuroraStagePicture
     {
         var isLost = violation?.Property == Durability;
         var isOutdated = violation is not null && !isLost;
-        var confirmedValue = isLost ? _changesByLsn[answeredUpTo].Value : $"{_x.Written}";
+        var confirmedValue = isLost ? _changesByLsn[answeredUpTo].Value : $"{_x.HighestWritten}";
 
         var putTile = DrawTile(confirmedValue, Finality.Final) with { Note = "done", IsRinged = violation is not null };
         var getTile = _lastReadValue is null
@@ -141,7 +141,7 @@ internal sealed class AuroraStagePicture
     private static MachineView DrawMachine(string name) => new(name) { Size = 44, IsQuiet = true };
 
     private static TileView DrawTile(string? value, Finality finality) =>
-        new($"x={value}", finality) { Hue = RisingValue.Number(value) };
+        new($"x={value}", finality) { Hue = RisingValue.ParseValue(value) };
 
     private static TileView DrawTile(SetKey change, Finality finality) => change.Key == "x"
         ? DrawTile(change.Value, finality)

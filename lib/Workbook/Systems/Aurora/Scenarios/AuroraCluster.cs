@@ -147,15 +147,15 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         var checkedRun = base.WithFinalChecks(played);
-        if (checkedRun.Broken is not { } violation) return checkedRun;
+        if (checkedRun.Violation is not { } violation) return checkedRun;
 
-        var explainCause = Explanations.Captions(Run, trace =>
+        var explainCause = Explanations.CreateCaptions(Run, trace =>
         {
-            var end = checkedRun.SeenBy?.Invoke() ?? Run.Now.SinceStart;
+            var end = checkedRun.FindViolationTime?.Invoke() ?? Run.Now.SinceStart;
             trace.RemoveAll(record => record.Time.SinceStart > end);
             var serverRecords = trace.FindAll(record => Servers.Contains(record.Node));
-            var remarks = serverRecords.Remarks().Reverse().DistinctBy(remark => remark.Event?.GetType()).Take(2);
-            return [.. remarks, .. serverRecords.Crashes().TakeLast(1), .. FindEvidence(trace, violation)];
+            var remarks = serverRecords.FindRemarks().Reverse().DistinctBy(remark => remark.Event?.GetType()).Take(2);
+            return [.. remarks, .. serverRecords.FindCrashes().TakeLast(1), .. FindEvidence(trace, violation)];
         });
         return checkedRun.WithViolation(
             violation with { Explains = record => explainCause(record) ?? violation.Explains?.Invoke(record) });
@@ -164,7 +164,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     /// <summary>The two records that clash, or the audit and the last record that it saw.</summary>
     private static IEnumerable<TraceRecord> FindEvidence(List<TraceRecord> trace, Violation violation)
     {
-        var writes = trace.Arrivals(message => message is WriteRecords { Records.Count: > 0 });
+        var writes = trace.FindArrivals(message => message is WriteRecords { Records.Count: > 0 });
         if (violation.Property == OneRecord) return writes.Reverse().DistinctBy(write => write.Peer);
 
         var audit = trace.FindLast(record => record.Message is ReplicaReadReply);
@@ -189,7 +189,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
             Enumerable.Range(0, LogRecord.GroupCount).Any(group => node.Copies[group].Complete < tails[group]);
     }
 
-    private Violation? CheckLastStep() => Run.LastRan?.Process switch
+    private Violation? CheckLastStep() => Run.LastActiveNode?.Process switch
     {
         AuroraAuditor auditor => auditor.Violation ?? CompareWithLog(auditor),
         StorageNode storage => FindConflictingRecord(storage),
@@ -208,7 +208,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
 
     private Violation? CheckSingleWriter()
     {
-        if (Run.LastRan?.Process is not AuroraDatabase { IsWriter: true } writer) return null;
+        if (Run.LastActiveNode?.Process is not AuroraDatabase { IsWriter: true } writer) return null;
         foreach (var name in Databases)
         {
             if (Run[name].Process is not AuroraDatabase { IsWriter: true } other || other == writer) continue;

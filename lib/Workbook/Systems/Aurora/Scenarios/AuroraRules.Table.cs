@@ -62,7 +62,7 @@ public sealed partial record AuroraRules
 
     private static Story? FindScriptedStory(string rule) => rule switch
     {
-        nameof(RefuseOldEpoch) => Table.Tell(rule, AuroraStories.OldWriter),
+        nameof(RefuseOldEpoch) => Table.TellStory(rule, AuroraStories.OldWriter),
         nameof(WaitForVdl) => AuroraStories.TellGapStory(Table[rule].Without),
         _ => null,
     };

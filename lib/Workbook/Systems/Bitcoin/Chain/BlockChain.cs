@@ -155,8 +155,8 @@ public sealed class BlockChain
     private ChainChange DescribeChange(KnownBlock addedBlock, KnownBlock oldTip)
     {
         var fork = Tip.FindForkWith(oldTip);
-        var disconnected = oldTip.After(fork);
-        var connected = Tip.After(fork);
+        var disconnected = oldTip.GetBlocksSince(fork);
+        var connected = Tip.GetBlocksSince(fork);
         return new ChainChange(addedBlock.Hash, GetOutcome(), addedBlock.Fault, [.. disconnected.Reverse()], connected);
 
         BlockOutcome GetOutcome()
@@ -190,13 +190,13 @@ public sealed class BlockChain
         var oldTip = Tip;
         var fork = Tip.FindForkWith(newTip);
         while (Tip != fork) DisconnectTip();
-        foreach (var block in newTip.After(fork))
+        foreach (var block in newTip.GetBlocksSince(fork))
         {
             var fault = Connect(block);
             if (fault is null) continue;
 
             while (Tip != fork) DisconnectTip();
-            foreach (var oldBlock in oldTip.After(fork)) Reconnect(oldBlock);
+            foreach (var oldBlock in oldTip.GetBlocksSince(fork)) Reconnect(oldBlock);
             return (block, fault);
         }
 
@@ -258,8 +258,8 @@ public sealed class BlockChain
         var maxReward = Rules.SubsidyAt(check.Height) + fees;
         if (reward <= maxReward) return null;
         return new BitcoinException(BitcoinError.CoinbaseAmount,
-            $"Block {block.Hash} pays its miner {Satoshis.Text(reward)}; "
-                + $"the subsidy at height {check.Height} and the fees are {Satoshis.Text(maxReward)}.");
+            $"Block {block.Hash} pays its miner {Satoshis.Format(reward)}; "
+                + $"the subsidy at height {check.Height} and the fees are {Satoshis.Format(maxReward)}.");
     }
 
     internal UnspentOutput? FindSpendableOutput(TxOutPoint outPoint)
@@ -356,7 +356,7 @@ public sealed class BlockChain
     /// The number of blocks in the chain that confirm a transaction: 1 if it is in the last block,
     /// 0 if it is in none (z in §11 is one less).
     /// </summary>
-    public int Confirmations(Hash256 txid) => BlockOf(txid) is { } block ? Height - block.Height + 1 : 0;
+    public int CountConfirmations(Hash256 txid) => BlockOf(txid) is { } block ? Height - block.Height + 1 : 0;
 
     /// <summary>
     /// Hashes that let another peer find the last common block: the chain's last ten, then at

@@ -145,7 +145,8 @@ public sealed record BlockTemplate : IDisplay
 
     /// <summary>The height, the parent, the number of transactions, and the reward.</summary>
     public override string ToString() =>
-        $"height {Height} on {Previous}: {Transactions.Count} transactions and a coinbase of {Satoshis.Text(Subsidy + Fees)}, target {Target}";
+        $"height {Height} on {Previous}: {Transactions.Count} transactions and a coinbase of "
+        + $"{Satoshis.Format(Subsidy + Fees)}, target {Target}";
 
     private BitcoinTransaction BuildCoinbase(long extraNonce, byte[]? commitment)
     {

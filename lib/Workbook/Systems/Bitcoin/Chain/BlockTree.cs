@@ -155,7 +155,7 @@ public sealed class BlockTree
         var startsInterval = interval != 0 && (parent.Height + 1) % interval == 0;
         if (!RulesInForce.Retarget || !startsInterval) return parent.Header.Bits;
 
-        var firstOfInterval = parent.At(parent.Height - (interval - 1));
+        var firstOfInterval = parent.AncestorAt(parent.Height - (interval - 1));
         var elapsedSeconds = (long)parent.Header.Time - firstOfInterval.Header.Time;
         return Rules.AdjustTarget(parent.Header.Bits, elapsedSeconds);
     }

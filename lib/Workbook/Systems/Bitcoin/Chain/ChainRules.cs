@@ -151,7 +151,7 @@ public sealed record ChainRules
             throw new ArgumentException($"A coinbase cannot be spent after {CoinbaseMaturity} blocks; give 1 or more.");
         if (!Satoshis.IsInRange(Subsidy))
             throw new ArgumentException(
-                $"A block cannot make {Satoshis.Text(Subsidy)}; give 0 to {Satoshis.Text(Satoshis.MaxValue)}.");
+                $"A block cannot make {Satoshis.Format(Subsidy)}; give 0 to {Satoshis.Format(Satoshis.MaxValue)}.");
         if (TemplateWeight is < 4000 or > BitcoinBlock.MaxWeight)
             throw new ArgumentException(
                 $"A block cannot be kept to a weight of {TemplateWeight}; give 4,000 to {BitcoinBlock.MaxWeight}.");

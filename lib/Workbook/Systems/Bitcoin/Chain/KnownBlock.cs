@@ -70,7 +70,7 @@ public sealed class KnownBlock : IDisplay
     /// <summary>The block at a height on this one's branch; itself at its own.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The height is below zero, before the
     /// checkpoint, or above this block's.</exception>
-    public KnownBlock At(int height)
+    public KnownBlock AncestorAt(int height)
     {
         if (height < 0 || height > Height)
             throw new ArgumentOutOfRangeException(
@@ -87,8 +87,8 @@ public sealed class KnownBlock : IDisplay
     {
         ArgumentNullException.ThrowIfNull(other);
         var commonHeight = Math.Min(Height, other.Height);
-        var ourBlock = At(commonHeight);
-        var theirBlock = other.At(commonHeight);
+        var ourBlock = AncestorAt(commonHeight);
+        var theirBlock = other.AncestorAt(commonHeight);
         while (ourBlock != theirBlock)
         {
             ourBlock = ourBlock.Parent!;
@@ -99,7 +99,7 @@ public sealed class KnownBlock : IDisplay
     }
 
     /// <summary>The blocks after an ancestor, up to and including this one, lowest first.</summary>
-    internal IReadOnlyList<KnownBlock> After(KnownBlock ancestor)
+    internal IReadOnlyList<KnownBlock> GetBlocksSince(KnownBlock ancestor)
     {
         var path = new KnownBlock[Height - ancestor.Height];
         var block = this;

@@ -100,7 +100,7 @@ public sealed class LightClient : IDisplay
             payment.Proof.FindFault(payment.Transaction, block.Header, payment.Coinbase, payment.CoinbaseProof);
         if (fault is not null) throw fault;
 
-        var isOnBestBranch = block.Height <= Height && Tip.At(block.Height) == block;
+        var isOnBestBranch = block.Height <= Height && Tip.AncestorAt(block.Height) == block;
         return isOnBestBranch ? Height - block.Height + 1 : 0;
     }
 

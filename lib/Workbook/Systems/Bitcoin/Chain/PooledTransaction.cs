@@ -50,7 +50,7 @@ public sealed class PooledTransaction : IDisplay
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The id and the fee.</summary>
-    public override string ToString() => $"{Transaction.Txid}: fee {Satoshis.Text(Fee)}, weight {Weight}";
+    public override string ToString() => $"{Transaction.Txid}: fee {Satoshis.Format(Fee)}, weight {Weight}";
 
     /// <summary>The transaction and all its ancestors, in order of arrival.</summary>
     internal IReadOnlyList<PooledTransaction> GetSelfAndAncestors() => FindReachable(entry => entry.Parents);

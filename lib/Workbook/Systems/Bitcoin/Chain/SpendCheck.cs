@@ -83,15 +83,15 @@ internal sealed class SpendCheck(
             totalIn += coin.Output.Amount;
             if (!Satoshis.IsInRange(coin.Output.Amount) || !Satoshis.IsInRange(totalIn))
                 return CreateFault(BitcoinError.Amount, transaction,
-                    $"spends more than the {Satoshis.Text(Satoshis.MaxValue)} that there will be");
+                    $"spends more than the {Satoshis.Format(Satoshis.MaxValue)} that there will be");
             spentCoins[index] = coin;
         }
 
         fee = totalIn - transaction.TotalOut;
         if (fee >= 0) return null;
         return CreateFault(BitcoinError.NotEnough, transaction,
-            $"pays {Satoshis.Text(transaction.TotalOut)}, "
-                + $"and the outputs that it spends hold {Satoshis.Text(totalIn)}");
+            $"pays {Satoshis.Format(transaction.TotalOut)}, "
+                + $"and the outputs that it spends hold {Satoshis.Format(totalIn)}");
     }
 
     /// <summary>
@@ -146,7 +146,7 @@ internal sealed class SpendCheck(
     private long MedianTimeBefore(int coinHeight)
     {
         var previousHeight = Math.Clamp(coinHeight - 1, 0, parent.Height);
-        return parent.At(previousHeight).MedianTime;
+        return parent.AncestorAt(previousHeight).MedianTime;
     }
 
     private static string FormatLockTime(uint lockTime) =>

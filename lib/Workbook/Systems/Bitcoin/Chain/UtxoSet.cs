@@ -47,7 +47,7 @@ public sealed class UtxoSet : IDisplay
 
     /// <summary><c>4,012 unspent outputs with 100,250 BTC</c></summary>
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{Count:N0} unspent outputs with {Satoshis.Text(Total)}");
+        string.Create(CultureInfo.InvariantCulture, $"{Count:N0} unspent outputs with {Satoshis.Format(Total)}");
 
     /// <summary>
     /// Removes the outputs that a transaction spends, and adds those that it creates.

@@ -264,11 +264,12 @@ public sealed record BitcoinTransaction : IDisplay
             var amount = Outputs[index].Amount;
             if (!Satoshis.IsInRange(amount))
                 return CreateFault(BitcoinError.Amount,
-                    $"pays {Satoshis.Text(amount)} in output {index}; an amount is from 0 to {Satoshis.Text(Satoshis.MaxValue)}");
+                    $"pays {Satoshis.Format(amount)} in output {index}; "
+                    + $"an amount is from 0 to {Satoshis.Format(Satoshis.MaxValue)}");
             total += amount;
             if (!Satoshis.IsInRange(total))
                 return CreateFault(BitcoinError.Amount,
-                    $"pays more in its outputs than the {Satoshis.Text(Satoshis.MaxValue)} that there will be");
+                    $"pays more in its outputs than the {Satoshis.Format(Satoshis.MaxValue)} that there will be");
         }
 
         return null;

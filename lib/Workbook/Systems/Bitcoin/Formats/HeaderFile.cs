@@ -15,7 +15,7 @@ namespace Workbook.Bitcoin;
 /// </remarks>
 public static partial class HeaderFile
 {
-    private static readonly TextInput Input = new(TextFiles.Refuse, option: null);
+    private static readonly TextInput Input = new(TextFiles.CreateError, encodingOption: null);
 
     /// <summary>The headers, in the file's order.</summary>
     /// <exception cref="IOException">The file is missing, or holds anything else.</exception>
@@ -69,7 +69,7 @@ public static partial class HeaderFile
 
             var match = HexLinePattern().Match(line);
             if (!match.Success)
-                throw CreateReadError(path, $"line {lines.LineNumber()} is not a header");
+                throw CreateReadError(path, $"line {lines.GetLineNumber()} is not a header");
 
             var heightGroup = match.Groups["height"];
             int? height = heightGroup.Success ? int.Parse(heightGroup.Value, CultureInfo.InvariantCulture) : null;

@@ -20,7 +20,7 @@ public static class Satoshis
     public static long Bitcoins(this double bitcoins) => (long)Math.Round(bitcoins * PerBitcoin);
 
     /// <summary>An amount in bitcoins: <c>0.5 BTC</c>.</summary>
-    public static string Text(long satoshis) =>
+    public static string Format(long satoshis) =>
         string.Create(CultureInfo.InvariantCulture, $"{(decimal)satoshis / PerBitcoin:#,0.########} BTC");
 
     /// <summary>Whether an amount is from 0 to <see cref="MaxValue"/>.</summary>

@@ -22,7 +22,7 @@ public sealed record TxOutput(long Amount, BitcoinScript ScriptPubKey) : IDispla
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The amount and the script.</summary>
-    public override string ToString() => $"{Satoshis.Text(Amount)} to {ScriptPubKey}";
+    public override string ToString() => $"{Satoshis.Format(Amount)} to {ScriptPubKey}";
 
     internal static TxOutput Read(ref ByteReader reader)
     {

@@ -77,7 +77,7 @@ internal sealed class BitcoinCaptions(BitcoinCluster cluster, CoinLedger ledger)
     private string DescribeSwitch(BitcoinPeer seller, ChainSwitch change)
     {
         var fork = change.From.FindForkWith(change.To);
-        var abandonedBlocks = change.From.After(fork);
+        var abandonedBlocks = change.From.GetBlocksSince(fork);
         var abandonedReceivers = abandonedBlocks.Select(block => ledger.ReceiverOf(block.Block!));
         var pendingReceivers = ledger.ListPendingReceivers(seller);
         if (abandonedReceivers.Intersect(pendingReceivers).Any()) HasReturnedPayment = true;

@@ -33,13 +33,14 @@ public static class BitcoinExercises
         var change = SumPaidTo(changeKey);
         if (paid != amount)
             return ExerciseResult.NotYet(
-                $"The payee should get {Satoshis.Text(amount)}; the outputs for their key have {Satoshis.Text(paid)}.");
+                $"The payee should get {Satoshis.Format(amount)}; "
+                + $"the outputs for their key have {Satoshis.Format(paid)}.");
 
         var fee = coin.Amount - transaction.TotalOut;
         if (fee > maxFee)
         {
             return ExerciseResult.NotYet(
-                $"{Satoshis.Text(fee)} are in no output, so the miner gets them. A coin is always spent whole: "
+                $"{Satoshis.Format(fee)} are in no output, so the miner gets them. A coin is always spent whole: "
                     + "pay the change back to yourself.");
         }
 
@@ -48,7 +49,8 @@ public static class BitcoinExercises
                 "Somebody else is paid, too: the change should be paid to the sender's key.");
         if (fee <= 0) return ExerciseResult.NotYet("Nothing is left for the miner, who then has no reason to take it.");
         return ExerciseResult.Right(
-            $"The payee has {Satoshis.Text(paid)}, {Satoshis.Text(change)} come back, and {Satoshis.Text(fee)} are for the miner.");
+            $"The payee has {Satoshis.Format(paid)}, {Satoshis.Format(change)} come back, "
+            + $"and {Satoshis.Format(fee)} are for the miner.");
 
         long SumPaidTo(PublicKey key) =>
             transaction.Outputs.Where(output => IsLockedTo(output.ScriptPubKey, key)).Sum(output => output.Amount);

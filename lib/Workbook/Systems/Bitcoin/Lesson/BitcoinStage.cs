@@ -39,7 +39,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     protected internal override TimeSpan Pace => 6.Seconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
-        Only(nameof(BitcoinRules.WaitForConfirmations), nameof(BitcoinRules.SpendOnlyUnspentOnThisBranch));
+        PickRules(nameof(BitcoinRules.WaitForConfirmations), nameof(BitcoinRules.SpendOnlyUnspentOnThisBranch));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
@@ -115,7 +115,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     /// Three peers with so little power that only the reader finds blocks. The short interval
     /// makes them compare their chains soon after a link is healed.
     /// </summary>
-    internal static BitcoinClusterOptions MinedByHand => new()
+    internal static BitcoinClusterOptions ManualMiningOptions => new()
     {
         Peers = 3,
         Power = 1e-12,
@@ -130,7 +130,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected override BitcoinCluster Boot(Schedule schedule, BitcoinRules rules)
     {
-        var options = MinedByHand with { Peers = 2, Attacker = PeerStrategy.DoubleSpend, AttackerShare = 0.3 };
+        var options = ManualMiningOptions with { Peers = 2, Attacker = PeerStrategy.DoubleSpend, AttackerShare = 0.3 };
         var cluster = new BitcoinCluster(schedule, options with { Names = Names, Rules = rules });
         _ledger = new(cluster);
         _captions = new(cluster, _ledger);
@@ -153,7 +153,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
         return new($"at block {_captions.LetterOf(peer.Chain.Tip.Hash)}");
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         TransactionMessage sent => $"eve pays {_ledger.ReceiverOf(sent.Txid)}",
         BlockMessage sent => $"block {_captions.LetterOf(sent.Hash)}",

@@ -22,7 +22,7 @@ internal sealed class BitcoinStagePicture(BitcoinCluster cluster, CoinLedger led
     /// <summary>Notes what an event has changed.</summary>
     public void OnEvent(TraceRecord record)
     {
-        var mayHaveChanged = _lanes.Follow(record);
+        var mayHaveChanged = _lanes.UpdateAfterEvent(record);
         if (mayHaveChanged) _cachedView = null;
     }
 
@@ -102,7 +102,7 @@ internal sealed class BitcoinStagePicture(BitcoinCluster cluster, CoinLedger led
             var isUndone = brokenProperty == PaymentFinality && paymentBlock is null;
             return new("delivered", Finality.Final)
             {
-                Note = paymentBlock is null ? "not paid" : $"paid in block {nameOf(paymentBlock.Found!.Hash)}",
+                Note = paymentBlock is null ? "not paid" : $"paid in block {nameOf(paymentBlock.MinedBlock!.Hash)}",
                 IsRinged = brokenProperty == OneSalePerCoin || isUndone,
             };
         }
@@ -111,7 +111,7 @@ internal sealed class BitcoinStagePicture(BitcoinCluster cluster, CoinLedger led
         if (paymentBlock is not null || pendingReceiver == seller)
         {
             var depth = paymentBlock is null ? 0 : tip.Number - paymentBlock.Number + 1;
-            return new("waits", Finality.Tentative) { Note = $"{depth} of {MinedByHand.Confirmations} blocks" };
+            return new("waits", Finality.Tentative) { Note = $"{depth} of {ManualMiningOptions.Confirmations} blocks" };
         }
 
         var owner = tip.Chain.SelectMany(ReceiversOf).FirstOrDefault();
@@ -124,7 +124,7 @@ internal sealed class BitcoinStagePicture(BitcoinCluster cluster, CoinLedger led
 
     private BlockView DrawBlock(StageBlock block, Finality finality, Property? brokenProperty)
     {
-        if (block.Found is not { } found)
+        if (block.MinedBlock is not { } found)
         {
             var coinTile = new TileView("1 coin", Finality.Final) { Note = "for eve", Hue = Hue.Gold };
             return new BlockView(0, [coinTile]);

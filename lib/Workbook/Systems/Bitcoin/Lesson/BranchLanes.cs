@@ -8,7 +8,7 @@ namespace Workbook.Bitcoin;
 /// <param name="parent">The block before it.</param>
 internal sealed class StageBlock(FoundBlock? found, StageBlock? parent)
 {
-    public FoundBlock? Found => found;
+    public FoundBlock? MinedBlock => found;
 
     public StageBlock? Parent => parent;
 
@@ -89,7 +89,7 @@ internal sealed class BranchLanes
     public StageBlock TipOf(string peer) => _tipByPeer[peer];
 
     /// <summary>Looks at the peers again, and says whether the picture may change.</summary>
-    public bool Follow(TraceRecord record)
+    public bool UpdateAfterEvent(TraceRecord record)
     {
         if (record.Kind == TraceKind.Timer) return false;
         var carriesData = record.Message is TransactionMessage or BlockMessage;
@@ -123,9 +123,9 @@ internal sealed class BranchLanes
             return view with
             {
                 Key = block.Key,
-                From = block.Found?.Miner.Name,
+                From = block.MinedBlock?.Miner.Name,
                 Parent = block.Parent?.Key,
-                Note = block.Found is { } found ? $"by {found.Miner}" : "earlier",
+                Note = block.MinedBlock is { } found ? $"by {found.Miner}" : "earlier",
                 Finality = finality,
                 Hue = Hue.Gray,
                 Interest = InterestOf(view),
@@ -165,7 +165,7 @@ internal sealed class BranchLanes
         foreach (var tip in ListAllTips()) yield return new Branch(tip, "An abandoned branch", Finality.Lost);
     }
 
-    private int MiningOrderOf(StageBlock block) => block.Found is { } found ? _blockByHash.IndexOf(found.Hash) : 0;
+    private int MiningOrderOf(StageBlock block) => block.MinedBlock is { } found ? _blockByHash.IndexOf(found.Hash) : 0;
 
     private string NameBranch(StageBlock tip)
     {

@@ -20,7 +20,7 @@ internal sealed class CoinLedger(BitcoinCluster cluster)
         if (PaymentByReceiver.TryGetValue(receiver, out var payment)) return payment;
 
         payment = Payment.Spend(_coin)
-            .Pay(BitcoinCluster.ScriptOf(receiver), _coin.Amount - BitcoinWallet.UsualFee)
+            .Pay(BitcoinCluster.ScriptOf(receiver), _coin.Amount - BitcoinWallet.DefaultFee)
             .Sign(cluster[BitcoinStage.Eve].Wallet.Key);
         PaymentByReceiver[receiver] = payment;
         return payment;
@@ -34,7 +34,7 @@ internal sealed class CoinLedger(BitcoinCluster cluster)
 
     /// <summary>The receivers of the coin in a peer's chain.</summary>
     public IEnumerable<string> ListConfirmedReceivers(BitcoinPeer peer) =>
-        PaymentByReceiver.Keys.Where(receiver => peer.Chain.Confirmations(PaymentByReceiver[receiver].Txid) > 0);
+        PaymentByReceiver.Keys.Where(receiver => peer.Chain.CountConfirmations(PaymentByReceiver[receiver].Txid) > 0);
 
     /// <summary>The receivers of the coin in a peer's memory pool.</summary>
     public IEnumerable<string> ListPendingReceivers(BitcoinPeer peer) =>

@@ -346,9 +346,9 @@ public partial class BitcoinPeer : Process
     /// </summary>
     internal async Task<BitcoinTransaction> PayAndWait(BitcoinScript to, long amount)
     {
-        await Until(() => Wallet.Coins.Sum(coin => coin.Amount) > amount + BitcoinWallet.UsualFee);
+        await WaitUntil(() => Wallet.Coins.Sum(coin => coin.Amount) > amount + BitcoinWallet.DefaultFee);
         var payment = Pay(to, amount);
-        await Until(() => Pool.Find(payment.Txid) is null);
+        await WaitUntil(() => Pool.Find(payment.Txid) is null);
         return payment;
     }
 
@@ -356,10 +356,10 @@ public partial class BitcoinPeer : Process
     /// Whether a transaction is in neither the chain nor the pool, as when the block with its input
     /// was abandoned.
     /// </summary>
-    internal bool IsLost(Hash256 txid) => Chain.Confirmations(txid) == 0 && Pool.Find(txid) is null;
+    internal bool IsLost(Hash256 txid) => Chain.CountConfirmations(txid) == 0 && Pool.Find(txid) is null;
 
     /// <summary>Polls until a condition holds.</summary>
-    internal async Task Until(Func<bool> hasHappened)
+    internal async Task WaitUntil(Func<bool> hasHappened)
     {
         while (!hasHappened()) await Sleep(RetryInterval);
     }

@@ -17,7 +17,7 @@ public sealed record Acceptance(Hash256 Txid, long Amount, int Confirmations, Ti
 public sealed class BitcoinWallet
 {
     /// <summary>The default fee, in satoshis.</summary>
-    internal const long UsualFee = 1000;
+    internal const long DefaultFee = 1000;
 
     private readonly Dictionary<Hash256, long> _pendingAmountByTxid = [];
     private readonly List<Acceptance> _acceptances = [];
@@ -63,7 +63,7 @@ public sealed class BitcoinWallet
     /// <param name="amount">Satoshis.</param>
     /// <param name="fee">The miner's fee, in satoshis.</param>
     /// <exception cref="BitcoinException">The wallet does not have enough money.</exception>
-    public BitcoinTransaction Pay(BitcoinScript to, long amount, long fee = UsualFee)
+    public BitcoinTransaction Pay(BitcoinScript to, long amount, long fee = DefaultFee)
     {
         var coins = new List<WalletCoin>();
         foreach (var coin in Coins)
@@ -98,7 +98,7 @@ public sealed class BitcoinWallet
     {
         foreach (var txid in _pendingAmountByTxid.Keys.ToList())
         {
-            var depth = _chain.Confirmations(txid);
+            var depth = _chain.CountConfirmations(txid);
             var isInChainOrPool = depth > 0 || _pool.Find(txid) is not null;
             if (depth >= Confirmations && isInChainOrPool) Accept(txid, now);
         }
@@ -108,7 +108,7 @@ public sealed class BitcoinWallet
     internal void Accept(Hash256 txid, TimeSpan now)
     {
         if (_pendingAmountByTxid.Remove(txid, out var amount))
-            _acceptances.Add(new Acceptance(txid, amount, _chain.Confirmations(txid), now));
+            _acceptances.Add(new Acceptance(txid, amount, _chain.CountConfirmations(txid), now));
     }
 
     private bool IsMature(WalletCoin coin)

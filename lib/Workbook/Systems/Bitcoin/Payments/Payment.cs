@@ -63,12 +63,13 @@ public sealed record Payment : IDisplay
         ArgumentNullException.ThrowIfNull(scriptPubKey);
         if (!Satoshis.IsInRange(amount) || (amount == 0 && !scriptPubKey.IsUnspendable))
             throw new BitcoinException(BitcoinError.Amount,
-                $"{Satoshis.Text(amount)} cannot be paid; an amount is above zero and at most {Satoshis.Text(Satoshis.MaxValue)}.");
+                $"{Satoshis.Format(amount)} cannot be paid; "
+                + $"an amount is above zero and at most {Satoshis.Format(Satoshis.MaxValue)}.");
 
         var payment = this with { Outputs = [.. Outputs, new TxOutput(amount, scriptPubKey)] };
         if (payment.Fee < 0)
             throw new BitcoinException(BitcoinError.NotEnough,
-                $"The coins hold {Satoshis.Text(TotalIn)}, and {Satoshis.Text(payment.TotalOut)} are to be paid; "
+                $"The coins hold {Satoshis.Format(TotalIn)}, and {Satoshis.Format(payment.TotalOut)} are to be paid; "
                     + "spend more coins or pay less.");
         return payment;
     }
@@ -89,7 +90,7 @@ public sealed record Payment : IDisplay
         var remainder = Fee;
         if (remainder < fee)
             throw new BitcoinException(BitcoinError.NotEnough,
-                $"{Satoshis.Text(Math.Max(0, remainder))} are left, and the fee is {Satoshis.Text(fee)}; "
+                $"{Satoshis.Format(Math.Max(0, remainder))} are left, and the fee is {Satoshis.Format(fee)}; "
                     + "spend more coins or pay less.");
 
         var change = remainder - fee;
@@ -123,6 +124,6 @@ public sealed record Payment : IDisplay
     {
         var coins = string.Join(" and ", Coins);
         var outputs = string.Concat(Outputs.Select(output => $"pays {output}; "));
-        return $"spends {coins}; {outputs}fee {Satoshis.Text(Fee)}";
+        return $"spends {coins}; {outputs}fee {Satoshis.Format(Fee)}";
     }
 }

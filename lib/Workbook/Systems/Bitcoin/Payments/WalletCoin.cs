@@ -23,5 +23,5 @@ public sealed record WalletCoin(TxOutPoint OutPoint, TxOutput Output) : IDisplay
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The amount and the output's identity.</summary>
-    public override string ToString() => $"{Satoshis.Text(Amount)} in {OutPoint}";
+    public override string ToString() => $"{Satoshis.Format(Amount)} in {OutPoint}";
 }

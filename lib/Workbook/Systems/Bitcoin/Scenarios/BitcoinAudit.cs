@@ -131,7 +131,7 @@ internal sealed class BitcoinAudit
 
         foreach (var payment in TransactionsIn(peer.Chain.Tree.Blocks).Where(payment => !payment.IsCoinbase))
         {
-            if (peer.Chain.Confirmations(payment.Txid) > depthByTxid.GetValueOrDefault(payment.Txid))
+            if (peer.Chain.CountConfirmations(payment.Txid) > depthByTxid.GetValueOrDefault(payment.Txid))
                 return BlameWallet("counts confirmations that its chain does not have");
             var ownOutputs = payment.Outputs.Where(output => output.ScriptPubKey.Equals(wallet.Script));
             if (acceptancesByTxid[payment.Txid].Any(income => income.Amount != ownOutputs.Sum(output => output.Amount)))

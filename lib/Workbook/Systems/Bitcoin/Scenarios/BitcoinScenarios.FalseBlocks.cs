@@ -21,12 +21,13 @@ public static partial class BitcoinScenarios
             cluster.Invoke<BitcoinPeer>("p2", peer => peer.Mine()).RunFor(10.Seconds());
             var tip = chain.Tip;
             var money = chain.Unspent.Total;
-            cluster.Frame("p2 mines a block. p1 starts a branch at the block before it.", cluster.Chains(["p2"]));
+            cluster.AddFrame(
+                "p2 mines a block. p1 starts a branch at the block before it.", cluster.DrawChains(["p2"]));
             foreach (var (lie, block) in miner.MineInvalidBlocks())
             {
                 SendToP2(cluster, new BlockMessage(block), new BlockMessage(miner.MineOnTopOf(block)));
                 if (chain.Tip == tip && chain.Unspent.Total == money) continue;
-                cluster.Frame($"p1 mines a block that {lie}, and a valid one on top.", cluster.Chains(["p2"]));
+                cluster.AddFrame($"p1 mines a block that {lie}, and a valid one on top.", cluster.DrawChains(["p2"]));
                 cluster.Run.Judge(ValidBlocks, $"p2's chain has changed because of a block that {lie}.");
             }
         });

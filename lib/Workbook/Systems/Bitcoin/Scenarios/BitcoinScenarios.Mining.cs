@@ -50,7 +50,7 @@ public static partial class BitcoinScenarios
                     "Hashes in each chain",
                     ("p1", (double)honestChain.Tip.Work),
                     ("attacker", (double)branch.Tip.Work));
-                cluster.Frame("Those easy blocks took much less work.", workChart);
+                cluster.AddFrame("Those easy blocks took much less work.", workChart);
             }
 
             cluster.RunUntilBlocks(70);
@@ -99,7 +99,7 @@ public static partial class BitcoinScenarios
                 var startBlock = chain[chain.Height - blockCount];
                 double seconds = chain.Tip.Header.Time - startBlock.Header.Time;
                 meanIntervals.Add(($"blocks {from + 1}–{to}", seconds / blockCount));
-                cluster.Frame(sentence, ChainStrips.DrawBars("Seconds per block", meanIntervals));
+                cluster.AddFrame(sentence, ChainStrips.DrawBars("Seconds per block", meanIntervals));
             }
         });
     }
@@ -131,7 +131,7 @@ public static partial class BitcoinScenarios
             var blockCount = cluster.FoundBlocks.Count;
             var chart = ChainStrips.DrawBars(
                 "Blocks found", ("in the chain", blockCount * (1 - staleShare)), ("stale", blockCount * staleShare));
-            cluster.Frame("The miners go on until the chain has 60 new blocks.", chart);
+            cluster.AddFrame("The miners go on until the chain has 60 new blocks.", chart);
 
             var problem = $"{100 * staleShare:0} % of all {blockCount} blocks were wasted.";
             cluster.Run.Judge(RareForks, staleShare <= 0.1 ? null : problem);
@@ -185,7 +185,7 @@ public static partial class BitcoinScenarios
                 cluster.FoundBlocks.Count(block => block.Miner == minerName) / (double)cluster.FoundBlocks.Count;
             var chart = ChainStrips.DrawBars(
                 "The miner's share, in %", ("of all blocks", 100 * foundShare), ("of the chain", 100 * chainShare));
-            cluster.Frame("The miner keeps this up for 150 blocks.", chart);
+            cluster.AddFrame("The miner keeps this up for 150 blocks.", chart);
 
             const double tolerance = 0.02;
             var isFair = chainShare <= foundShare + tolerance;

@@ -37,14 +37,14 @@ public static partial class BitcoinScenarios
             AddFrame(cluster, "Both sides keep mining for two hours.", shownPeers);
 
             var confirmedPayments =
-                payments.Where(payment => cluster["p1"].Chain.Confirmations(payment.Txid) > 0).ToList();
+                payments.Where(payment => cluster["p1"].Chain.CountConfirmations(payment.Txid) > 0).ToList();
             cluster.Heal().RunFor(cluster.Interval * 3);
             wasPaymentOrphaned = confirmedPayments.Count > 0 && cluster["p1"].Switches.Count > 0;
             AddFrame(
                 cluster, "The network heals, and each peer takes the longest branch that it hears of.", shownPeers);
 
             cluster.RunFor(cluster.Interval * 15);
-            var minedCount = payments.Count(payment => cluster["p1"].Chain.Confirmations(payment.Txid) > 0);
+            var minedCount = payments.Count(payment => cluster["p1"].Chain.CountConfirmations(payment.Txid) > 0);
             AddFrame(cluster, $"Hours later, the chain contains {minedCount} of the 2 payments.", shownPeers);
 
             var losses = confirmedPayments.Select(payment => DescribeIfLost(cluster, payment));
@@ -79,7 +79,7 @@ public static partial class BitcoinScenarios
             doPoolsConflict = payments.All(IsInSomePool);
 
             cluster.RunUntilBlocks(1, "p3");
-            var minedCount = payments.Count(payment => cluster["p3"].Chain.Confirmations(payment.Txid) > 0);
+            var minedCount = payments.Count(payment => cluster["p3"].Chain.CountConfirmations(payment.Txid) > 0);
             AddFrame(cluster, $"p3 accepts a block that contains {minedCount} of the 2 payments.", "p3", "p6");
 
             cluster.RunFor(cluster.Interval * 20);
@@ -176,7 +176,7 @@ public static partial class BitcoinScenarios
             secondSeller.Submit(toSecond);
             cluster.RunFor(20.Seconds());
             AddFrame(cluster, "The attacker pays both p2 and p5 with the same coin.", "p2", "p5");
-            cluster.Frame(
+            cluster.AddFrame(
                 $"It invents {sybilCount} peers. They will tell each seller that its own payment came first.",
                 ChainStrips.DrawBars("Voters", ("real", cluster.Names.Count), ("made up", sybilNames.Count)));
 
@@ -201,7 +201,7 @@ public static partial class BitcoinScenarios
     /// </summary>
     private static void AddFrame(BitcoinCluster cluster, string sentence, params NodeId[] peers)
     {
-        cluster.Frame(sentence, cluster.Chains(peers, LabelPayment));
+        cluster.AddFrame(sentence, cluster.DrawChains(peers, LabelPayment));
 
         string? LabelPayment(BitcoinTransaction payment)
         {
@@ -305,17 +305,17 @@ public static partial class BitcoinScenarios
     private static string? DescribeIfLost(BitcoinCluster cluster, BitcoinTransaction payment)
     {
         if (cluster.Peers.Any(peer => IsInChainOrPool(peer, payment.Txid))) return null;
-        var amount = Satoshis.Text(payment.Outputs[0].Amount);
+        var amount = Satoshis.Format(payment.Outputs[0].Amount);
         return $"A block that paid {amount} was dropped, and nobody kept the payment.";
     }
 
     private static bool IsInChainOrPool(BitcoinPeer peer, Hash256 txid) =>
-        peer.Chain.Confirmations(txid) > 0 || peer.Pool.Find(txid) is not null;
+        peer.Chain.CountConfirmations(txid) > 0 || peer.Pool.Find(txid) is not null;
 
     /// <summary>A confirmed payment that its payee has not accepted.</summary>
     private static Violation? CheckAcceptance(BitcoinPeer seller, BitcoinTransaction payment)
     {
-        if (seller.Chain.Confirmations(payment.Txid) <= seller.Wallet.Confirmations) return null;
+        if (seller.Chain.CountConfirmations(payment.Txid) <= seller.Wallet.Confirmations) return null;
         if (seller.Wallet.Accepted.Count > 0) return null;
         return new(EventualAcceptance, $"{seller.Self} has been paid, but does not deliver.") { IsLiveness = true };
     }

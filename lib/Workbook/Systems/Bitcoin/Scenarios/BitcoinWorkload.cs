@@ -6,7 +6,7 @@ namespace Workbook.Bitcoin;
 /// <summary>The users of the hard scenario, who draw their payees and amounts.</summary>
 internal sealed class BitcoinWorkload(BitcoinCluster cluster, Rng random)
 {
-    private const long Fee = BitcoinWallet.UsualFee;
+    private const long Fee = BitcoinWallet.DefaultFee;
 
     private readonly BitcoinScript[] _payees = [.. cluster.HonestPeers.Take(3).Select(peer => peer.Wallet.Script)];
 
@@ -20,7 +20,7 @@ internal sealed class BitcoinWorkload(BitcoinCluster cluster, Rng random)
     ];
 
     private static bool IsReadOrMining(ClientOperation operation) =>
-        operation.IsRead || operation.Name == BitcoinCluster.FindBlock;
+        operation.IsRead || operation.Name == BitcoinCluster.FindBlockOperation;
 
     private ClientOperation CreatePayOperation(BitcoinPeer peer) =>
         new(peer.Self, $"pay from {peer.Self}", process => Pay((BitcoinPeer)process));
@@ -41,7 +41,8 @@ internal sealed class BitcoinWorkload(BitcoinCluster cluster, Rng random)
         var spentOutPoints = payment.Inputs.Select(input => input.Previous).ToHashSet();
         var spentAmount = coins.Where(coin => spentOutPoints.Contains(coin.OutPoint)).Sum(coin => coin.Amount);
         if (FindFlaw(peer.Wallet, payment, requestedOutput, spentAmount) is { } flaw)
-            FirstViolation ??= new(CorrectWallets, $"{peer.Self} is asked to pay {Satoshis.Text(amount)}, but {flaw}.");
+            FirstViolation ??= new(
+                CorrectWallets, $"{peer.Self} is asked to pay {Satoshis.Format(amount)}, but {flaw}.");
         return cluster.RecordPayment(peer, payment);
     }
 
@@ -54,7 +55,7 @@ internal sealed class BitcoinWorkload(BitcoinCluster cluster, Rng random)
         outputs.Remove(requestedOutput);
         var change = outputs.Where(output => output.ScriptPubKey.Equals(wallet.Script)).Sum(output => output.Amount);
         var cost = spentAmount - change;
-        if (cost > requestedOutput.Amount + Fee + Payment.Dust) return $"gives away {Satoshis.Text(cost)}";
+        if (cost > requestedOutput.Amount + Fee + Payment.Dust) return $"gives away {Satoshis.Format(cost)}";
         return wallet.Accepted.Any(income => income.Txid == payment.Txid) ? "counts its own money as income" : null;
     }
 }

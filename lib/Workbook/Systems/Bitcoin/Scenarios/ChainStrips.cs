@@ -15,7 +15,7 @@ internal static class ChainStrips
     /// <param name="cluster">The network.</param>
     /// <param name="peers">The rows. An attacker's row shows its secret branch.</param>
     /// <param name="label">Names the transactions that matter, and is null for all others.</param>
-    public static StripDiagram Chains(
+    public static StripDiagram DrawChains(
         this BitcoinCluster cluster, NodeId[] peers, Func<BitcoinTransaction, string?>? label = null)
     {
         var chains = peers.Select(peer => cluster[peer].MiningChain).ToList();

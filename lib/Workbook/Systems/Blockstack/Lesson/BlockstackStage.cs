@@ -43,19 +43,19 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override TimeSpan Pace => 6.Seconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(BlockstackRules.PreorderFirst),
         nameof(BlockstackRules.PreorderInEarlierBlock),
         nameof(BlockstackRules.WaitForConfirmations));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        CreateButton(Ann, "preorder", SendPreorder),
-        CreateButton(Ann, "claim", SendClaim),
-        CreateButton(Eve, "preorder", SendPreorder),
-        CreateButton(Eve, "claim", SendClaim),
-        CreateButton(Eve, "mine", MineBlock),
-        CreateButton("bob", "mine", MineBlock),
+        CreatePeerButton(Ann, "preorder", SendPreorder),
+        CreatePeerButton(Ann, "claim", SendClaim),
+        CreatePeerButton(Eve, "preorder", SendPreorder),
+        CreatePeerButton(Eve, "claim", SendClaim),
+        CreatePeerButton(Eve, "mine", MineBlock),
+        CreatePeerButton("bob", "mine", MineBlock),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -115,14 +115,14 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected override BlockstackCluster Boot(Schedule schedule, BlockstackRules rules)
     {
-        var bitcoin = new BitcoinCluster(schedule, BitcoinStage.MinedByHand with { Names = Users });
+        var bitcoin = new BitcoinCluster(schedule, BitcoinStage.ManualMiningOptions with { Names = Users });
         var cluster = new BlockstackCluster(bitcoin, rules, confirmations: 2, Trick.None);
         cluster.RunFor(2.Seconds());
         _contest = new(cluster);
         _picture = new(cluster, _contest);
 
         // A violation ends the run, so it waits until the news has reached the others.
-        cluster.Run.Always(() => _contest.FindTheft() is { } theft && cluster.Run.UnderWay() is [] ? theft : null);
+        cluster.Run.Always(() => _contest.FindTheft() is { } theft && cluster.Run.ListInFlight() is [] ? theft : null);
         return cluster;
     }
 
@@ -151,7 +151,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         return new(status);
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         TransactionMessage sent => IsPreorder(_contest.ClaimsByTxid[sent.Txid]) ? "preorder (a hash)" : $"claim {Name}",
         BlockMessage sent => $"block {_contest.ToBlockNumber(sent.Block.CoinbaseHeight ?? 0)}",
@@ -165,7 +165,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         return _contest.Explain(record);
     }
 
-    internal static long FeeOf(NodeId person) => BitcoinWallet.UsualFee * (person.Name == Eve ? 10 : 1);
+    internal static long FeeOf(NodeId person) => BitcoinWallet.DefaultFee * (person.Name == Eve ? 10 : 1);
 
     internal static bool IsPreorder(NameClaim claim) => claim.GetKind() == NameOperationKind.Preorder;
 
@@ -179,8 +179,8 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
     private static string DescribeMissingCoin(BitcoinPeer peer) =>
         $"{peer.Self}'s money is tied up until a block has her last transaction.";
 
-    private ClientOperation CreateButton(string person, string name, Func<BitcoinPeer, string?> act) =>
-        Button<BitcoinPeer>(person, name, act);
+    private ClientOperation CreatePeerButton(string person, string name, Func<BitcoinPeer, string?> act) =>
+        CreateButton<BitcoinPeer>(person, name, act);
 
     private bool DoesEveLackPreorderAt(NodeId peer) => Cluster.Server(peer).Names.Rejected
         .Any(rejection => _contest.ClaimsByTxid[rejection.Txid].Peer.Name == Eve && rejection.LacksPreorder);
@@ -189,7 +189,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         _contest.Preorders.TryGetValue(peer.Self.Name, out var preorder)
         && !peer.IsLost(preorder.Txid)
         && !_contest.IsIgnored(preorder)
-        && peer.Chain.Confirmations(preorder.Txid) <= NameTable.PreorderLifetimeBlocks;
+        && peer.Chain.CountConfirmations(preorder.Txid) <= NameTable.PreorderLifetimeBlocks;
 
     private string? SendPreorder(BitcoinPeer peer)
     {

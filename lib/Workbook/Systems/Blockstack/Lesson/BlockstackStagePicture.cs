@@ -30,7 +30,7 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
     /// <summary>Notes what an event has changed.</summary>
     public void TrackEvent(TraceRecord record)
     {
-        if (!_lanes.Follow(record)) return;
+        if (!_lanes.UpdateAfterEvent(record)) return;
         foreach (var peer in cluster.Bitcoin.Peers) _tablesByPerson[peer.Self.Name] = cluster.Server(peer.Self).Names;
         _cachedView = null;
     }
@@ -66,7 +66,7 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
     /// <summary>The color of the person's shirt.</summary>
     private static Hue HueOf(string? person) => person switch { Ann => 2, Eve => 3, _ => Hue.Gold };
 
-    private static long CountFeeCoins(NodeId person) => FeeOf(person) / BitcoinWallet.UsualFee;
+    private static long CountFeeCoins(NodeId person) => FeeOf(person) / BitcoinWallet.DefaultFee;
 
     /// <summary>A preorder's hash follows three bytes that name the kind of operation.</summary>
     private static string HashOf(NameClaim preorder) => Hex.Of(preorder.Bytes.Span[3..5]);
@@ -153,7 +153,7 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
 
     private BlockView DrawBlock(StageBlock block, Finality finality, Property? brokenProperty)
     {
-        if (block.Found is null) return new(height: 0, [new("money") { Note = "no names", Hue = Hue.Gray }]);
+        if (block.MinedBlock is null) return new(height: 0, [new("money") { Note = "no names", Hue = Hue.Gray }]);
 
         // A claim counts once the table of somebody on this branch covers its block.
         var table = Users.Where(person => _lanes.TipOf(person).Chain.Contains(block))

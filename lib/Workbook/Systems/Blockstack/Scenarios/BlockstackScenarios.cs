@@ -70,7 +70,7 @@ public static partial class BlockstackScenarios
             if (guessedName is not null)
             {
                 var copy = cluster.Preorder("p5", guessedName, HighFee);
-                cluster.Run.RunUntil(() => chain.Confirmations(copy.Txid) > 0, 10.Hours());
+                cluster.Run.RunUntil(() => chain.CountConfirmations(copy.Txid) > 0, 10.Hours());
                 cluster.Register(copy);
                 cluster.RunFor(20.Seconds());
                 AddFrame(cluster, "p5 preorders and registers while p1 still waits for confirmations.");
@@ -147,7 +147,7 @@ public static partial class BlockstackScenarios
 
             bool IsWaitOver(NameClaim claim) => cluster[claim.Peer].Chain.Height >= lastHeight;
 
-            bool IsMined(NameClaim claim) => cluster[claim.Peer].Chain.Confirmations(claim.Txid) > 0;
+            bool IsMined(NameClaim claim) => cluster[claim.Peer].Chain.CountConfirmations(claim.Txid) > 0;
         });
     }
 
@@ -164,7 +164,7 @@ public static partial class BlockstackScenarios
         return cluster.Play(_ =>
         {
             var (transferOfX, transferOfY) = SwapNames(cluster);
-            isTransferDropped = cluster["p1"].Chain.Confirmations(transferOfX.Txid) == 0;
+            isTransferDropped = cluster["p1"].Chain.CountConfirmations(transferOfX.Txid) == 0;
             var hasX = HasName(cluster, transferOfX);
             var hasY = HasName(cluster, transferOfY);
             AddSwapFrame(
@@ -255,8 +255,9 @@ public static partial class BlockstackScenarios
 
     private static void AddFrame(BlockstackCluster cluster, string sentence, NodeId[] rows)
     {
-        var chains = cluster.Bitcoin.Chains(rows, transaction => cluster.Labels.GetValueOrDefault(transaction.Txid));
-        cluster.Frame(sentence, chains);
+        var chains =
+            cluster.Bitcoin.DrawChains(rows, transaction => cluster.Labels.GetValueOrDefault(transaction.Txid));
+        cluster.AddFrame(sentence, chains);
     }
 
     // Scenarios about Atlas peers and storage providers, which keep files but are not trusted.
@@ -484,7 +485,7 @@ public static partial class BlockstackScenarios
             new("bob", "read", user => workload.Read((BlockstackUser)user, workload.DrawFile())) { IsRead = true },
         ];
         var played = HardScenario.Play(cluster, new Swarm(Request: 4.Seconds(), Timeout: 1.Minutes()));
-        if (played.Violation is not null || !isHonest || cluster.Run.IsTruncated) return played;
+        if (played.Message is not null || !isHonest || cluster.Run.IsTruncated) return played;
 
         // In the end, an honest provider must show a fresh version of every file.
         return cluster.Play(_ =>

@@ -19,8 +19,8 @@ internal sealed class NameAudit(BnsServer server, BlockstackRules rules)
         if (server.AppliedBlocks.Count == 0) return null;
 
         var tip = server.AppliedBlocks[^1].Block;
-        var genesis = tip.At(0);
-        var transactionsById = tip.After(genesis)
+        var genesis = tip.AncestorAt(0);
+        var transactionsById = tip.GetBlocksSince(genesis)
             .SelectMany(block => block.Block!.Transactions)
             .ToLookup(transaction => transaction.Txid);
         foreach (var (block, table) in server.AppliedBlocks)
@@ -49,7 +49,7 @@ internal sealed class NameAudit(BnsServer server, BlockstackRules rules)
     /// <summary>Applies an operation, or says why the server should have ignored it.</summary>
     private string? Apply(BitcoinTransaction transaction, BitcoinScript sender, NameTable table)
     {
-        var bytes = StandardOutput.DataIn(transaction.Outputs[0].ScriptPubKey);
+        var bytes = StandardOutput.ReadData(transaction.Outputs[0].ScriptPubKey);
         var parseError = NameOperation.Read(bytes, out var operation);
         if (parseError is not null) return "accepts a malformed operation";
 

@@ -18,7 +18,7 @@ public sealed record NameClaim(string Name, NodeId Peer, PrivateKey Owner, Bitco
     public Hash256 Txid => Transaction.Txid;
 
     /// <summary>The operation's bytes, from the transaction's data output.</summary>
-    public ReadOnlyMemory<byte> Bytes => StandardOutput.DataIn(Transaction.Outputs[0].ScriptPubKey);
+    public ReadOnlyMemory<byte> Bytes => StandardOutput.ReadData(Transaction.Outputs[0].ScriptPubKey);
 
     internal BitcoinScript OwnerScript => StandardOutput.ToWitnessOf(Owner.PublicKey);
 

@@ -45,7 +45,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
     /// <summary>The parties act by themselves only after hours, so here the buttons lead.</summary>
     protected internal override TimeSpan Pace => 10.Seconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(TransparencyRules.RequirePromise),
         nameof(TransparencyRules.CheckConsistency),
         nameof(TransparencyRules.Gossip),
@@ -151,7 +151,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         _ => new(_judge.HasThiefPromise ? "has a promise" : "is a thief", Emphasis.Alarm),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         AddChain => "list this",
         Promise => "I promise",

@@ -33,7 +33,7 @@ public sealed class SmallLog
     /// <exception cref="ArgumentOutOfRangeException">There is no such entry.</exception>
     public BoxDiagram DrawInclusionProof(int index)
     {
-        var path = _tree.Path(index);
+        var path = _tree.ProveInclusion(index);
         return Draw($"Inclusion proof for {_entries[index]}", path, index);
     }
 
@@ -41,7 +41,7 @@ public sealed class SmallLog
     /// Draws the consistency proof from an earlier size of the log to its current size.
     /// </summary>
     public BoxDiagram DrawConsistencyProof(int from) =>
-        Draw($"Consistency with the first {from}", _tree.Proof(from), provenIndex: null);
+        Draw($"Consistency with the first {from}", _tree.ProveConsistency(from), provenIndex: null);
 
     private BoxDiagram Draw(string title, IReadOnlyList<TreeHash> proof, int? provenIndex)
     {
@@ -80,7 +80,7 @@ public sealed class SmallLog
         TreeNode AddLeaf(int index)
         {
             var leaf = new TreeNode($"{index}", Column: index, Height: 0);
-            var hash = HashTree.Leaf(Encoding.UTF8.GetBytes(_entries[index]));
+            var hash = HashTree.HashLeaf(Encoding.UTF8.GetBytes(_entries[index]));
             AddBox(leaf, hash, _entries[index], isProvenEntry: index == provenIndex);
             return leaf;
         }

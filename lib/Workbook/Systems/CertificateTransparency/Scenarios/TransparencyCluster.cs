@@ -133,13 +133,13 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     protected override ScenarioRun WithFinalChecks(ScenarioRun result)
     {
         // Any forgery stays hidden if the shrinker drops the gossip, so it may remove only faults.
-        if (result.Broken?.Property == TransparencyProperties.ForgeryDetection)
+        if (result.Violation?.Property == TransparencyProperties.ForgeryDetection)
             result = result with { IsSafety = false };
         if (HasAlteredReply) return result;
 
         if (Run[LogWatcher.Log].IsUp)
         {
-            if (result.Violation is null)
+            if (result.Message is null)
                 result = result.WithViolation(FindBrokenPromise(Log.Entries.Concat(Log.PendingEntries)));
 
             var isForgeryReported = Run["owner"].Process is Owner { Complaint.IsLie: false };

@@ -89,7 +89,8 @@ internal sealed class TransparencyLiar
         {
             foreach (var large in _signedTrees.Where(tree => tree.Count == request.Second))
             {
-                var error = HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
+                var error =
+                    HashTree.CheckConsistency((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
                 if (error is not null) return true;
             }
         }

@@ -88,7 +88,7 @@ public static class TransparencyScenarios
             cluster.Run.Judge(
                 TransparencyProperties.ForgeryDetection, isRemembered ? null : "The owner forgets it in a crash");
 
-            void AddFrame(string sentence) => cluster.Frame(sentence, cluster.DrawViews());
+            void AddFrame(string sentence) => cluster.AddFrame(sentence, cluster.DrawViews());
         });
 
     /// <summary>
@@ -196,7 +196,7 @@ public static class TransparencyScenarios
 
             bool HasOwnerFoundForgery() => cluster.Owner.Complaint is { IsLie: false };
 
-            void AddFrame(string sentence) => cluster.Frame(sentence, cluster.DrawViews());
+            void AddFrame(string sentence) => cluster.AddFrame(sentence, cluster.DrawViews());
         });
 
     private static string DescribeAttack(LogAttack attack) => attack switch

@@ -31,7 +31,7 @@ internal sealed class ChainCaptions
     public IReadOnlyList<NodeId> Chain { get; private set; } = ["s1", "s2", "s3"];
 
     /// <summary>A machine's role, as that machine sees it.</summary>
-    public static MachineAppearance Look(Process process) => process switch
+    public static MachineAppearance AppearanceOf(Process process) => process switch
     {
         ChainMaster => new(""),
         ChainServer { IsMember: false } server => new(server.Configuration is null ? "empty" : "joins"),
@@ -42,19 +42,19 @@ internal sealed class ChainCaptions
     };
 
     /// <summary>The role of a server that needs a lease, with the lease as a ring.</summary>
-    public static MachineAppearance LookWithLease(ChainServer server) => server.HasLease
-        ? Look(server) with { Countdown = server.GetLease() }
-        : new($"{Look(server).Status}, no lease", Emphasis.Alarm);
+    public static MachineAppearance AppearanceWithLeaseOf(ChainServer server) => server.HasLease
+        ? AppearanceOf(server) with { Countdown = server.GetLease() }
+        : new($"{AppearanceOf(server).Status}, no lease", Emphasis.Alarm);
 
-    public static string Label(Message message) => message switch
+    public static string LabelOf(Message message) => message switch
     {
         StateChange change => $"update x = {change.Value}",
         Ack => "ack",
-        Forwarded forwarded => Label(forwarded.Request),
+        Forwarded forwarded => LabelOf(forwarded.Request),
         Copy => "copy of all data",
         NewPredecessor => "what do you have?",
         NewSuccessor => "close the gap",
-        _ => RisingValue.Label(message) ?? "",
+        _ => RisingValue.LabelOf(message) ?? "",
     };
 
     /// <summary>
@@ -63,7 +63,7 @@ internal sealed class ChainCaptions
     public bool IsDeposed(ChainServer server) => server.IsMember && !Chain.Contains(server.Self);
 
     /// <summary>Records a request. Returns whether the server gets it for the first time.</summary>
-    public bool IsNew(TraceRecord record) => _seenRequests.Add((record.Node, record.Message!));
+    public bool TryRecordRequest(TraceRecord record) => _seenRequests.Add((record.Node, record.Message!));
 
     public string? Explain(TraceRecord record, Process? process) => (record.Kind, record.Message, process) switch
     {

@@ -25,7 +25,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => ChainStageScenarios.All;
 
-    protected internal override Scoreboard Score => ChainPicture.Score(Broken);
+    protected internal override Scoreboard Score => ChainPicture.DrawScoreboard(Broken);
 
     protected internal override StageView Picture =>
         ChainPicture.Draw(_captions.Chain, DrawUpdates, isBroken: Broken is not null);
@@ -38,7 +38,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override TimeSpan Pace => ChainCaptions.Pace;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(ChainRules.ReplyFromTail),
         nameof(ChainRules.QueryAtTail),
         nameof(ChainRules.ResendSent),
@@ -61,7 +61,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
                 3ms c1 put x — Is one server of three enough?
                 """,
         },
-        new("make the master throw out a healthy server", () => Cluster.Up.Any(_captions.IsDeposed))
+        new("make the master throw out a healthy server", () => Cluster.RunningServers.Any(_captions.IsDeposed))
         {
             Hint = "How does the master know that a server is alive? Watch the small dots.",
             Lesson = "The master can't tell a dead server from a broken link. Its mistake is safe, because it alone "
@@ -122,23 +122,23 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override MachineAppearance AppearanceOf(Process process) =>
         process is ChainServer { IsTail: true } tail
-            ? ChainCaptions.LookWithLease(tail)
-            : ChainCaptions.Look(process);
+            ? ChainCaptions.AppearanceWithLeaseOf(tail)
+            : ChainCaptions.AppearanceOf(process);
 
-    protected internal override string? Label(Message message) => ChainCaptions.Label(message);
+    protected internal override string? LabelOf(Message message) => ChainCaptions.LabelOf(message);
 
     protected internal override Violation? Judge() => _x.Reword(base.Judge());
 
     protected internal override string? Explain(TraceRecord record)
     {
         if (record.Node.Name is null) return null;
-        ChainPicture.Follow(record);
+        ChainPicture.Observe(record);
         if (IsPutAnsweredByLoneServer(record)) _hasLoneServerFinishedPut = true;
 
         var process = Run[record.Node].Process;
         return (record.Kind, record.Message, process) switch
         {
-            (TraceKind.Delivered, Get, ChainServer server) when _captions.IsNew(record) =>
+            (TraceKind.Delivered, Get, ChainServer server) when _captions.TryRecordRequest(record) =>
                 ExplainQuery(server),
             (TraceKind.Delivered, Put put, ChainServer server) => ExplainUpdate(server, put.Value),
             (TraceKind.Delivered, StateChange change, ChainServer server) => ExplainUpdate(server, change.Value),
@@ -165,8 +165,8 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
         TileView DrawUpdate(long sequence, string? value)
         {
-            if (sequence > server.Acknowledged) return Tile(value, Finality.Tentative, "no ack yet");
-            return Tile(value, sequence == server.Acknowledged ? Finality.Final : Finality.Plain);
+            if (sequence > server.Acknowledged) return DrawValue(value, Finality.Tentative, "no ack yet");
+            return DrawValue(value, sequence == server.Acknowledged ? Finality.Final : Finality.Plain);
         }
     }
 
@@ -179,7 +179,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         if (FindQueriedServer(record) is not { AnswersQueries: true } tail || _captions.IsDeposed(tail)) return null;
 
         var hasAllRules = Without == "";
-        var isUpdateInFlight = Cluster.Up.Any(server => server.LastSequence > tail.LastSequence);
+        var isUpdateInFlight = Cluster.RunningServers.Any(server => server.LastSequence > tail.LastSequence);
         return hasAllRules && isUpdateInFlight
             ? "c2 asks only the tail, and so can't see a value that is still on its way down the chain."
             : null;
@@ -189,7 +189,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
     {
         if (FindQueriedServer(record) is not { IsTail: true, AnswersQueries: false } tail) return null;
 
-        var hasOldValue = RisingValue.Number(tail.Objects["x"]) < _x.Written;
+        var hasOldValue = RisingValue.ParseValue(tail.Objects["x"]) < _x.HighestWritten;
         return hasOldValue
             ? $"{tail.Self} has an old value, but stays silent. Its lease ran out before it was replaced."
             : null;

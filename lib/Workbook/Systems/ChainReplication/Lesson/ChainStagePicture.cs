@@ -50,11 +50,11 @@ internal sealed class ChainStagePicture
     private bool IsLastGetOutdated => _contradictedPut is not null || _contradictedGet is not null;
 
     /// <summary>A value has the same color everywhere.</summary>
-    public static TileView Tile(string? value, Finality finality, string? note = null) =>
-        new($"x = {value}", finality) { Hue = RisingValue.Number(value), Note = note };
+    public static TileView DrawValue(string? value, Finality finality, string? note = null) =>
+        new($"x = {value}", finality) { Hue = RisingValue.ParseValue(value), Note = note };
 
     /// <summary>Notes a server's new process, and the sender of a reply.</summary>
-    public void Follow(TraceRecord record)
+    public void Observe(TraceRecord record)
     {
         if (record.Node.Name is null || _run[record.Node].Process is not ChainServer server) return;
         _servers[record.Node] = server;
@@ -70,7 +70,7 @@ internal sealed class ChainStagePicture
     {
         _putCount++;
         var answer = await _x.Put(client);
-        _lastFinishedPut = new(_x.Written, _senderByReply[(client.Self, NoValue)]);
+        _lastFinishedPut = new(_x.HighestWritten, _senderByReply[(client.Self, NoValue)]);
         return answer;
     }
 
@@ -80,7 +80,7 @@ internal sealed class ChainStagePicture
         var earlierPut = _lastFinishedPut;
         var earlierGet = _gets.LastOrDefault();
         var answer = await _x.Get(client);
-        var value = RisingValue.Number(answer);
+        var value = RisingValue.ParseValue(answer);
         _gets.Add(new(value, _senderByReply[(client.Self, answer)]));
 
         var missesPut = value < earlierPut.Value;
@@ -91,7 +91,7 @@ internal sealed class ChainStagePicture
     }
 
     /// <param name="violation">The violation that has ended the run, if any.</param>
-    public Scoreboard Score(Violation? violation)
+    public Scoreboard DrawScoreboard(Violation? violation)
     {
         if (violation is not null && !IsLastGetOutdated) return new(violation.Property.Definition, Holds: false);
 
@@ -143,7 +143,7 @@ internal sealed class ChainStagePicture
     private static TileView DrawAnswer(Answer answer, string verb, bool isRinged)
     {
         var note = answer.Sender is { } sender ? $"{sender}{verb}" : "done";
-        return Tile($"{answer.Value}", Finality.Final, note) with { IsRinged = isRinged };
+        return DrawValue($"{answer.Value}", Finality.Final, note) with { IsRinged = isRinged };
     }
 
     /// <summary>The master plays no part until a server fails.</summary>
@@ -157,7 +157,7 @@ internal sealed class ChainStagePicture
     private IEnumerable<TileView> DrawPuts(Answer? contradicted)
     {
         yield return DrawAnswer(contradicted ?? _lastFinishedPut, ": done", isRinged: contradicted is not null);
-        if (IsWaiting("c1")) yield return Tile($"{_putCount}", Finality.Tentative, "waiting");
+        if (IsWaiting("c1")) yield return DrawValue($"{_putCount}", Finality.Tentative, "waiting");
     }
 
     private IEnumerable<TileView> DrawGets(Answer? contradicted, bool isOutdated)

@@ -45,10 +45,10 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
             (initial, clientNames) => new ChainMaster(initial, clientNames, options),
             initial => new ChainServer(Master, initial, rules, options),
             initial => new ChainClient(Master, initial, rules, options));
-        Recorder = ChainDiagrams.Record(Run);
-        Run.Always(() => ChainInvariants.Look(Run));
+        Recorder = ChainDiagrams.CreateRecorder(Run);
+        Run.Always(() => ChainInvariants.Check(Run));
 
         // With a rule off, only harm that a client sees counts.
-        if (rules == ChainRules.All) WatchForSplitBrain(() => ChainInvariants.TwoTails(Run));
+        if (rules == ChainRules.All) WatchForSplitBrain(() => ChainInvariants.CheckOneTail(Run));
     }
 }

@@ -26,7 +26,7 @@ internal static class ChainDiagrams
     /// <summary>
     /// Records a chain for stepping through. Returns null if the run keeps only part of its trace.
     /// </summary>
-    public static ReplayRecorder? Record(Simulation run)
+    public static ReplayRecorder? CreateRecorder(Simulation run)
     {
         var traceLimit = run.Schedule.Trace ?? TraceLimit.Unlimited;
         if (traceLimit != TraceLimit.Unlimited) return null;
@@ -67,7 +67,7 @@ internal static class ChainDiagrams
     };
 
     public static string FormatAssignment(StateChange change) =>
-        $"{change.Key} = {StoreWords.Short(change.Value ?? "")}";
+        $"{change.Key} = {StoreWords.Shorten(change.Value ?? "")}";
 
     private static string? DescribeRecord(TraceRecord record)
     {

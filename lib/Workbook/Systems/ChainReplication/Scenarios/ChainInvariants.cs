@@ -34,18 +34,18 @@ internal static class ChainInvariants
     /// Returns the violation after the last event, or null. An event changes one server, so this
     /// checks only that server and its neighbors.
     /// </summary>
-    internal static Violation? Look(Simulation run)
+    internal static Violation? Check(Simulation run)
     {
-        if (run.LastRan is not { Process: ChainServer { Configuration: { } configuration } server }) return null;
+        if (run.LastActiveNode is not { Process: ChainServer { Configuration: { } configuration } server }) return null;
         var predecessor = FindRunningServer(run, configuration.PredecessorOf(server.Self));
         var successor = FindRunningServer(run, configuration.SuccessorOf(server.Self));
         return CheckLink(predecessor, server) ?? CheckLink(server, successor);
     }
 
     /// <summary>Returns a violation if two servers would both answer a query now.</summary>
-    internal static Violation? TwoTails(Simulation run)
+    internal static Violation? CheckOneTail(Simulation run)
     {
-        if (run.LastRan?.Process is not ChainServer { AnswersQueries: true }) return null;
+        if (run.LastActiveNode?.Process is not ChainServer { AnswersQueries: true }) return null;
         var servers = run.Nodes.Select(node => node.Process).OfType<ChainServer>();
         ChainServer[] tails = [.. servers.Where(server => server.AnswersQueries)];
         return tails.Length < 2 ? null : new(OneTail, $"{tails[0].Self} and {tails[1].Self} both answer queries.");
@@ -54,8 +54,9 @@ internal static class ChainInvariants
     /// <summary>Returns a violation if two primaries both have a lease now.</summary>
     internal static Violation? CheckOnePrimary(PrimaryBackupCluster group)
     {
-        if (group.Run.LastRan?.Process is not PrimaryBackupServer { IsPrimary: true }) return null;
-        PrimaryBackupServer[] primaries = [.. group.Up.Where(server => server is { IsPrimary: true, HasLease: true })];
+        if (group.Run.LastActiveNode?.Process is not PrimaryBackupServer { IsPrimary: true }) return null;
+        PrimaryBackupServer[] primaries =
+            [.. group.RunningServers.Where(server => server is { IsPrimary: true, HasLease: true })];
         if (primaries is not [var first, var second, ..]) return null;
         return new(OnePrimary, $"{first.Self} and {second.Self} both answer queries.");
     }

@@ -14,13 +14,13 @@ internal sealed class ChainLitmus : LitmusSystem
 
     internal override IRuleTable RuleTable => ChainRules.Table;
 
-    internal override TimeSpan Slowest => 30.Milliseconds();
+    internal override TimeSpan MaxLinkDelay => 30.Milliseconds();
 
-    internal override TimeSpan Recovery => 100.Milliseconds();
+    internal override TimeSpan RecoveryTime => 100.Milliseconds();
 
-    internal override ConsistencyModel Model(LitmusQuestion question) => ConsistencyModel.Linearizable;
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) => ConsistencyModel.Linearizable;
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         yield return "The chain has three servers, and its master never fails.";
         if (question.Failures)
@@ -33,8 +33,8 @@ internal sealed class ChainLitmus : LitmusSystem
         var clients = question.Test.Programs.Count;
 
         // The servers answer once their first heartbeats have brought them a lease.
-        var chain = new ChainCluster(servers: 3, clients, schedule, question.Rules<ChainRules>())
+        var chain = new ChainCluster(servers: 3, clients, schedule, question.CreateRules<ChainRules>())
             .RunFor(5.Milliseconds());
-        return new(chain.Run, chain.Clients, chain.Servers, OnStore);
+        return new(chain.Run, chain.Clients, chain.Servers, RunStepOnStore);
     }
 }

@@ -15,7 +15,7 @@ public static class ChainScenarios
     /// <summary>Nothing fails, but links between servers are slow for a while.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     public static ScenarioRun SlowLinks(Schedule schedule, ChainRules? rules = null) =>
-        Play(schedule, rules, ChainTroubles.SlowLinks(schedule.Seed));
+        Play(schedule, rules, ChainFaults.DrawSlowLinks(schedule.Seed));
 
     /// <summary>
     /// Servers crash and restart empty while links are slow, so other servers become heads and
@@ -24,8 +24,8 @@ public static class ChainScenarios
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun Crashes(Schedule schedule, ChainRules? rules = null)
     {
-        var crashes = ChainTroubles.Crashes(schedule.Seed);
-        var slowLinks = ChainTroubles.SlowLinks(schedule.Seed);
+        var crashes = ChainFaults.DrawCrashes(schedule.Seed);
+        var slowLinks = ChainFaults.DrawSlowLinks(schedule.Seed);
         return Play(schedule, rules, [.. crashes, .. slowLinks], chain => chain.CutOneWay(ChainCluster.Master, "c1"));
     }
 
@@ -34,14 +34,14 @@ public static class ChainScenarios
     /// </summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun Partitions(Schedule schedule, ChainRules? rules = null) =>
-        Play(schedule, rules, ChainTroubles.Partitions(schedule.Seed));
+        Play(schedule, rules, ChainFaults.DrawPartitions(schedule.Seed));
 
     /// <summary>
     /// Servers and clients repeatedly lose their link to the master. All other links work.
     /// </summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun WithoutMaster(Schedule schedule, ChainRules? rules = null) =>
-        Play(schedule, rules, ChainTroubles.DrawCutsFromMaster(schedule.Seed));
+        Play(schedule, rules, ChainFaults.DrawCutsFromMaster(schedule.Seed));
 
     /// <summary>All faults at once, and a server that joins.</summary>
     /// <inheritdoc cref="SlowLinks"/>
@@ -50,10 +50,10 @@ public static class ChainScenarios
         var seed = schedule.Seed;
         PlannedFault[] faults =
         [
-            .. ChainTroubles.Crashes(seed),
-            .. ChainTroubles.Partitions(seed, withMaster: false),
-            .. ChainTroubles.SlowLinks(seed),
-            .. ChainTroubles.Cuts(seed),
+            .. ChainFaults.DrawCrashes(seed),
+            .. ChainFaults.DrawPartitions(seed, withMaster: false),
+            .. ChainFaults.DrawSlowLinks(seed),
+            .. ChainFaults.DrawCuts(seed),
         ];
         return Play(schedule, rules, faults, chain => chain.Run.At(100.Milliseconds(), () => chain.Add("s4")));
     }
@@ -62,9 +62,9 @@ public static class ChainScenarios
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun Hard(Schedule schedule, ChainRules? rules = null)
     {
-        var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
+        var (servers, clients, options) = ChainFaults.DrawClusterSettings(schedule.Seed);
         var chain = new ChainCluster(servers, clients, schedule, rules, options);
-        return ChainTroubles.PlayHard(chain);
+        return ChainFaults.PlayHard(chain);
     }
 
     /// <summary>
@@ -99,6 +99,6 @@ public static class ChainScenarios
         };
         var chain = new ChainCluster(servers: 3, clients: 3, schedule, rules, network: network);
         setUp?.Invoke(chain);
-        return chain.Play(ChainTroubles.Load, faults);
+        return chain.Play(ChainFaults.Workload, faults);
     }
 }

@@ -10,22 +10,22 @@ namespace Workbook.ChainReplication;
 /// </summary>
 public static class ChainStories
 {
-    internal static readonly NetworkOptions Steady = new() { Delay = Delay.Constant(1.Milliseconds()) };
+    internal static readonly NetworkOptions ConstantDelayNetwork = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
     /// <summary>c2 reads while only the primary has the update. Then the primary dies.</summary>
     public static ScenarioRun Uncommitted(PrimaryBackupRules? rules = null) =>
-        new PrimaryBackupCluster(servers: 2, rules: rules, network: Steady).Play(group =>
+        new PrimaryBackupCluster(servers: 2, rules: rules, network: ConstantDelayNetwork).Play(group =>
         {
-            group.Begin("c1", "c2", "s1", "s2").CutOneWay("s1", "s2");
+            group.BeginStory("c1", "c2", "s1", "s2").CutOneWay("s1", "s2");
             group.HideMessages(message => message is KeyValueReply { Value: null });
-            group.Write().Do("c2", client => client.Get("x")).RunFor(3.Milliseconds());
+            group.StartWrite().Do("c2", client => client.Get("x")).RunFor(3.Milliseconds());
             group.Crash("c1").Crash("s1").RunFor(100.Milliseconds()).Get("x", "c2");
         });
 
     /// <summary>The link to the tail is slow. c1 reads as soon as its write is answered.</summary>
     public static ScenarioRun EarlyReply(ChainRules? rules = null) => CreateChain(rules).Play(chain =>
     {
-        chain.Begin().SlowOneWay("s2", "s3", 6.Milliseconds());
+        chain.BeginStory().SlowOneWay("s2", "s3", 6.Milliseconds());
         chain.Put("x", "new").Get("x");
         chain.RunFor(4.5.Milliseconds());
     });
@@ -38,7 +38,7 @@ public static class ChainStories
     /// <summary>s2 dies before it has passed the update on. Then c2 writes y.</summary>
     public static ScenarioRun MiddleDies(ChainRules? rules = null) => CreateChain(rules).Play(chain =>
     {
-        chain.Begin("c1", "s1", "s2", "s3", ChainCluster.Master).CutOneWay("s2", "s3");
+        chain.BeginStory("c1", "s1", "s2", "s3", ChainCluster.Master).CutOneWay("s2", "s3");
         chain.HideMessages(message => message is Ack);
         chain.Explain(record => (record.Kind, record.Message) switch
         {
@@ -49,16 +49,16 @@ public static class ChainStories
             (TraceKind.Dropped, StateChange change) => $"Update #{change.Sequence} never reaches s3, and s2 dies.",
             _ => null,
         });
-        chain.Write().Crash("s2").RunFor(80.Milliseconds()).Put("y", "1", "c2");
+        chain.StartWrite().Crash("s2").RunFor(80.Milliseconds()).Put("y", "1", "c2");
     });
 
     /// <summary>The tail and c2 are cut off from all others. c1 writes, and c2 reads.</summary>
     public static ScenarioRun OldTail(ChainRules? rules = null) =>
-        CreateChain(rules).Play(chain => chain.ReadCutOff("s3"));
+        CreateChain(rules).Play(chain => chain.ReadAtIsolatedServer("s3"));
 
     /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? FindChainStory(string rule) =>
-        FindChainScenario(rule) is { } scenario ? ChainRules.Table.Tell(rule, scenario) : null;
+        FindChainScenario(rule) is { } scenario ? ChainRules.Table.TellStory(rule, scenario) : null;
 
     internal static Func<ChainRules?, ScenarioRun>? FindChainScenario(string rule) => rule switch
     {
@@ -73,7 +73,7 @@ public static class ChainStories
 
     /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? FindPrimaryBackupStory(string rule) =>
-        FindPrimaryBackupScenario(rule) is { } scenario ? PrimaryBackupRules.Table.Tell(rule, scenario) : null;
+        FindPrimaryBackupScenario(rule) is { } scenario ? PrimaryBackupRules.Table.TellStory(rule, scenario) : null;
 
     internal static Func<PrimaryBackupRules?, ScenarioRun>? FindPrimaryBackupScenario(string rule) => rule switch
     {
@@ -84,17 +84,17 @@ public static class ChainStories
 
     internal static void ReadAheadOfTheTail<T>(T chain) where T : StoreCluster<T>
     {
-        chain.Begin().SlowOneWay("s2", "s3", 6.Milliseconds());
-        chain.Write().ReadAt("s2").ReadAt("s3").RunFor(2.5.Milliseconds());
+        chain.BeginStory().SlowOneWay("s2", "s3", 6.Milliseconds());
+        chain.StartWrite().ReadAt("s2").ReadAt("s3").RunFor(2.5.Milliseconds());
     }
 
-    internal static void ReadCutOff<T>(this T chain, NodeId server) where T : StoreCluster<T>
+    internal static void ReadAtIsolatedServer<T>(this T chain, NodeId server) where T : StoreCluster<T>
     {
-        chain.Begin().Explain(record => (record.Kind, record.Message) switch
+        chain.BeginStory().Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, KeyValueReply { Value: "old" }) =>
                 $"{server} does not know that it was removed, and checks no lease. So c2 reads “old” there.",
-            _ => Caption(record),
+            _ => CaptionOf(record),
         });
         chain.Partition(server, "c2").RunFor(100.Milliseconds()).Put("x", "new");
         chain.Invoke<ConfiguredClient>("c2", client => client.Nearest = server);
@@ -102,15 +102,15 @@ public static class ChainStories
     }
 
     /// <summary>Stores “old” everywhere, and begins the picture.</summary>
-    internal static T Begin<T>(this T store, params NodeId[] lanes) where T : StoreCluster<T>
+    internal static T BeginStory<T>(this T store, params NodeId[] lanes) where T : StoreCluster<T>
     {
         store.Put("x", "old").RunFor(10.Milliseconds());
         if (lanes.Length == 0) lanes = ["c1", .. store.Servers, "c2"];
-        return store.DrawFromNow(lanes).HideMessages(message => message is NewConfiguration).Explain(Caption);
+        return store.DrawFromNow(lanes).HideMessages(message => message is NewConfiguration).Explain(CaptionOf);
     }
 
     /// <summary>Begins c1's write, and gives it time for three hops.</summary>
-    internal static T Write<T>(this T store) where T : StoreCluster<T> =>
+    internal static T StartWrite<T>(this T store) where T : StoreCluster<T> =>
         store.Do("c1", client => client.Put("x", "new")).RunFor(3.Milliseconds());
 
     internal static T ReadAt<T>(this T store, NodeId server) where T : StoreCluster<T>
@@ -119,7 +119,7 @@ public static class ChainStories
         return store;
     }
 
-    internal static string? Caption(TraceRecord record) => (record.Kind, record.Message) switch
+    internal static string? CaptionOf(TraceRecord record) => (record.Kind, record.Message) switch
     {
         (TraceKind.Delivered, KeyValueReply { Value: { } value }) => $"{record.Node} reads “{value}” at {record.Peer}.",
         (TraceKind.Delivered, KeyValueReply) => $"{record.Peer} tells {record.Node} that “new” is written.",
@@ -135,12 +135,12 @@ public static class ChainStories
 
     private static ScenarioRun PlayReorderedUpdates(ChainRules? rules) => CreateChain(rules).Play(chain =>
     {
-        chain.Begin();
+        chain.BeginStory();
         chain.Explain(record => record is { Kind: TraceKind.Sent, Message: StateChange, Node.Name: "s1" }
             ? $"{ChainDiagrams.View.Describes(record)}."
-            : Caption(record));
+            : CaptionOf(record));
         chain.SlowOneWay("s1", "s2", 6.Milliseconds());
-        chain.Write();
+        chain.StartWrite();
 
         // The link is fast again, so the next update overtakes the first.
         chain.SlowOneWay("s1", "s2", -6.Milliseconds());
@@ -148,30 +148,30 @@ public static class ChainStories
     });
 
     private static ScenarioRun PlayOldPrimary(PrimaryBackupRules? rules) =>
-        new PrimaryBackupCluster(servers: 2, rules: rules, network: Steady).Play(group =>
+        new PrimaryBackupCluster(servers: 2, rules: rules, network: ConstantDelayNetwork).Play(group =>
         {
-            group.Begin().Explain(record => (record.Kind, record.Message) switch
+            group.BeginStory().Explain(record => (record.Kind, record.Message) switch
             {
                 (TraceKind.Delivered, KeyValueReply { Value: null }) when record.Node == "c2" =>
                     "s2, the new primary, stores c2's write of y as its update 2.",
                 (TraceKind.Sent, StateChange) => "s1 still acts as primary, and sends c1's write as its own update 2.",
                 (TraceKind.Sent, Ack) => "s2 drops that as a duplicate, and acknowledges it.",
-                _ => Caption(record),
+                _ => CaptionOf(record),
             });
             group.Partition("s1", "c1").RunFor(100.Milliseconds()).Put("y", "1", "c2").Heal();
             group.CutOneWay(ChainCluster.Master, "s1");
-            group.Write().RunFor(3.Milliseconds()).Get("x", "c2");
+            group.StartWrite().RunFor(3.Milliseconds()).Get("x", "c2");
         });
 
     private static ScenarioRun PlayOldHead(ChainRules? rules) =>
-        new ChainCluster(servers: 2, clients: 3, rules: rules, network: Steady).Play(chain =>
+        new ChainCluster(servers: 2, clients: 3, rules: rules, network: ConstantDelayNetwork).Play(chain =>
         {
-            chain.Begin().Explain(record => (record.Kind, record.Message) switch
+            chain.BeginStory().Explain(record => (record.Kind, record.Message) switch
             {
                 (TraceKind.Delivered, Append) => "c3 appends “!” at s1, which still acts as head and still has “old”.",
                 (TraceKind.Delivered, StateChange { Key: "x" } change) => $"s1 passes “{change.Value}” to s2.",
                 _ when record.Node == "c3" || record.Peer == "s1" => null,
-                _ => Caption(record),
+                _ => CaptionOf(record),
             });
             chain.Partition("s1", "c1", "c3").RunFor(100.Milliseconds()).Put("x", "new", "c2").Heal();
             chain.CutOneWay(ChainCluster.Master, "s1");
@@ -188,5 +188,5 @@ public static class ChainStories
         return store;
     }
 
-    private static ChainCluster CreateChain(ChainRules? rules) => new(rules: rules, network: Steady);
+    private static ChainCluster CreateChain(ChainRules? rules) => new(rules: rules, network: ConstantDelayNetwork);
 }

@@ -37,7 +37,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     public Configuration Configuration => Run.Process<ConfigurationMaster>(Master).Configuration;
 
     /// <summary>The servers that are up.</summary>
-    public IEnumerable<TServer> Up => _servers.Select(server => Run[server].Process).OfType<TServer>();
+    public IEnumerable<TServer> RunningServers => _servers.Select(server => Run[server].Process).OfType<TServer>();
 
     /// <inheritdoc/>
     public override string? UnrecoverableReason => CanRecover() ? null : DescribeLoss();
@@ -57,7 +57,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     public override TSelf Quiesce()
     {
         base.Quiesce();
-        WriteOnceMore();
+        CheckNewKeyIsWritable();
         if (_master is ChainMaster && !Run.IsTruncated)
             Run.Eventually(ChainInvariants.Repair, DescribeMissingServer, LivenessTimeout).RunToDeadlines();
         return (TSelf)this;
@@ -111,7 +111,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         played = base.WithFinalChecks(played);
-        return played.Violation is null ? played.WithViolation(_splitBrain) : played;
+        return played.Message is null ? played.WithViolation(_splitBrain) : played;
     }
 
     private static Simulation CreateSimulation(Schedule? seed, NetworkOptions? network, bool inOrder)
@@ -130,7 +130,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
 
     private string DescribeLoss()
     {
-        var outsider = Up.FirstOrDefault(server => server.Configuration is not null);
+        var outsider = RunningServers.FirstOrDefault(server => server.Configuration is not null);
         if (outsider is null)
         {
             return "The data is lost for good. It was only in memory, and every member has crashed. "
@@ -156,7 +156,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <summary>Whether the new tail has the data, or the copy is on its way there.</summary>
     private bool IsCopied(Configuration next) =>
         (Run[next.Tail].Process is TServer { Configuration: { } known } && known.Number == next.Number)
-        || Run.Network.Coming().Any(sent => sent.Message is Copy copy && copy.Next.Number == next.Number);
+        || Run.Network.ListUndelivered().Any(sent => sent.Message is Copy copy && copy.Next.Number == next.Number);
 
     /// <summary>
     /// A rebooted server has no data, so only the first boot of the first servers gets the

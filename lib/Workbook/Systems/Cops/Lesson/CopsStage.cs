@@ -42,7 +42,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     protected internal override TimeSpan Pace => 25.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
-        Only(nameof(CopsRules.CheckDependencies), nameof(CopsRules.BreakTies));
+        PickRules(nameof(CopsRules.CheckDependencies), nameof(CopsRules.BreakTies));
 
     protected internal override IEnumerable<ClientOperation> Buttons => ButtonsOf(Cluster);
 
@@ -145,7 +145,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         return new(label, isHidingWrite ? Emphasis.Active : Emphasis.None);
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         PutAfter put => LabelWrite(put.Key, put.Value),
         Replicate put => LabelWrite(put.Key, put.Stored.Value),

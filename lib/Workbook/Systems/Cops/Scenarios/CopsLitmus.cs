@@ -18,15 +18,15 @@ internal sealed class CopsLitmus : LitmusSystem
         nameof(CopsRules.CheckContextAfterMove), nameof(CopsRules.SecondRound), nameof(CopsRules.ExactVersion),
     ];
 
-    internal override TimeSpan Spread => 70.Milliseconds();
+    internal override TimeSpan ReplicationTime => 70.Milliseconds();
 
-    internal override TimeSpan Slowest => 250.Milliseconds();
+    internal override TimeSpan MaxLinkDelay => 250.Milliseconds();
 
-    internal override TimeSpan Recovery => 300.Milliseconds();
+    internal override TimeSpan RecoveryTime => 300.Milliseconds();
 
-    internal override ConsistencyModel Model(LitmusQuestion question) => ConsistencyModel.Causal;
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) => ConsistencyModel.Causal;
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         yield return "Each client stays in its own data center, and uses one context for all steps. Every get is a "
             + "plain one, not a get transaction. Of two concurrent puts, the higher version wins.";
@@ -35,7 +35,10 @@ internal sealed class CopsLitmus : LitmusSystem
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
         var cops = new CopsCluster(
-            datacenters: question.Test.Programs.Count, servers: 2, seed: schedule, rules: question.Rules<CopsRules>());
+            datacenters: question.Test.Programs.Count,
+            servers: 2,
+            seed: schedule,
+            rules: question.CreateRules<CopsRules>());
         return new(cops.Run, cops.Clients, [.. cops.Placement.All], RunStep);
     }
 

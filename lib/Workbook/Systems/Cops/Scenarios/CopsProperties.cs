@@ -33,10 +33,10 @@ internal static class CopsProperties
     public static ScenarioRun Judge(ScenarioRun run, Causality causality)
     {
         if (causality.Verdict != Verdict.No)
-            return run.ShownBy(trace => trace.Remarks().DistinctBy(remark => remark.Text).TakeLast(3));
+            return run.WithExplanation(trace => trace.FindRemarks().DistinctBy(remark => remark.Text).TakeLast(3));
 
         var violation = new Violation(Causal, causality.Reason) { Headline = causality.Headline };
-        return run.WithViolation(violation).ShownBy(trace => ExplainAnomaly(trace, causality));
+        return run.WithViolation(violation).WithExplanation(trace => ExplainAnomaly(trace, causality));
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ internal static class CopsProperties
         var cause = RankCauses(traceUntilEnd, values, machines).Take(1);
 
         // A chain that ends with a put needs a read to show that the clients disagree.
-        var reads = trace.Arrivals(message => message is Found found && values.Contains(found.Stored.Value));
+        var reads = trace.FindArrivals(message => message is Found found && values.Contains(found.Stored.Value));
         var disagreement = chain is [.., { IsPut: true }] ? reads.TakeLast(1) : [];
         return [.. lastStep, .. disagreement, .. cause, .. earlierSteps.Take(2), .. earlierSteps.TakeLast(1)];
     }
@@ -65,7 +65,7 @@ internal static class CopsProperties
     /// <summary>The remarks about these values or machines, the most relevant first.</summary>
     private static IEnumerable<TraceRecord> RankCauses(
         List<TraceRecord> trace, List<string?> values, List<string> machines) =>
-        from remark in trace.Remarks().Reverse()
+        from remark in trace.FindRemarks().Reverse()
         let isAboutValues = remark.Event is WriteEvent write && values.Contains(write.Value)
         let sharedMachines = MachinesOf(remark).Intersect(machines).Count()
         where isAboutValues || sharedMachines > 0
@@ -76,10 +76,10 @@ internal static class CopsProperties
     private static IEnumerable<TraceRecord> FindArrivals(List<TraceRecord> trace, CausalOperation step)
     {
         if (step.IsPut)
-            return trace.Arrivals(message => message is PutAfter put && step.Values.Contains((put.Key, put.Value)));
+            return trace.FindArrivals(message => message is PutAfter put && step.Values.Contains((put.Key, put.Value)));
 
         return trace
-            .Arrivals(message => message is Found found && step.Values.Contains((found.Key, found.Stored.Value)))
+            .FindArrivals(message => message is Found found && step.Values.Contains((found.Key, found.Stored.Value)))
             .Where(record => record.Node == step.Session);
     }
 

@@ -58,13 +58,13 @@ public sealed partial record CopsRules
 
     private static Story? FindScriptedStory(string rule) => rule switch
     {
-        nameof(CheckDependencies) => Table.Tell(rule, CopsStories.PhotoAndAlbum),
-        nameof(DependOnGets) => Table.Tell(rule, CopsStories.ThirdPerson),
-        nameof(CheckExactVersion) => Table.Tell(rule, CopsRaces.UnrelatedLaterVersion),
-        nameof(ClockFromDependencies) => Table.Tell(rule, CopsRaces.CrossedWrites),
-        nameof(BreakTies) => Table.Tell(rule, CopsRaces.TiedVersions),
-        nameof(RepeatWrites) => Table.Tell(rule, CopsRaces.LostPhoto),
-        nameof(LamportTime) => Table.Tell(rule, CopsRaces.FastClock),
+        nameof(CheckDependencies) => Table.TellStory(rule, CopsStories.PhotoAndAlbum),
+        nameof(DependOnGets) => Table.TellStory(rule, CopsStories.ThirdPerson),
+        nameof(CheckExactVersion) => Table.TellStory(rule, CopsRaces.UnrelatedLaterVersion),
+        nameof(ClockFromDependencies) => Table.TellStory(rule, CopsRaces.CrossedWrites),
+        nameof(BreakTies) => Table.TellStory(rule, CopsRaces.TiedVersions),
+        nameof(RepeatWrites) => Table.TellStory(rule, CopsRaces.LostPhoto),
+        nameof(LamportTime) => Table.TellStory(rule, CopsRaces.FastClock),
         _ => null,
     };
 }

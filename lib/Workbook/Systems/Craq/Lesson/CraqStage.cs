@@ -27,7 +27,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override IEnumerable<StageScenario> Scenarios => CraqStageScenarios.All;
 
-    protected internal override Scoreboard Score => ChainPicture.Score(Broken);
+    protected internal override Scoreboard Score => ChainPicture.DrawScoreboard(Broken);
 
     protected internal override StageView Picture =>
         ChainPicture.Draw(_captions.Chain, server => DrawVersions((CraqServer)server), Broken is not null);
@@ -40,7 +40,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override TimeSpan Pace => ChainCaptions.Pace;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(CraqRules.HideDirtyVersions),
         nameof(CraqRules.AskTailWhenDirty),
         nameof(CraqRules.LeaseForEveryServer));
@@ -54,7 +54,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("read a new value before its writer hears “done”", () => _x.Read > _x.Written)
+        new("read a new value before its writer hears “done”", () => _x.HighestRead > _x.HighestWritten)
         {
             Hint = "In CRAQ, the head says “done”. A value counts earlier than that. What happens in between?",
             Lesson = "A put takes effect when it reaches the tail, and the acks only spread the news. "
@@ -67,7 +67,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 """,
             Missed = () => _x.IsLatestPutDone ? "c1 has already heard “done”." : null,
         },
-        new("give one server two dirty versions", () => Cluster.Up.Any(server => server.Sent.Count > 1))
+        new("give one server two dirty versions", () => Cluster.RunningServers.Any(server => server.Sent.Count > 1))
         {
             Hint = "A client starts no put while it waits for another one. What would make it forget?",
             Lesson = "Each unfinished put leaves a dirty version, and with many writers they pile up. "
@@ -129,29 +129,32 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override MachineAppearance AppearanceOf(Process process) =>
         process is CraqServer { IsMember: true } server
-            ? ChainCaptions.LookWithLease(server)
-            : ChainCaptions.Look(process);
+            ? ChainCaptions.AppearanceWithLeaseOf(server)
+            : ChainCaptions.AppearanceOf(process);
 
     /// <summary>Update 1 has put 0, so a version's number would be mistaken for a value.</summary>
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         VersionQuery => "which version?",
         VersionReply => "version number",
-        _ => ChainCaptions.Label(message),
+        _ => ChainCaptions.LabelOf(message),
     };
 
     protected internal override Violation? Judge() => _x.Reword(base.Judge());
 
     protected internal override string? Explain(TraceRecord record)
     {
-        ChainPicture.Follow(record);
+        ChainPicture.Observe(record);
         var process = record.Node.Name is null ? null : Run[record.Node].Process;
         return (record.Kind, record.Message, process) switch
         {
-            (TraceKind.Sent, Get, CraqClient client) when client.Nearest != record.Peer && _captions.IsNew(record) =>
+            (TraceKind.Sent, Get, CraqClient client)
+                when client.Nearest != record.Peer && _captions.TryRecordRequest(record) =>
                 $"c2 has heard that {client.Nearest} is out of the chain, and asks {record.Peer}.",
-            (TraceKind.Delivered, Get, CraqServer server) when _captions.IsNew(record) => ExplainQuery(server),
-            (TraceKind.Delivered, Put put, CraqServer head) when HasJustSent(head, put) && _captions.IsNew(record) =>
+            (TraceKind.Delivered, Get, CraqServer server) when _captions.TryRecordRequest(record) =>
+                ExplainQuery(server),
+            (TraceKind.Delivered, Put put, CraqServer head)
+                when HasJustSent(head, put) && _captions.TryRecordRequest(record) =>
                 $"{record.Node} keeps the old value, too. x = {put.Value} is “dirty” until the tail acknowledges it.",
             (TraceKind.Delivered, StateChange change, CraqServer { IsTail: true } tail) => ExplainCommit(tail, change),
             (TraceKind.Sent, VersionReply, CraqServer tail) =>
@@ -176,14 +179,14 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
         var lastDropped = server.Hist.LastOrDefault(change => change.Sequence < versions[0].Number);
         if (lastDropped is null || tiles.Count == MaxTiles) return tiles;
-        return [Tile(lastDropped.Value, Finality.Lost), .. tiles];
+        return [DrawValue(lastDropped.Value, Finality.Lost), .. tiles];
 
         TileView DrawVersion(ObjectVersion version) => server.IsClean(version)
-            ? Tile(version.Value, Finality.Final, "clean")
-            : Tile(version.Value, Finality.Tentative, "dirty");
+            ? DrawValue(version.Value, Finality.Final, "clean")
+            : DrawValue(version.Value, Finality.Tentative, "dirty");
     }
 
-    private static int OldestValueAt(CraqServer server) => RisingValue.Number(server.PeekVersions("x")[0].Value);
+    private static int OldestValueAt(CraqServer server) => RisingValue.ParseValue(server.PeekVersions("x")[0].Value);
 
     private Task<string> GetAt(NodeId server, Process client)
     {
@@ -195,7 +198,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
     {
         if (record is not { Kind: TraceKind.Delivered, Message: VersionReply }) return null;
         if (Cluster[record.Node] is not { IsMember: true } server) return null;
-        if (OldestValueAt(server) >= _x.Read) return null;
+        if (OldestValueAt(server) >= _x.HighestRead) return null;
         return $"{server.Self} did not trust its clean version. It asked the tail, which has a newer one.";
     }
 
@@ -204,7 +207,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
         if (record is not { Kind: TraceKind.Delivered, Message: Get }) return null;
         if (Cluster[record.Node] is not { HasLease: false } server) return null;
 
-        var isStale = _captions.IsDeposed(server) && OldestValueAt(server) < _x.Written;
+        var isStale = _captions.IsDeposed(server) && OldestValueAt(server) < _x.HighestWritten;
         if (!isStale || Without != "") return null;
         return $"{server.Self} has an old value, but stays silent. Its lease ran out before it was thrown out.";
     }

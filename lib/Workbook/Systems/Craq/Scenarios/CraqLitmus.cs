@@ -16,13 +16,13 @@ internal sealed class CraqLitmus : LitmusSystem
 
     internal override IReadOnlyList<string> UnusedRules => [nameof(CraqRules.TestAndSetOnlyWhenClean)];
 
-    internal override TimeSpan Slowest => 30.Milliseconds();
+    internal override TimeSpan MaxLinkDelay => 30.Milliseconds();
 
-    internal override TimeSpan Recovery => 100.Milliseconds();
+    internal override TimeSpan RecoveryTime => 100.Milliseconds();
 
-    internal override ConsistencyModel Model(LitmusQuestion question) => ConsistencyModel.Linearizable;
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) => ConsistencyModel.Linearizable;
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         yield return "The chain has three servers, and its master never fails. Every get is a strongly consistent "
             + "read; the paper also has weaker ones.";
@@ -34,8 +34,8 @@ internal sealed class CraqLitmus : LitmusSystem
     {
         // The servers answer once their first heartbeats have brought them a lease.
         var clients = question.Test.Programs.Count;
-        var chain = new CraqCluster(servers: 3, clients, schedule, question.Rules<CraqRules>())
+        var chain = new CraqCluster(servers: 3, clients, schedule, question.CreateRules<CraqRules>())
             .RunFor(5.Milliseconds());
-        return new(chain.Run, chain.Clients, chain.Servers, OnStore);
+        return new(chain.Run, chain.Clients, chain.Servers, RunStepOnStore);
     }
 }

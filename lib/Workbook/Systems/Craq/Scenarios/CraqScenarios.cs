@@ -10,24 +10,24 @@ namespace Workbook.Craq;
 /// </summary>
 public static class CraqScenarios
 {
-    private static readonly StoreWorkload Load = ChainTroubles.Load with { Appends = 0.1, Puts = 0.2 };
+    private static readonly StoreWorkload Load = ChainFaults.Workload with { Appends = 0.1, Puts = 0.2 };
 
     /// <summary>Nothing fails, but links between servers are slow for a while.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     public static ScenarioRun SlowLinks(Schedule schedule, CraqRules? rules = null) =>
-        Play(schedule, rules, ChainTroubles.SlowLinks(schedule.Seed));
+        Play(schedule, rules, ChainFaults.DrawSlowLinks(schedule.Seed));
 
     /// <summary>Servers crash and restart empty, while links are slow.</summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun Crashes(Schedule schedule, CraqRules? rules = null) =>
-        Play(schedule, rules, [.. ChainTroubles.Crashes(schedule.Seed), .. ChainTroubles.SlowLinks(schedule.Seed)]);
+        Play(schedule, rules, [.. ChainFaults.DrawCrashes(schedule.Seed), .. ChainFaults.DrawSlowLinks(schedule.Seed)]);
 
     /// <summary>
     /// Servers, clients and the master are cut off from each other, one way or both.
     /// </summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun Partitions(Schedule schedule, CraqRules? rules = null) =>
-        Play(schedule, rules, ChainTroubles.Partitions(schedule.Seed));
+        Play(schedule, rules, ChainFaults.DrawPartitions(schedule.Seed));
 
     /// <summary>All faults at once, and a server that joins.</summary>
     /// <inheritdoc cref="SlowLinks"/>
@@ -36,10 +36,10 @@ public static class CraqScenarios
         var seed = schedule.Seed;
         PlannedFault[] faults =
         [
-            .. ChainTroubles.Crashes(seed),
-            .. ChainTroubles.Partitions(seed, withMaster: false),
-            .. ChainTroubles.SlowLinks(seed),
-            .. ChainTroubles.Cuts(seed),
+            .. ChainFaults.DrawCrashes(seed),
+            .. ChainFaults.DrawPartitions(seed, withMaster: false),
+            .. ChainFaults.DrawSlowLinks(seed),
+            .. ChainFaults.DrawCuts(seed),
         ];
         return Play(schedule, rules, faults, ScheduleJoin);
 
@@ -83,9 +83,9 @@ public static class CraqScenarios
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun Hard(Schedule schedule, CraqRules? rules = null)
     {
-        var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
+        var (servers, clients, options) = ChainFaults.DrawClusterSettings(schedule.Seed);
         var craq = new CraqCluster(servers, clients, schedule, rules, options);
-        return ChainTroubles.PlayHard(craq, new ClientOperation("c1", "weak get x", WeakGet));
+        return ChainFaults.PlayHard(craq, new ClientOperation("c1", "weak get x", WeakGet));
 
         async Task<string> WeakGet(Process process)
         {

@@ -16,21 +16,21 @@ public static class CraqStories
     /// <summary>The acknowledgment is slow. c2 reads at the tail, and then at the head.</summary>
     public static ScenarioRun SlowAck(CraqRules? rules = null) => CreateCluster(rules).Play(craq =>
     {
-        craq.Begin().SlowOneWay("s3", "s2", 6.Milliseconds());
+        craq.BeginStory().SlowOneWay("s3", "s2", 6.Milliseconds());
         craq.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, Ack) when record.Node == "s1" => "Only now does s1 learn that “new” is clean.",
             (TraceKind.Delivered, KeyValueReply { Value: "old" }) => "c2 reads “old” at s1. “new” is still dirty "
                 + "there, and s1 returns its clean value without asking the tail.",
-            _ => ChainStories.Caption(record),
+            _ => ChainStories.CaptionOf(record),
         });
-        craq.Write().ReadAt("s3").ReadAt("s1").RunFor(4.5.Milliseconds());
+        craq.StartWrite().ReadAt("s3").ReadAt("s1").RunFor(4.5.Milliseconds());
     });
 
     /// <summary>c2 reads at the tail, whose acknowledgment is lost. The tail dies.</summary>
     public static ScenarioRun TailDies(CraqRules? rules = null) => CreateCluster(rules).Play(craq =>
     {
-        craq.Begin().CutOneWay("s3", "s2");
+        craq.BeginStory().CutOneWay("s3", "s2");
         craq.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, StateChange) => null,
@@ -38,18 +38,18 @@ public static class CraqStories
             _ when record.Event is ServersTakenOut => "The master removes the dead s3, and makes s2 the tail.",
             (TraceKind.Delivered, KeyValueReply { Value: "old" }) =>
                 "s2 did not mark “new” clean when it became the tail, so it answers with “old”.",
-            _ => ChainStories.Caption(record),
+            _ => ChainStories.CaptionOf(record),
         });
-        craq.Write().ReadAt("s3").Crash("s3").RunFor(70.Milliseconds()).ReadAt("s2");
+        craq.StartWrite().ReadAt("s3").Crash("s3").RunFor(70.Milliseconds()).ReadAt("s2");
     });
 
     /// <summary>s2 and c2 are cut off from all others. c1 writes, and c2 reads at s2.</summary>
     public static ScenarioRun OldMiddle(CraqRules? rules = null) =>
-        CreateCluster(rules).Play(craq => craq.ReadCutOff("s2"));
+        CreateCluster(rules).Play(craq => craq.ReadAtIsolatedServer("s2"));
 
     /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? Of(string rule) =>
-        FindScenario(rule) is { } scenario ? CraqRules.Table.Tell(rule, scenario) : null;
+        FindScenario(rule) is { } scenario ? CraqRules.Table.TellStory(rule, scenario) : null;
 
     internal static Func<CraqRules?, ScenarioRun>? FindScenario(string rule) => rule switch
     {
@@ -63,16 +63,17 @@ public static class CraqStories
 
     private static ScenarioRun PlayOverwrittenVersion(CraqRules? rules) => CreateCluster(rules).Play(craq =>
     {
-        craq.Begin().SlowOneWay("s1", "s2", 8.Milliseconds());
+        craq.BeginStory().SlowOneWay("s1", "s2", 8.Milliseconds());
         craq.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, Put) => "s1 stores “new” as version 2, which is dirty.",
             (TraceKind.Sent, VersionQuery) => "c2 asks s1 for x, so s1 asks the tail which version is committed.",
             (TraceKind.Delivered, VersionReply reply) => $"The tail names version {reply.Committed}.",
-            _ => ChainStories.Caption(record),
+            _ => ChainStories.CaptionOf(record),
         });
-        craq.Write().ReadAt("s1");
+        craq.StartWrite().ReadAt("s1");
     });
 
-    private static CraqCluster CreateCluster(CraqRules? rules) => new(rules: rules, network: ChainStories.Steady);
+    private static CraqCluster CreateCluster(CraqRules? rules) =>
+        new(rules: rules, network: ChainStories.ConstantDelayNetwork);
 }

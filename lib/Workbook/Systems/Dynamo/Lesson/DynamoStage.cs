@@ -49,7 +49,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
 
     protected internal override bool PlaysAfterMove => true;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(DynamoRules.KeepSiblings), nameof(DynamoRules.ObservedRemove), nameof(DynamoRules.DotPerWrite),
         nameof(DynamoRules.SloppyQuorum), nameof(DynamoRules.HandOffHints));
 
@@ -62,12 +62,12 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
 
     protected internal override IEnumerable<ClientOperation> PictureMoves => Cluster.Clients.SelectMany(client => new[]
     {
-        Button<DynamoClient>(client, SplitMove, _ =>
+        CreateButton<DynamoClient>(client, SplitMove, _ =>
         {
             Cluster.Partition("A", "B", "c1");
             return "The network splits. A, B and c1 are on one side, and C, D, E and c2 on the other.";
         }),
-        Button<DynamoClient>(client, HealMove, _ =>
+        CreateButton<DynamoClient>(client, HealMove, _ =>
         {
             Cluster.Heal();
             return "The network is whole again.";
@@ -178,7 +178,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
         return new("");
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         Gossip or GossipReply => null,
         ClientPut or Forward or Store or Versions or FetchReply or Written or Unavailable =>
@@ -199,14 +199,14 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
         return $"The new version's context lacks {record.Node}'s last dot, so both versions stay.";
     }
 
-    private int ReadSlider(string name, int defaultValue) => Input(name, defaultValue, 1, NodeCount);
+    private int ReadSlider(string name, int defaultValue) => ReadInput(name, defaultValue, 1, NodeCount);
 
     /// <summary>Splits or heals the network, as a move of the first client that is up.</summary>
     private ButtonView DrawNetworkButton()
     {
         var action = IsSplit ? HealMove : SplitMove;
         var moves = Cluster.Clients.Where(client => Run[client].IsUp).Select(client => $"{client} {action}");
-        return new(Words.Capital(action)) { Move = moves.FirstOrDefault() };
+        return new(Words.Capitalize(action)) { Move = moves.FirstOrDefault() };
     }
 
     private StackView DrawQuorumSliders()

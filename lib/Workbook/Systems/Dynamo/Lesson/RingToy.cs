@@ -165,13 +165,13 @@ public sealed class RingToy : Toy
     /// <inheritdoc/>
     protected override void Compute()
     {
-        var oldNodes = ParseNodes(Input("nodes", "ABCD"));
+        var oldNodes = ParseNodes(ReadInput("nodes", "ABCD"));
 
         // Each input has a default, a minimum and a maximum.
-        _usesRing = Input("ring", 1, 0, 1) == 1;
-        _tokenCountIndex = Input("tokens", 0, 0, TokenCounts.Length - 1);
-        _replicaCount = Input("copies", 1, 1, 3);
-        _keyDegrees = Input("key", 20, 0, 359);
+        _usesRing = ReadInput("ring", 1, 0, 1) == 1;
+        _tokenCountIndex = ReadInput("tokens", 0, 0, TokenCounts.Length - 1);
+        _replicaCount = ReadInput("copies", 1, 1, 3);
+        _keyDegrees = ReadInput("key", 20, 0, 359);
 
         var oldRing = BuildRing(oldNodes);
         _ring = BuildRing(_nodes);

@@ -47,7 +47,7 @@ public sealed partial class DynamoCluster
     {
         var judgedRun = played.WithViolation(FindViolation());
         if (Ledger.WrongCart is null && FindLostPuts().FirstOrDefault() is { } lostEntry)
-            return judgedRun.ShownBy(trace => DynamoProperties.ExplainLoss(trace, lostEntry.Put));
+            return judgedRun.WithExplanation(trace => DynamoProperties.ExplainLoss(trace, lostEntry.Put));
         return judgedRun;
     }
 

@@ -18,14 +18,14 @@ internal sealed class DynamoLitmus : LitmusSystem
 
     internal override IReadOnlyList<string> UnusedRules => [nameof(DynamoRules.ObservedRemove)];
 
-    internal override TimeSpan Slowest => 40.Milliseconds();
+    internal override TimeSpan MaxLinkDelay => 40.Milliseconds();
 
-    internal override TimeSpan Recovery => 700.Milliseconds();
+    internal override TimeSpan RecoveryTime => 700.Milliseconds();
 
-    internal override ConsistencyModel Model(LitmusQuestion question) =>
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) =>
         question.Failures ? SiblingModel.Sloppy : SiblingModel.Strict;
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         yield return "N is 3, R and W are 2, and each step goes to any of five nodes. A put carries the context of "
             + "what its client has last read or written.";
@@ -41,9 +41,9 @@ internal sealed class DynamoLitmus : LitmusSystem
 
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
-        var options = new DynamoOptions { Timeout = 3 * Slowest + Request };
+        var options = new DynamoOptions { Timeout = 3 * MaxLinkDelay + RequestTime };
         var dynamo = new DynamoCluster(
-            nodes: 5, clients: question.Test.Programs.Count, schedule, question.Rules<DynamoRules>(), options);
+            nodes: 5, clients: question.Test.Programs.Count, schedule, question.CreateRules<DynamoRules>(), options);
         var run = dynamo.Run;
         var random = new Rng(schedule.Seed).Fork("late copies");
         var hasLateCopies = false;
@@ -54,7 +54,7 @@ internal sealed class DynamoLitmus : LitmusSystem
         {
             if (held.Message is not Store || !random.Chance(lateShare)) return false;
 
-            var delay = random.Next(Slowest / 2, Slowest);
+            var delay = random.Next(MaxLinkDelay / 2, MaxLinkDelay);
             run.At(run.Now.SinceStart + delay, () => run.Network.Release(held));
             hasLateCopies = true;
             return true;
@@ -72,7 +72,7 @@ internal sealed class DynamoLitmus : LitmusSystem
             {
                 var siblings = await client.Get(step.Key);
                 var values = siblings.Versions.DistinctBy(version => version.Put).Select(version => version.Value);
-                return Model(question).Combine(values);
+                return ModelFor(question).CombineValues(values);
             }
 
             await client.Put(step.Key, step.Value);

@@ -71,11 +71,11 @@ internal static class DynamoProperties
     /// </summary>
     public static IEnumerable<TraceRecord> ExplainLoss(List<TraceRecord> trace, ClientPut lostPut)
     {
-        var acknowledgment = trace.Arrivals(IsAcknowledgment).FirstOrDefault();
+        var acknowledgment = trace.FindArrivals(IsAcknowledgment).FirstOrDefault();
         if (acknowledgment.Message is not Written { Version.Dot: var dot }) return [];
 
-        var misleadingGets = trace.Arrivals(IsMisleadingGet);
-        var replacingPuts = trace.Arrivals(IsReplacingPut);
+        var misleadingGets = trace.FindArrivals(IsMisleadingGet);
+        var replacingPuts = trace.FindArrivals(IsReplacingPut);
         return [acknowledgment, .. misleadingGets.Take(1), .. replacingPuts.Take(1)];
 
         bool IsAcknowledgment(Message message) => message is Written written && written.Version.Put == lostPut.Name;

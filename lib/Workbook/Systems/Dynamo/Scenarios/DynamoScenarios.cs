@@ -129,11 +129,11 @@ public static partial class DynamoScenarios
         new DynamoCluster(nodes: 4, seed: schedule, rules: rules, options: new() { Tokens = 64 }).Play(dynamo =>
         {
             var oldRing = dynamo.Ring;
-            dynamo.Frame("Four nodes share the keys.", DrawLoad(oldRing));
-            dynamo.Join("E").Frame("The administrator tells A that a new node, E, has joined.", DrawRings(dynamo));
+            dynamo.AddFrame("Four nodes share the keys.", DrawLoad(oldRing));
+            dynamo.Join("E").AddFrame("The administrator tells A that a new node, E, has joined.", DrawRings(dynamo));
             dynamo.AwaitConvergence();
             var newRing = dynamo.Server("A").Ring;
-            dynamo.Frame("Gossip spreads the news, and now five nodes share the keys.", DrawLoad(newRing));
+            dynamo.AddFrame("Gossip spreads the news, and now five nodes share the keys.", DrawLoad(newRing));
 
             const int KeyCount = 1000;
             var movedKeys = MakeKeys(KeyCount)
@@ -141,7 +141,7 @@ public static partial class DynamoScenarios
             var movedShare = movedKeys / (double)KeyCount;
             var sentence = $"{DynamoDiagrams.FormatPercent(movedShare)} of the keys have got a new first replica.";
             var bars = DynamoDiagrams.DrawBars("The keys", [("move", movedShare), ("stay", 1 - movedShare)]);
-            dynamo.Frame(sentence, bars);
+            dynamo.AddFrame(sentence, bars);
             dynamo.Run.Judge(DynamoProperties.FewMoves, movedShare > 0.4 ? "E needs only a fifth of them." : null);
         });
 
@@ -160,10 +160,10 @@ public static partial class DynamoScenarios
             var fairShare = ("fair", 1.0 / NodeCount);
             var tokens = Words.Count(dynamo.Ring.Tokens.Count / NodeCount, "random token");
 
-            dynamo.Frame("Thirty nodes should get a thirtieth of the keys each.", DrawShares(fairShare));
-            dynamo.Frame($"Each node has {tokens}. These five have the most keys.", DrawLoad(dynamo.Ring));
-            dynamo.Frame($"{idlest.Name} has the shortest part of the ring.", DrawShares(fairShare, idlest));
-            dynamo.Frame($"{busiest.Name} has the longest.", DrawShares(fairShare, idlest, busiest));
+            dynamo.AddFrame("Thirty nodes should get a thirtieth of the keys each.", DrawShares(fairShare));
+            dynamo.AddFrame($"Each node has {tokens}. These five have the most keys.", DrawLoad(dynamo.Ring));
+            dynamo.AddFrame($"{idlest.Name} has the shortest part of the ring.", DrawShares(fairShare, idlest));
+            dynamo.AddFrame($"{busiest.Name} has the longest.", DrawShares(fairShare, idlest, busiest));
 
             var loadFactor = NodeCount * busiest.Share;
             var violation = $"{busiest.Name} has {Words.Number(Math.Round(loadFactor, 1))} times its share.";
@@ -176,11 +176,11 @@ public static partial class DynamoScenarios
     public static ScenarioRun TwoJoins(Schedule schedule, DynamoRules? rules = null) =>
         new DynamoCluster(nodes: 3, seed: schedule, rules: rules).Play(dynamo =>
         {
-            dynamo.Frame("A, B and C know each other.", DrawRings(dynamo));
-            dynamo.Join("D", via: "D").Frame("The administrator tells the new node D to join.", DrawRings(dynamo));
-            dynamo.Join("E", via: "E").Frame("Then E is told to join. Nobody else is told.", DrawRings(dynamo));
+            dynamo.AddFrame("A, B and C know each other.", DrawRings(dynamo));
+            dynamo.Join("D", via: "D").AddFrame("The administrator tells the new node D to join.", DrawRings(dynamo));
+            dynamo.Join("E", via: "E").AddFrame("Then E is told to join. Nobody else is told.", DrawRings(dynamo));
             var peers = rules?.Seeds == false ? "only with the ring that it knows" : "with the seed A, too";
-            dynamo.RunFor(10.Seconds()).Frame($"Each node gossips {peers}.", DrawRings(dynamo));
+            dynamo.RunFor(10.Seconds()).AddFrame($"Each node gossips {peers}.", DrawRings(dynamo));
             dynamo.AwaitConvergence();
         });
 
@@ -295,7 +295,7 @@ public static partial class DynamoScenarios
         new DynamoCluster(seed: schedule, rules: rules).Play(story);
 
     private static DynamoCluster ShowKey(this DynamoCluster dynamo, string key, string sentence) =>
-        dynamo.Frame(sentence, dynamo.Picture(key));
+        dynamo.AddFrame(sentence, dynamo.Picture(key));
 
     private static string DescribeKeptVersions(DynamoCluster dynamo, string key) =>
         dynamo.Server("A")[key].Versions.Count == 1 ? "only the later version" : "both versions";

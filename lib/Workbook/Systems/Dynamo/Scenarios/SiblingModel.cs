@@ -31,10 +31,11 @@ internal sealed class SiblingModel : ConsistencyModel
         quorumsOverlap: false);
 
     /// <summary>Siblings are shown with the largest last: <c>1|2</c>.</summary>
-    public override string Combine(IEnumerable<string> values) => string.Join(
-        LitmusTest.SiblingSeparator, values.OrderBy(Formula.Number).ThenBy(value => value, StringComparer.Ordinal));
+    public override string CombineValues(IEnumerable<string> values) => string.Join(
+        LitmusTest.SiblingSeparator,
+        values.OrderBy(Formula.ParseNumber).ThenBy(value => value, StringComparer.Ordinal));
 
-    public override IEnumerable<LitmusStep[]> Sources(LitmusTest test, string key)
+    public override IEnumerable<LitmusStep[]> ListReadSources(LitmusTest test, string key)
     {
         List<LitmusStep[]> subsets = [[]];
         foreach (var put in test.WritesOf(key))
@@ -46,18 +47,19 @@ internal sealed class SiblingModel : ConsistencyModel
         return subsets;
     }
 
-    public override IReadOnlyList<LitmusStep>? SerialOrder(Execution execution) =>
-        execution.Gets.Any(get => execution.SeenBy(get).Length > 1) ? null : base.SerialOrder(execution);
+    public override IReadOnlyList<LitmusStep>? FindSerialOrder(Execution execution) =>
+        execution.Gets.Any(get => execution.WritesSeenBy(get).Length > 1) ? null : base.FindSerialOrder(execution);
 
-    public override string? Objection(Execution execution)
+    public override string? FindViolation(Execution execution)
     {
         var facts = ListTimingFacts(execution.Test);
         foreach (var get in execution.Gets)
         {
-            var seenPuts = execution.SeenBy(get);
-            var resultText = execution.Returns(get);
+            var seenPuts = execution.WritesSeenBy(get);
+            var resultText = execution.DescribeGet(get);
             foreach (var put in seenPuts)
-                facts.Add(new(StartOf(put), EndOf(get), $"{resultText}, so {put.Named} begins before that get ends."));
+                facts.Add(
+                    new(StartOf(put), EndOf(get), $"{resultText}, so {put.FullName} begins before that get ends."));
             if (!_quorumsOverlap) continue;
 
             foreach (var put in seenPuts)
@@ -69,7 +71,7 @@ internal sealed class SiblingModel : ConsistencyModel
 
             var missedPuts = execution.WritesOf(get.Key).Except(seenPuts).Except(FindAncestors(execution, seenPuts));
             foreach (var put in missedPuts)
-                facts.Add(new(StartOf(get), EndOf(put), $"{resultText}, so it begins before {put.Named} ends."));
+                facts.Add(new(StartOf(get), EndOf(put), $"{resultText}, so it begins before {put.FullName} ends."));
         }
 
         var cycles = facts.Select(fact => FindShortestCycle(facts, fact)).OfType<List<Fact>>();
@@ -87,7 +89,7 @@ internal sealed class SiblingModel : ConsistencyModel
             from first in test.Steps
             from second in test.Steps
             where test.Precedes(first, second)
-            select new Fact(EndOf(first), StartOf(second), $"{first.Named} ends before {second.Named} begins.");
+            select new Fact(EndOf(first), StartOf(second), $"{first.FullName} ends before {second.FullName} begins.");
         var withinSteps = test.Steps.Select(step => new Fact(StartOf(step), EndOf(step), Sentence: ""));
         return [.. betweenSteps, .. withinSteps];
     }
@@ -99,7 +101,7 @@ internal sealed class SiblingModel : ConsistencyModel
     private static LitmusStep[] FindLastReadPuts(Execution execution, LitmusStep put)
     {
         var lastGet = FindEarlierSteps(execution, put).LastOrDefault(step => step.HasResult);
-        return lastGet is null ? [] : execution.SeenBy(lastGet);
+        return lastGet is null ? [] : execution.WritesSeenBy(lastGet);
     }
 
     /// <summary>

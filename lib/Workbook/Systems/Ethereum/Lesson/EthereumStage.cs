@@ -52,21 +52,22 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
     [
-        .. Only(nameof(EthereumRules.ChargeGas), nameof(EthereumRules.CheckStateRoot)),
+        .. PickRules(nameof(EthereumRules.ChargeGas), nameof(EthereumRules.CheckStateRoot)),
         (ZeroBeforePaying, "a thief withdraws the same deposit again and again"),
     ];
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        CreateButton(Alice, DepositCall,
+        CreateNodeButton(Alice, DepositCall,
             node => SubmitCall(node, Bank, Contracts.Bank.EncodeCall("deposit"), ether: 3)),
-        CreateButton(Alice, WithdrawCall, node => SubmitCall(node, Bank, Contracts.Bank.EncodeCall("withdraw"))),
-        CreateButton(Mallory, LoopCall, node => SubmitCall(node, Loop, Contracts.Loop.EncodeCall("run"), gas: 30_000)),
-        CreateButton(Mallory, RobberyCall,
+        CreateNodeButton(Alice, WithdrawCall, node => SubmitCall(node, Bank, Contracts.Bank.EncodeCall("withdraw"))),
+        CreateNodeButton(
+            Mallory, LoopCall, node => SubmitCall(node, Loop, Contracts.Loop.EncodeCall("run"), gas: 30_000)),
+        CreateNodeButton(Mallory, RobberyCall,
             node => SubmitCall(node, Thief, Contracts.Thief.EncodeCall("attack", Bank), ether: 1)),
-        CreateButton(Mallory, "forge block", ForgeBlock),
-        CreateButton("m1", "mine", MineBlock),
-        CreateButton("m2", "mine", MineBlock),
+        CreateNodeButton(Mallory, "forge block", ForgeBlock),
+        CreateNodeButton("m1", "mine", MineBlock),
+        CreateNodeButton("m2", "mine", MineBlock),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -174,10 +175,10 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
     }
 
     /// <summary>The simulator halts a node in an endless loop. A real one runs on.</summary>
-    internal override MachineAppearance? LookWhileDown(Node machine) =>
+    internal override MachineAppearance? AppearanceWhileDown(Node machine) =>
         machine.Halted is null ? null : new("stuck in the loop", Emphasis.Alarm);
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         NewTransactions calls => NameOf(calls.Transactions[^1]),
         NewBlock newBlock => $"block {newBlock.Block.Header.Number}",
@@ -199,8 +200,8 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
     internal static IEnumerable<Transaction> PendingCallsOf(EthereumNode node) =>
         node.Pool.Where(call => node.Tree.ReceiptOf(call.Hash) is null);
 
-    private ClientOperation CreateButton(string node, string name, Func<EthereumNode, string?> act) =>
-        Button<EthereumNode>(node, name, act);
+    private ClientOperation CreateNodeButton(string node, string name, Func<EthereumNode, string?> act) =>
+        CreateButton<EthereumNode>(node, name, act);
 
     private string? SubmitCall(EthereumNode node, Address contract, byte[] input, int ether = 0, ulong gas = 300_000)
     {
@@ -252,7 +253,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
         if (cash >= debt) return null;
 
         // A violation ends the run, so it waits until the other nodes have run the block, too.
-        if (Run.UnderWay().Exists(delivery => delivery.Message is NewBlock)) return null;
+        if (Run.ListInFlight().Exists(delivery => delivery.Message is NewBlock)) return null;
         return new(Solvency, $"The bank owes alice {FormatEther(debt)} ether, but has {FormatEther(cash)}.");
     }
 }

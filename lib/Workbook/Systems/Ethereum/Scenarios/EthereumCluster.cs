@@ -322,7 +322,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     /// <summary>Checks each node's chain, and that no mined payment is lost.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun result)
     {
-        if (result.Broken is { Kind: PropertyKind.Safety }) return result;
+        if (result.Violation is { Kind: PropertyKind.Safety }) return result;
 
         var violation = Audit.Check(LiveNodes.Select(node => this[node])) ?? FindLostPayment();
         return result.WithViolation(violation);

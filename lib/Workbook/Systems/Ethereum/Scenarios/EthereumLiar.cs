@@ -78,7 +78,7 @@ internal sealed class EthereumLiar
         var nextBlock = node.Tree.MineBlock(BlockHeader.CreateBlank() with { Coinbase = Account }, transactions);
         RememberBlock(node.Tree.Head.Block);
         RememberBlock(nextBlock);
-        return _random.Chance(0.8) ? (Draft)_tamperer.Seen[^1] : _tamperer.Recall<Draft>()!;
+        return _random.Chance(0.8) ? (Draft)_tamperer.SeenMessages[^1] : _tamperer.Recall<Draft>()!;
     }
 
     private void RememberBlock(Block block) =>

@@ -239,7 +239,7 @@ public static partial class EthereumScenarios
             tracker.AddFrame("alice deposits 10 ether.");
 
             var attack = world.Mallory.Prepare(thief, "attack", bank, pay: 1.Ethers());
-            world.Frame(
+            world.AddFrame(
                 "mallory's contract deposits 1 ether and withdraws it. Whenever it is paid, it calls withdraw again.",
                 world.TraceCalls(attack).DrawNesting());
             world.Send(attack);

@@ -16,7 +16,7 @@ internal sealed class ValueTracker(EthereumCluster world, string title, Func<(st
     {
         var values = readValues();
         var rows = values.Zip(_previousValues ?? values, DrawRow);
-        world.Frame(sentence, new StripDiagram(title, rows));
+        world.AddFrame(sentence, new StripDiagram(title, rows));
         _previousValues = values;
     }
 

@@ -35,7 +35,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
 
     protected internal override TimeSpan Pace => 2.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(FarmRules.LockAtVersion), nameof(FarmRules.ValidateReads), nameof(FarmRules.ValidateSeesLocks));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
@@ -131,7 +131,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         _ => new("manager"),
     };
 
-    protected internal override string? Label(Message message) => _captions.LabelOf(message);
+    protected internal override string? LabelOf(Message message) => _captions.LabelOf(message);
 
     protected internal override string? Explain(TraceRecord record)
     {

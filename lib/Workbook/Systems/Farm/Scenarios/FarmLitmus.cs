@@ -14,17 +14,17 @@ internal sealed class FarmLitmus : TransactionSystem
 
     internal override IRuleTable RuleTable => FarmRules.Table;
 
-    internal override TimeSpan Spread => 20.Microseconds();
+    internal override TimeSpan ReplicationTime => 20.Microseconds();
 
-    internal override TimeSpan Slowest => 60.Microseconds();
+    internal override TimeSpan MaxLinkDelay => 60.Microseconds();
 
-    internal override TimeSpan Request => 30.Microseconds();
+    internal override TimeSpan RequestTime => 30.Microseconds();
 
-    internal override TimeSpan Recovery => 20.Milliseconds();
+    internal override TimeSpan RecoveryTime => 20.Milliseconds();
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
-        foreach (var note in base.Notes(question)) yield return note;
+        foreach (var note in base.ListNotes(question)) yield return note;
         if (question.Failures)
             yield return "The configuration manager never fails. Each client coordinates its own transactions, so no "
                 + "coordinator crashes.";
@@ -34,11 +34,14 @@ internal sealed class FarmLitmus : TransactionSystem
     {
         var test = question.Test;
         var farm = new FarmCluster(
-            regions: Math.Min(2, test.Keys.Count), clients: test.Programs.Count, schedule, question.Rules<FarmRules>(),
+            regions: Math.Min(2, test.Keys.Count),
+            clients: test.Programs.Count,
+            schedule,
+            question.CreateRules<FarmRules>(),
             objects: test.Keys);
         farm.KeepRestartingExpelledMachines();
         var servers = farm.Run.Nodes.Select(node => node.Id).Except([FarmCluster.Manager, .. farm.Clients]);
-        return new(farm.Run, farm.Clients, [.. servers], new TransactionSteps(this, test).Do);
+        return new(farm.Run, farm.Clients, [.. servers], new TransactionSteps(this, test).RunStep);
     }
 
     internal override async Task<bool?> Transact(

@@ -71,7 +71,8 @@ internal static class FarmOperations
                 expectedByKey.TryAdd(key, value);
                 var expected = expectedByKey[key];
                 if (value != expected)
-                    run.Break(new(FarmScenarios.Effects, $"{machine} reads {key} = {value} instead of {expected}."));
+                    run.ReportViolation(
+                        new(FarmScenarios.Effects, $"{machine} reads {key} = {value} instead of {expected}."));
                 return value;
             }
         }

@@ -50,9 +50,9 @@ public sealed partial record FarmRules
 
     private static Story? FindScriptedStory(string rule) => rule switch
     {
-        nameof(ValidateReads) => Table.Tell(rule, FarmStories.Skew),
-        nameof(RereadLocked) => Table.Tell(rule, FarmStories.EarlyRead),
-        nameof(AwaitCommitPrimary) => Table.Tell(rule, FarmStories.LostCommit),
+        nameof(ValidateReads) => Table.TellStory(rule, FarmStories.Skew),
+        nameof(RereadLocked) => Table.TellStory(rule, FarmStories.EarlyRead),
+        nameof(AwaitCommitPrimary) => Table.TellStory(rule, FarmStories.LostCommit),
         _ => null,
     };
 }

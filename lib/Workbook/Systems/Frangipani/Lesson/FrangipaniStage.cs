@@ -38,7 +38,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override TimeSpan Pace => 5.Seconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(FrangipaniRules.FlushBeforeRelease),
         nameof(FrangipaniRules.DropCacheOnRelease),
         nameof(FrangipaniRules.ReplayOnlyNewer));
@@ -142,7 +142,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     };
 
     /// <summary>The file's own lock and block are hidden: the story is the directory's.</summary>
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         Acquire { Lock: SharedDirectory } request => request.Mode == LockMode.Write ? "write lock?" : "read lock?",
         Granted granted when IsForDirectory(granted) => "granted",

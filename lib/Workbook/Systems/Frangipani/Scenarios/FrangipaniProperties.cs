@@ -53,7 +53,7 @@ internal static class FrangipaniProperties
             return played.WithViolation(new(Coherence, result.Reason));
 
         var sentence = $"“{read.Result}” is stale: {write.Client} had already written “{write.Argument}”.";
-        return played.WithViolation(new(Coherence, sentence)).ShownBy(trace =>
+        return played.WithViolation(new(Coherence, sentence)).WithExplanation(trace =>
         {
             trace.RemoveAll(record => record.Time.Ticks > read.Returned);
             var atReader = trace.FindAll(record => record.Node == read.Client);
@@ -66,7 +66,7 @@ internal static class FrangipaniProperties
                 .. atReader.Where(record => record.Event is FileRead).TakeLast(1),
                 .. RankRecords(newValueEvents, record => record.Node == write.Client).Take(2),
                 .. RankRecords(staleCopyEvents, record => record.Node == read.Client).Take(1),
-                .. atReader.Arrivals(message => message is Granted).TakeLast(1),
+                .. atReader.FindArrivals(message => message is Granted).TakeLast(1),
             ];
         });
     }
@@ -83,10 +83,10 @@ internal static class FrangipaniProperties
         var earlierRecords = trace.FindAll(record => record.Index < lastChange.Index);
         var earlierAtWriter = earlierRecords.FindAll(record => record.Node == writer);
 
-        var writerCrashes = trace.Crashes().Where(record => record.Node == writer);
-        var crashes = writerCrashes.Concat(earlierRecords.Crashes().Reverse());
+        var writerCrashes = trace.FindCrashes().Where(record => record.Node == writer);
+        var crashes = writerCrashes.Concat(earlierRecords.FindCrashes().Reverse());
         var earlyReleases = trace.Where(record => record.Event is LocksFreedEarly);
-        var replayRequests = earlierRecords.Arrivals(message => message is Recover);
+        var replayRequests = earlierRecords.FindArrivals(message => message is Recover);
         var creations = trace.Where(record => record.Event == new FileCreated(name));
         var deletions = trace.Where(record => record.Event == new FileDeleted(name));
         return
@@ -107,7 +107,7 @@ internal static class FrangipaniProperties
     {
         var changes = new List<TraceRecord>();
         var wasListed = false;
-        foreach (var write in trace.Arrivals(message => message is WriteBlock { Inode.Number: Inode.Photos }))
+        foreach (var write in trace.FindArrivals(message => message is WriteBlock { Inode.Number: Inode.Photos }))
         {
             var directory = ((WriteBlock)write.Message!).Inode;
             var isListed = directory.Names!.ContainsKey(name);

@@ -36,7 +36,7 @@ public static class FrangipaniRaces
 
         if (!fs.Disk[Photos]!.Names!.ContainsKey("g"))
             fs.Run.Judge(FrangipaniProperties.ForUndoneChange("g", exists: false));
-    }).ShownBy(trace => FrangipaniProperties.FindEventsAbout("g", trace));
+    }).WithExplanation(trace => FrangipaniProperties.FindEventsAbout("g", trace));
 
     /// <summary>
     /// ws1 creates a file in photos, and moves another one to trash. It passes on the lock of trash
@@ -50,7 +50,7 @@ public static class FrangipaniRaces
         fs.Crash("ws1").List("photos", "ws2");
         foreach (var (name, file) in fs.Disk[Photos]!.Names!)
             fs.Run.Judge(fs.Disk[file] is null ? FrangipaniProperties.ForDanglingName(name) : null);
-    }).ShownBy(trace => FrangipaniProperties.FindEventsAbout("g", trace));
+    }).WithExplanation(trace => FrangipaniProperties.FindEventsAbout("g", trace));
 
     /// <summary>The lock server reboots while ws1 has a lock and an unsaved change.</summary>
     /// <inheritdoc cref="SaveDuringReplay"/>

@@ -47,9 +47,9 @@ public sealed partial record FrangipaniRules
 
     private static Story? FindScriptedStory(string rule) => rule switch
     {
-        nameof(KeepLocksUntilDone) => Table.Tell(rule, FrangipaniStories.Move),
-        nameof(LogBeforeMetadata) => Table.Tell(rule, FrangipaniStories.HalfSaved),
-        nameof(ReplayOnlyNewer) => Table.Tell(rule, FrangipaniStories.PlayOldLog),
+        nameof(KeepLocksUntilDone) => Table.TellStory(rule, FrangipaniStories.Move),
+        nameof(LogBeforeMetadata) => Table.TellStory(rule, FrangipaniStories.HalfSaved),
+        nameof(ReplayOnlyNewer) => Table.TellStory(rule, FrangipaniStories.PlayOldLog),
         _ => null,
     };
 }

@@ -69,14 +69,14 @@ public static class FrangipaniScenarios
 
                 activeMovers--;
             }
-        }).ShownBy(trace => missingFile.Length == 0 ? FindDeadlock(trace) : FindHalfMove(missingFile, trace));
+        }).WithExplanation(trace => missingFile.Length == 0 ? FindDeadlock(trace) : FindHalfMove(missingFile, trace));
     }
 
     /// <summary>Picks the last lock that each mover took, and the last revoke it got.</summary>
     private static IEnumerable<TraceRecord> FindDeadlock(List<TraceRecord> trace)
     {
         var locks = trace.Where(record => record.Event is FirstLockTaken);
-        var revokes = trace.Arrivals(message => message is Revoke);
+        var revokes = trace.FindArrivals(message => message is Revoke);
         return locks.Concat(revokes)
             .Reverse()
             .DistinctBy(record => (record.Node, record.Kind))
@@ -216,7 +216,7 @@ public static class FrangipaniScenarios
 
             foreach (var name in names.Keys.Where(name => fs.Disk[names[name]] is null)) ReportDangling(name);
             fs.RunFor(10.Seconds());
-        }).ShownBy(trace => FrangipaniProperties.FindEventsAbout(failure?.Name ?? "", trace));
+        }).WithExplanation(trace => FrangipaniProperties.FindEventsAbout(failure?.Name ?? "", trace));
 
         bool HasLease(NodeId name) => fs.Run[name].Process is Workstation { IsLost: false };
 

@@ -86,8 +86,8 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
     private async Task LookForBall(Workstation machine)
     {
         var places = await machine.CountDirectoriesWith(Photos, Trash, Ball);
-        if (places == 0) fs.Run.Break(FrangipaniProperties.ForVanishedFile(Ball));
-        if (places == 2) fs.Run.Break(new(FrangipaniProperties.Atomicity, $"{Ball} is in both directories."));
+        if (places == 0) fs.Run.ReportViolation(FrangipaniProperties.ForVanishedFile(Ball));
+        if (places == 2) fs.Run.ReportViolation(new(FrangipaniProperties.Atomicity, $"{Ball} is in both directories."));
     }
 
     private static ClientOperation DefineOperation(NodeId workstation, string name, Func<Workstation, Task> program) =>

@@ -53,7 +53,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override TimeSpan Pace => 250.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(GfsRules.WaitForAllReplicas), nameof(GfsRules.NewVersionPerLease), nameof(GfsRules.FilterRecords));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
@@ -149,7 +149,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         _ => new(""),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         FindLeaseHolder or FindLocation when _captions.IsRepeated(message) => "",
         FindLeaseHolder => "who is primary?",

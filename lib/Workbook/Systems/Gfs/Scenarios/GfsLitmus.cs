@@ -24,9 +24,9 @@ internal sealed class GfsLitmus : LitmusSystem
 
     internal override IReadOnlyList<string> UnusedRules => [nameof(GfsRules.FilterRecords)];
 
-    internal override TimeSpan Recovery => 8.Seconds();
+    internal override TimeSpan RecoveryTime => 8.Seconds();
 
-    internal override ConsistencyModel Model(LitmusQuestion question) =>
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) =>
         question.Failures ? new AnyWrittenValue() : ConsistencyModel.AllReplicas;
 
     internal override void Check(LitmusTest test)
@@ -38,7 +38,7 @@ internal sealed class GfsLitmus : LitmusSystem
                 $"A put would damage the records of “{mixedKey}” in GFS: use only put or only append.");
     }
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         yield return "Each key is a file that its clients keep open. The master never fails.";
         if (question.Test.Steps.Any(step => step.Verb == LitmusVerb.Put))
@@ -52,9 +52,10 @@ internal sealed class GfsLitmus : LitmusSystem
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
         var test = question.Test;
-        var gfs = new GfsCluster(chunkservers: 3, test.Programs.Count, schedule, question.Rules<GfsRules>(), Options);
+        var gfs =
+            new GfsCluster(chunkservers: 3, test.Programs.Count, schedule, question.CreateRules<GfsRules>(), Options);
         var appendKeys = test.Steps.Where(step => step.Verb == LitmusVerb.Append).Select(step => step.Key).ToHashSet();
-        var valueLength = test.HasFormulas ? Options.MaxWriteSize : LitmusParser.LongestWord;
+        var valueLength = test.HasFormulas ? Options.MaxWriteSize : LitmusParser.MaxWordLength;
         foreach (var key in test.Keys)
         {
             if (appendKeys.Contains(key)) gfs.Append($"/{key}", "");
@@ -103,18 +104,18 @@ internal sealed class GfsLitmus : LitmusSystem
     {
         public override bool RepeatsAppends => true;
 
-        public override string? Objection(Execution execution)
+        public override string? FindViolation(Execution execution)
         {
             if (execution.Gets.Any(get => IsAmbiguous(execution, get))) return null;
             return OrderCheck.Of(execution, Ordering.AnyOldValue).Reason;
         }
 
-        public override string? WhyForbidden(LitmusTest test, IReadOnlyList<string> results)
+        public override string? ExplainWhyForbidden(LitmusTest test, IReadOnlyList<string> results)
         {
             foreach (var get in test.Steps.Where(step => step.HasResult))
             {
                 var result = results[get.Index];
-                if (result is LitmusTest.Initial or LitmusTest.Skipped) continue;
+                if (result is LitmusTest.InitialValue or LitmusTest.Skipped) continue;
 
                 var visibleWrites = test.WritesOf(get.Key)
                     .Where(write => !test.Precedes(get, write))
@@ -122,7 +123,7 @@ internal sealed class GfsLitmus : LitmusSystem
                     .OfType<LitmusStep>()
                     .ToList();
                 if (!CanProduce(visibleWrites, result))
-                    return $"{get.Named} returns {result}, which nobody has written.";
+                    return $"{get.FullName} returns {result}, which nobody has written.";
             }
 
             return null;
@@ -134,7 +135,7 @@ internal sealed class GfsLitmus : LitmusSystem
         /// </summary>
         private static bool IsAmbiguous(Execution execution, LitmusStep get)
         {
-            var seenWrites = execution.SeenBy(get);
+            var seenWrites = execution.WritesSeenBy(get);
             if (seenWrites is not { Length: >= 2 }) return false;
 
             foreach (var write in seenWrites)

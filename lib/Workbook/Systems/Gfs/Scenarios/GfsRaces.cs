@@ -178,7 +178,7 @@ public static class GfsRaces
     {
         Message? reply = null;
         gfs.Do("c2", async client => reply = await client.Read(LogPath, offset, length));
-        gfs.Run.RunUntil(() => reply is not null, gfs.Run.Deadline(SmallChunks.MutationTimeout));
+        gfs.Run.RunUntil(() => reply is not null, gfs.Run.ScaleTimeout(SmallChunks.MutationTimeout));
         gfs.Run.Judge(Property.Answered, reply is null ? $"c2 can't read {LogPath}." : null);
 
         var expectedBytes = text.Select(letter => (byte)letter);

@@ -225,7 +225,7 @@ public static class GfsScenarios
 
     private static Violation? FindTwoPrimaries(GfsCluster gfs)
     {
-        if (gfs.Run.LastRan?.Process is not GfsChunkserver server) return null;
+        if (gfs.Run.LastActiveNode?.Process is not GfsChunkserver server) return null;
 
         foreach (var chunk in server.Chunks.Where(chunk => server.IsPrimaryOf(chunk.Handle)))
         {

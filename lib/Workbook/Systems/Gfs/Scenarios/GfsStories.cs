@@ -27,6 +27,6 @@ public static class GfsStories
 
     /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? Of(string rule) => rule == nameof(GfsRules.FlushBeforeReply)
-        ? GfsRules.Table.Tell(rule, rules => PowerCut(seed: 14, rules))
+        ? GfsRules.Table.TellStory(rule, rules => PowerCut(seed: 14, rules))
         : null;
 }

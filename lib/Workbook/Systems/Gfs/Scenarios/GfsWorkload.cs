@@ -68,7 +68,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         {
             if (gfs.Run.IsTruncated) return;
             gfs.Run.Ask(operation);
-            gfs.Run.Eventually(Property.Answered, gfs.Run.Unanswered, 1.Minutes()).RunToDeadlines();
+            gfs.Run.Eventually(Property.Answered, gfs.Run.DescribeUnanswered, 1.Minutes()).RunToDeadlines();
         }
     }
 
@@ -142,7 +142,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         }
 
         if (refusal is not null)
-            gfs.Run.Break(new(Property.Answered, $"All faults are healed, and yet: {refusal.Why}"));
+            gfs.Run.ReportViolation(new(Property.Answered, $"All faults are healed, and yet: {refusal.Why}"));
         return "done";
     }
 
@@ -173,7 +173,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         if (reply is ChunkData read && !read.Bytes.Skip(offset).Take(RegionSize).SequenceEqual(bytes))
         {
             var problem = $"{client.Self} misses its own write at byte {offset} of {DataPath}.";
-            gfs.Run.Break(new(GfsProperties.DefinedRegion, problem));
+            gfs.Run.ReportViolation(new(GfsProperties.DefinedRegion, problem));
         }
         return DescribeReply(reply);
     }

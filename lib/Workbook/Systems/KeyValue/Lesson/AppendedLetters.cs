@@ -10,37 +10,37 @@ namespace Workbook.KeyValue;
 internal sealed class AppendedLetters
 {
     public const string Key = "x";
-    public const string First = "A";
+    public const string FirstLetter = "A";
 
-    private readonly List<string> _sentLetters = [First];
-    private readonly List<string> _doneLetters = [First];
+    private readonly List<string> _sentLetters = [FirstLetter];
+    private readonly List<string> _doneLetters = [FirstLetter];
 
     /// <summary>The first get that missed an append which was done before the get began.</summary>
-    public Violation? Missed { get; private set; }
+    public Violation? StaleRead { get; private set; }
 
     /// <summary>Whether a get has missed an append that was done while the get was open.</summary>
     public bool HasOvertakenGet { get; private set; }
 
     /// <summary>A request with its number, or an answer.</summary>
-    public static string Label(Message message) => message switch
+    public static string LabelOf(Message message) => message switch
     {
         Append append => $"#{append.Sequence} append {append.Value}",
         Get get => $"#{get.Sequence} get {get.Key}",
         _ => StoreWords.Of(message),
     };
 
-    public IEnumerable<ClientOperation> Buttons(NodeId client) =>
+    public IEnumerable<ClientOperation> CreateButtons(NodeId client) =>
     [
         new(client, "append", process => AppendNext((StoreClient)process)),
         new(client, "get x", process => ReadX((StoreClient)process)) { IsRead = true },
     ];
 
     /// <summary>The letters that clients know to be done, and that a value lacks.</summary>
-    public string Lacking(string? value) =>
+    public string FindMissingLetters(string? value) =>
         string.Concat(_doneLetters.Where(letter => CountLetter(letter, value) == 0));
 
     /// <summary>Finds a letter that a server's x ends with, and holds twice.</summary>
-    public Violation? Doubled(NodeId server, string? value)
+    public Violation? FindDoubledLetter(NodeId server, string? value)
     {
         var lastLetter = _sentLetters.FindLast(letter => value.AsSpan().EndsWith(letter));
         if (lastLetter is null || CountLetter(lastLetter, value) <= 1) return null;
@@ -74,7 +74,7 @@ internal sealed class AppendedLetters
         if (missedIndex < 0) return answer;
         var harm = $"{client.Self} reads {answer}, "
             + $"although the write of {_doneLetters[missedIndex]} was done before {client.Self} asked.";
-        if (missedIndex < doneCountAtStart) Missed ??= new(Property.Linearizability, harm);
+        if (missedIndex < doneCountAtStart) StaleRead ??= new(Property.Linearizability, harm);
         else HasOvertakenGet = true;
         return answer;
     }

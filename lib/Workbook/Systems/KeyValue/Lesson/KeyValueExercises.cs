@@ -91,7 +91,7 @@ public static class KeyValueExercises
         var gets = history.Operations.Where(operation => operation is { Function: "get", Outcome: Outcome.Ok })
             .ToList();
         if (gets.Count == 0) return ExerciseResult.NotYet("No client has an answer to a get yet.");
-        var verdict = StoreJudge.Verdict(history);
+        var verdict = StoreJudge.CheckLinearizability(history);
         if (verdict.Verdict == Verdict.No) return ExerciseResult.Right($"Stale, and provably so: {verdict.Reason}");
         return ExerciseResult.NotYet(store.Raft.Safety.Leaders.Count < 2
             ? "All is linearizable so far, and there was only one leader: cut it off, with a client on its side, and wait until the others have another."

@@ -50,7 +50,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(KeyValueRules.DuplicateTable),
         nameof(KeyValueRules.SameSequenceOnRetry),
         nameof(KeyValueRules.ConfirmGets),
@@ -135,7 +135,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new KeyValueCluster(servers: 3, clients: 2, schedule, Timing, rules, network);
         cluster.Raft.StartElection("s1").RunUntilLeader();
-        cluster.Put(AppendedLetters.Key, AppendedLetters.First).Get(AppendedLetters.Key, "c2");
+        cluster.Put(AppendedLetters.Key, AppendedLetters.FirstLetter).Get(AppendedLetters.Key, "c2");
         _bars = new(cluster.Clients, _letters);
         _picture = new(cluster, _bars, rules.DuplicateTable);
 
@@ -144,7 +144,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
         return timeToStart > TimeSpan.Zero ? cluster.RunFor(timeToStart) : cluster;
     }
 
-    protected internal override Violation? Judge() => _letters.Missed ?? base.Judge();
+    protected internal override Violation? Judge() => _letters.StaleRead ?? base.Judge();
 
     protected internal override MachineAppearance AppearanceOf(Process process)
     {
@@ -159,9 +159,9 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
         return appearance with { Countdown = raft.Role == Role.Leader ? null : raft.ElectionTimer };
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
-        KeyValueRequest or KeyValueReply => AppendedLetters.Label(message),
+        KeyValueRequest or KeyValueReply => AppendedLetters.LabelOf(message),
         AppendEntries { Entries: [{ Kind: EntryKind.NoOp }] } => "I lead now",
         AppendEntries { Entries.Count: > 0 } => "copy",
         AppendEntriesReply reply => reply.MatchIndex > reply.PrevLogIndex ? "ok" : null,
@@ -175,7 +175,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
         if (Run[record.Node].Process is Replica)
         {
             _picture.Observe(record.Node);
-            Broken ??= _letters.Doubled(record.Node, Captions.GetX(record.Node));
+            Broken ??= _letters.FindDoubledLetter(record.Node, Captions.GetX(record.Node));
         }
 
         return Captions.Explain(record);
@@ -184,11 +184,11 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     private string? ExplainBlockedGet(TraceRecord record)
     {
         if (record.Message is not Get || !Captions.IsAtLoneLeader(record)) return null;
-        var isStale = _letters.Lacking(Captions.GetX(record.Node)) != "";
+        var isStale = _letters.FindMissingLetters(Captions.GetX(record.Node)) != "";
         return isStale
             ? $"{record.Node} has an old x, but it may not answer until a majority has stored the get."
             : null;
     }
 
-    private bool IsStaleWithout(string rule) => _letters.Missed is not null && Without == rule;
+    private bool IsStaleWithout(string rule) => _letters.StaleRead is not null && Without == rule;
 }

@@ -24,7 +24,7 @@ internal sealed class KeyValueStagePicture(KeyValueCluster cluster, RequestBars 
     private readonly Dictionary<string, KeyValueRequest> _requestByCommand = [];
 
     /// <summary>The longest x that any server has had.</summary>
-    private string _longestX = AppendedLetters.First;
+    private string _longestX = AppendedLetters.FirstLetter;
 
     /// <summary>Whether a server has skipped an append, because the log holds it twice.</summary>
     public bool HasSkippedAppend =>

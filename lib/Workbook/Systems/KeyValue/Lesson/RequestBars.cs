@@ -20,7 +20,7 @@ internal sealed class RequestBars(IReadOnlyList<NodeId> clients, AppendedLetters
     private double _now;
 
     /// <summary>The clients' buttons, which also end the bars.</summary>
-    public IEnumerable<ClientOperation> Buttons => clients.SelectMany(letters.Buttons)
+    public IEnumerable<ClientOperation> Buttons => clients.SelectMany(letters.CreateButtons)
         .Select(button => button with { Do = client => RunWithBar(button, client) });
 
     /// <summary>The letters that clients have tried to append.</summary>
@@ -101,7 +101,7 @@ internal sealed class RequestBars(IReadOnlyList<NodeId> clients, AppendedLetters
     private List<Bar> FindBarsToRing(List<Bar> sentBars, string? doubledLetter)
     {
         var lastGet = sentBars.Where(bar => bar.IsGet).MaxBy(bar => bar.End);
-        if (letters.Missed is null || lastGet is null)
+        if (letters.StaleRead is null || lastGet is null)
             return sentBars.FindAll(bar => bar.Request is Append append && append.Value == doubledLetter);
 
         var missedAppend = sentBars.Find(bar => bar.End < lastGet.Start && IsAppendMissing(bar, lastGet.Answer));

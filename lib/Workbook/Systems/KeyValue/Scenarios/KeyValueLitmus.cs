@@ -15,11 +15,11 @@ internal sealed class KeyValueLitmus : LitmusSystem
 
     internal override IRuleTable RuleTable => KeyValueRules.Table;
 
-    internal override TimeSpan Recovery => 400.Milliseconds();
+    internal override TimeSpan RecoveryTime => 400.Milliseconds();
 
-    internal override ConsistencyModel Model(LitmusQuestion question) => ConsistencyModel.Linearizable;
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) => ConsistencyModel.Linearizable;
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         yield return "The store has three servers. A client repeats a request until it gets an answer.";
         if (ListReadModes(question).Contains(ReadMode.ReadIndex))
@@ -37,15 +37,15 @@ internal sealed class KeyValueLitmus : LitmusSystem
         // Some rules matter only with snapshots, or with reads that bypass the log.
         var options = new KeyValueOptions
         {
-            Rules = question.Rules<KeyValueRules>(),
-            Raft = new() { Rules = question.Rules<RaftRules>() },
+            Rules = question.CreateRules<KeyValueRules>(),
+            Raft = new() { Rules = question.CreateRules<RaftRules>() },
             MaxRaftState = TakesSnapshots(question) ? 1 : null,
             Reads = new Rng(schedule.Seed).Fork("reads").Pick(ListReadModes(question)),
         };
         var store = new KeyValueCluster(3, question.Test.Programs.Count, schedule, options, trace: schedule.Trace);
-        store.Raft.StartElection("s1").RunUntilLeader().RunFor(Spread);
+        store.Raft.StartElection("s1").RunUntilLeader().RunFor(ReplicationTime);
         if (HasSlowClock(question)) store.Run["s1"].Clock.SetDrift(-0.75);
-        return new(store.Run, store.Clients, store.Servers, OnStore);
+        return new(store.Run, store.Clients, store.Servers, RunStepOnStore);
     }
 
     private static bool TakesSnapshots(LitmusQuestion question) =>

@@ -26,8 +26,8 @@ public static class KeyValueMistakes
         if (!isOn)
         {
             // The rule belongs to the store, to Raft, or to neither.
-            rules = RuleTable<KeyValueRules>.Without(rule) ?? rules;
-            raft = RuleTable<RaftRules>.Without(rule) ?? raft;
+            rules = RuleTable<KeyValueRules>.SwitchOffRule(rule) ?? rules;
+            raft = RuleTable<RaftRules>.SwitchOffRule(rule) ?? raft;
         }
 
         return rule switch

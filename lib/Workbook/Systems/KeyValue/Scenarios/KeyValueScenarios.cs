@@ -149,8 +149,8 @@ public static class KeyValueScenarios
         var store = new KeyValueCluster(servers, clients: random.Next(2, 6), schedule, options, rules);
         store.Run.Operations =
         [
-            .. store.RequestsOn("x"), .. store.RequestsOn("y"),
-            .. RaftScenarios.HandOvers(store.Raft, random),
+            .. store.ListOperationsOn("x"), .. store.ListOperationsOn("y"),
+            .. RaftScenarios.CreateHandOvers(store.Raft, random),
             .. RaftScenarios.CreateGroupChanges(store.Raft, random),
         ];
         return HardScenario.Play(ExpectCoverage(store), RaftScenarios.HardSwarm);

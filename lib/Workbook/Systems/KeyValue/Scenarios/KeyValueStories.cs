@@ -116,6 +116,6 @@ public static class KeyValueStories
     private static void RequireAllAnswers(KeyValueCluster store)
     {
         var extraTime = (store.Run.Schedule.DeadlineFactor - 1) * 100.Milliseconds();
-        store.Run.Eventually(Property.Answered, store.Unanswered, within: extraTime);
+        store.Run.Eventually(Property.Answered, store.DescribeUnanswered, within: extraTime);
     }
 }

@@ -143,7 +143,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
         var tiles = messages.Take(TilesPerPanel).Select(message => DrawMessage(message, verb)).ToList();
         while (tiles.Count < TilesPerPanel) tiles.Add(new TileView("") { Hue = Hue.Gray, IsHatched = true });
 
-        var button = new ButtonView($"{Words.Capital(verb)} all")
+        var button = new ButtonView($"{Words.Capitalize(verb)} all")
         {
             Move = messages.Count > 0 ? moveForAll : null,
             WaitsForFreePlay = true,
@@ -159,7 +159,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
     private TileView DrawMessage(HeldMessage sent, string verb)
     {
         var name = $"message {sent.Delivery.Number} from {sent.From} to {sent.To}";
-        var label = Label(sent.Message) ?? "";
+        var label = LabelOf(sent.Message) ?? "";
         var finality = verb == "hold" ? Finality.Tentative : Finality.Final;
         if (IsOutOfDate(sent)) finality = Finality.Plain;
         return new(label, finality)

@@ -102,7 +102,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
 
     protected internal override TimeSpan Pace => 120.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(ConfirmGetsRule);
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(ConfirmGetsRule);
 
     protected internal override IEnumerable<ClientOperation> Buttons => _world.Buttons;
 
@@ -168,7 +168,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
     {
         _world = new(schedule, rules);
         _twin = new(schedule, rules);
-        _world.Run.Applying += RepeatMoveInTwin;
+        _world.Run.BeforeFault += RepeatMoveInTwin;
         _world.Run.AfterEach += AdvanceTwinAndRedraw;
         AdvanceTwinAndRedraw();
         return _world.Store;
@@ -179,11 +179,11 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
     protected internal override MachineAppearance AppearanceOf(Process process) =>
         new("", _world.EmphasisOf(process.Self));
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         KeyValueReply { Err: Err.WrongLeader } => "not me",
         AppendEntriesReply or RequestVoteReply => null,
-        _ => RisingValue.Label(message) ?? "",
+        _ => RisingValue.LabelOf(message) ?? "",
     };
 
     protected internal override string? Explain(TraceRecord record) => record switch
@@ -202,8 +202,8 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
     {
         if (!IsGetAtLoneLeader(record)) return null;
 
-        var localValue = RisingValue.Number(_world.ValueAt(record.Node));
-        if (localValue >= _world.X.Written) return null;
+        var localValue = RisingValue.ParseValue(_world.ValueAt(record.Node));
+        if (localValue >= _world.X.HighestWritten) return null;
         return $"{record.Node} has an old x, but it may not answer until it hears from a majority.";
     }
 

@@ -28,7 +28,7 @@ internal sealed class CapStagePicture(WorldState world, bool isTwin)
     private static TileView DrawStoredValue(ServerState server)
     {
         if (server.Value is null) return new("?") { Hue = Hue.Gray };
-        return DrawValue(RisingValue.Number(server.Value), Finality.Final);
+        return DrawValue(RisingValue.ParseValue(server.Value), Finality.Final);
     }
 
     private PanelView DrawWorld(bool doViewsDiffer)

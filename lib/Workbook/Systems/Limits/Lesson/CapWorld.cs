@@ -88,7 +88,7 @@ internal sealed class CapWorld
     public ReadResult? LastRead { get; private set; }
 
     public WorldState State => new(
-        StateOf("s1"), StateOf("s2"), StateOf("s3"), X.Written, IsWaiting(Reader), LastRead);
+        StateOf("s1"), StateOf("s2"), StateOf("s3"), X.HighestWritten, IsWaiting(Reader), LastRead);
 
     public ClientOperation[] Buttons =>
     [
@@ -150,10 +150,10 @@ internal sealed class CapWorld
 
     private async Task<string> ReadX(Process client)
     {
-        var valueAtStart = X.Written;
+        var valueAtStart = X.HighestWritten;
         var startTime = Run.Now;
         var value = await X.Get(client);
-        LastRead = new(RisingValue.Number(value), valueAtStart, Run.Now - startTime);
+        LastRead = new(RisingValue.ParseValue(value), valueAtStart, Run.Now - startTime);
         return value;
     }
 

@@ -126,8 +126,8 @@ public sealed class HappensBeforeToy : Toy
     /// <inheritdoc/>
     protected override void Compute()
     {
-        _runNumber = Input("run", PurchaseRun, 0, RunNames.Length - 1);
-        _clockKind = (ClockKind)Input("clocks", (int)ClockKind.Vector, 0, ClockNames.Length - 1);
+        _runNumber = ReadInput("run", PurchaseRun, 0, RunNames.Length - 1);
+        _clockKind = (ClockKind)ReadInput("clocks", (int)ClockKind.Vector, 0, ClockNames.Length - 1);
         _run = _runNumber == ElectionRun
             ? new RaftCluster(servers: 3).StartElection("s2").RunFor(10.Milliseconds()).Run
             : ClockScenarios.PlayPurchase();
@@ -135,7 +135,7 @@ public sealed class HappensBeforeToy : Toy
         _events = LogicalClocks.Stamp(records, new() { MergeOnReceive = _clockKind != ClockKind.Counters });
 
         // The other run may have no event of this name, and then nothing is picked.
-        var name = Input("event", "");
+        var name = ReadInput("event", "");
         _pickedEvent = _events.FirstOrDefault(stamped => NameOf(stamped) == name);
     }
 

@@ -22,14 +22,14 @@ public static class LimitsExercises
         foreach (var lostMessenger in new[] { TwoGenerals.NoMessenger, MessengerCount })
         {
             var night = TwoGenerals.PlayWithLoss(lostMessenger, MessengerCount, attacks);
-            if (night.Violation is { } failure) return ExerciseResult.NotYet(failure);
+            if (night.Message is { } failure) return ExerciseResult.NotYet(failure);
         }
 
         if (attacks(new Knowledge("B", Received: 0, Expected: MessengerCount / 2)))
             return ExerciseResult.NotYet("B would attack without ever having heard the plan, so it can't know when.");
 
         var counterexample = TwoGenerals.Explore(MessengerCount, attacks).Counterexample;
-        return counterexample?.Broken is { } violation
+        return counterexample?.Violation is { } violation
             ? ExerciseResult.Right(
                 $"Your rule survives that loss, but the weak spot has only moved. {violation.Message}")
             : ExerciseResult.NotYet("A general knows only its name and its messengers: let the rule use nothing else.");

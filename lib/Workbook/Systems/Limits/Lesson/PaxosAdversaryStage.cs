@@ -67,7 +67,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
     protected internal override TimeSpan Pace => 60.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
-        Only(nameof(PaxosRules.KeepPromise));
+        PickRules(nameof(PaxosRules.KeepPromise));
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
@@ -171,7 +171,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         _ => new(""),
     };
 
-    protected internal override string? Label(Message message) =>
+    protected internal override string? LabelOf(Message message) =>
         $"{message.GetType().Name.ToLowerInvariant()} {NumberOf(message)}";
 
     protected internal override string? Explain(TraceRecord record)

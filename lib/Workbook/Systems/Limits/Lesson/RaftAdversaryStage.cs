@@ -67,7 +67,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
     protected internal override TimeSpan Pace => 80.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
-        Only(nameof(RaftRules.OneVotePerTerm));
+        PickRules(nameof(RaftRules.OneVotePerTerm));
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
@@ -152,9 +152,9 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
     protected internal override string NameOfRule(string rule) => RuleNames.Of(rule);
 
     protected internal override MachineAppearance AppearanceOf(Process process) =>
-        ReplicationStage.RoleOf(Cluster[process.Self]);
+        ReplicationStage.DrawRole(Cluster[process.Self]);
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         RequestVote => "vote?",
         RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",

@@ -56,7 +56,7 @@ public sealed class TwinRuns : IDisplay
         Twin PlayNight(string fate, int lostMessenger)
         {
             var night = TwoGenerals.PlayWithLoss(lostMessenger, messengers);
-            var isRight = night.Violation is null;
+            var isRight = night.Message is null;
             var outcome = isRight ? "Both attack." : $"{night.Headline}.";
             return new($"The last messenger {fate}", night.Run, outcome, isRight);
         }
@@ -72,7 +72,7 @@ public sealed class TwinRuns : IDisplay
         const int secondAnswer = 2;
         var runWithCrash = PlayDetector("The server crashes", 45.Milliseconds(), run => run.Crash(server));
         var runWithDelay = PlayDetector(
-            "The answer is slow", 55.Milliseconds(), run => run.Network.Park(server, watcher, secondAnswer));
+            "The answer is slow", 55.Milliseconds(), run => run.Network.ParkMessage(server, watcher, secondAnswer));
         return new(witness: watcher, lanes: [watcher, server], runWithCrash, runWithDelay);
 
         Twin PlayDetector(string heading, TimeSpan faultTime, Action<Simulation> injectFault)
@@ -123,7 +123,7 @@ public sealed class TwinRuns : IDisplay
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Fitting.Bundle(Title, width => new TwinRunsSvg(this, width).ToString(), ToString(), "");
+        Fitting.DrawForPageAndPhone(Title, width => new TwinRunsSvg(this, width).ToString(), ToString(), "");
 
     /// <summary>The title, and each run in words.</summary>
     public override string ToString() => string.Join('\n', Twins.Select(DescribeTwin).Prepend($"{Title}."));

@@ -138,7 +138,7 @@ internal sealed class TwinRunsSvg
         var text = MarkOf(run, record)!;
         var x = XOf(record.Node);
         var y = YOf(record);
-        var width = text.Length * Svg.Character + 2 * MarkPadding;
+        var width = text.Length * Svg.CharacterWidth + 2 * MarkPadding;
         return Svg.Group(
             LocalView.CanSee(_runs.Witness, record) ? "wb-tw-seen" : "wb-tw-hidden",
             Svg.Rect("wb-tw-mark", x - width / 2, y - MarkHeight / 2, width, MarkHeight),

@@ -22,7 +22,7 @@ public sealed class Adversary
     public Adversary(Simulation run)
     {
         _run = run;
-        foreach (var delivery in run.UnderWay()) TrackMessage(delivery);
+        foreach (var delivery in run.ListInFlight()) TrackMessage(delivery);
         run.Network.Sending += TrackMessage;
         run.AfterEach += ApplyStrategy;
     }
@@ -62,10 +62,11 @@ public sealed class Adversary
     }
 
     /// <summary>Stops one traveling message.</summary>
-    internal void Hold(HeldMessage message) => _run.Network.Park(message.From, message.To, message.Delivery.Number);
+    internal void Hold(HeldMessage message) =>
+        _run.Network.ParkMessage(message.From, message.To, message.Delivery.Number);
 
     private void Release(HeldMessage message) =>
-        _run.Network.Unpark(message.From, message.To, message.Delivery.Number);
+        _run.Network.UnparkMessage(message.From, message.To, message.Delivery.Number);
 
     private void TrackMessage(Delivery delivery)
     {

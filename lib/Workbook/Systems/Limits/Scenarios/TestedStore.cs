@@ -59,7 +59,7 @@ internal sealed class TestedStore
     public IReadOnlyList<NodeId> Servers { get; }
 
     /// <summary>The checker's verdict on all that the clients have seen.</summary>
-    public bool IsLinearizable => StoreJudge.Verdict(_history.ToHistory()).Verdict == Verdict.Yes;
+    public bool IsLinearizable => StoreJudge.CheckLinearizability(_history.ToHistory()).Verdict == Verdict.Yes;
 
     /// <summary>The Raft store. Its timeouts suit a round trip of up to 100 ms.</summary>
     public static TestedStore BootRaft(string name, Schedule schedule, ReadMode reads = ReadMode.Log)

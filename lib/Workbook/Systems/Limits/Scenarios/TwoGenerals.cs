@@ -73,7 +73,7 @@ public static class TwoGenerals
             // The generals take turns, so each direction carries every second messenger.
             var receiver = SenderOf(lostMessenger + 1);
             var numberOnLink = (lostMessenger + 1) / 2;
-            run.Network.Lose(SenderOf(lostMessenger), receiver, numberOnLink);
+            run.Network.LoseMessage(SenderOf(lostMessenger), receiver, numberOnLink);
         });
     }
 

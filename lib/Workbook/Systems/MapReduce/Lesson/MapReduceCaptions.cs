@@ -88,7 +88,7 @@ internal sealed class MapReduceCaptions(MapReduceCluster cluster, WordCountFlow 
         if (attempt.Outcome == AttemptOutcome.Lost) return null;
 
         // A backup is pointless if a reducer's report is already on its way.
-        if (attempt.IsBackup && Run.UnderWay().Any(delivery => delivery.Message is ReduceFinished)) return null;
+        if (attempt.IsBackup && Run.ListInFlight().Any(delivery => delivery.Message is ReduceFinished)) return null;
 
         var task = $"{attempt.Kind} {attempt.Task}";
         if (attempt.IsBackup) return $"{task} is taking long, so {attempt.Worker} runs it too, as a backup task.";

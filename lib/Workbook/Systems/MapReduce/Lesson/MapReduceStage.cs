@@ -64,7 +64,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override StageView Controls => new TextInputView("text", InputLabel, _text);
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(MapReduceRules.FirstCompletionOnly),
         nameof(MapReduceRules.SamePartitionEverywhere),
         nameof(MapReduceRules.AtomicRename),
@@ -75,7 +75,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
         new(MapReduceCluster.CoordinatorId, "new job", RestartCoordinator),
-        .. Cluster.Workers.Select(worker => Button<Process>(worker, "slow down", StallWorker)),
+        .. Cluster.Workers.Select(worker => CreateButton<Process>(worker, "slow down", StallWorker)),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -170,7 +170,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             BackupAfter = 3.5.Seconds(),
             MaxFetchTimeout = 4.Seconds(),
         };
-        _text = Input("text", WordCountScenarios.DefaultText);
+        _text = ReadInput("text", WordCountScenarios.DefaultText);
         _input = new(_text);
         var cluster = new MapReduceCluster(WordCountJob, _input.Files, schedule, options);
         cluster.Run.View = cluster.Run.View with { ColorBy = message => (message as FetchedSegment)?.Reduce };
@@ -201,7 +201,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         _ => new($"{Coordinator.MapsDone + Coordinator.ReducesDone} of 5 done"),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         RunMap order => $"map {order.Map}",
         // The first reduce tasks travel with the map tasks, whose labels they would cover.

@@ -15,7 +15,7 @@ internal sealed class WordCountInput
     public WordCountInput(string typedText)
     {
         var text = typedText[..Math.Min(typedText.Length, MaxCharacters)];
-        List<Range> wordRanges = [.. Prose.Places(text).Take(MaxWords + 1)];
+        List<Range> wordRanges = [.. Prose.FindWordRanges(text).Take(MaxWords + 1)];
         WordCount = Math.Min(wordRanges.Count, MaxWords);
         IsCutShort = wordRanges.Count > MaxWords || typedText.Length > MaxCharacters;
 

@@ -20,7 +20,7 @@ internal sealed class DiskTasks(
     public string PairsFolder { get; } = TemporaryOutput.NewFolder();
 
     public TaskCounters RunMap(int map, IReadOnlyList<Split> splits, CancellationToken cancel) => job.RunMap(
-        splits.Select(input.Lines),
+        splits.Select(input.OpenLines),
         reducers,
         partitionSeed: 0,
         reduce => File.Create(IntermediatePathOf($"mr-{map}-{reduce}"), BufferBytes),

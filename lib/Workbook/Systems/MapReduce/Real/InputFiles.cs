@@ -18,7 +18,7 @@ internal static class InputFiles
     {
         var files = paths.SelectMany(input.Find).Select(input.Measure).ToList();
         if (files.Count == 0) throw new MapReduceException("The job was given no input files; name at least one.");
-        if (splitSize < 1) throw new MapReduceException(Split.TooSmall(splitSize.Value));
+        if (splitSize < 1) throw new MapReduceException(Split.DescribeInvalidSize(splitSize.Value));
 
         var totalBytes = files.Sum(file => file.Length);
         var size = splitSize ?? Math.Clamp(totalBytes / (TasksPerWorker * workers), MinSplitBytes, MaxSplitBytes);
@@ -26,7 +26,8 @@ internal static class InputFiles
         foreach (var file in files)
         {
             var limit = file.IsSplittable ? size : long.MaxValue;
-            splits.AddRange(Split.Cut(file.Name, file.Length, limit, offset => input.NextLineStart(file.Name, offset)));
+            splits.AddRange(
+                Split.Cut(file.Name, file.Length, limit, offset => input.FindNextLineStart(file.Name, offset)));
         }
 
         if (splitSize is null && splits.Count > MaxSingleSplitTasks) return PackSplits(splits, size);

@@ -40,7 +40,7 @@ internal sealed class RealRun
     public JobResult Run()
     {
         using var folder = new OutputFolder(_output, CheckReplaceable, MapReduceException.Create);
-        var tasks = new DiskTasks(_job, _input, _reducers, folder.Intermediate, folder.Finished);
+        var tasks = new DiskTasks(_job, _input, _reducers, folder.IntermediateFolder, folder.StagingFolder);
         try
         {
             RunPhase(TaskKind.Map, _splitsByMap.Count, (map, cancel) => tasks.RunMap(map, _splitsByMap[map], cancel));

@@ -246,10 +246,10 @@ public static partial class MapReduceScenarios
     {
         var result = cluster.Play(_ =>
         {
-            cluster.RunToEnd(cluster.Run.Deadline(Deadline));
+            cluster.RunToEnd(cluster.Run.ScaleTimeout(Deadline));
             cluster.Run.Judge(cluster.IsDone ? checkOutput() : JudgeUnfinishedJob(cluster));
         });
-        if (result.Broken is null || !cluster.Run.Trace.IsOn) return result;
+        if (result.Violation is null || !cluster.Run.Trace.IsOn) return result;
 
         var explanation = new MapReduceExplanation(cluster);
         explain(explanation);

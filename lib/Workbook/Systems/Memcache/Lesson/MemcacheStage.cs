@@ -141,7 +141,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
 
     protected internal override TimeSpan Pace => 10.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(MemcacheRules.CheckTokenOnSet),
         nameof(MemcacheRules.LimitTokens),
         nameof(MemcacheRules.DeleteInOwnCluster),
@@ -259,7 +259,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
         _ => new(""),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         LeaseGet => "get k",
         Hit hit => $"hit: {PhotoOf(hit.Row.Value)}",

@@ -137,7 +137,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
 
     /// <summary>The read, if any, in which the last node to run missed its own write.</summary>
     private StaleValue? MissedWrite =>
-        Run.LastRan?.Process is WebServer { Observer: WebServerJudge judge } ? judge.MissedWrite : null;
+        Run.LastActiveNode?.Process is WebServer { Observer: WebServerJudge judge } ? judge.MissedWrite : null;
 
     /// <summary>
     /// Starts a script on a web server. The script continues as the run advances.
@@ -190,17 +190,17 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         if (played.Property == OwnWrites.Name && MissedWrite is { } read)
-            return played.ShownBy(read.ExplainOrigin);
-        if (played.Violation is null) return played.WithViolation(FindDatabaseViolation());
+            return played.WithExplanation(read.ExplainOrigin);
+        if (played.Message is null) return played.WithViolation(FindDatabaseViolation());
 
         // A stale value stays forever only if all nodes are up and have nothing left to send.
-        if (played.Broken is not { IsLiveness: true }) return played;
+        if (played.Violation is not { IsLiveness: true }) return played;
         if (!Run.Nodes.All(node => node.IsUp) || !IsQuiet) return played;
         if (FindStaleValues().FirstOrDefault() is not { } stale) return played;
         var violation = new Violation(Convergence, $"{stale}, and no further delete will come.");
 
         // Shrinking must not take deletes away: that would leave stale values of its own.
-        return played.WithViolation(violation).ShownBy(stale.ExplainOrigin) with { IsSafety = false };
+        return played.WithViolation(violation).WithExplanation(stale.ExplainOrigin) with { IsSafety = false };
     }
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId webServer) =>

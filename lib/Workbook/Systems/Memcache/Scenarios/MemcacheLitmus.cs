@@ -18,20 +18,20 @@ internal sealed class MemcacheLitmus : LitmusSystem
 
     internal override IRuleTable RuleTable => MemcacheRules.Table;
 
-    internal override TimeSpan Spread => 120.Milliseconds();
+    internal override TimeSpan ReplicationTime => 120.Milliseconds();
 
-    internal override TimeSpan Slowest => 120.Milliseconds();
+    internal override TimeSpan MaxLinkDelay => 120.Milliseconds();
 
-    internal override TimeSpan Recovery => 200.Milliseconds();
+    internal override TimeSpan RecoveryTime => 200.Milliseconds();
 
     /// <summary>
     /// A cache that is cut off misses the writer's delete, and one that crashes loses its markers.
     /// So with failures, a client may miss its own write.
     /// </summary>
-    internal override ConsistencyModel Model(LitmusQuestion question) =>
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) =>
         question.Failures ? ConsistencyModel.Eventual : ConsistencyModel.OwnWrites;
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         yield return "Each client stays at one web server, in one of two regions. Caches may start with old values, "
             + "and never run out of memory.";
@@ -45,7 +45,7 @@ internal sealed class MemcacheLitmus : LitmusSystem
             east: true,
             isCold: IsCold(question),
             seed: schedule,
-            rules: question.Rules<MemcacheRules>(),
+            rules: question.CreateRules<MemcacheRules>(),
             options: Options);
         NodeId[] servers = [.. site.Run.Nodes.Select(node => node.Id).Except(site.WebServers)];
         return new(site.Run, site.WebServers, servers, RunStep)
@@ -55,7 +55,7 @@ internal sealed class MemcacheLitmus : LitmusSystem
         };
     }
 
-    private static bool IsCold(LitmusQuestion question) => !question.Rules<MemcacheRules>().HoldOffInColdCluster;
+    private static bool IsCold(LitmusQuestion question) => !question.CreateRules<MemcacheRules>().HoldOffInColdCluster;
 
     private static async Task<string?> RunStep(Process process, LitmusStep step)
     {

@@ -73,10 +73,10 @@ public sealed partial record MemcacheRules
 
     private static Story? FindScriptedStory(string rule) => rule switch
     {
-        nameof(CheckTokenOnSet) => Table.Tell(rule, MemcacheStories.LateFill),
-        nameof(DeleteRatherThanSet) => Table.Tell(rule, MemcacheStories.TwoWriters),
-        nameof(HoldOffInColdCluster) => Table.Tell(rule, MemcacheStories.ColdCopy),
-        nameof(RemoteMarkers) => Table.Tell(rule, MemcacheStories.FromAfar),
+        nameof(CheckTokenOnSet) => Table.TellStory(rule, MemcacheStories.LateFill),
+        nameof(DeleteRatherThanSet) => Table.TellStory(rule, MemcacheStories.TwoWriters),
+        nameof(HoldOffInColdCluster) => Table.TellStory(rule, MemcacheStories.ColdCopy),
+        nameof(RemoteMarkers) => Table.TellStory(rule, MemcacheStories.FromAfar),
         _ => null,
     };
 }

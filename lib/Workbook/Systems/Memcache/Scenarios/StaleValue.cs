@@ -13,22 +13,22 @@ internal sealed record StaleValue(NodeId Holder, string Key, Row Old, Row New)
     /// </summary>
     public IEnumerable<TraceRecord> ExplainOrigin(List<TraceRecord> trace)
     {
-        var oldRowArrivals = trace.Arrivals(HasOldRow).ToList();
+        var oldRowArrivals = trace.FindArrivals(HasOldRow).ToList();
         var lastHop = oldRowArrivals.FindLast(record => record.Node == Holder);
         var earlierHops = oldRowArrivals.Where(record => record.Node == lastHop.Peer && record.Index < lastHop.Index);
         var isHolderCache = lastHop.Message is Fill or Replace;
         var cache = isHolderCache ? Holder : FindLastCacheAsked(trace);
 
-        var writes = trace.Arrivals(IsWriteOfNewRow);
+        var writes = trace.FindArrivals(IsWriteOfNewRow);
         var deletes = trace.Where(record => record.Node == cache && IsInvalidation(record.Message));
         List<TraceRecord> records = [lastHop, .. writes.Take(1), .. deletes.TakeLast(1), .. earlierHops.TakeLast(1)];
-        if (cache == EastCache) records.AddRange(trace.Arrivals(IsReplicationOfNewRow).Take(1));
+        if (cache == EastCache) records.AddRange(trace.FindArrivals(IsReplicationOfNewRow).Take(1));
         records.AddRange(FindMissedDeletes(trace, cache).TakeLast(1));
 
         // If the old row came straight from a database, a miss has sent the holder there.
         if (lastHop.Message is Answer)
         {
-            var misses = trace.Arrivals(message => message is Miss).Where(miss => miss.Node == Holder);
+            var misses = trace.FindArrivals(message => message is Miss).Where(miss => miss.Node == Holder);
             records.AddRange(misses.TakeLast(1));
         }
 

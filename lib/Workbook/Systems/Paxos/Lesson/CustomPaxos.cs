@@ -98,7 +98,7 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
             if (RestartsAcceptors) RestartAfterEachMessage(run);
             run.RunFor(1.Seconds());
         });
-        if (played.Violation is null) played = played.WithViolation(observer.HastyLearner ?? CheckProgress());
+        if (played.Message is null) played = played.WithViolation(observer.HastyLearner ?? CheckProgress());
         return played with { Frames = explanation.Frames };
 
         bool IsLost(HeldMessage sent)

@@ -141,7 +141,7 @@ public static class PaxosExercises
     private static ExerciseResult? FindFailingOrder(CustomPaxos paxos, string preamble) =>
         paxos.TryEveryOrder(RivalAttempts).Exploration switch
         {
-            { Counterexample: { } run } => ExerciseResult.NotYet($"{preamble} {run.Violation}"),
+            { Counterexample: { } run } => ExerciseResult.NotYet($"{preamble} {run.Message}"),
             { Verdict: Verdict.Yes, IsComplete: true } => null,
             _ => ExerciseResult.NotYet(
                 "Some runs can't be followed to their end. Send one answer per message, and no more."),
@@ -178,7 +178,7 @@ public static class PaxosExercises
                 run.Crash("a1").Restart("a1");
             }
         });
-        return played.Violation ?? FindWrongAnswer(steps);
+        return played.Message ?? FindWrongAnswer(steps);
     }
 
     /// <summary>Describes an acceptor's first wrong or missing answer; null if none.</summary>

@@ -38,7 +38,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
 
     protected internal override TimeSpan Pace => 30.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(PaxosRules.AdoptAcceptedValue),
         nameof(PaxosRules.KeepPromise),
         nameof(PaxosRules.RaisePromiseOnAccept),
@@ -161,13 +161,13 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
         _ => new($"wants {OwnValueOf(process.Self)}"),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         Promise { Accepted: { } report } => $"yes; has {report.Value}",
         Accept accept => $"{accept.Proposal}?",
         Promise or Accepted => "yes",
         Refused => "no",
-        _ => base.Label(message),
+        _ => base.LabelOf(message),
     };
 
     protected internal override string? Explain(TraceRecord record)

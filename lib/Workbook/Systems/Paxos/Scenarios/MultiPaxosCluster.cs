@@ -57,7 +57,7 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
 
     internal MultiPaxosObserver Observer { get; }
 
-    private protected override string OnSlowNetwork =>
+    private protected override string SlowNetworkAdvice =>
         "On a slow network, nobody can become the leader until you raise the LeaderTimeout above a round trip.";
 
     private IEnumerable<MultiPaxosServer> RunningServers =>
@@ -85,7 +85,7 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     public override MultiPaxosCluster Quiesce()
     {
         base.Quiesce();
-        WriteOnceMore();
+        CheckNewKeyIsWritable();
         if (!Run.IsTruncated)
             Run.Eventually(PaxosProperties.Convergence, DescribeLaggingServer, LivenessTimeout).RunToDeadlines();
         return this;
@@ -98,7 +98,7 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         played = base.WithFinalChecks(played);
-        if (played.Violation is not null) return played;
+        if (played.Message is not null) return played;
 
         var differences =
             from server in RunningServers
@@ -125,7 +125,7 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
         const int maxValueLength = 40;
         if (server.Data.Count == 0) return "no data";
 
-        var entries = server.Data.Select(entry => $"{entry.Key} = “{StoreWords.Short(entry.Value, maxValueLength)}”");
+        var entries = server.Data.Select(entry => $"{entry.Key} = “{StoreWords.Shorten(entry.Value, maxValueLength)}”");
         return string.Join(", ", entries);
     }
 

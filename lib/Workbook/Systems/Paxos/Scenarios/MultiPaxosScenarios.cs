@@ -36,11 +36,12 @@ public static class MultiPaxosScenarios
 
             try
             {
-                store.Run.Eventually(Property.Answered, store.Unanswered, within: 500.Milliseconds()).RunToDeadlines();
+                store.Run.Eventually(Property.Answered, store.DescribeUnanswered, within: 500.Milliseconds())
+                    .RunToDeadlines();
             }
             finally
             {
-                ShowLogs(store, store.Unanswered() is null
+                ShowLogs(store, store.DescribeUnanswered() is null
                     ? "Now slot 3 is applied. Its client asks again. That copy lands in slot 4, and is skipped."
                     : "c2 sends its request again and again. Each copy is chosen, and none is applied.");
             }
@@ -121,7 +122,7 @@ public static class MultiPaxosScenarios
         var store = new MultiPaxosCluster(serverCount, clientCount, schedule, rules, options, network);
 
         var campaigns = store.Servers.Select(CreateCampaignOperation);
-        store.Run.Operations = [.. store.RequestsOn("x"), .. store.RequestsOn("y"), .. campaigns];
+        store.Run.Operations = [.. store.ListOperationsOn("x"), .. store.ListOperationsOn("y"), .. campaigns];
         store.Run.Plan(PlanFaultBursts(store, random));
         store.Run.SometimesInTheEnd("a slot is chosen under two numbers", () => store.Observer.HasChosenAgain);
         store.Run.SometimesInTheEnd(
@@ -161,5 +162,6 @@ public static class MultiPaxosScenarios
     private static MultiPaxosCluster BootWithLeader(Schedule schedule, MultiPaxosRules? rules) =>
         new MultiPaxosCluster(servers: 3, clients: 2, schedule, rules).Campaign("s1").RunFor(StepTime / 2);
 
-    private static void ShowLogs(MultiPaxosCluster store, string sentence) => store.Frame(sentence, store.DrawLogs());
+    private static void ShowLogs(MultiPaxosCluster store, string sentence) =>
+        store.AddFrame(sentence, store.DrawLogs());
 }

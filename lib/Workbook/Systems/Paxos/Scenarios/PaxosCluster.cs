@@ -120,7 +120,7 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     /// <inheritdoc/>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
-        if (played.Violation is not null || _defersFinalChecks) return played;
+        if (played.Message is not null || _defersFinalChecks) return played;
         return played.WithViolation(Observer.HastyLearner ?? Observer.FindContradiction() ?? FindWrongAnswer());
     }
 

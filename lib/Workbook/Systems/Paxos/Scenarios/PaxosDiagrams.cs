@@ -36,8 +36,8 @@ internal static class PaxosDiagrams
     public static string FormatCommand(KeyValueRequest? command) => command switch
     {
         null => "no-op",
-        Put put => $"{put.Key}={StoreWords.Short(put.Value)}",
-        Append append => $"{append.Key}+{StoreWords.Short(append.Value)}",
+        Put put => $"{put.Key}={StoreWords.Shorten(put.Value)}",
+        Append append => $"{append.Key}+{StoreWords.Shorten(append.Value)}",
         _ => StoreWords.Of(command),
     };
 

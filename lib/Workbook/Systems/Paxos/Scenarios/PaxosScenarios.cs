@@ -112,7 +112,7 @@ public static class PaxosScenarios
             IsInconclusive = script.HasSkippedStep,
         };
         var played = script.Verdict();
-        var isStuck = played.Violation is null && script.Cluster.Chosen is null;
+        var isStuck = played.Message is null && script.Cluster.Chosen is null;
         return played.WithViolation(isStuck ? noProgress : null);
     }
 
@@ -135,7 +135,7 @@ public static class PaxosScenarios
 
         string? DescribeMissingProgress() => paxos.Chosen is null
             ? $"The proposers go on up to number {paxos.Observer.HighestNumber}, and nothing is chosen"
-            : paxos.Run.Unanswered();
+            : paxos.Run.DescribeUnanswered();
     }
 
     /// <summary>

@@ -108,7 +108,7 @@ public sealed class PaxosScript : IDisplay
     public Story Story()
     {
         var verdict = Verdict();
-        if (verdict.Violation is not null) return verdict.Story();
+        if (verdict.Message is not null) return verdict.Story();
 
         var headline = Cluster.Chosen is { } value ? $"{value} is chosen" : "Nothing is chosen yet";
         return new(headline, verdict.Frames);

@@ -64,7 +64,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected internal override bool PlaysAfterMove => true;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(PbftRules.WaitForVotes), nameof(PbftRules.OneRequestPerNumber), nameof(PbftRules.CommitPhase),
         nameof(PbftRules.CarryCertificates));
 
@@ -72,10 +72,11 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected internal override IEnumerable<ClientOperation> PictureMoves =>
     [
-        .. Cluster.Clients.Select(client => Button<PbftClient>(client, "complain", BroadcastRequest)),
-        Button<Puppet>("r0", "ask for a view", RequestNextView),
+        .. Cluster.Clients.Select(client => CreateButton<PbftClient>(client, "complain", BroadcastRequest)),
+        CreateButton<Puppet>("r0", "ask for a view", RequestNextView),
         .. Backups.SelectMany(CreateProposeButtons),
-        .. Backups.Select(backup => Button<Puppet>("r0", $"commit to {backup}", liar => SendCommit(liar, backup))),
+        .. Backups.Select(
+            backup => CreateButton<Puppet>("r0", $"commit to {backup}", liar => SendCommit(liar, backup))),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -155,7 +156,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected override PbftCluster Boot(Schedule schedule, PbftRules rules)
     {
-        _groupIndex = Input("group", 0, 0, Groups.Length - 1);
+        _groupIndex = ReadInput("group", 0, 0, Groups.Length - 1);
         var choice = Groups[_groupIndex];
         var group = PbftCluster.CreateGroup(f: 1, choice.Replicas, choice.Quorum);
 
@@ -178,7 +179,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         _ => new("(you)", IsPrimaryReplaced ? Emphasis.None : Emphasis.Leader, PrimaryHue),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         Status => null,
         Request request => NameOf(request),
@@ -233,7 +234,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
     }
 
     private IEnumerable<ClientOperation> CreateProposeButtons(NodeId backup) => _requests.Select(request =>
-        Button<Puppet>("r0", $"tell {backup} {request.Signer}", liar => Propose(liar, backup, request)));
+        CreateButton<Puppet>("r0", $"tell {backup} {request.Signer}", liar => Propose(liar, backup, request)));
 
     private string? ExplainDelivery(Message message, PbftReplica replica) => message switch
     {

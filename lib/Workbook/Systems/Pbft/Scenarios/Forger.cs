@@ -32,7 +32,7 @@ internal sealed class Forger(NodeId self, PbftGroup group, SigningKey key, Proof
         },
     };
 
-    private IReadOnlyList<object> SeenMessages => _tamperer.Seen;
+    private IReadOnlyList<object> SeenMessages => _tamperer.SeenMessages;
 
     public void Remember(Message message)
     {

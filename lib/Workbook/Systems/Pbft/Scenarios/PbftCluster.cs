@@ -128,7 +128,7 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         played = base.WithFinalChecks(played);
 
         // If a false quorum has already done harm, that makes the better story.
-        if (played.Broken is { Kind: PropertyKind.Safety }) return played;
+        if (played.Violation is { Kind: PropertyKind.Safety }) return played;
         return played.WithViolation(Monitor.Audit?.Violation);
     }
 

@@ -26,7 +26,7 @@ internal static class PbftDiagrams
     {
         PrePrepare => "pre-prepare",
         StateTransfer => "state",
-        _ => Draw.Words.Spaced(message.GetType().Name).ToLowerInvariant(),
+        _ => Draw.Words.SplitPascalCase(message.GetType().Name).ToLowerInvariant(),
     };
 
     /// <summary>

@@ -19,7 +19,7 @@ public static class PbftRaces
         var newView = new NewView(View: 1, [.. viewChanges], PrePrepares: []);
         for (var copy = 0; copy < 20 * schedule.DeadlineFactor; copy++)
             SendAsLiar(pbft, newView, "r0", "r2", "r3").RunFor(30.Milliseconds());
-        pbft.Run.Judge(Property.Answered, pbft.Unanswered());
+        pbft.Run.Judge(Property.Answered, pbft.DescribeUnanswered());
     });
 
     /// <summary>r3 misses two view changes, and then the others need its vote.</summary>

@@ -41,7 +41,7 @@ public static class PbftScenarios
         var pbft = new PbftCluster(f, clients: 3, schedule, rules, options, liars: liars, replicas: replicas);
 
         string[] keys = random.Fork("keys").Chance(0.3) ? ["x", "y"] : ["x"];
-        pbft.Run.Operations = [.. keys.SelectMany(key => pbft.RequestsOn(key))];
+        pbft.Run.Operations = [.. keys.SelectMany(key => pbft.ListOperationsOn(key))];
         pbft.Run
             .SometimesInTheEnd("a new view proposes a request again", () => pbft.Monitor.HasSeenCarryOver)
             .SometimesInTheEnd("a replica fetches a state", () => pbft.Monitor.HasSeenStateTransfer);

@@ -32,7 +32,7 @@ internal sealed class SeatAttack(Schedule schedule, PbftRules? rules, string lia
     {
         if (Pbft.History.Operations.Count == 0) Sale.Open();
         moves?.Invoke(Sale);
-        if (!_isStoppedByRule) Pbft.Frame(sentence, Sale.DrawSheet("Number 1"));
+        if (!_isStoppedByRule) Pbft.AddFrame(sentence, Sale.DrawSheet("Number 1"));
         return this;
     }
 
@@ -64,6 +64,6 @@ internal sealed class SeatAttack(Schedule schedule, PbftRules? rules, string lia
         });
 
         // If the rule was on and something broke all the same, the steps don't explain it.
-        return _isStoppedByRule && result.Violation is not null ? result with { Frames = [] } : result;
+        return _isStoppedByRule && result.Message is not null ? result with { Frames = [] } : result;
     }
 }

@@ -102,7 +102,7 @@ public static class ServiceAttacks
         return pbft.Play(_ =>
         {
             SubmitRequest(pbft, client => client.Put("x", "1"));
-            pbft.Run.Eventually(Property.Answered, pbft.Unanswered, 1.Seconds());
+            pbft.Run.Eventually(Property.Answered, pbft.DescribeUnanswered, 1.Seconds());
         });
     }
 
@@ -222,9 +222,9 @@ public static class ServiceAttacks
         var result = pbft.Play(_ =>
         {
             pbft.Do("c1", client => client.Put("x", "1")).RunFor(1.Milliseconds());
-            pbft.Run.Eventually(Property.Answered, pbft.Unanswered, timeout);
+            pbft.Run.Eventually(Property.Answered, pbft.DescribeUnanswered, timeout);
         });
-        if (result.Violation is null) return result;
+        if (result.Message is null) return result;
 
         var lastView = pbft.HonestReplicas.Max(replica => replica.View);
         var opening = DrawFrame(steps[0].At / 4, "c1 sends a request to r0, the primary of view 0.");

@@ -87,7 +87,7 @@ public sealed class DebuggingStage : ReplicationStage
     protected internal override StageView Picture => _picture.GetPicture(Broken is not null);
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
-        Only(nameof(RaftRules.PersistVote), nameof(RaftRules.PersistLog), nameof(RaftRules.ConsistencyCheck));
+        PickRules(nameof(RaftRules.PersistVote), nameof(RaftRules.PersistLog), nameof(RaftRules.ConsistencyCheck));
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
@@ -157,7 +157,7 @@ public sealed class DebuggingStage : ReplicationStage
     private protected override RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
         var cluster = base.CreateCluster(schedule, rules);
-        _picture = new(cluster, showsCause: Input("cause", "shown") != "hidden");
+        _picture = new(cluster, showsCause: ReadInput("cause", "shown") != "hidden");
         return cluster;
     }
 
@@ -173,7 +173,7 @@ public sealed class DebuggingStage : ReplicationStage
         if (ServerOf(record) is not { Log.LastIndex: > 0 } server) return null;
         if (!_crashedProcesses.TryGetValue(server.Self, out var beforeCrash)) return null;
         if (!beforeCrash.Log.Entries.SequenceEqual(server.Log.Entries)) return null;
-        return $"{server.Self} still has {Commands(server.Log.Entries)}: it wrote to disk before replying.";
+        return $"{server.Self} still has {NameCommands(server.Log.Entries)}: it wrote to disk before replying.";
     }
 
     private string? ExplainConsistencyCheck(TraceRecord record)

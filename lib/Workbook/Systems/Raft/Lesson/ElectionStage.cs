@@ -84,7 +84,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 
     protected internal override TimeSpan Pace => 60.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(RaftRules.OneVotePerTerm),
         nameof(RaftRules.RandomizedTimeouts),
         nameof(RaftRules.PersistVote),
@@ -161,10 +161,10 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     protected internal override MachineAppearance AppearanceOf(Process process)
     {
         var server = Cluster[process.Self];
-        return ReplicationStage.RoleOf(server) with { Hue = Boxes.HueOf(server.Self) };
+        return ReplicationStage.DrawRole(server) with { Hue = Boxes.HueOf(server.Self) };
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         RequestVote => "vote for me?",
         RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",

@@ -100,7 +100,7 @@ public sealed class LabQuestionsStage : ReplicationStage
 
     protected internal override IEnumerable<ClientOperation> Buttons => [];
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(RaftRules.TruncateOnlyOnConflict),
         nameof(RaftRules.IgnoreOldReplies),
         nameof(RaftRules.ResetTimerSparingly),
@@ -187,14 +187,14 @@ public sealed class LabQuestionsStage : ReplicationStage
     private protected override RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
         var cluster = base.CreateCluster(schedule, rules);
-        cluster.Run.Applying += ObserveHold;
+        cluster.Run.BeforeFault += ObserveHold;
         return cluster;
     }
 
     private RowView DrawLateMessage()
     {
         if (_lateRow is null) return LateMessageRow.Empty;
-        var label = Label(_lateRow.Message);
+        var label = LabelOf(_lateRow.Message);
         return _lateRow.Draw(Logs, string.IsNullOrEmpty(label) ? "beat" : label);
     }
 
@@ -205,7 +205,7 @@ public sealed class LabQuestionsStage : ReplicationStage
     private void ObserveHold(PlannedFault move)
     {
         if (move is not HeldMessageFault(_, var from, var to, var number, var isHeld)) return;
-        var delivery = Run.Network.Coming()
+        var delivery = Run.Network.ListUndelivered()
             .FirstOrDefault(coming => (coming.From.Id, coming.To.Id, coming.Number) == (from, to, number));
         if (delivery is null) return;
         _heldMessageIds.Add(delivery.MessageId);
@@ -229,8 +229,8 @@ public sealed class LabQuestionsStage : ReplicationStage
         var keptEntries = ListEntriesBeyond(request, server);
         if (keptEntries.Count > 0)
         {
-            return $"{server.Self} already has {Commands(request.Entries)}. "
-                + $"Nothing in this late message contradicts its log, so it keeps {Commands(keptEntries)}. "
+            return $"{server.Self} already has {NameCommands(request.Entries)}. "
+                + $"Nothing in this late message contradicts its log, so it keeps {NameCommands(keptEntries)}. "
                 + "Many students' Rafts cut the log off here.";
         }
 

@@ -63,7 +63,7 @@ public sealed class LogStage : ReplicationStage
 
     protected internal override IEnumerable<ClientOperation> Buttons => [];
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(RaftRules.ElectionRestriction),
         nameof(RaftRules.CommitOnlyOwnTerm),
         nameof(RaftRules.ConsistencyCheck),
@@ -139,8 +139,8 @@ public sealed class LogStage : ReplicationStage
 
     private bool IsEntryLost => Broken?.Property == RaftProperties.LeaderCompleteness;
 
-    protected internal override string? Label(Message message) =>
-        message is AppendEntries { Entries: [_, ..] entries } ? Commands(entries) : base.Label(message);
+    protected internal override string? LabelOf(Message message) =>
+        message is AppendEntries { Entries: [_, ..] entries } ? NameCommands(entries) : base.LabelOf(message);
 
     protected internal override string? Explain(TraceRecord record)
     {
@@ -166,7 +166,7 @@ public sealed class LogStage : ReplicationStage
 
         // The checker objects as soon as the wrong server wins. The run goes on until its messages
         // have arrived, so that the reader sees the damage.
-        if (Cluster.Safety.Violation is { } violation && Run.UnderWay() is []) Broken = NameLostCommand(violation);
+        if (Cluster.Safety.Violation is { } violation && Run.ListInFlight() is []) Broken = NameLostCommand(violation);
         return sentence;
     }
 
@@ -175,7 +175,7 @@ public sealed class LogStage : ReplicationStage
     private protected override RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
         var options = SlowTiming with { Rules = rules };
-        var cluster = Input("start", "term-1") switch
+        var cluster = ReadInput("start", "term-1") switch
         {
             "term-1" => BootWithEntryFrom("s1"),
             "term-2" => BootWithEntryFrom("s2").StartElection("s1").RunFor(50.Milliseconds()),

@@ -51,7 +51,7 @@ internal sealed class ReplicationCaptions(
     {
         var lostEntries = before.Log.Except(server.Log.Entries).ToList();
         if (lostEntries.Count > 0)
-            return $"{server.Self} boots without {Commands(lostEntries)}, which never reached its disk.";
+            return $"{server.Self} boots without {NameCommands(lostEntries)}, which never reached its disk.";
         if (before.Vote is { } vote && (server.CurrentTerm != before.Term || server.VotedFor != vote))
             return $"{server.Self} boots, and has forgotten that it voted for {vote} in term {before.Term}.";
 
@@ -67,8 +67,8 @@ internal sealed class ReplicationCaptions(
         if (erased.Count > 0)
         {
             return added is []
-                ? $"{name} cuts its log off where the message ends, and so erases {Commands(erased)}."
-                : $"{name} erases {Commands(erased)} and stores {Commands(added)} instead: "
+                ? $"{name} cuts its log off where the message ends, and so erases {NameCommands(erased)}."
+                : $"{name} erases {NameCommands(erased)} and stores {NameCommands(added)} instead: "
                     + "the leader's log wins.";
         }
 
@@ -76,12 +76,12 @@ internal sealed class ReplicationCaptions(
         if (server.Role == Role.Leader)
         {
             return stage.LacksMajority(server)
-                ? $"{name} adds {Commands(added)} to its log, but can't reach a majority, so it can't commit."
+                ? $"{name} adds {NameCommands(added)} to its log, but can't reach a majority, so it can't commit."
                 : null;
         }
 
         return server.CommitIndex > before.Log.Length
-            ? $"{name} catches up: it now has {Commands(added)}."
+            ? $"{name} catches up: it now has {NameCommands(added)}."
             : sayOnce(
                 "The leader sends out copies of each new entry. An entry is dashed until it is known to be safe.");
     }
@@ -105,7 +105,7 @@ internal sealed class ReplicationCaptions(
     private string? ExplainCommit(RaftServer server, ServerState before, TraceRecord record)
     {
         if (server.CommitIndex <= before.CommitIndex) return null;
-        var commands = Commands(server.Log.Entries.Take((int)before.CommitIndex..(int)server.CommitIndex));
+        var commands = NameCommands(server.Log.Entries.Take((int)before.CommitIndex..(int)server.CommitIndex));
         if (server.Role == Role.Leader)
         {
             return $"{server.Self} counts {MajorityText} copies of {commands}, a majority, and commits."

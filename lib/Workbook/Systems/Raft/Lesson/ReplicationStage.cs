@@ -80,15 +80,15 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
 
     protected internal override string NameOfRule(string rule) => RuleNames.Of(rule);
 
-    protected internal override MachineAppearance AppearanceOf(Process process) => RoleOf(Cluster[process.Self]);
+    protected internal override MachineAppearance AppearanceOf(Process process) => DrawRole(Cluster[process.Self]);
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         RequestVote => "vote for me?",
         RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",
         AppendEntries { Entries: [] } => "",
-        AppendEntries { PrevLogIndex: 0 } request => $"store {Commands(request.Entries)}",
-        AppendEntries request => $"{Commands(request.Entries)} after {CommandBefore(request)}",
+        AppendEntries { PrevLogIndex: 0 } request => $"store {NameCommands(request.Entries)}",
+        AppendEntries request => $"{NameCommands(request.Entries)} after {CommandBefore(request)}",
         AppendEntriesReply { Success: false } => "refused",
         AppendEntriesReply reply when reply.MatchIndex > reply.PrevLogIndex => "stored",
         _ => null,
@@ -103,13 +103,13 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
         return sentence;
     }
 
-    internal static string Commands(IEnumerable<LogEntry> entries)
+    internal static string NameCommands(IEnumerable<LogEntry> entries)
     {
         var commands = entries.Select(entry => entry.Command).ToList();
         return commands.Count > 3 ? $"{commands[0]} to {commands[^1]}" : Words.List(commands);
     }
 
-    internal static MachineAppearance RoleOf(RaftServer server)
+    internal static MachineAppearance DrawRole(RaftServer server)
     {
         var term = (int)server.CurrentTerm;
         return server.Role switch

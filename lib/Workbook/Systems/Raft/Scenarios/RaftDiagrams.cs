@@ -14,7 +14,7 @@ public static class RaftDiagrams
     /// Returns more fields to show for a process, such as a service, a client or a reader's own
     /// server; none when left out.
     /// </param>
-    internal static ReplayRecorder Record(
+    internal static ReplayRecorder CreateRecorder(
         Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>>? extraFields = null)
     {
         var logs = new LogViews();
@@ -28,7 +28,7 @@ public static class RaftDiagrams
     }
 
     /// <summary>Shows Figure 3's properties in a replay.</summary>
-    internal static ReplayRecorder Watch(this ReplayRecorder recorder, RaftSafety safety)
+    internal static ReplayRecorder WatchProperties(this ReplayRecorder recorder, RaftSafety safety)
     {
         foreach (var property in RaftSafety.Properties)
             recorder.Property(property, () => safety.Violation?.Property.Name != property);

@@ -9,7 +9,7 @@ internal sealed record Explanation(TraceRecord Record, string Sentence)
     /// <summary>
     /// Turns explanations into captions. The search for them runs only when a picture needs it.
     /// </summary>
-    public static Func<TraceRecord, string?> Captions(IEnumerable<Explanation?> explanations)
+    public static Func<TraceRecord, string?> ToCaptions(IEnumerable<Explanation?> explanations)
     {
         var lazyList = new Lazy<List<Explanation>>(() => [.. explanations.OfType<Explanation>()]);
         return record => lazyList.Value.Find(explanation => explanation.Record.Index == record.Index)?.Sentence;
@@ -28,7 +28,7 @@ internal sealed class RaftExplanation(Simulation run)
     private RaftRules Rules => Servers.FirstOrDefault()?.Rules ?? RaftRules.All;
 
     /// <summary>Two majorities share a server, so that server has voted twice.</summary>
-    public IEnumerable<Explanation?> TwoLeaders(NodeId first, NodeId second, long term)
+    public IEnumerable<Explanation?> ExplainTwoLeaders(NodeId first, NodeId second, long term)
     {
         yield return ExplainElection(term, remark: "", first);
 

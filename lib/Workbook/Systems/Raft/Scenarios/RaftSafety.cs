@@ -167,7 +167,7 @@ public sealed class RaftSafety
         var firstLeader = _leaderByTerm[state.Term];
         if (firstLeader != server.Self)
             Report(ElectionSafety, $"{firstLeader} and {server.Self} both lead term {state.Term}.",
-                Explainer.TwoLeaders(firstLeader, server.Self, state.Term));
+                Explainer.ExplainTwoLeaders(firstLeader, server.Self, state.Term));
 
         for (var index = 1L; index <= _commitments.Count; index++) CheckLeaderCompleteness(server, index);
         state.Rewrites = server.Log.Rewrites;
@@ -342,6 +342,6 @@ public sealed class RaftSafety
         Violation ??= new(property, sentence)
         {
             Headline = headline ?? property.Headline,
-            Explains = Explanation.Captions(explanations),
+            Explains = Explanation.ToCaptions(explanations),
         };
 }

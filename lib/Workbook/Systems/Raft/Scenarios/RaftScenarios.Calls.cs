@@ -48,7 +48,7 @@ public static partial class RaftScenarios
 
             void ChangeGroup(params NodeId[] group)
             {
-                cluster.RunFor(cluster.Run.Deadline(100.Milliseconds()));
+                cluster.RunFor(cluster.Run.ScaleTimeout(100.Milliseconds()));
                 cluster.Invoke("s2", leader => leader.ChangeServers(group));
                 ExpectSoon($"{string.Join(" ", group)} do not become the group", () => IsLedByMemberOf(group));
             }

@@ -43,7 +43,7 @@ public static partial class RaftScenarios
         if (snapshotEvery != 0)
             operations.AddRange(
                 CreateLeaderOperations(cluster, "take a snapshot", leader => TakeSnapshot(cluster, leader)));
-        if (handsOver) operations.AddRange(HandOvers(cluster, random));
+        if (handsOver) operations.AddRange(CreateHandOvers(cluster, random));
         if (!isGroupFixed) operations.AddRange(CreateGroupChanges(cluster, random));
         cluster.Run.Operations = operations;
 
@@ -53,7 +53,7 @@ public static partial class RaftScenarios
             () => cluster.Safety.Leaders.Values.Intersect(cluster.Servers.Skip(size)).Any());
         ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback);
         var result = HardScenario.Play(cluster, HardSwarm);
-        return result.Violation is null ? cluster.Play(Quiesce) : result;
+        return result.Message is null ? cluster.Play(Quiesce) : result;
 
         void SubmitCommands(NodeId leader, int count)
         {
@@ -177,7 +177,7 @@ public static partial class RaftScenarios
     };
 
     /// <summary>Operations that make the leader hand over to another server.</summary>
-    internal static IEnumerable<ClientOperation> HandOvers(RaftCluster cluster, Rng random) => CreateLeaderOperations(
+    internal static IEnumerable<ClientOperation> CreateHandOvers(RaftCluster cluster, Rng random) => CreateLeaderOperations(
         cluster,
         "hand over",
         leader => cluster.Invoke(leader, server => server.TransferLeadership(random.Pick(cluster.Servers))));
@@ -235,7 +235,7 @@ public static partial class RaftScenarios
                 foreach (var oldDelivery in lastByLinkAndType.Values)
                 {
                     var requester = oldDelivery.IsAnswer ? oldDelivery.To : oldDelivery.From;
-                    if (requester == delivery.To) run.Plan(run.Now, oldDelivery.Again());
+                    if (requester == delivery.To) run.Plan(run.Now, oldDelivery.Duplicate());
                 }
             }
         };
@@ -296,7 +296,7 @@ public static partial class RaftScenarios
         cluster.Invoke(leader, server => server.Read(mode, isConfirmed =>
         {
             if (!isConfirmed || server.LastApplied >= committed) return;
-            cluster.Run.Break(new(
+            cluster.Run.ReportViolation(new(
                 Property.Linearizability,
                 $"{leader} confirms a read at entry {server.LastApplied}, but entry {committed} was committed."));
         }));

@@ -58,9 +58,9 @@ public sealed class TrialStage : SystemStage
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Button<RedisServer>(R1, "slow link", _ => SetLinkSlow(isSlow: true)),
-        Button<RedisServer>(R1, "fast link", _ => SetLinkSlow(isSlow: false)),
-        Button<RedisServer>(R2, "take over", _ => FailOver()),
+        CreateButton<RedisServer>(R1, "slow link", _ => SetLinkSlow(isSlow: true)),
+        CreateButton<RedisServer>(R1, "fast link", _ => SetLinkSlow(isSlow: false)),
+        CreateButton<RedisServer>(R2, "take over", _ => FailOver()),
     ];
 
     protected internal override IEnumerable<ClientOperation> PictureMoves =>
@@ -150,7 +150,7 @@ public sealed class TrialStage : SystemStage
     protected internal override MachineAppearance AppearanceOf(Process process) =>
         process is RedisServer { IsPrimary: true } ? new("primary", Emphasis.Leader) : new("replica");
 
-    protected internal override string? Label(Message message) => message is Copy copy ? copy.Orders[^1] : "";
+    protected internal override string? LabelOf(Message message) => message is Copy copy ? copy.Orders[^1] : "";
 
     protected internal override string? Explain(TraceRecord record)
     {

@@ -95,7 +95,7 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
     }
 
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
-        played.Violation is null ? played.WithViolation(FindContradiction()) : played;
+        played.Message is null ? played.WithViolation(FindContradiction()) : played;
 
     private Violation? FindContradiction()
     {

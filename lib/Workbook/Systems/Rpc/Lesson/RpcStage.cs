@@ -94,7 +94,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override TimeSpan Pace => 20.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(RpcRules.FilterDuplicates), nameof(RpcRules.PersistTableWithData), nameof(RpcRules.IgnoreForgotten));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
@@ -182,7 +182,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         _ => new("client"),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         RpcRequest request => DescribeCall(request.Body),
         KeyValueReply reply => DescribeReply(reply),
@@ -224,7 +224,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
         // A late attempt leaves the network a moment before the server executes it.
         if (CallCaptions.HasLateCallArrived) return null;
-        if (Run.Network.Coming().Any(delivery => delivery.Message is RpcRequest)) return null;
+        if (Run.Network.ListUndelivered().Any(delivery => delivery.Message is RpcRequest)) return null;
         return "The call is over, and none of its attempts is left in the network.";
     }
 

@@ -98,7 +98,7 @@ internal sealed class LockCluster : Cluster<LockCluster>
             PutVersion put => reply with { Result = ApplyToModel(put) },
             _ => reply,
         };
-        if (reply != expected) Run.Break(new(Versioning, $"{request} gets {reply} instead of {expected}."));
+        if (reply != expected) Run.ReportViolation(new(Versioning, $"{request} gets {reply} instead of {expected}."));
     }
 
     private VersionResult ApplyToModel(PutVersion put)

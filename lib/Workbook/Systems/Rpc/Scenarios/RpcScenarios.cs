@@ -133,7 +133,7 @@ public static class RpcScenarios
         var handling = Delay.Uniform(TimeSpan.Zero, random.Pick([1, 10, 250]).Milliseconds());
         var clients = random.Next(1, 5);
         var store = new RpcCluster(clients, schedule, rules, handling: handling).ExpectFaultCoverage();
-        store.Run.Operations = [.. store.RequestsOn("x"), .. store.RequestsOn("y")];
+        store.Run.Operations = [.. store.ListOperationsOn("x"), .. store.ListOperationsOn("y")];
         return HardScenario.Play(store, new Swarm(Request: 25.Milliseconds(), Timeout: 200.Milliseconds()));
     }
 
@@ -176,7 +176,7 @@ public static class RpcScenarios
             sendWrites();
             actual = store.Get("k");
         });
-        if (result.Broken is not { } violation) return result;
+        if (result.Violation is not { } violation) return result;
         var sentence = $"c1 reads “{actual}” instead of “{expected}”{DescribeCause(rules)}.";
         return result.WithViolation(new(violation.Property, sentence) { Headline = headline });
     }

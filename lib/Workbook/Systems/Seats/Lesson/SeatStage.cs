@@ -135,8 +135,8 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
 
     protected override SeatCluster Boot(Schedule schedule, SeatRules rules)
     {
-        var servers = Input("servers", 5, 1, MaxServers);
-        var votes = Input("votes", 3, 1, MaxServers);
+        var servers = ReadInput("servers", 5, 1, MaxServers);
+        var votes = ReadInput("votes", 3, 1, MaxServers);
         var shop = new SeatCluster(servers, Math.Min(votes, servers), schedule, rules);
         shop.Run.Add("ship", () => new Ship());
         return shop;
@@ -161,7 +161,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
         return appearance.With("", new Chip(buyer.Name, SeatDiagrams.HueOf(buyer), isTentative));
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         Heartbeat when ServerCount == 2 => "heartbeat",
         Heartbeat { Sale: { } sale } when IsSalePending(sale.Term) => "sell?",
@@ -316,7 +316,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     private ClientOperation CreateMove(string move, string sentence, Func<SeatCluster> act)
     {
         var machineAndAction = move.Split(' ', 2);
-        return Button<Process>(machineAndAction[0], machineAndAction[1], _ =>
+        return CreateButton<Process>(machineAndAction[0], machineAndAction[1], _ =>
         {
             act();
             return sentence;

@@ -140,7 +140,7 @@ public sealed class SeatCluster : Cluster<SeatCluster>
 
     /// <inheritdoc/>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
-        played.Violation is null ? played.WithViolation(FindDoubleSale() ?? FindWrongBuyer()) : played;
+        played.Message is null ? played.WithViolation(FindDoubleSale() ?? FindWrongBuyer()) : played;
 
     private string DescribeCustomer(NodeId customer)
     {

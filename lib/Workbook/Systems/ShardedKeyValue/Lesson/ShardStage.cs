@@ -48,7 +48,7 @@ public sealed class ShardStage()
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(ShardedKeyValueRules.ServeOnlyArrivedShards),
         nameof(ShardedKeyValueRules.KeepUntilInstalled),
         nameof(ShardedKeyValueRules.MoveDuplicateTable),
@@ -56,7 +56,7 @@ public sealed class ShardStage()
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        .. _letters.Buttons("c1"),
+        .. _letters.CreateButtons("c1"),
         new("c1", "get y", GetY) { IsRead = true },
         .. Cluster.Groups.Select(CreateMoveButton),
     ];
@@ -142,13 +142,13 @@ public sealed class ShardStage()
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new ShardedKeyValueCluster(
             groups: 2, clients: 1, schedule, rules, options, network, replicas: 1);
-        cluster.Join(1, 2).RunFor(250.Milliseconds()).Put(Y, "hi").Put(X, AppendedLetters.First);
+        cluster.Join(1, 2).RunFor(250.Milliseconds()).Put(Y, "hi").Put(X, AppendedLetters.FirstLetter);
         _captions = new(this, cluster);
         _picture = new(cluster, _letters);
         return cluster;
     }
 
-    protected internal override Violation? Judge() => _letters.Missed ?? base.Judge();
+    protected internal override Violation? Judge() => _letters.StaleRead ?? base.Judge();
 
     protected internal override Shape ShapeOf(NodeId machine) =>
         machine.Name == "admin" ? Shape.Person : base.ShapeOf(machine);
@@ -162,9 +162,9 @@ public sealed class ShardStage()
         _ => new(""),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
-        KeyValueRequest or KeyValueReply => AppendedLetters.Label(message),
+        KeyValueRequest or KeyValueReply => AppendedLetters.LabelOf(message),
         Move move => $"x to {move.Group}a",
         Query { Num: < 0 } => "who has what?",
         Configuration answer when !IsOldNews(answer) => $"{OwnerOf(answer, X)} owns x",
@@ -189,7 +189,7 @@ public sealed class ShardStage()
             if (record is { Kind: TraceKind.Delivered, Message: KeyValueRequest { Key: X } })
             {
                 var value = server.Shards[ShardOfX].Contents.Data.GetValueOrDefault(X);
-                Broken ??= _letters.Doubled(server.Self, value);
+                Broken ??= _letters.FindDoubledLetter(server.Self, value);
             }
 
             return _captions.Explain(server, record);

@@ -24,7 +24,7 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
     /// <summary>The last value of x that each group had.</summary>
     private readonly Dictionary<NodeId, string> _lastValueByServer = [];
     private Configuration _latestConfiguration = cluster.Latest;
-    private string _lastLetter = AppendedLetters.First;
+    private string _lastLetter = AppendedLetters.FirstLetter;
     private int _writeCount = 1;
 
     /// <summary>Whether each group waits for the other one to send x.</summary>
@@ -139,7 +139,7 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
         if (IsAppendRepeated(violation)) return new($"one {_lastLetter}") { Note = "sent" };
 
         // A missing value lacks every letter that was acknowledged.
-        var acknowledgedLetters = letters.Lacking(null);
+        var acknowledgedLetters = letters.FindMissingLetters(null);
         return new($"x={Shorten(acknowledgedLetters)}", Finality.Final) { Note = "done" };
     }
 
@@ -153,7 +153,7 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
         // the key is missing.
         var key = read.Operation.Name[^1..];
         var text = read.Answer is ['“', .. var value, '”'] ? $"{key}={Shorten(value)}" : $"no {key}";
-        return new(text) { Note = "read", Hue = Hue.Gray, IsRinged = letters.Missed is not null };
+        return new(text) { Note = "read", Hue = Hue.Gray, IsRinged = letters.StaleRead is not null };
     }
 
     private PanelView DrawGroup(ShardServer server, Violation? violation)

@@ -32,7 +32,7 @@ public sealed record PlannedChange(TimeSpan At, ulong Draw) : PlannedFault(At)
     }
 
     /// <summary><c>1.204s change the configuration</c></summary>
-    public override string ToString() => Line($"change the configuration");
+    public override string ToString() => FormatLine($"change the configuration");
 
     private async Task MakeRandomChange(Administrator admin)
     {

@@ -17,7 +17,7 @@ internal sealed class ShardTimes(Simulation run)
     /// <summary>Notes which shards are served by the server that ran last.</summary>
     public void ObserveLastEvent()
     {
-        if (run.LastRan?.Process is not Replica { Service: ShardServer server }) return;
+        if (run.LastActiveNode?.Process is not Replica { Service: ShardServer server }) return;
         if (server.LastApplied <= _lastAppliedByGroup.GetValueOrDefault(server.Group)) return;
 
         _lastAppliedByGroup[server.Group] = server.LastApplied;

@@ -91,7 +91,7 @@ internal static class ShardedKeyValueDiagrams
     /// <param name="stuckShard">The shard to follow if no client's answer points at one.</param>
     public static ScenarioRun WithMoves(ScenarioRun result, int stuckShard)
     {
-        if (result.Broken is not { } violation) return result;
+        if (result.Violation is not { } violation) return result;
 
         // Cut the trace after the wrong answer, if there is one.
         var trace = result.Run.Trace.Records.ToList();

@@ -72,7 +72,7 @@ public static class ShardedKeyValueStories
 
     /// <summary>The story of a rule, where one is scripted; null for the others.</summary>
     internal static Story? FindStory(string rule) =>
-        FindScenario(rule) is { } scenario ? ShardedKeyValueRules.Table.Tell(rule, scenario) : null;
+        FindScenario(rule) is { } scenario ? ShardedKeyValueRules.Table.TellStory(rule, scenario) : null;
 
     internal static Func<ShardedKeyValueRules?, ScenarioRun>? FindScenario(string rule) => rule switch
     {

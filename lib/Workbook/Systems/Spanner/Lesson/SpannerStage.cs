@@ -119,7 +119,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     protected internal override TimeSpan Pace => 20.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
-        Only(nameof(SpannerRules.CommitWait), nameof(SpannerRules.ReadAtLatest), nameof(SpannerRules.WaitForSafeTime));
+        PickRules(
+            nameof(SpannerRules.CommitWait), nameof(SpannerRules.ReadAtLatest), nameof(SpannerRules.WaitForSafeTime));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
@@ -129,7 +130,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         new("A1", "break clock", _ =>
         {
             Cluster.ClockOf("A1").ErrorShare = 6;
-            Run.Fault("A1", new ClockBroken());
+            Run.RecordFault("A1", new ClockBroken());
             return Task.FromResult("");
         }),
     ];
@@ -253,7 +254,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         return appearance with { Status = "waits", Countdown = (wait.Since, Run.Now + remaining - wait.Since) };
     }
 
-    protected internal override string? Label(Message message) => _captions.LabelOf(message);
+    protected internal override string? LabelOf(Message message) => _captions.LabelOf(message);
 
     protected internal override string? Explain(TraceRecord record)
     {

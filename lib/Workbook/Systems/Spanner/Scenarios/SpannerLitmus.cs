@@ -20,24 +20,24 @@ internal sealed class SpannerLitmus : TransactionSystem
 
     internal override IRuleTable RuleTable => SpannerRules.Table;
 
-    internal override TimeSpan Spread => 20.Milliseconds();
+    internal override TimeSpan ReplicationTime => 20.Milliseconds();
 
-    internal override TimeSpan Slowest => 40.Milliseconds();
+    internal override TimeSpan MaxLinkDelay => 40.Milliseconds();
 
-    internal override TimeSpan Request => 15.Milliseconds();
+    internal override TimeSpan RequestTime => 15.Milliseconds();
 
-    internal override TimeSpan Recovery => 400.Milliseconds();
+    internal override TimeSpan RecoveryTime => 400.Milliseconds();
 
     /// <summary>
     /// Locks and growing timestamps order the transactions. Clocks only tie that order to real
     /// time.
     /// </summary>
-    internal override ConsistencyModel Model(LitmusQuestion question) =>
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) =>
         question.WrongClocks ? TransactionModel.Serializable : TransactionModel.StrictlySerializable;
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
-        foreach (var note in base.Notes(question)) yield return note;
+        foreach (var note in base.ListNotes(question)) yield return note;
         yield return "A transaction without a put reads a snapshot, and takes no locks.";
         if (question.Test.Transactions.Any(ReadsOwnPut))
             yield return "Our client lets a get see the puts of its own transaction. In the paper, it does not see "
@@ -52,15 +52,15 @@ internal sealed class SpannerLitmus : TransactionSystem
         var test = question.Test;
         var spanner = new SpannerCluster(
             [.. test.Keys], initialValue: 0, groups: Math.Min(2, test.Keys.Count), replicas: 3,
-            clients: test.Programs.Count, schedule, question.Rules<SpannerRules>());
+            clients: test.Programs.Count, schedule, question.CreateRules<SpannerRules>());
         if (question.WrongClocks)
         {
             foreach (var node in spanner.Run.Nodes) spanner.ClockOf(node.Id).ErrorShare *= WrongClockFactor;
         }
 
-        spanner.RunUntilLeaders().RunFor(Spread);
+        spanner.RunUntilLeaders().RunFor(ReplicationTime);
         NodeId[] servers = [.. spanner.Groups.SelectMany(spanner.MembersOf)];
-        return new(spanner.Run, spanner.Clients, servers, new TransactionSteps(this, test).Do)
+        return new(spanner.Run, spanner.Clients, servers, new TransactionSteps(this, test).RunStep)
         {
             Note = () => question.WrongClocks ? DescribeClocks(spanner) : null,
         };

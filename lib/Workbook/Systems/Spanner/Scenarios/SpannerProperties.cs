@@ -32,20 +32,20 @@ internal static class SpannerProperties
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
     public static ScenarioRun Judge(ScenarioRun result, TransactionHistory history, ServedVersions servedVersions) =>
         Explanation.Judge(result, history, ExternalConsistency)
-        ?? result.ShownBy(trace => SelectEvidence(trace, servedVersions.MissedWrite));
+        ?? result.WithExplanation(trace => SelectEvidence(trace, servedVersions.MissedWrite));
 
     private static IEnumerable<TraceRecord> SelectEvidence(List<TraceRecord> trace, MissedWrite? missedWrite)
     {
         if (missedWrite is null) return trace.Where(IsWait).DistinctBy(remark => remark.Text).TakeLast(4);
 
         var (key, readAt, writer) = missedWrite;
-        var unusualRemarks = trace.Remarks().Where(remark => !IsWait(remark));
+        var unusualRemarks = trace.FindRemarks().Where(remark => !IsWait(remark));
         return
         [
-            .. unusualRemarks.RemarksOn([writer, TrueTime.Format(readAt)], key).Take(2),
-            .. trace.Remarks().TakeLast(1),
-            .. trace.Arrivals(IsTheRead),
-            .. trace.Arrivals(IsTheWrite).TakeLast(1),
+            .. unusualRemarks.FindRemarksOn([writer, TrueTime.Format(readAt)], key).Take(2),
+            .. trace.FindRemarks().TakeLast(1),
+            .. trace.FindArrivals(IsTheRead),
+            .. trace.FindArrivals(IsTheWrite).TakeLast(1),
         ];
 
         bool IsTheRead(Message message) => message is SnapshotRead read && read.At == readAt && read.Keys.Contains(key);

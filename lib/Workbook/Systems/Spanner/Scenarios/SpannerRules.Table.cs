@@ -53,10 +53,10 @@ public sealed partial record SpannerRules
 
     private static Story? FindScriptedStory(string rule) => rule switch
     {
-        nameof(CommitWait) => Table.Tell(rule, SpannerStories.Late),
-        nameof(ReadSnapshots) => Table.Tell(rule, SpannerStories.SlowAudit),
-        nameof(WoundWait) => Table.Tell(rule, SpannerStories.PlayLockConflict),
-        nameof(AdvanceWhenIdle) => Table.Tell(rule, SpannerStories.PlayIdleGroup),
+        nameof(CommitWait) => Table.TellStory(rule, SpannerStories.Late),
+        nameof(ReadSnapshots) => Table.TellStory(rule, SpannerStories.SlowAudit),
+        nameof(WoundWait) => Table.TellStory(rule, SpannerStories.PlayLockConflict),
+        nameof(AdvanceWhenIdle) => Table.TellStory(rule, SpannerStories.PlayIdleGroup),
         _ => null,
     };
 }

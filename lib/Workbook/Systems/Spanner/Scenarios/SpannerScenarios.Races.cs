@@ -113,7 +113,7 @@ public static partial class SpannerScenarios
                 Writes: new Dictionary<string, long>());
             run.CutOneWay("B1", "A1");
             run.At(run.Now.SinceStart + 10.Milliseconds(), () => bank.Heal());
-            var answer = run.Call("c1", "B1", request, run.Deadline(1.Seconds()));
+            var answer = run.Call("c1", "B1", request, run.ScaleTimeout(1.Seconds()));
             run.Judge(Property.Answered, answer is Decided { IsCommitted: false } ? null : "B reports no abort.");
         });
 

@@ -55,7 +55,7 @@ public static partial class SpannerScenarios
             RetryAfter = random.Pick([15, 40]).Milliseconds(),
             IdleTimeout = random.Pick([30, 100]).Milliseconds(),
             ClientTimeout = 400.Milliseconds(),
-            Raft = Groups.Times(new SpannerOptions().Raft, random.Pick([0.1, 0.2, 0.4])),
+            Raft = Groups.ScaleTimeouts(new SpannerOptions().Raft, random.Pick([0.1, 0.2, 0.4])),
         };
         var groups = random.Pick([1, 2, 2, 3]);
         var replicas = random.Pick([1, 3, 3]);

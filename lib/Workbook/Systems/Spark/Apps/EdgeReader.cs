@@ -86,7 +86,7 @@ internal sealed class EdgeReader(EdgeOptions options)
 
             // A hashtag has a word right after its sign, and a link has the file's columns.
             if (!Regex.IsMatch(line, @"^.\w")) return;
-            if (Csv.Fields(line, layout.Separator)?.Length != layout.FirstRow.Length) return;
+            if (Csv.SplitRow(line, layout.Separator)?.Length != layout.FirstRow.Length) return;
             _hashtagLine = line;
             if (width is not null && layout.Separator != ' ') throw CreateHashtagError(file);
         }
@@ -176,7 +176,7 @@ internal sealed class EdgeReader(EdgeOptions options)
 
             var startLine = lineNumber;
             var row = UnwrapLine(line.Current);
-            var fields = Csv.Fields(row, separator);
+            var fields = Csv.SplitRow(row, separator);
 
             // While a quote is open, the row continues on the next line.
             while (fields is null)
@@ -186,7 +186,7 @@ internal sealed class EdgeReader(EdgeOptions options)
                     throw CreateOpenQuoteError(file, startLine);
                 _firstMultilineRow ??= startLine;
                 row += $"\n{line.Current}";
-                fields = Csv.Fields(row, separator);
+                fields = Csv.SplitRow(row, separator);
             }
 
             // Spreadsheets write an empty row as ",,".

@@ -35,7 +35,7 @@ internal sealed record LaunchTask(long Attempt, long Session, int Job, int Stage
 {
     internal required StageTask Task { get; init; }
 
-    internal required SparkJob SparkJob { get; init; }
+    internal required SparkJob WholeJob { get; init; }
 
     internal required TaskInputs Inputs { get; init; }
 

@@ -314,7 +314,7 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outpu
             attempt.Number, worker.Session, job.Board.Job.Number, task.Stage.Number, task.Partition)
         {
             Task = task,
-            SparkJob = job.Board.Job,
+            WholeJob = job.Board.Job,
             Inputs = inputs,
             Cancel = job.Cancel,
         };

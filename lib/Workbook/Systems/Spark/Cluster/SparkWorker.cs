@@ -135,7 +135,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOpti
         object? result;
         try
         {
-            result = TaskStack.Run(task.Stage.Rdd.NarrowSteps, () => task.Run(launch.SparkJob, context));
+            result = TaskStack.Run(task.Stage.Rdd.NarrowSteps, () => task.Run(launch.WholeJob, context));
         }
         catch (FetchFailedException)
         {
@@ -149,7 +149,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOpti
 
         Assert(_cache.Bytes <= MemoryLimit);
         var changes = CollectCacheChanges();
-        var resultBytes = shuffle is null ? launch.SparkJob.BytesOf(result) : 0;
+        var resultBytes = shuffle is null ? launch.WholeJob.BytesOf(result) : 0;
         await Sleep(executor.ComputeDuration(context, launch.Inputs.Sources, resultBytes));
 
         if (_session == launch.Session)

@@ -211,7 +211,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     protected internal override MachineAppearance AppearanceOf(Process process) =>
         new("", process is SparkWorker worker && _watcher.IsBusy(worker) ? Emphasis.Active : Emphasis.None);
 
-    protected internal override string? Label(Message message) =>
+    protected internal override string? LabelOf(Message message) =>
         message is LaunchTask or Blocks or TaskFinished or FetchFailed ? "" : null;
 
     protected internal override string? Explain(TraceRecord record)

@@ -42,7 +42,7 @@ internal sealed class SparkCaptions(Simulation run, Rdd errors, Rdd counts, bool
     }
 
     /// <summary>The cached dataset of which a task computes or reads a partition.</summary>
-    public Rdd DatasetOf(LaunchTask task) => task.Task.Stage.Shuffle is null ? task.SparkJob.Rdd : errors;
+    public Rdd DatasetOf(LaunchTask task) => task.Task.Stage.Shuffle is null ? task.WholeJob.Rdd : errors;
 
     private void Follow(TraceRecord record)
     {
@@ -64,7 +64,7 @@ internal sealed class SparkCaptions(Simulation run, Rdd errors, Rdd counts, bool
     /// <summary>One sentence for all tasks that the driver has launched together.</summary>
     private string? ExplainLaunches(LaunchTask firstLaunch)
     {
-        var launchesUnderWay = run.UnderWay().Select(delivery => delivery.Message).OfType<LaunchTask>();
+        var launchesUnderWay = run.ListInFlight().Select(delivery => delivery.Message).OfType<LaunchTask>();
         var missingPartitions = new List<int>();
         foreach (var launch in launchesUnderWay.Prepend(firstLaunch))
         {

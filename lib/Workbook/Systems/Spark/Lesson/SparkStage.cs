@@ -191,10 +191,10 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         return new(tasks.Exists(ReadsLog) ? "reads the log" : "runs a task", Emphasis.Active);
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         LaunchTask { Task.Stage.Shuffle: not null } task => $"split errors {task.Partition}",
-        LaunchTask task => $"get {task.SparkJob.Rdd.Name} {task.Partition}",
+        LaunchTask task => $"get {task.WholeJob.Rdd.Name} {task.Partition}",
         TaskFinished report => report.Result is string[] records ? string.Join(' ', records) : "done",
         Blocks blocks => blocks.Outputs.Contains(null) ? "I have lost it" : "your share",
         FetchFailed => "my input is missing",

@@ -123,7 +123,7 @@ internal sealed class SparkStagePicture
 
             partition.TimesComputed++;
             partition.IsRepaired = partition.TimesComputed > 1;
-            if (report.Result is string[] records && report.Launch.SparkJob.Rdd == dataset)
+            if (report.Result is string[] records && report.Launch.WholeJob.Rdd == dataset)
                 partition.Text = string.Join(' ', records);
         }
     }

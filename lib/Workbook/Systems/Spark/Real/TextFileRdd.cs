@@ -46,12 +46,12 @@ internal sealed class TextFileRdd(SparkContext context, TextInput input, IReadOn
 
     /// <summary>Each file with its lines, for a parser that must know where files begin.</summary>
     public IEnumerable<(string File, IEnumerable<string> Lines)> Files =>
-        splits.GroupBy(split => split.File, (file, parts) => (file, parts.SelectMany(input.Strings)));
+        splits.GroupBy(split => split.File, (file, parts) => (file, parts.SelectMany(input.ReadLines)));
 
     internal override IEnumerable<string> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytesOf(partition);
-        return task.CreateScope(this, partition).Produce(() => input.Strings(splits[partition]));
+        return task.CreateScope(this, partition).Produce(() => input.ReadLines(splits[partition]));
     }
 
     internal override long SourceBytesOf(int partition) => splits[partition].Length;
@@ -59,7 +59,7 @@ internal sealed class TextFileRdd(SparkContext context, TextInput input, IReadOn
     internal override string DescribeOrigin(int partition, long record)
     {
         var split = splits[partition];
-        var lineNumber = input.LinesBefore(split) + record + 1;
+        var lineNumber = input.CountLinesBefore(split) + record + 1;
         return $"line {lineNumber} of {split.File}";
     }
 }

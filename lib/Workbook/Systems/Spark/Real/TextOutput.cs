@@ -13,7 +13,8 @@ internal static class TextOutput
         try
         {
             rdd.RunOnAllPartitions(
-                "saveAsTextFile", (records, scope) => Write(records, PathOfPart(output.Finished, scope.Partition)));
+                "saveAsTextFile",
+                (records, scope) => Write(records, PathOfPart(output.StagingFolder, scope.Partition)));
             output.Publish();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -15,7 +15,7 @@ internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
     /// <summary>The place of a key's value. A new key starts with the type's default.</summary>
     public ref TCombined GetOrAddSlot(TKey key, out bool isKnown)
     {
-        var validKey = key ?? throw RecordHash.NullKey();
+        var validKey = key ?? throw RecordHash.CreateNullKeyError();
         return ref CollectionsMarshal.GetValueRefOrAddDefault(_values, validKey, out isKnown)!;
     }
 #pragma warning restore CS8714
@@ -28,7 +28,7 @@ internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
     }
 
     public bool TryGet(TKey key, out TCombined value) =>
-        _values.TryGetValue(key ?? throw RecordHash.NullKey(), out value!);
+        _values.TryGetValue(key ?? throw RecordHash.CreateNullKeyError(), out value!);
 
     public (TKey Key, TCombined Value)[] ToArray()
     {

@@ -39,7 +39,7 @@ internal static class RecordFile
     /// <exception cref="SparkException">Some part of the type is not plain data.</exception>
     public static void CheckType<T>()
     {
-        if (RecordType.FirstObjection(typeof(T), RecordType.WhyNotPlain) is { } reason)
+        if (RecordType.FindFirstProblem(typeof(T), RecordType.ExplainWhyNotPlain) is { } reason)
             throw CreateWriteError<T>(reason);
     }
 
@@ -85,7 +85,7 @@ internal static class RecordFile
         {
             var contract = JsonTypeInfo.CreateJsonTypeInfo(type, options);
             var hasDefaultContract = contract.Kind != JsonTypeInfoKind.Object
-                || RecordType.Is(type, typeof(Nullable<>))
+                || RecordType.IsGeneric(type, typeof(Nullable<>))
                 || (type.IsValueType && RecordType.IsTuple(type));
             if (hasDefaultContract) contract = _defaultResolver.GetTypeInfo(type, options);
             else AddFields(contract);
@@ -114,7 +114,7 @@ internal static class RecordFile
 
         public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options)
         {
-            var createConverter = RecordType.Bind<Func<JsonConverter>>(
+            var createConverter = RecordType.BindMethod<Func<JsonConverter>>(
                 typeof(CollectionConverters), FactoryNameOf(type)!, type.GenericTypeArguments);
             return createConverter();
         }
@@ -122,9 +122,9 @@ internal static class RecordFile
         /// <summary>The name of the generic method below that makes a type's converter.</summary>
         private static string? FactoryNameOf(Type type)
         {
-            if (RecordType.Is(type, typeof(Dictionary<,>))) return nameof(ForDictionary);
-            if (RecordType.Is(type, typeof(HashSet<>))) return nameof(ForSet);
-            if (RecordType.Is(type, typeof(ImmutableArray<>))) return nameof(ForImmutableArray);
+            if (RecordType.IsGeneric(type, typeof(Dictionary<,>))) return nameof(ForDictionary);
+            if (RecordType.IsGeneric(type, typeof(HashSet<>))) return nameof(ForSet);
+            if (RecordType.IsGeneric(type, typeof(ImmutableArray<>))) return nameof(ForImmutableArray);
             return null;
         }
 

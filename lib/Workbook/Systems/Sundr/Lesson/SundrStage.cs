@@ -49,7 +49,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     protected internal override TimeSpan Pace => 200.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
-        Only(nameof(SundrRules.SignWholeHistory), nameof(SundrRules.SignFetches));
+        PickRules(nameof(SundrRules.SignWholeHistory), nameof(SundrRules.SignFetches));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
@@ -153,7 +153,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         _ => _picture.IsForked ? new("keeps two logs", Emphasis.Alarm) : new("keeps one log"),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         Acquire => "the log, please",
         SignedLog log => $"log: {Words.Count(log.Entries.Count, "line")}",
@@ -188,7 +188,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         line.Contents is null ? $"{line.User} read" : $"{FileNameOf(line.Path)} {line.Contents}";
 
     private ClientOperation CreateLieButton(string name, Func<string> lie) =>
-        Button<Process>(SundrConfig.Server, name, _ =>
+        CreateButton<Process>(SundrConfig.Server, name, _ =>
         {
             var sentence = lie();
             _picture.CopyServerState();
@@ -201,7 +201,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         if (Cluster.Server.LockHolderFor("Alice") is not null) return null;
 
         var crashedUser = Cluster.Users.FirstOrDefault(user => !Run[user].IsUp);
-        if (crashedUser is null || Run.UnderWay().Any()) return null;
+        if (crashedUser is null || Run.ListInFlight().Any()) return null;
         return $"{crashedUser} crashed without the lock, so the others can go on.";
     }
 

@@ -50,7 +50,8 @@ internal sealed class ReplyForger(SundrConfig config, Rng random)
 
         // An invented path or hash would fool nobody, so the lie comes from another write.
         var realChange = write.Certificate.Change!;
-        var seenChanges = _tamperer.Seen.OfType<Update>().Select(update => update.Certificate.Change).OfType<Change>();
+        var seenChanges = _tamperer.SeenMessages.OfType<Update>().Select(update => update.Certificate.Change)
+            .OfType<Change>();
         var otherChange = random.Pick([.. seenChanges, realChange]);
         Change[] mixedChanges =
         [

@@ -131,7 +131,7 @@ public static partial class SundrScenarios
                 .AddStep("A and B each write a file. Their vectors reach the server's disk.");
             files.Write("A", "f", "new").Read("B", "A/f");
             files.RunFor(3.Milliseconds())
-                .Frame("A writes again, and B reads that. The server has answered both.", files.DrawViews())
+                .AddFrame("A writes again, and B reads that. The server has answered both.", files.DrawViews())
                 .Crash(SundrConfig.Server)
                 .RunFor(10.Milliseconds())
                 .Restart(SundrConfig.Server)
@@ -217,7 +217,7 @@ public static partial class SundrScenarios
 
     /// <summary>Waits for the last signature to arrive, and adds a frame to the story.</summary>
     private static SundrCluster AddStep(this SundrCluster files, string sentence) =>
-        files.RunFor(10.Milliseconds()).Frame(sentence, files.DrawViews());
+        files.RunFor(10.Milliseconds()).AddFrame(sentence, files.DrawViews());
 
     private static SundrCluster AddReadStep(this SundrCluster files, string user, params string[] paths)
     {
@@ -239,8 +239,8 @@ public static partial class SundrScenarios
     /// <summary>Says what a violation of fork consistency means in this scenario.</summary>
     private static ScenarioRun WithHarm(this ScenarioRun result, string headline, string harm)
     {
-        if (result.Broken?.Property != SundrProperties.ForkConsistent) return result;
-        return result.WithViolation(result.Broken with { Headline = headline, Message = harm });
+        if (result.Violation?.Property != SundrProperties.ForkConsistent) return result;
+        return result.WithViolation(result.Violation with { Headline = headline, Message = harm });
     }
 
     private static async Task RunWorkload(SundrClient user, int operations, string suffix = "")

@@ -123,12 +123,12 @@ public static class ThreadExercises
         var run = PlayBallot(slowBallot);
         if (slowBallot.Threads.Races is [var race, ..])
             return ExerciseResult.NotYet($"There is a race, so a vote can be lost or missed. {race}");
-        if (run.Violation is { } failure) return ExerciseResult.NotYet(failure);
+        if (run.Message is { } failure) return ExerciseResult.NotYet(failure);
 
         var search = Explore.Seeds(orderCount, schedule => PlayBallot(new Ballot(schedule)));
         if (search.Counterexample is { } failedRun)
             return ExerciseResult.NotYet(
-                $"Wrong in {search.Violations.Count} of {orderCount} orders. For example: {failedRun.Violation}");
+                $"Wrong in {search.Violations.Count} of {orderCount} orders. For example: {failedRun.Message}");
 
         var time = slowBallot.Threads.Time.TotalMilliseconds;
         var steps = slowBallot.Threads.Steps;
@@ -161,7 +161,7 @@ public static class ThreadExercises
         const int bestTimeMs = 500;
         var tree = new PageTree();
         var run = tree.Threads.Play(() => crawl(tree, "/"));
-        if (run.Violation is { } failure)
+        if (run.Message is { } failure)
             return ExerciseResult.NotYet($"{failure} Does a thread keep its place while its children need one?");
 
         var time = tree.Threads.Time.TotalMilliseconds;

@@ -22,7 +22,7 @@ internal static class ThreadExplanation
     public static ScenarioRun WithStory(
         this ScenarioRun result, Func<TraceRecord, string?> caption, string headline, string? explanation)
     {
-        if (result.Broken is not { } violation) return result;
+        if (result.Violation is not { } violation) return result;
 
         var steps = result.Run.Trace.Records
             .Where(step => caption(step) is not null)

@@ -19,7 +19,7 @@ public static partial class ThreadScenarios
         var expectedRaces = new List<string>();
         var waitGroup = threads.WaitGroup();
         var result = threads.Play(ThreadProperties.ExactRaces, CheckRaces, RunMainThread);
-        if (result.Violation is not null || threads.IsOver || threads.Simulation.IsTruncated) return result;
+        if (result.Message is not null || threads.IsOver || threads.Simulation.IsTruncated) return result;
         return result.WithViolation(new(Property.NoDeadlock, "The run ends before its main thread does."));
 
         string? CheckRaces()

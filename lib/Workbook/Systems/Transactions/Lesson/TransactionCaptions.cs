@@ -61,7 +61,7 @@ internal sealed class TransactionCaptions(TransactionCluster bank, TransactionRu
             (TraceKind.Delivered, Prepare prepare) => ExplainYesVotes(prepare.Transaction),
             (TraceKind.Sent, Inquire inquire) => ExplainInquiry(name, inquire.Transaction),
             (TraceKind.Delivered, Decide { IsCommitted: true } commit) => ExplainCompletion(commit.Transaction),
-            (TraceKind.Fault, _) when record.Event is NodeRestarted && server.Promises.Any() =>
+            (TraceKind.Fault, _) when record.Event is NodeRestarted && server.PreparedTransactions.Any() =>
                 $"{name} boots, finds its promise on disk, and waits for tc's decision.",
             _ => null,
         };
@@ -91,7 +91,7 @@ internal sealed class TransactionCaptions(TransactionCluster bank, TransactionRu
     {
         var name = execute.Transaction;
         var key = execute.Step.Key;
-        var holder = server.Held.FirstOrDefault().Holder;
+        var holder = server.HeldLocks.FirstOrDefault().Holder;
         if (holder == name && execute.Step.Verb == Verb.Add && TryMention(transaction: "", "lock"))
             return $"{server.Self} locks {key} for {ClientsByTransaction[name]}, and changes only a copy for now.";
         if (!server.LockWaiters.Contains(name) || !TryMention(name, key)) return null;
@@ -99,7 +99,7 @@ internal sealed class TransactionCaptions(TransactionCluster bank, TransactionRu
         var otherServer = bank.ServerOn(server.Self == "A" ? "B" : "A");
         var isDeadlock = otherServer is not null
             && otherServer.LockWaiters.Contains(holder)
-            && otherServer.Held.First().Holder == name;
+            && otherServer.HeldLocks.First().Holder == name;
         HasDeadlocked |= isDeadlock;
         return $"{ClientsByTransaction[name]} must wait, because {ClientsByTransaction[holder]} has locked {key}."
             + (isDeadlock ? " Now each waits for the other: a deadlock." : "");
@@ -116,7 +116,7 @@ internal sealed class TransactionCaptions(TransactionCluster bank, TransactionRu
     {
         if (Audits.Contains(transaction)) return null;
 
-        var haveAllPromised = IsTrueOfAllServers(server => server.Promises.Contains(transaction));
+        var haveAllPromised = IsTrueOfAllServers(server => server.PreparedTransactions.Contains(transaction));
         if (!haveAllPromised || !TryMention(transaction, "yes")) return null;
         return rules.ForcePrepared
             ? "A and B save their halves on disk and vote yes. Now they are prepared, and must obey tc."

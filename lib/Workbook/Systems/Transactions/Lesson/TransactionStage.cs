@@ -40,7 +40,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override TimeSpan Pace => 10.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(TransactionRules.HoldLocksToEnd),
         nameof(TransactionRules.BlockAfterYes),
         nameof(TransactionRules.ForcePrepared),
@@ -151,12 +151,12 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     protected internal override MachineAppearance AppearanceOf(Process process) => (process as Replica)?.Service switch
     {
         TransactionServer server when IsBlocked(server.Self) => new("blocked", Emphasis.Alarm),
-        TransactionServer server => new("server", server.Promises.Any() ? Emphasis.Active : Emphasis.None),
+        TransactionServer server => new("server", server.PreparedTransactions.Any() ? Emphasis.Active : Emphasis.None),
         TransactionCoordinator => new("coordinator"),
         _ => new(""),
     };
 
-    protected internal override string? Label(Message message) => TransactionCaptions.LabelOf(message);
+    protected internal override string? LabelOf(Message message) => TransactionCaptions.LabelOf(message);
 
     protected internal override string? Explain(TraceRecord record)
     {
@@ -192,7 +192,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     private Violation? FindHalfTransfer()
     {
         if (Cluster.ServerOn("A") is not { } serverA || Cluster.ServerOn("B") is not { } serverB) return null;
-        if (serverA.Promises.Any() || serverB.Promises.Any()) return null;
+        if (serverA.PreparedTransactions.Any() || serverB.PreparedTransactions.Any()) return null;
 
         var x = BalanceOf(serverA);
         var y = BalanceOf(serverB);
@@ -219,7 +219,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         return $"{record.Node} hears nothing, but it has voted yes. So it never gives up: it keeps asking.";
     }
 
-    private string? LockHolderOn(NodeId server) => Cluster.ServerOn(server)?.Held.FirstOrDefault().Holder;
+    private string? LockHolderOn(NodeId server) => Cluster.ServerOn(server)?.HeldLocks.FirstOrDefault().Holder;
 
     /// <summary>Whether a server has asked for a decision that it cannot get.</summary>
     private bool IsBlocked(NodeId server)
@@ -229,7 +229,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         var canReachCoordinator = Run[Coordinator].IsUp && Run.Network.Connects(server, Coordinator);
         if (canReachCoordinator) return false;
 
-        var preparedTransactions = Cluster.ServerOn(server)?.Promises ?? [];
+        var preparedTransactions = Cluster.ServerOn(server)?.PreparedTransactions ?? [];
         return preparedTransactions.Any(name => _captions.InquiryCounts.ContainsKey((server, name)));
     }
 }

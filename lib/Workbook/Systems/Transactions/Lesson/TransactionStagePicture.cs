@@ -84,7 +84,8 @@ internal sealed class TransactionStagePicture(
         {
             var transaction = cell.Writer!;
             var dollars = cell.Number - BalanceOf(server);
-            yield return new Change(transaction, dollars, IsPromised: server.Promises.Contains(transaction));
+            yield return new Change(
+                transaction, dollars, IsPromised: server.PreparedTransactions.Contains(transaction));
         }
     }
 
@@ -178,7 +179,7 @@ internal sealed class TransactionStagePicture(
 
     private TileView DrawLock(TransactionServer? server)
     {
-        if (server?.Held.FirstOrDefault().Holder is not { } holder)
+        if (server?.HeldLocks.FirstOrDefault().Holder is not { } holder)
             return new("") { Thing = TileShape.Unlocked, Note = "no lock", Hue = Hue.Gray };
 
         var waiter = server.LockWaiters.FirstOrDefault();

@@ -64,7 +64,8 @@ internal static class BankOperations
             sum = await (amount == 0 ? transaction.Get(key) : transaction.Add(key, amount));
         });
         if (outcome == true && sum != number + amount)
-            bank.Run.Break(new(TransactionProperties.OwnWrites, $"{client.Self} gets {sum} for {number} + {amount}."));
+            bank.Run.ReportViolation(
+                new(TransactionProperties.OwnWrites, $"{client.Self} gets {sum} for {number} + {amount}."));
         return $"committed: {outcome}";
     }
 

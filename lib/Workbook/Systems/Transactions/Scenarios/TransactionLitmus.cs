@@ -13,15 +13,15 @@ internal sealed class TransactionLitmus : TransactionSystem
 
     internal override IRuleTable RuleTable => TransactionRules.Table;
 
-    internal override TimeSpan Slowest => 25.Milliseconds();
+    internal override TimeSpan MaxLinkDelay => 25.Milliseconds();
 
-    internal override TimeSpan Request => 15.Milliseconds();
+    internal override TimeSpan RequestTime => 15.Milliseconds();
 
-    internal override TimeSpan Recovery => 100.Milliseconds();
+    internal override TimeSpan RecoveryTime => 100.Milliseconds();
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
-        foreach (var note in base.Notes(question)) yield return note;
+        foreach (var note in base.ListNotes(question)) yield return note;
         yield return "The two servers use two-phase locking. Two-phase commit alone would not keep transactions "
             + "apart.";
     }
@@ -31,9 +31,9 @@ internal sealed class TransactionLitmus : TransactionSystem
         var test = question.Test;
         var bank = new TransactionCluster(
             [.. test.Keys], initialValue: 0, servers: 2, clients: test.Programs.Count, schedule,
-            question.Rules<TransactionRules>());
+            question.CreateRules<TransactionRules>());
         bank.RunFor(10.Milliseconds());
-        return new(bank.Run, bank.Clients, bank.Machines, new TransactionSteps(this, test).Do);
+        return new(bank.Run, bank.Clients, bank.Machines, new TransactionSteps(this, test).RunStep);
     }
 
     internal override Task<bool?> Transact(Process client, LitmusTransaction transaction, Func<Records, Task> code) =>

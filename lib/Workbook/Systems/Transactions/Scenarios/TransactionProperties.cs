@@ -24,7 +24,7 @@ internal static class TransactionProperties
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
     public static ScenarioRun Judge(ScenarioRun result, TransactionHistory history, TransactionCluster bank) =>
         Explanation.Judge(result, history, Property.StrictSerializability)
-        ?? result.ShownBy(trace =>
+        ?? result.WithExplanation(trace =>
             result.Property == Progress.Name ? SelectDeadlockWaits(trace, bank) : SelectLastMistakes(trace));
 
     /// <summary>The last wait of each transaction that still holds a lock.</summary>
@@ -41,8 +41,8 @@ internal static class TransactionProperties
 
     private static IEnumerable<TraceRecord> SelectLastMistakes(List<TraceRecord> trace) =>
     [
-        .. trace.Remarks().Where(remark => !IsWait(remark)).TakeLast(2),
-        .. trace.Crashes().TakeLast(1),
-        .. trace.Arrivals(message => message is Ended).TakeLast(1),
+        .. trace.FindRemarks().Where(remark => !IsWait(remark)).TakeLast(2),
+        .. trace.FindCrashes().TakeLast(1),
+        .. trace.FindArrivals(message => message is Ended).TakeLast(1),
     ];
 }

@@ -50,10 +50,10 @@ public sealed partial record TransactionRules
 
     private static Story? FindScriptedStory(string rule) => rule switch
     {
-        nameof(LockReads) => Table.Tell(rule, TransactionStories.Skew),
-        nameof(BreakDeadlocks) => Table.Tell(rule, TransactionStories.PlayDeadlock),
-        nameof(BlockAfterYes) => Table.Tell(rule, TransactionStories.LostDecision),
-        nameof(FilterDuplicates) => Table.Tell(rule, TransactionStories.PlayDuplicate),
+        nameof(LockReads) => Table.TellStory(rule, TransactionStories.Skew),
+        nameof(BreakDeadlocks) => Table.TellStory(rule, TransactionStories.PlayDeadlock),
+        nameof(BlockAfterYes) => Table.TellStory(rule, TransactionStories.LostDecision),
+        nameof(FilterDuplicates) => Table.TellStory(rule, TransactionStories.PlayDuplicate),
         _ => null,
     };
 }

@@ -105,7 +105,7 @@ public static class TransactionScenarios
         {
             RetryAfter = random.Pick([5, 10, 40]).Milliseconds(),
             IdleTimeout = random.Pick([40, 100]).Milliseconds(),
-            Raft = Groups.Times(new(), random.Pick([0.1, 0.2, 0.4])),
+            Raft = Groups.ScaleTimeouts(new(), random.Pick([0.1, 0.2, 0.4])),
         };
         var servers = random.Next(1, 4);
         var clients = random.Next(2, 5);

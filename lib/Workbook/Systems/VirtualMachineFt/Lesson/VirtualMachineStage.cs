@@ -46,7 +46,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
     protected internal override TimeSpan Pace => 170.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
-        Only(nameof(FtRules.HoldOutput), nameof(FtRules.TestAndSet));
+        PickRules(nameof(FtRules.HoldOutput), nameof(FtRules.TestAndSet));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
         [new("c1", "add 1", _picture.RequestTicket), new("c2", "add 1", _picture.RequestTicket)];
@@ -131,7 +131,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         _ => new(""),
     };
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
         Packet { Words: [_, _, var answer, ..] } => $"{answer}",
         Packet => "add 1",

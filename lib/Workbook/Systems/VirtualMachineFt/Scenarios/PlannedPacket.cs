@@ -14,5 +14,5 @@ public sealed record PlannedPacket(TimeSpan At, NodeId Client, params IReadOnlyL
     internal override void Apply(Simulation run) => run.Invoke<FtClient>(Client, client => client.StartRequest(Data));
 
     /// <summary><c>0.005s c1 asks</c></summary>
-    public override string ToString() => Line($"{Client} asks");
+    public override string ToString() => FormatLine($"{Client} asks");
 }

@@ -56,7 +56,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     protected internal override TimeSpan Pace => 200.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(ZooKeeperRules.LookAgainAfterEvent),
         nameof(ZooKeeperRules.ReadsWaitForOwnWrites),
         nameof(ZooKeeperRules.CheckAgainstPending));
@@ -169,10 +169,10 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
         });
     }
 
-    protected internal override string? Label(Message message) => message switch
+    protected internal override string? LabelOf(Message message) => message switch
     {
-        Packet packet => Label(packet.Content),
-        Forward forward => Label(forward.Request),
+        Packet packet => LabelOf(packet.Content),
+        Forward forward => LabelOf(forward.Request),
         Create => "create a znode",
         Delete => "delete my znode",
         GetChildren => "list the queue",

@@ -21,17 +21,17 @@ internal sealed class ZooKeeperLitmus : LitmusSystem
         nameof(ZooKeeperRules.LookAgainAfterEvent), nameof(ZooKeeperRules.WatchOnlyPredecessor),
     ];
 
-    internal override TimeSpan Recovery => 400.Milliseconds();
+    internal override TimeSpan RecoveryTime => 400.Milliseconds();
 
-    internal override ConsistencyModel Model(LitmusQuestion question) => ConsistencyModel.LinearizableWrites;
+    internal override ConsistencyModel ModelFor(LitmusQuestion question) => ConsistencyModel.LinearizableWrites;
 
-    internal override IEnumerable<string> Notes(LitmusQuestion question)
+    internal override IEnumerable<string> ListNotes(LitmusQuestion question)
     {
         yield return "Each key is a znode that already exists. A client waits for each answer, and sets no watch.";
         if (question.Test.Steps.Any(step => step.Verb == LitmusVerb.Sync))
             yield return "Our rules add a check to sync: the leader confirms that it still leads. The real ZooKeeper "
                 + "trusts its timeouts, so after a failure, even a read after a sync can be stale.";
-        if (!question.Rules<ZooKeeperRules>().ConfirmLeaderOnSync)
+        if (!question.CreateRules<ZooKeeperRules>().ConfirmLeaderOnSync)
             yield return "Check quorum is off too, so a leader that is cut off doesn't step down.";
         if (question.Failures)
             yield return "After a lost connection, a client repeats a get or a sync. A put then has no clear answer, "
@@ -40,14 +40,14 @@ internal sealed class ZooKeeperLitmus : LitmusSystem
 
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
-        var rules = question.Rules<ZooKeeperRules>();
+        var rules = question.CreateRules<ZooKeeperRules>();
         var options = rules.ConfirmLeaderOnSync ? null : ZooKeeperOptions.WithoutCheckQuorum;
 
         // A spare client lets the programs use any of the servers, the leader too.
         var clients = question.Test.Programs.Count + 1;
         var zk = new ZooKeeperCluster(servers: 3, clients, schedule, rules, options);
-        foreach (var key in question.Test.Keys) zk.Create($"/{key}", LitmusTest.Initial);
-        zk.RunFor(Spread);
+        foreach (var key in question.Test.Keys) zk.Create($"/{key}", LitmusTest.InitialValue);
+        zk.RunFor(ReplicationTime);
         return new(zk.Run, zk.Clients, zk.Servers, RunStep) { Shows = IsShown };
     }
 

@@ -85,7 +85,7 @@ public static class ZooKeeperScenarios
             .. OfferToClients("set", SetRandomData),
             .. OfferToClients("list", client => client.GetChildren(random.Pick(paths), new Watch())),
             .. OfferToClients("wait in line", client => WaitInLine(cluster, client, holderSessions)),
-            .. RaftScenarios.HandOvers(cluster.Raft, random),
+            .. RaftScenarios.CreateHandOvers(cluster.Raft, random),
         ];
         var swarm = RaftScenarios.HardSwarm with { Timeout = 500.Milliseconds() };
         return HardScenario.Play(WithCoverageChecks(cluster), swarm);
@@ -172,7 +172,7 @@ public static class ZooKeeperScenarios
         if (holderSessions.Count > 0 && !cluster.Checker.HasSessionEnded(session))
         {
             var message = $"Sessions {holderSessions.First()} and {session} both hold the lock.";
-            cluster.Run.Break(new(ZooKeeperProperties.MutualExclusion, message));
+            cluster.Run.ReportViolation(new(ZooKeeperProperties.MutualExclusion, message));
         }
 
         holderSessions.Add(session);

@@ -119,7 +119,7 @@ internal sealed class MinedBlocks
     private bool IsInChainOf(NodeId miner, KnownBlock block)
     {
         if (!_tipByMiner.TryGetValue(miner, out var tip)) return false;
-        return tip.Height >= block.Height && tip.At(block.Height) == block;
+        return tip.Height >= block.Height && tip.AncestorAt(block.Height) == block;
     }
 
     private ChainView Draw()
@@ -192,7 +192,7 @@ internal sealed class MinedBlocks
             var height = ForgedTip.Height + 1 + index;
             var miner = _tree.Find(hash) is { } original ? _minerByBlock[original] : Eve;
             var card = DrawCard(block, hash, height, miner, isOriginal: false);
-            var honestBlock = HonestTip.At(Math.Min(height, HonestTip.Height));
+            var honestBlock = HonestTip.AncestorAt(Math.Min(height, HonestTip.Height));
             var positionInterest = index <= 1 ? NextToMineInterest : 0;
             yield return card with
             {

@@ -62,7 +62,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         CreateMiningButton("try one nonce", Lottery.TryOneNonce),
         CreateMiningButton("mine a block", () => Lottery.Mine(1)),
         CreateMiningButton("mine ten blocks", () => Lottery.Mine(10)),
-        Button<Forger>(Eve, EditMove, EditPaymentBlock),
+        CreateButton<Forger>(Eve, EditMove, EditPaymentBlock),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -192,7 +192,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             ProofOfWork = Without != CheckProofOfWork,
         };
         _payment = new ShopPayment(chain, buyer: Eve, miner: Miners[1]);
-        var cluster = new BitcoinCluster(schedule, BitcoinStage.MinedByHand with
+        var cluster = new BitcoinCluster(schedule, BitcoinStage.ManualMiningOptions with
         {
             Peers = 2,
             Names = [.. Miners.Select(miner => miner.Name)],
@@ -226,7 +226,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         new($"{PercentOf(process.Self)}%", Emphasis.Active, HueOf(process.Self));
 
     /// <summary>While the miners race, a block is a small dot that doesn't hold them up.</summary>
-    protected internal override string? Label(Message message)
+    protected internal override string? LabelOf(Message message)
     {
         if (message is not BlockMessage blockMessage) return null;
         return Lottery.IsRunning ? "" : $"block {blockMessage.Block.CoinbaseHeight}";
@@ -282,7 +282,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     }
 
     private ClientOperation CreateMiningButton(string name, Action start) =>
-        Button<ButtonOwner>(AllMinersNode, name, _ =>
+        CreateButton<ButtonOwner>(AllMinersNode, name, _ =>
         {
             start();
             return Cluster.Peers.Any() ? null : "All miners are down. Click one to restart it.";
@@ -291,7 +291,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     private SliderView CreateSlider(
         string input, string label, int defaultValue, int min, int max, Func<int, string> describeValue)
     {
-        var value = Input(input, defaultValue, min, max);
+        var value = ReadInput(input, defaultValue, min, max);
         var choices = Enumerable.Range(min, max - min + 1).Select(describeValue);
         return new SliderView(input, label, value, min, [.. choices]);
     }

@@ -52,7 +52,7 @@ internal sealed class ShopPayment
     public static BitcoinScript ScriptOf(NodeId owner) => BitcoinScript.Of(EncodeName(owner), Opcode.OP_EQUAL);
 
     /// <summary>Whether a chain says that eve has kept her coin.</summary>
-    public bool IsUndoneIn(BlockChain chain) => chain.Confirmations(RefundId) > 0;
+    public bool IsUndoneIn(BlockChain chain) => chain.CountConfirmations(RefundId) > 0;
 
     private static byte[] EncodeName(NodeId owner) => Encoding.UTF8.GetBytes(owner.Name);
 }

@@ -43,7 +43,7 @@ public sealed class CallTree : IDisplay
         ("depth", row => row.Depth),
         ("who calls", row => row.Call),
         ("sends", row => row.Value is "" ? "nothing" : row.Value),
-        ("result", row => row.Outcome)).Rows(MaxRows);
+        ("result", row => row.Outcome)).WithMaxRows(MaxRows);
 
     /// <summary>The first calls, each indented under the call that waits for it.</summary>
     internal StripDiagram DrawNesting() => new($"The first of {Count} calls", _rows.Take(MaxStrips).Select(DrawStrip));

@@ -131,7 +131,7 @@ public sealed class LinearizabilityToy : Toy
     /// <inheritdoc/>
     protected override void Compute()
     {
-        var text = Input(InputName, AllIsWell);
+        var text = ReadInput(InputName, AllIsWell);
         if (text == AllIsWell) _notes = [new("Alice", 64, "drag an end"), new("Bob", 134, "press to change")];
         _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register);
         _picture = new(_verdict);

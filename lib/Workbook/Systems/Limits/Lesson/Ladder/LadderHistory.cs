@@ -60,7 +60,7 @@ internal sealed partial class LadderHistory
         }
         catch (HistoryFormatException exception)
         {
-            throw new FormatException(Words.Capital(exception.Message), exception);
+            throw new FormatException(Words.Capitalize(exception.Message), exception);
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class LadderPicture
         var transaction = _transactions[index];
         var steps = _history.Sessions is { } sessions
             ? LadderHistory.FormatStep(sessions.Operations[index])
-            : $"{string.Join(", ", transaction.Operations)}{transaction.Ending}";
+            : $"{string.Join(", ", transaction.Operations)}{transaction.OutcomeSuffix}";
         var isNamed = asTransaction && transaction.Name != transaction.Client;
         var text = isNamed ? $"{transaction.Name}: {steps}" : steps;
         var shortText = asTransaction ? transaction.Name : steps;

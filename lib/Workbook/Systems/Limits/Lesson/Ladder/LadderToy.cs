@@ -174,7 +174,7 @@ public sealed class LadderToy : Toy
     /// <inheritdoc/>
     protected override void Compute()
     {
-        _text = Input(InputName, EffectWithoutCause);
+        _text = ReadInput(InputName, EffectWithoutCause);
         var parseError = "";
         try
         {

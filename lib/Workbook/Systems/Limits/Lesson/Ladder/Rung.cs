@@ -120,7 +120,7 @@ internal sealed partial record Rung(
             var verdict = check(null);
             var explanation = verdict.Verdict switch
             {
-                Verdict.Yes => $"This order works: {verdict.Evidence}.",
+                Verdict.Yes => $"This order works: {verdict.OrderText}.",
                 Verdict.No => $"{verdict.Headline}. {verdict.Reason}",
                 _ => verdict.Reason,
             };

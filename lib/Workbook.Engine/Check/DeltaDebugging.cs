@@ -6,14 +6,14 @@ namespace Workbook.Check;
 /// group is the whole list, and each further pass halves the size. The search ends when no single
 /// item can be removed.
 /// </remarks>
-internal static class Thinning
+internal static class DeltaDebugging
 {
     /// <param name="items">The items. In the end it holds only those that are needed.</param>
     /// <param name="tryRemove">Tries to leave a group out, and returns whether that worked.</param>
     /// <param name="shouldStop">
     /// Called before each group; true stops with the items that are left.
     /// </param>
-    public static void Thin<T>(List<T> items, Func<IReadOnlyList<T>, bool> tryRemove, Func<bool> shouldStop)
+    public static void Minimize<T>(List<T> items, Func<IReadOnlyList<T>, bool> tryRemove, Func<bool> shouldStop)
     {
         var groupSize = items.Count;
         while (groupSize > 0)

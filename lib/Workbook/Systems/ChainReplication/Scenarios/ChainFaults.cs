@@ -8,7 +8,7 @@ namespace Workbook.ChainReplication;
 /// The workload and the faults for the scenarios of chains and of primary/backup, drawn from the
 /// seed.
 /// </summary>
-internal static class ChainTroubles
+internal static class ChainFaults
 {
     private static readonly TimeSpan Duration = 400.Milliseconds();
     private static readonly NodeId[] Servers = ["s1", "s2", "s3"];
@@ -20,10 +20,10 @@ internal static class ChainTroubles
     /// </summary>
     private static readonly NodeId[] FaultyServers = ["s1", "s2"];
 
-    public static StoreWorkload Load { get; } =
+    public static StoreWorkload Workload { get; } =
         new() { Keys = ["x", "y"], Every = 15.Milliseconds(), Gets = 0.5, Appends = 0.3, Until = Duration };
 
-    public static (int Servers, int Clients, ChainOptions Options) AnyCluster(ulong seed)
+    public static (int Servers, int Clients, ChainOptions Options) DrawClusterSettings(ulong seed)
     {
         var random = new Rng(seed).Fork("cluster");
         var servers = random.Next(2, 6);
@@ -38,13 +38,13 @@ internal static class ChainTroubles
         // Races are most likely when all clients use one key.
         var random = new Rng(cluster.Run.Seed).Fork("keys");
         string[] keys = random.Chance(0.5) ? ["x"] : ["x", "y"];
-        cluster.Run.Operations = [.. keys.SelectMany(cluster.RequestsOn), .. extraOperations];
+        cluster.Run.Operations = [.. keys.SelectMany(cluster.ListOperationsOn), .. extraOperations];
 
         // The master allows for clocks that differ by a tenth.
         return HardScenario.Play(cluster, new Swarm(4.Milliseconds(), 60.Milliseconds()) { ClockDrift = 0.045 });
     }
 
-    public static IReadOnlyList<PlannedFault> SlowLinks(ulong seed) => new FaultProfile
+    public static IReadOnlyList<PlannedFault> DrawSlowLinks(ulong seed) => new FaultProfile
     {
         Until = Duration,
         SlowLinkEvery = 40.Milliseconds(),
@@ -52,11 +52,11 @@ internal static class ChainTroubles
         SlowLinkBy = 15.Milliseconds(),
     }.Draw(seed, Servers);
 
-    public static IReadOnlyList<PlannedFault> Crashes(ulong seed) =>
+    public static IReadOnlyList<PlannedFault> DrawCrashes(ulong seed) =>
         new FaultProfile { Until = Duration, CrashEvery = 200.Milliseconds(), RestartAfter = 30.Milliseconds() }
             .Draw(seed, FaultyServers);
 
-    public static IReadOnlyList<PlannedFault> Cuts(ulong seed) =>
+    public static IReadOnlyList<PlannedFault> DrawCuts(ulong seed) =>
         new FaultProfile { Until = Duration, CutEvery = 60.Milliseconds(), CutFor = 60.Milliseconds() }
             .Draw(seed, Servers);
 
@@ -78,7 +78,7 @@ internal static class ChainTroubles
         ];
     }
 
-    public static IReadOnlyList<PlannedFault> Partitions(ulong seed, bool withMaster = true)
+    public static IReadOnlyList<PlannedFault> DrawPartitions(ulong seed, bool withMaster = true)
     {
         var profile = new FaultProfile
         {

@@ -19,7 +19,7 @@ internal enum ValueRule
 /// <summary>Tells a cycle step by step. A picture's arrows have the same numbers.</summary>
 /// <param name="cycle">Each constraint begins where the one before it ends.</param>
 /// <param name="model">Says which value an operation read; null where values add up.</param>
-internal sealed class CycleWords(IReadOnlyList<Constraint> cycle, Model? model = null)
+internal sealed class CycleDescription(IReadOnlyList<Constraint> cycle, Model? model = null)
 {
     /// <summary>The operations of the cycle, and those that its steps follow from.</summary>
     public IReadOnlyList<Operation> Operations { get; } =
@@ -30,10 +30,10 @@ internal sealed class CycleWords(IReadOnlyList<Constraint> cycle, Model? model =
     ];
 
     public override string ToString() =>
-        $"{Numbered(cycle.Select(DescribeConstraint))} That is a cycle, so no order works.";
+        $"{NumberSentences(cycle.Select(DescribeConstraint))} That is a cycle, so no order works.";
 
     /// <summary>The sentences in one line, each after its number.</summary>
-    public static string Numbered(IEnumerable<string> sentences) =>
+    public static string NumberSentences(IEnumerable<string> sentences) =>
         string.Join(' ', sentences.Select((sentence, index) => $"({index + 1}) {sentence}"));
 
     private static IEnumerable<Operation> ListOperations(Constraint step) =>

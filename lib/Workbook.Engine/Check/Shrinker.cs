@@ -9,7 +9,7 @@ namespace Workbook.Check;
 /// end. Delta debugging (Zeller and Hildebrandt 2002) then removes faults, operations and messages:
 /// it tries large groups first, and halves their size until it reaches single items.
 /// </remarks>
-internal sealed class Shrinking
+internal sealed class Shrinker
 {
     private const int BisectionSteps = 10;
 
@@ -23,9 +23,9 @@ internal sealed class Shrinking
 
     private int _replaysLeft;
 
-    public Shrinking(ScenarioRun failingRun, int maxReplays)
+    public Shrinker(ScenarioRun failingRun, int maxReplays)
     {
-        if (failingRun.Violation is null)
+        if (failingRun.Message is null)
             throw new ArgumentException("Only a run that breaks a property can be shrunk.");
 
         _property = failingRun.Property;
@@ -41,7 +41,7 @@ internal sealed class Shrinking
     private Schedule Schedule => _smallest.Run.Schedule with { Trace = TraceLimit.Off };
 
     // A list of choices fits only this exact run. In a smaller run they would mean something else.
-    private Func<Schedule, ScenarioRun>? Scenario => _smallest.Run.Chosen is null ? _smallest.WithSchedule : null;
+    private Func<Schedule, ScenarioRun>? Scenario => _smallest.Run.ChosenOrder is null ? _smallest.WithSchedule : null;
 
     /// <summary>The number of events in the smallest run so far.</summary>
     private long EventCount => _smallest.Run.Events;
@@ -50,9 +50,9 @@ internal sealed class Shrinking
     private long MinEventCount { get; set; }
 
     /// <summary>Shrinks the run with the fewest events before its violation.</summary>
-    public static ScenarioRun Best(IReadOnlyList<ScenarioRun> failingRuns, out int index)
+    public static ScenarioRun ShrinkShortest(IReadOnlyList<ScenarioRun> failingRuns, out int index)
     {
-        Shrinking[] shrinkers = [.. failingRuns.Select(run => new Shrinking(run, Shrink.MaxReplays))];
+        Shrinker[] shrinkers = [.. failingRuns.Select(run => new Shrinker(run, Shrink.MaxReplays))];
         index = FindShortest(shrinkers);
         return shrinkers[index].MinimizeRun();
     }
@@ -103,7 +103,7 @@ internal sealed class Shrinking
     /// Cuts all runs off at their violations, in lockstep, and returns the index of the shortest. A
     /// run is dropped as soon as it can no longer be the shortest.
     /// </summary>
-    private static int FindShortest(Shrinking[] shrinkers)
+    private static int FindShortest(Shrinker[] shrinkers)
     {
         var bisections = shrinkers.Select(shrinker => shrinker.BisectEndTime()).ToArray();
         var candidates = Enumerable.Range(0, shrinkers.Length).ToList();
@@ -145,7 +145,7 @@ internal sealed class Shrinking
 
         // A property that is judged at the end may have broken long before. Bisect, unless the
         // scenario knows the time.
-        if (_smallest.SeenBy?.Invoke() is { } violationTime && violationTime < failingEnd)
+        if (_smallest.FindViolationTime?.Invoke() is { } violationTime && violationTime < failingEnd)
         {
             if (TryCutAt(violationTime, play)) yield break;
         }
@@ -280,12 +280,12 @@ internal sealed class Shrinking
     /// <summary>Makes an attempt the smallest run so far, if it fails in the same way.</summary>
     private bool TryKeepRun(ScenarioRun? attempt)
     {
-        if (attempt?.Violation is null) return false;
+        if (attempt?.Message is null) return false;
         if (_property is not null && attempt.Property != _property) return false;
 
         // A run that is cut off proves no liveness violation.
         if (_smallest.IsSafety && !attempt.IsSafety) return false;
-        if (attempt.Broken is { IsLiveness: true } && HasAnotherNodeDown(attempt)) return false;
+        if (attempt.Violation is { IsLiveness: true } && HasAnotherNodeDown(attempt)) return false;
 
         _smallest = attempt;
         return true;

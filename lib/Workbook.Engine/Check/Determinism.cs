@@ -3,7 +3,7 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>Notices a scenario that does not give the same run for the same schedule.</summary>
-internal static class Repeats
+internal static class Determinism
 {
     private const string Advice =
         "Use Now, Random and Sleep; not DateTime, System.Random, Guid, threads, static fields, "
@@ -18,15 +18,15 @@ internal static class Repeats
     /// </summary>
     /// <param name="replay">The second run.</param>
     /// <param name="firstViolation">The violation of the first run.</param>
-    public static ScenarioRun Otherwise(ScenarioRun replay, string firstViolation)
+    public static ScenarioRun MarkUnrepeatable(ScenarioRun replay, string firstViolation)
     {
-        var outcome = replay.Violation is null ? "passed" : $"failed otherwise ({replay.Violation})";
+        var outcome = replay.Message is null ? "passed" : $"failed otherwise ({replay.Message})";
         var sentence = $"{firstViolation} But played again from the same seed it {outcome}, "
             + $"so the run cannot be repeated: something in the servers does not come from the run. {Advice}";
         return replay with
         {
-            Violation = sentence,
-            Broken = new Violation(Property, sentence) { IsLiveness = true },
+            Message = sentence,
+            Violation = new Violation(Property, sentence) { IsLiveness = true },
             WithFaults = null,
             WithSchedule = null,
             Rerun = null,
@@ -54,7 +54,7 @@ internal static class Repeats
     {
         var schedule = comparesTraces ? run.Schedule with { Trace = TraceLimit.WithoutStates } : run.Schedule;
         var replay = scenario(schedule).Run;
-        if (replay.Course != run.TimingHash) return false;
+        if (replay.TimingHash != run.TimingHash) return false;
         if (!comparesTraces) return true;
 
         // The original run kept no trace, so the comparison needs a second replay.
