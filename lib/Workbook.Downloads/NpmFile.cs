@@ -2,7 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Net;
 using System.Security.Cryptography;
-using Workbook.Live;
+using Workbook.Files;
 using static System.IO.Path;
 
 namespace Workbook.Downloads;

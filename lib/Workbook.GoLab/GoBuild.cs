@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 using CliWrap;
 using CliWrap.Buffered;
 using Wasmtime;
-using Workbook.Live;
+using Workbook.Files;
 
 namespace Workbook.GoLab;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Workbook.Live;
+using Workbook.Files;
 
 namespace Workbook.Cli.Commands;
 

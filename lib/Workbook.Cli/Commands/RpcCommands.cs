@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Workbook.Clusters;
+using Workbook.Files;
 using Workbook.Live;
 using Workbook.Rpc;
 using Workbook.Sim;

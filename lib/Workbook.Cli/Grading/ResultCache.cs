@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Workbook.Live;
+using Workbook.Files;
 
 namespace Workbook.Cli.Grading;
 

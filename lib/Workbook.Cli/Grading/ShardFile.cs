@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Workbook.Live;
+using Workbook.Files;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Cli.Grading;

@@ -1,3 +1,4 @@
+using Workbook.Files;
 using Workbook.Sim;
 
 namespace Workbook.Live;

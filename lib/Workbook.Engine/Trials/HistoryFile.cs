@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using Workbook.Check;
-using Workbook.Live;
+using Workbook.Files;
 
 namespace Workbook.Trials;
 

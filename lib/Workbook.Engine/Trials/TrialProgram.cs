@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using Workbook.Draw;
-using Workbook.Live;
+using Workbook.Files;
 using Program = System.Diagnostics.Process;
 
 namespace Workbook.Trials;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Workbook.Live;
+using Workbook.Files;
 
 namespace Workbook.Site.Notebooks;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
-using Workbook.Live;
+using Workbook.Files;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 

@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Workbook.Live;
+using Workbook.Files;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 

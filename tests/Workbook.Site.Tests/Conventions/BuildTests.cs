@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Workbook.Live;
+using Workbook.Files;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Publishing;

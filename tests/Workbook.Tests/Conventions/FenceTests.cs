@@ -22,7 +22,7 @@ public sealed partial class FenceTests
     /// </summary>
     private static readonly string[] Exempt =
     [
-        "lib/Workbook.Engine/{Live,Trials}/**.cs",
+        "lib/Workbook.Engine/{Files,Live,Trials}/**.cs",
         "lib/Workbook.Engine/{Check/Explore,Check/Linearizable/SearchClock,Check/Replays/SourceLines}.cs",
         "lib/Workbook/Systems/{MapReduce,Memcache,Spark,ZooKeeper}/Real/**.cs",
         "lib/Workbook/Systems/{Bitcoin/Formats/HeaderFile,Bitcoin/Mining/MiningRun,Rpc/Lesson/*Process*}.cs",

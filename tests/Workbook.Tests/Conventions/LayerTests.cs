@@ -20,12 +20,12 @@ public sealed partial class LayerTests
         ["Byzantine"] = ["Sim"],
         ["Notebooks"] = ["Sim", "Check", "Draw"],
         ["Stages"] = ["Sim", "Check", "Draw", "Clusters"],
-        ["Live"] = ["Sim", "Draw"],
+        ["Files"] = [],
+        ["Live"] = ["Sim", "Draw", "Files"],
         // Trials of real servers are judged and drawn.
-        ["Trials"] = ["Sim", "Check", "Draw", "Live"],
-        // Live renames its files.
-        ["Data"] = ["Live", "Downloads"],
-        ["Downloads"] = ["Live"],
+        ["Trials"] = ["Sim", "Check", "Draw", "Live", "Files"],
+        ["Data"] = ["Files", "Downloads"],
+        ["Downloads"] = ["Files"],
         // Each system brings its own adapter.
         ["Litmus"] = ["Sim", "Check", "Draw", "Clusters", "Data"],
         ["Mutation"] = [],

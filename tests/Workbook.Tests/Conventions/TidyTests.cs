@@ -15,7 +15,7 @@ public sealed partial class TidyTests
     /// <summary>Characters of a line of comment; GitHub shows no more on a laptop.</summary>
     private const int WidestComment = 100;
 
-    private const string BusyFiles = "lib/Workbook.Engine/Live/BusyFiles.cs";
+    private const string BusyFiles = "lib/Workbook.Engine/Files/BusyFiles.cs";
 
     private static readonly string[] Texts =
     [

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Workbook.Downloads;
-using Workbook.Live;
+using Workbook.Files;
 
 namespace Workbook.Data;
 

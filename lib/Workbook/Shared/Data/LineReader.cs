@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
-using Workbook.Live;
+using Workbook.Files;
 
 namespace Workbook.Data;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using System.Threading.Channels;
 using Workbook.Draw;
-using Workbook.Live;
+using Workbook.Files;
 
 namespace Workbook.Rpc;
 

@@ -1,4 +1,4 @@
-namespace Workbook.Live;
+namespace Workbook.Files;
 
 /// <summary>Shows a stream's first bytes before they are read, even if it can't seek.</summary>
 internal sealed class PeekedStream : Stream

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
 
-namespace Workbook.Live;
+namespace Workbook.Files;
 
 /// <summary>Turns the bytes of a file into UTF-8, and refuses those that are not text.</summary>
 /// <param name="createError">Creates the exception from a sentence and its cause.</param>

@@ -1,4 +1,4 @@
-namespace Workbook.Live;
+namespace Workbook.Files;
 
 /// <summary>
 /// Renames and deletes files. Windows refuses both while another program has a file open, and virus

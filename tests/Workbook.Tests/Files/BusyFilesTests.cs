@@ -1,6 +1,6 @@
-using Workbook.Live;
+using Workbook.Files;
 
-namespace Workbook.Tests.Live;
+namespace Workbook.Tests.Files;
 
 public sealed class BusyFilesTests : IDisposable
 {
