@@ -61,7 +61,7 @@ internal sealed class GlobalState
         _changedField ??= FindChangedField();
         if (_changedField is not { DeclaringType: { } type }) return null;
 
-        var name = ObjectFields.SourceNameOf(_changedField);
+        var name = StoredShape.SourceNameOf(_changedField);
         return CompiledCode.IsCell(type)
             ? $"The runs change the notebook's variable “{name}”, which they all share. Declare it inside the check."
             : $"The runs change the static field “{name}” of {type.Name}. All machines share it, and no crash erases "

@@ -152,7 +152,7 @@ internal static class StoredShape
         .Any(member => member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition == JsonIgnoreCondition.Always);
 
     /// <summary>The field of a property or a captured parameter X begins with &lt;X>.</summary>
-    private static string SourceNameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
+    public static string SourceNameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
 
     private static IEnumerable<Type> ListAncestors(Type? type) =>
         type is null ? [] : [type, .. ListAncestors(type.BaseType)];

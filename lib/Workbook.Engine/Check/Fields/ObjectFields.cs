@@ -69,9 +69,6 @@ internal static class ObjectFields
     public static bool CanRead(Type type) =>
         !IsInfrastructure(type) && (IsUserType(type) || GetLayout(type).IsRecord);
 
-    /// <summary>Decodes <c>&lt;Term&gt;k__BackingField</c> and <c>&lt;peers&gt;P</c>.</summary>
-    public static string SourceNameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
-
     /// <summary>The compiler's own classes, such as iterators, are not the reader's.</summary>
     private static bool IsUserType(Type type) => !type.IsArray && !CompiledCode.IsGenerated(type)
         && !CodePlace.IsLibraryCode(type) && !CodePlace.IsFrameworkCode(type.Assembly);
@@ -109,6 +106,7 @@ internal static class ObjectFields
     private static NamedField NameField(FieldInfo field)
     {
         var isCapturedParameter = field.Name.EndsWith(">P", StringComparison.Ordinal);
-        return new(SourceNameOf(field), isCapturedParameter ? FieldKind.Parameter : FieldKind.Declared, field);
+        var kind = isCapturedParameter ? FieldKind.Parameter : FieldKind.Declared;
+        return new(StoredShape.SourceNameOf(field), kind, field);
     }
 }

@@ -5,18 +5,17 @@ namespace Workbook.Sim;
 /// A small protocol uses few links, each for a moment. A fault at a random time and place would
 /// mostly miss, so these faults wait for a message, and hit that message or its link.
 /// </remarks>
-internal sealed class ShortSwarmPlan(Swarm swarm, Simulation run, TimeSpan during)
+internal sealed class ShortSwarmPlan(Swarm swarm, int swarmIndex, Simulation run, TimeSpan during)
 {
     private const int TimeoutsInLongestFault = 300;
 
     // A run may have several swarms, which must not draw the same numbers.
-    private readonly Rng _random = run.Random.Fork("short swarm").Fork(run.Swarms.Count);
+    private readonly Rng _random = run.Random.Fork("short swarm").Fork(swarmIndex);
     private readonly TimeSpan _start = run.Now.SinceStart;
     private readonly TimeSpan _maxLength = swarm.LongestFault ?? TimeoutsInLongestFault * swarm.Timeout;
 
     public IReadOnlyList<PlannedFault> Draw()
     {
-        run.Swarms.Add(swarm);
         List<PlannedFault> plan = [];
         var kinds = DrawKinds();
         var count = kinds.Count == 0 ? 0 : _random.Next(swarm.MaxFaults + 1);

@@ -124,13 +124,15 @@ public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
         if (run.Nodes.Count == 0) throw new ArgumentException("Add the nodes first, and then plan their faults.");
         if (During <= TimeSpan.Zero || LongestFault <= TimeSpan.Zero || MaxFaults < 1)
             throw new ArgumentException("Give During, LongestFault and MaxFaults values above 0.");
-        if (During is { } during) return new ShortSwarmPlan(this, run, during).Draw();
 
         var hasShortPlanSettings = MaxFaults != DefaultMaxFaults || LongestFault is not null || !Restarts
             || MaxDown is not null || Among is not null;
-        if (hasShortPlanSettings)
+        if (During is null && hasShortPlanSettings)
             throw new ArgumentException("Set During: MaxFaults, LongestFault, Restarts, MaxDown and Among need it.");
+
+        var swarmIndex = run.Swarms.Count;
         run.Swarms.Add(this);
+        if (During is { } during) return new ShortSwarmPlan(this, swarmIndex, run, during).Draw();
         return new SwarmPlan(this, run).Draw();
     }
 

@@ -177,10 +177,11 @@ public static partial class RaftScenarios
     };
 
     /// <summary>Operations that make the leader hand over to another server.</summary>
-    internal static IEnumerable<ClientOperation> CreateHandOvers(RaftCluster cluster, Rng random) => CreateLeaderOperations(
-        cluster,
-        "hand over",
-        leader => cluster.Invoke(leader, server => server.TransferLeadership(random.Pick(cluster.Servers))));
+    internal static IEnumerable<ClientOperation> CreateHandOvers(RaftCluster cluster, Rng random) =>
+        CreateLeaderOperations(
+            cluster,
+            "hand over",
+            leader => cluster.Invoke(leader, server => server.TransferLeadership(random.Pick(cluster.Servers))));
 
     /// <summary>Operations that change the group by one server, or by many.</summary>
     internal static IEnumerable<ClientOperation> CreateGroupChanges(RaftCluster cluster, Rng random)
