@@ -109,7 +109,7 @@ public partial class PbftReplica
 
         var changes = _viewChanges.Values.Where(change => change.View == View).ToList();
         if (!IsPrimary || changes.Count < Quorum) return;
-        
+
         var proposals = Proofs.ComputeNewViewProposals(View, changes, rules);
         var newView = new NewView(View, changes, [.. proposals.Select(key.Sign)]);
         OnNewView(key.Sign(newView));
