@@ -18,9 +18,7 @@ namespace Workbook.Site.Publishing;
 /// <param name="course">The course of the page.</param>
 internal sealed partial class NotebookText(string file, Course course)
 {
-    private readonly Lazy<byte[]> _bytes = new(() => course.HasSolutions || SourcePlace.IsGuide(file)
-        ? NotebookFile.ReadConverted(file)
-        : ReadWithoutSolutions(file));
+    private readonly Lazy<byte[]> _bytes = new(() => ReadBytes(file, course));
 
     public string File => file;
 
@@ -114,20 +112,36 @@ internal sealed partial class NotebookText(string file, Course course)
     [GeneratedRegex(@"\A(\s|#!.*\n)*//\s*solution\b", RegexOptions.IgnoreCase)]
     private static partial Regex SolutionLineRegex();
 
+    private static byte[] ReadBytes(string file, Course course)
+    {
+        if (course.HasSolutions) return NotebookFile.ReadConverted(file);
+        if (!SourcePlace.IsGuide(file)) return ReadWithoutSolutions(file);
+
+        var bytes = NotebookFile.ReadConverted(file);
+        if (SolutionMarks.FindLine(NotebookFile.Decode(file, bytes)) is { } line)
+            throw new NotebookException($"{file}, line {line} would publish a solution; "
+                + "move that into a file whose name begins with _.");
+        return bytes;
+    }
+
     private static byte[] ReadWithoutSolutions(string file)
     {
         var root = NotebookJson.Parse(file, NotebookFile.Decode(file, NotebookFile.ReadConverted(file)));
         foreach (var (index, cell) in NotebookJson.ReadCells(file, root).Index().Reverse())
         {
+            var node = root["cells"]![index]!;
             // Saved outputs may show what a solution has computed.
-            if (cell.Kind == CellKind.Code) root["cells"]![index]!["outputs"] = new JsonArray();
+            if (cell.Kind == CellKind.Code) node["outputs"] = new JsonArray();
             var isTagged = cell.Tags.Any(tag => tag.ToLowerInvariant() is CellTag.Solution or "solutions");
             if (isTagged || SolutionLineRegex().IsMatch(cell.Source))
                 root["cells"]!.AsArray().RemoveAt(index);
-            else if (cell.Source.Contains("BEGIN SOLUTION", StringComparison.Ordinal))
+            else if (SolutionMarks.FindLine(cell.Source) is not null || SolutionMarks.AreInMetadata(node))
                 throw new NotebookException($"{file}, cell {index + 1} would publish a solution; "
                     + "move that into a cell with the tag “solution”.");
         }
+
+        // Jupyter saves the outputs of widgets apart from their cells.
+        if (root["metadata"] is JsonObject metadata) metadata.Remove("widgets");
 
         var options = new JsonSerializerOptions
         {

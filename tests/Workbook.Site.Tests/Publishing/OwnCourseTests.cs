@@ -156,6 +156,40 @@ public sealed class OwnCourseTests : IDisposable
     }
 
     [Fact]
+    public async Task A_solution_inside_a_page_or_a_linked_file_is_not_published()
+    {
+        Write("course.yml", "solutions: false\npages: [README, sheet, graded, widgets]");
+        Write("README.md", "[a](key.md) [b](key.cs)");
+        Write("sheet.md", "# Sheet\n\n```csharp\n// Solution\nXyzzy\n```");
+        Write("key.md", "<details><summary>Solution</summary>Xyzzy</details>");
+        Write("key.cs", "// BEGIN SOLUTION\nXyzzy");
+        Write("graded.ipynb", """
+            { "nbformat": 4, "nbformat_minor": 4, "metadata": {}, "cells": [
+              { "cell_type": "markdown", "metadata": { "nbgrader": { "solution": true } }, "source": "Xyzzy" }] }
+            """);
+        Write("widgets.ipynb", """
+            { "nbformat": 4, "nbformat_minor": 4, "metadata": { "widgets": { "state": "Xyzzy" } }, "cells": [
+              { "cell_type": "markdown", "metadata": {}, "source": "# Widgets" }] }
+            """);
+
+        var result = await RenderAsync();
+
+        Assert.Equal(2, result.Failed);
+        Assert.Contains(result.Failures, failure => failure.Contains("sheet.md, line 4"));
+        Assert.Empty(FilesWith("Xyzzy"));
+    }
+
+    [Theory]
+    [InlineData("using System;\r\n// Solution\r\nvar a = 1;", 2)]
+    [InlineData("var a = 1; // SOLUTION", 1)]
+    [InlineData("Check(1);\n// BEGIN HIDDEN TESTS", 2)]
+    [InlineData("```cs\n// Solution of part 2\n```", 2)]
+    [InlineData("var a = 0;\n// solution goes here", null)]
+    [InlineData("Write `// Solution` or `BEGIN SOLUTION`.", null)]
+    public void Only_the_mark_of_a_solution_counts_as_one(string text, int? line) =>
+        Assert.Equal(line, SolutionMarks.FindLine(text));
+
+    [Fact]
     public async Task Markdown_with_the_long_extension_is_a_page_and_MDX_is_named_as_skipped()
     {
         Write("README.md", "[a](about.markdown)");
