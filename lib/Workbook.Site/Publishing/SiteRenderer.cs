@@ -217,7 +217,13 @@ public sealed class SiteRenderer
         var requestedLectures = lectures.Where(lecture => requestedFiles.Contains(lecture.File));
         return new RenderResult(folder.Path, [.. requestedLectures.Select(lecture => lecture.Result)])
         {
-            Warnings = [.. _course.Warnings, .. lectures.SelectMany(lecture => lecture.Warnings), .. scriptWarnings],
+            Warnings =
+            [
+                .. _course.Warnings,
+                .. lectures.SelectMany(lecture => lecture.Warnings),
+                .. RunScripts.DescribeSkippedLibraries(folder.Staging, _course),
+                .. scriptWarnings,
+            ],
             Notes = _course.Notes,
             GuideCount = requestedFiles.Count(_course.IsGuide),
             IsStrict = _options.IsStrict,

@@ -410,6 +410,25 @@ public sealed class OwnCourseTests : IDisposable
     }
 
     [Fact]
+    public async Task Only_the_libraries_and_data_that_cells_use_inside_the_course_are_published()
+    {
+        var outside = _workbook.Write("Outside.dll", "Xyzzy").Replace('\\', '/');
+        Write("Inside.dll", "code");
+        Write("Unused.dll", "Xyzzy");
+        Write("data/b.png", "picture");
+        Write("data/exam.txt", "Xyzzy");
+        WriteNotebook(
+            "tools.ipynb",
+            Text("<img alt=\"b\" src=\"data/b.png\">"),
+            Code("a", $"#r \"{outside}\"\n#r \"Inside.dll\"\n// #r \"Unused.dll\""));
+
+        var result = await RenderAsync();
+
+        Assert.Equal(["Inside.dll", "data/b.png", "week-2/a.png"], result.PublishedFiles);
+        Assert.Contains(result.Warnings, warning => warning.Contains("Outside.dll"));
+    }
+
+    [Fact]
     public async Task A_linked_text_outside_the_list_keeps_its_public_pictures()
     {
         Write("course.yml", "pages: [README]");
