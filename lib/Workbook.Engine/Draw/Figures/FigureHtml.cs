@@ -25,19 +25,14 @@ internal static class FigureHtml
     public const string Integrity = "sha384-53bFwj3AXyrFzPyqXWI5rZuuEa3GbWeuLmgC04XqmiE7CairskQMPvcdXh+OLuir";
 
     private static readonly Lazy<string> Script = new(() => EmbeddedAssets.Engine.ReadText("figure.js"));
+    private static readonly Lazy<string> Loader = new(() => EmbeddedAssets.Engine.ReadText("plotly-loader.js"));
+    private static readonly Lazy<string> Check = new(() => EmbeddedAssets.Engine.ReadText("chart-check.js"));
 
     /// <summary>A JavaScript expression that loads plotly.js, and returns a promise.</summary>
-    public static string LoaderScript
-    {
-        get
-        {
-            var loadFunction = EmbeddedAssets.Engine.ReadText("plotly-loader.js").TrimEnd();
-            return $"{loadFunction}(\"{PlotlyUrl}\", \"{Integrity}\")";
-        }
-    }
+    public static string LoaderScript => $"{Loader.Value.TrimEnd()}(\"{PlotlyUrl}\", \"{Integrity}\")";
 
     /// <summary>A function that finds out what is missing in a drawn chart.</summary>
-    public static string CheckScript => EmbeddedAssets.Engine.ReadText("chart-check.js").TrimEnd();
+    public static string CheckScript => Check.Value.TrimEnd();
 
     /// <param name="json">The figure's JSON, with every <c>&lt;</c> escaped.</param>
     /// <param name="alt">The text alternative.</param>
