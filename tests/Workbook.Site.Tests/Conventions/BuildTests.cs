@@ -7,6 +7,7 @@ using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Publishing;
 using Workbook.Site.Tests.Running;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Conventions;
@@ -18,7 +19,7 @@ public sealed class BuildTests : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     public BuildTests() => File.Copy(
-        Path.Combine(Clone.Root, "Directory.Build.props"), Path.Combine(_folder.Path, "Directory.Build.props"));
+        Path.Combine(Repository.Root, "Directory.Build.props"), Path.Combine(_folder.Path, "Directory.Build.props"));
 
     public void Dispose() => _folder.Dispose();
 
@@ -60,7 +61,7 @@ public sealed class BuildTests : IDisposable
         Assert.SkipUnless(OperatingSystem.IsWindows(), "Only Windows locks a file that is open.");
         using var repository = new SmallRepository();
         var program = Directory.CreateDirectory(Path.Combine(repository.Root, "program")).FullName;
-        foreach (var file in Directory.GetFiles(Path.Combine(Clone.Root, "lib/Workbook.Cli/bin/Release/net10.0")))
+        foreach (var file in Directory.GetFiles(Path.Combine(Repository.Root, "lib/Workbook.Cli/bin/Release/net10.0")))
             File.Copy(file, Path.Combine(program, Path.GetFileName(file)));
         repository.Write("notebooks/01-one.ipynb", NotebookFile.Format(Sketch.Of(
             repository.Root,

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Conventions;
@@ -51,14 +52,14 @@ public sealed class NoticeTests
     [Fact]
     public void Every_folder_of_data_is_ours_or_has_a_notice() => AssertNamed(
         Shipped,
-        Directory.GetDirectories(Path.Combine(Clone.Root, "data"))
+        Directory.GetDirectories(Path.Combine(Repository.Root, "data"))
             .Select(Path.GetFileName).Except(OurData).Select(folder => $"data/{folder}"));
 
     [Fact, Slow]
     public void Every_package_that_a_project_or_a_notebook_uses_is_named() => AssertNamed(
         Notices,
         PackagesOf("Directory.Packages.props")
-            .Concat(Directory.GetFiles(Path.Combine(Clone.Root, "notebooks"), "*.ipynb")
+            .Concat(Directory.GetFiles(Path.Combine(Repository.Root, "notebooks"), "*.ipynb")
                 .SelectMany(notebook => Regex.Matches(File.ReadAllText(notebook), @"#r \\""nuget: *(\w[\w.]*)"))
                 .Select(line => line.Groups[1].Value)));
 
@@ -75,7 +76,7 @@ public sealed class NoticeTests
             select library.Name.Split('/')[0]);
     }
 
-    private static string Read(string file) => File.ReadAllText(Path.Combine(Clone.Root, file));
+    private static string Read(string file) => File.ReadAllText(Path.Combine(Repository.Root, file));
 
     private static IEnumerable<string> PackagesOf(string project) => XDocument.Parse(Read(project)).Descendants()
         .Where(item => item.Name.LocalName is "PackageReference" or "PackageVersion")

@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Running;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
@@ -16,7 +17,7 @@ public sealed class AssistantProcess : IAsyncDisposable
 
     private readonly Process _process;
 
-    public AssistantProcess() : this(Path.Combine(Clone.Root, "notebooks"))
+    public AssistantProcess() : this(Path.Combine(Repository.Root, "notebooks"))
     {
     }
 

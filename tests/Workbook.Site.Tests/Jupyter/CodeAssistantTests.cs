@@ -1,6 +1,7 @@
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Running;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
@@ -88,7 +89,7 @@ public sealed class CodeAssistantTests(AssistantProcess assistant) : IClassFixtu
     [InlineData("lab-2-raft")]
     public async Task A_notebook_of_the_course_opens_without_errors(string name)
     {
-        var cells = NotebookFile.Read(Path.Combine(Clone.Root, "notebooks", $"{name}.ipynb")).Cells
+        var cells = NotebookFile.Read(Path.Combine(Repository.Root, "notebooks", $"{name}.ipynb")).Cells
             .Where(cell => cell.Kind == CellKind.Code).Select(cell => cell.Source).ToArray();
 
         for (var count = 1; count <= cells.Length; count++)

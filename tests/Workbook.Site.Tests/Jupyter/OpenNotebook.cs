@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Workbook.Site.Jupyter;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
@@ -31,7 +32,7 @@ internal sealed class OpenNotebook : IAsyncDisposable
 
     /// <summary>The first cell of a notebook.</summary>
     internal static string Setup { get; } = $"""
-        #r "{Clone.Library}"
+        #r "{Repository.Library}"
         using System.Threading; using Workbook.Raft; using Workbook.Sim; using Workbook.Stages;
         """;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
@@ -12,7 +13,7 @@ namespace Workbook.Site.Tests.Jupyter;
 /// </summary>
 internal sealed class PolyglotTool : IDisposable
 {
-    internal static readonly string Notebooks = Path.Combine(Clone.Root, "notebooks");
+    internal static readonly string Notebooks = Path.Combine(Repository.Root, "notebooks");
 
     private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(20);
 
@@ -25,7 +26,7 @@ internal sealed class PolyglotTool : IDisposable
         _process = Process.Start(new ProcessStartInfo(
             "dotnet", ["tool", "run", "dotnet-interactive", "--", "[vscode]", "stdio", "--working-dir", Notebooks])
         {
-            WorkingDirectory = Path.Combine(Clone.Root, "tests"),
+            WorkingDirectory = Path.Combine(Repository.Root, "tests"),
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,

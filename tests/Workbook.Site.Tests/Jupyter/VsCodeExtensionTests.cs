@@ -8,6 +8,7 @@ using Workbook.Site.Jupyter;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Pages;
 using Workbook.Site.Tests.Running;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
@@ -22,7 +23,7 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     private static IEnumerable<string> Notebooks =>
-        Directory.EnumerateFiles(Path.Combine(Clone.Root, "notebooks"), "*.ipynb");
+        Directory.EnumerateFiles(Path.Combine(Repository.Root, "notebooks"), "*.ipynb");
 
     public void Dispose() => _folder.Dispose();
 
@@ -50,7 +51,7 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
         Assert.Contains($"{command}\n", Text("data/guides/studying.md"));
         Assert.Contains((string)task["label"]!, Text("README.md"));
 
-        static string Text(string file) => File.ReadAllText(Path.Combine(Clone.Root, file));
+        static string Text(string file) => File.ReadAllText(Path.Combine(Repository.Root, file));
         static string Words(JsonNode? words) => string.Join(' ', words!.AsArray().GetValues<string>());
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Workbook.Site.Tests.Running;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Notebooks;
@@ -20,7 +21,7 @@ public sealed class CleanCommandTests : IDisposable
     [Fact, Slow]
     public async Task A_saved_lecture_gets_back_the_bytes_that_git_holds()
     {
-        var lecture = File.ReadAllText(Path.Combine(Clone.Root, "notebooks", "01-mapreduce.ipynb"));
+        var lecture = File.ReadAllText(Path.Combine(Repository.Root, "notebooks", "01-mapreduce.ipynb"));
         var saved = AfterRun(lecture);
         saved["metadata"]!["language_info"] = new JsonObject { ["name"] = "polyglot-notebook" };
         saved["cells"]![1]!["metadata"]!["language_info"] = saved["metadata"]!["language_info"]!.DeepClone();

@@ -48,7 +48,7 @@ public sealed class QuotedRunTests
     /// <summary>Takes the last render's run, unless its code has changed.</summary>
     private static async Task<(Notebook, NotebookRun)> RunAsync(string lecture)
     {
-        var options = new RenderOptions { Root = Clone.Root };
+        var options = new RenderOptions { Root = Repository.Root };
         var course = CourseFolder.Read(options);
         var cache = new ContentCache(Repository.FullPath(".workbook/cache"), ignoresOldEntries: false);
         var text = new NotebookText(course.Pages.Single(page => page.Name == lecture).File, course);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Workbook.Site.Tests.Jupyter;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Notebooks;
@@ -30,5 +31,5 @@ public sealed class WholeLectureTests
         Assert.DoesNotContain("\"application/vnd.workbook", executed);
     }
 
-    private static string PathOf(string name) => Path.Combine(Clone.Root, "notebooks", name);
+    private static string PathOf(string name) => Path.Combine(Repository.Root, "notebooks", name);
 }

@@ -1,4 +1,5 @@
 using Workbook.Site.Publishing;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Publishing;
@@ -18,7 +19,7 @@ public sealed class BrowserProgramTests
         foreach (var name in (string[])["Workbook.Browser", "Workbook.Cells", "Workbook.Mutation"])
         {
             var project = $"lib/{name}/{name}.csproj";
-            repository.Write(project, File.ReadAllText(Path.Combine(Clone.Root, project)));
+            repository.Write(project, File.ReadAllText(Path.Combine(Repository.Root, project)));
         }
 
         var program = new BrowserProgram(repository.Root, cacheFolder: "", retriesFailures: false);

@@ -2,6 +2,7 @@ using Workbook.Cells;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
+using Workbook.Tests.Conventions;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -295,7 +296,7 @@ public sealed class OwnCourseTests : IDisposable
     [Fact, Slow]
     public void Our_own_course_has_no_warning_and_no_cell_that_needs_a_solution()
     {
-        var course = CourseFolder.Read(new() { Root = Clone.Root });
+        var course = CourseFolder.Read(new() { Root = Repository.Root });
 
         Assert.Empty(course.Warnings);
         Assert.All(course.Pages.Select(page => new NotebookText(page.File, course).Read()), notebook =>

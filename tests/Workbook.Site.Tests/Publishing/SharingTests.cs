@@ -6,6 +6,7 @@ using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Running;
+using Workbook.Tests.Conventions;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -116,8 +117,8 @@ public sealed class SharingTests : IDisposable
         await _repository.RenderAsync();
 
         var license = WebUtility.HtmlDecode(_repository.ReadSite("license.html")).ReplaceLineEndings("\n");
-        Assert.Contains(File.ReadAllText(Path.Combine(Clone.Root, "LICENSE")).Trim(), license);
-        var texts = File.ReadAllText(Path.Combine(Clone.Root, "data", "NOTICES.md")).Split("```text\n")[1..];
+        Assert.Contains(File.ReadAllText(Path.Combine(Repository.Root, "LICENSE")).Trim(), license);
+        var texts = File.ReadAllText(Path.Combine(Repository.Root, "data", "NOTICES.md")).Split("```text\n")[1..];
         Assert.All(texts, text => Assert.Contains(text.Split("\n```")[0], license));
         Assert.All(
             Regex.Matches(license, "href=\"(?:license.html)?#([^\"]+)"),
@@ -143,7 +144,7 @@ public sealed class SharingTests : IDisposable
     [Fact, Slow]
     public void Each_notebook_of_the_course_has_a_description_of_its_own_that_is_no_citation()
     {
-        var summaries = Directory.GetFiles(Path.Combine(Clone.Root, "notebooks"), "*.ipynb")
+        var summaries = Directory.GetFiles(Path.Combine(Repository.Root, "notebooks"), "*.ipynb")
             .Select(file => LectureReader.CreateCard(NotebookFile.Read(file), new NotebookRun([], default)).Summary)
             .ToList();
 

@@ -2,6 +2,7 @@ using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
+using Workbook.Tests.Conventions;
 
 namespace Workbook.Site.Tests.Publishing;
 
@@ -91,7 +92,7 @@ internal sealed class SmallRepository : IDisposable
 
     private static string FetchScripts()
     {
-        var folder = Path.Combine(Clone.Root, ".workbook", "scripts");
+        var folder = Path.Combine(Repository.Root, ".workbook", "scripts");
         new ScriptStore(folder) { RetryAfter = TimeSpan.Zero }
             .FindAsync(PinnedScript.MiniSearch, CancellationToken.None).Wait();
         return folder;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;
@@ -61,7 +62,7 @@ public sealed class ReferenceTests : IDisposable
     [Fact]
     public void The_program_has_a_copy_of_all_data_that_lectures_read()
     {
-        var paths = Directory.GetFiles(Path.Combine(Clone.Root, "notebooks"), "*.ipynb")
+        var paths = Directory.GetFiles(Path.Combine(Repository.Root, "notebooks"), "*.ipynb")
             .SelectMany(notebook => Regex.Matches(File.ReadAllText(notebook), @"""\.\./(data/[^""]*)\\"""))
             .Select(path => path.Groups[1].Value).ToList();
 

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages.Examples;
@@ -24,10 +25,10 @@ internal static class ExamplePage
     /// </summary>
     public static void RecordPicture(string document, string name, byte[] shown)
     {
-        var file = Path.Combine(Clone.Root, "data", "pictures", name);
+        var file = Path.Combine(Repository.Root, "data", "pictures", name);
         if (Golden.IsAccepting) File.WriteAllBytes(file, shown);
         Assert.True(File.Exists(file), $"data/pictures/{name} is missing. Run {Golden.AcceptCommand}");
-        Assert.Contains($"data/pictures/{name}", File.ReadAllText(Path.Combine(Clone.Root, document)));
+        Assert.Contains($"data/pictures/{name}", File.ReadAllText(Path.Combine(Repository.Root, document)));
     }
 
     /// <summary>Skips the test if the site can't run .NET.</summary>

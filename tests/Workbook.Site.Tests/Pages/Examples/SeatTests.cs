@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using Workbook.Tests.Conventions;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
@@ -106,7 +107,7 @@ public sealed class SeatTests(SiteInBrowser site)
             .ScreenshotAsync(new() { OmitBackground = true, Animations = ScreenshotAnimations.Disabled });
 
         ExamplePage.RecordPicture("README.md", name, shown);
-        Assert.Contains(headline, File.ReadAllText(Path.Combine(Clone.Root, "README.md")));
+        Assert.Contains(headline, File.ReadAllText(Path.Combine(Repository.Root, "README.md")));
     }
 
     /// <summary>Shows the end of a step, without playing the steps before it.</summary>
