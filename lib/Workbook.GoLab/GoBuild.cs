@@ -31,7 +31,10 @@ internal static class GoBuild
                 return Path.TrimEndingDirectorySeparator(Path.GetFullPath(candidate));
         }
 
-        throw new BadInputException($"“{folder}” has no Go file with Raft's Make: name the folder of your raft.go.");
+        var problem = Directory.Exists(folder)
+            ? $"This program tests only the Raft lab, and “{folder}” has no Go file with Raft's Make"
+            : $"“{folder}” is not a folder";
+        throw new BadInputException($"{problem}: name the folder of your raft.go.");
     }
 
     public static Module Compile(string folder, GoCache cache, TextWriter output)
@@ -46,14 +49,15 @@ internal static class GoBuild
         {
             var version = CheckVersion(RunGo(workFolder, isForWasm: false, "version"));
             output.WriteLine($"Compiling {folder} with Go {version}…");
-            var toolFolder = Path.Combine(AppContext.BaseDirectory, "go");
-            RunGo(toolFolder, isForWasm: false, "run", "./rewrite", folder, workFolder);
+            var toolFolder = ExtractGoSources(workFolder);
+            var copyFolder = Path.Combine(workFolder, "copy");
+            RunGo(toolFolder, isForWasm: false, "run", "./rewrite", folder, copyFolder);
 
-            var name = $"{HashSources(workFolder, version)}.cwasm";
+            var name = $"{HashSources(copyFolder, version)}.cwasm";
             if (LoadCachedModule(cache.PathOf(name)) is { } cachedModule) return cachedModule;
 
-            RunGo(workFolder, isForWasm: true, "build", "-buildmode=c-shared", "-o", "raft.wasm", ".");
-            var module = Module.FromFile(GoMachine.Engine, Path.Combine(workFolder, "raft.wasm"));
+            RunGo(copyFolder, isForWasm: true, "build", "-buildmode=c-shared", "-o", "raft.wasm", ".");
+            var module = Module.FromFile(GoMachine.Engine, Path.Combine(copyFolder, "raft.wasm"));
             cache.Add(name, module.Serialize(), GoCache.MaxModules);
             return module;
         }
@@ -74,6 +78,24 @@ internal static class GoBuild
 
         throw new BadInputException(
             $"Go {version} is too old: install {OldestGo} or later from https://go.dev/dl, and keep your go.mod.");
+    }
+
+    /// <summary>Writes our folder <c>go</c> into another one, and returns its path.</summary>
+    private static string ExtractGoSources(string parent)
+    {
+        var assembly = typeof(GoBuild).Assembly;
+        var names = assembly.GetManifestResourceNames().Where(name => name.StartsWith("go/", StringComparison.Ordinal));
+        foreach (var name in names)
+        {
+            // A build on Windows puts backslashes into the names.
+            var path = Path.Combine(parent, name.Replace('\\', '/'));
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            using var resource = assembly.GetManifestResourceStream(name)!;
+            using var file = File.Create(path);
+            resource.CopyTo(file);
+        }
+
+        return Path.Combine(parent, "go");
     }
 
     private static bool HasMakeFunction(string file) =>

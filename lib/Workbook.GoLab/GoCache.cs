@@ -9,7 +9,7 @@ namespace Workbook.GoLab;
 internal sealed class GoCache(string? parent)
 {
     public const int MaxModules = 4;
-    public const int MaxReplays = 30;
+    public const int MaxReplays = 100;
 
     public string PathOf(string name) =>
         Path.GetFullPath(Path.Combine(parent ?? GetProfileFolder(), "workbook-go", name));

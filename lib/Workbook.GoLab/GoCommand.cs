@@ -18,12 +18,12 @@ internal static class GoCommand
     public static int Run(string[] arguments, TextWriter output, TextWriter errors)
     {
         Argument<string> folder = new("folder") { Description = "The folder with your raft.go. It is only read." };
-        Option<string[]> tests = new("--test") { Description = "Run only this test, or this part (2A to 2D)." };
+        Option<string[]> tests = new("--test") { Description = "Run only this test, or this part (A to D)." };
         Option<uint?> seeds = new("--seeds") { Description = "The number of seeds per test: 2, or 1 with --seed." };
         Option<uint?> seed = new("--seed") { Description = "The first seed. Goroutines stall in odd seeds." };
         Option<string[]> variables = new("--env") { Description = "A variable that your Raft sees, as NAME=VALUE." };
         Option<string> cache = new("--cache") { Description = "Another place for compiled code and replays." };
-        RootCommand command = new("Runs lab 2's tests on your Go Raft, in a deterministic simulator.")
+        RootCommand command = new("Runs the Raft lab's tests on your Go Raft, in a deterministic simulator.")
         {
             folder, tests, seeds, seed, variables, cache,
         };
@@ -69,12 +69,24 @@ internal static class GoCommand
     /// <summary>The command line that repeats this one, without tests and seeds.</summary>
     private static string FormatCommandLine(string raftFolder, string[] environment, string? cacheFolder)
     {
-        var isInstalled = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "workbook-go";
-        List<string> words = isInstalled ? ["workbook-go"] : ["dotnet", typeof(GoCommand).Assembly.Location];
-        words.Add(raftFolder);
+        List<string> words = [.. FindOwnCommand(), raftFolder];
         foreach (var variable in environment) words.AddRange(["--env", variable]);
         if (cacheFolder is not null) words.AddRange(["--cache", cacheFolder.TrimEnd('\\')]);
         return string.Join(' ', words.Select(QuoteForShell));
+    }
+
+    private static string[] FindOwnCommand()
+    {
+        var program = Environment.ProcessPath!;
+        var name = Path.GetFileNameWithoutExtension(program);
+        var assemblyFile = Path.Combine(AppContext.BaseDirectory, "Workbook.GoLab.dll");
+        if (name != "workbook-go" && File.Exists(assemblyFile)) return ["dotnet", assemblyFile];
+
+        var searchPath = Environment.GetEnvironmentVariable("PATH") ?? "";
+        var isOnPath = searchPath.Split(Path.PathSeparator).Contains(Path.GetDirectoryName(program));
+
+        // Forward slashes need no quotes. PowerShell takes a quoted path for a string.
+        return [isOnPath ? name : program.Replace(Path.DirectorySeparatorChar, '/')];
     }
 
     private static string QuoteForShell(string word)

@@ -57,6 +57,9 @@ internal sealed class GoMachine(GoProgram program, Rng random) : IDisposable
     private GoEvent _event;
     private bool _isIdle;
 
+    /// <summary>Reports each write to standard output or standard error.</summary>
+    public event Action<string>? Printed;
+
     // .NET has its own handler on macOS's Mach ports.
     public static Engine Engine { get; } = new(new Config().WithFuelConsumption(true).WithMacosMachPorts(false));
 
@@ -216,6 +219,7 @@ internal sealed class GoMachine(GoProgram program, Rng random) : IDisposable
             var text = ReadText(_memory.ReadInt32(ioVector), length);
             if (_output.Length > MaxOutputLength) _output.Remove(0, _output.Length - MaxOutputLength / 2);
             _output.Append(text);
+            Printed?.Invoke(text);
 
             // The harness keeps a server's console for the replay.
             if (_event != GoEvent.Stacks) Console.Write(text);

@@ -102,10 +102,11 @@ internal sealed partial class GoPeer
     private void FinishCall(Rpc call, byte[] reply)
     {
         // Nobody has seen this request. So a slow goroutine could have encoded it only now.
-        if (!run.SharesEntries && !call.HasArrived && call.Request is AppendEntries { Entries.Count: > 0 } request)
+        var needsCheck = run.EntriesChangedAt is null && !call.HasArrived;
+        if (needsCheck && call.Request is AppendEntries { Entries.Count: > 0 } request)
         {
             var currentEntries = GoMessages.FindEntries(_values.Read(call.Arguments));
-            run.SharesEntries = currentEntries is not null && !currentEntries.SequenceEqual(request.Entries);
+            if (currentEntries?.SequenceEqual(request.Entries) == false) run.EntriesChangedAt = Now;
         }
 
         call.Timeout.Cancel();

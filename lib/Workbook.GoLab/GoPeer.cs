@@ -82,6 +82,7 @@ internal sealed partial class GoPeer(GoRun run) : ForeignPeer
         var serverRandom = new Rng(run.Seed).Fork(Self.Name);
         var offset = (long)(serverRandom.NextUInt64() >> 20);
         _go = new GoMachine(run.Program, Random.Fork("go")) { Epoch = 1_700_000_000 * Second + offset };
+        _go.Printed += text => run.GobWarnings.ReadOutput(text, Now);
         _values = new GoValues(_go);
         _timer = After(TimeSpan.Zero, () => RunEvent(() =>
         {

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Workbook.Draw;
@@ -6,7 +5,7 @@ using Workbook.Labs;
 
 namespace Workbook.GoLab;
 
-/// <summary>Prints a row per test, and then explains each kind of finding once.</summary>
+/// <summary>Prints a row per test, and explains each failure at once.</summary>
 /// <param name="output">The terminal.</param>
 /// <param name="cache">The place for replays.</param>
 /// <param name="command">The command line, without tests and seeds.</param>
@@ -15,7 +14,12 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
     private const string SharedEntriesWarning = "The entries of an AppendEntries request change during its Call, so a "
         + "follower may get entries of another leader. Copy them out of the log before you unlock.";
 
+    private const string RulesProperty = "the servers keep Raft's rules";
+
     private readonly List<GoRun> _runs = [];
+    private readonly List<GoRun> _explainedRuns = [];
+    private readonly HashSet<string> _printedWarnings = [];
+    private bool _endsWithBlankLine;
     private int _passedCount;
     private int _failedCount;
     private int _unjudgedCount;
@@ -24,6 +28,48 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
     public void Add(List<GoRun> runs)
     {
         _runs.AddRange(runs);
+        PrintResult(runs);
+
+        var sortedRuns = SortBestFirst(runs);
+        foreach (var run in sortedRuns.Where(run => run.Failure is not null).DistinctBy(KindAndRuleOf))
+        {
+            var similarRun = _explainedRuns.FindLast(explainedRun => Explains(explainedRun, run));
+            if (similarRun is null)
+                ExplainFailure(run);
+            else if (similarRun.Test != run.Test)
+                PrintLine($"    Seed {run.Seed} breaks the same rule as {similarRun.Test} above.");
+        }
+
+        foreach (var run in sortedRuns)
+        {
+            foreach (var warning in run.GobWarnings.LowerCaseFields) PrintWarning(run, warning);
+            if (run.GobWarnings.OldValue is { } oldValue) PrintWarning(run, oldValue);
+        }
+
+        static (string, string?) KindAndRuleOf(GoRun run) => (run.Failure!.Kind, RuleOf(run));
+    }
+
+    /// <summary>Prints the remaining warnings and the totals, and returns the exit code.</summary>
+    public int Finish(string? note)
+    {
+        var runs = SortBestFirst(_runs);
+        PrintRuleWarnings(runs);
+        if (runs is [{ Failure: null } onlyRun] && _printedWarnings.Count == 0)
+            PrintFinding(onlyRun, RecordRun(onlyRun), "✓", ["It passes."], trouble: null);
+
+        PrintBlankLine();
+        var obstacle = runs.Find(run => run.Obstacle is not null && !run.HasCrashed)?.Obstacle;
+        if (obstacle is not null) PrintLine($"Some hints and warnings may be missing, because {obstacle}.");
+        if (note is not null) PrintLine(note);
+        PrintLine($"{_passedCount} passed, {_failedCount} failed, {_unjudgedCount} without a verdict, "
+            + $"{Words.Count(_printedWarnings.Count, "warning")}. You still need go test -race.");
+
+        if (_failedCount > 0) return GoCommand.Failed;
+        return _unjudgedCount > 0 ? GoCommand.NotJudged : GoCommand.Passed;
+    }
+
+    private void PrintResult(List<GoRun> runs)
+    {
         var convictingRuns = runs.FindAll(run => run.IsRaftAtFault);
         var failureCount = runs.Count(run => run.Failure is not null);
         var allRuns = Words.Count(runs.Count, "run");
@@ -46,59 +92,39 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
         }
 
         void PrintRow(string mark, string result) =>
-            output.WriteLine($"{mark} {GoSuite.PartOf(runs[0].Test)} {runs[0].Test,-30} {result}");
+            PrintLine($"{mark} {GoSuite.PartOf(runs[0].Test)} {runs[0].Test,-30} {result}");
     }
 
-    /// <summary>Explains the findings, and returns the exit code.</summary>
-    public int Finish(string? note)
+    /// <summary>The best example of a finding has a hint, and is short.</summary>
+    private static List<GoRun> SortBestFirst(List<GoRun> runs) => runs
+        .OrderByDescending(run => run.IsRaftAtFault)
+        .ThenByDescending(run => RuleOf(run) is not null)
+        .ThenBy(run => (run.HasStalls, run.Events, run.Test, run.Seed))
+        .ToList();
+
+    /// <summary>Whether an explanation of this run would only repeat the earlier one.</summary>
+    private static bool Explains(GoRun earlierRun, GoRun run)
     {
-        // The best example of a finding has a hint, and is short.
-        var runs = _runs
-            .OrderByDescending(run => run.IsRaftAtFault)
-            .ThenByDescending(run => RuleOf(run) is not null)
-            .ThenBy(run => (run.HasStalls, run.Events, run.Test, run.Seed))
-            .ToList();
-        foreach (var sameKind in runs.Where(run => run.Failure is not null).GroupBy(run => run.Failure!.Kind))
-        {
-            var likeliestRule = RuleOf(sameKind.First());
-            foreach (var sameRule in sameKind.GroupBy(run => RuleOf(run) ?? likeliestRule))
-                ExplainFailure([.. sameRule]);
-        }
+        if (earlierRun.Failure!.Kind != run.Failure!.Kind) return false;
+        if (run.IsRaftAtFault && !earlierRun.IsRaftAtFault) return false;
 
-        var warnings = CollectWarnings(runs);
-        foreach (var (run, text) in warnings) PrintFinding(run, RecordRun(run), "!", [$"A warning. {text}"]);
-        if (runs.Count == 1 && runs[0].Failure is null && warnings.Count == 0)
-            PrintFinding(runs[0], RecordRun(runs[0]), "✓", ["It passes."]);
-
-        output.WriteLine();
-        var obstacle = runs.Find(run => run.Obstacle is not null && !run.HasCrashed)?.Obstacle;
-        if (obstacle is not null) output.WriteLine($"Some hints and warnings may be missing, because {obstacle}.");
-        if (note is not null) output.WriteLine(note);
-        output.WriteLine($"{_passedCount} passed, {_failedCount} failed, {_unjudgedCount} without a verdict, "
-            + $"{Words.Count(warnings.Count, "warning")}. You still need go test -race.");
-
-        if (_failedCount > 0) return GoCommand.Failed;
-        return _unjudgedCount > 0 ? GoCommand.NotJudged : GoCommand.Passed;
+        // Without a broken rule, two tests may fail alike for different reasons.
+        return RuleOf(run) is { } rule ? rule == RuleOf(earlierRun) : earlierRun.Test == run.Test;
     }
 
-    /// <summary>One warning per broken rule, unless a failure names that rule already.</summary>
-    private static List<(GoRun Run, string Text)> CollectWarnings(List<GoRun> runs)
+    /// <summary>The mistake that the test looks for; null if the run has a plainer cause.</summary>
+    private static string? FindScriptedMistake(GoRun run)
     {
-        var rulesOfFailures = runs.Where(run => run.IsRaftAtFault).Select(RuleOf);
-        var warnings = runs.Where(run => run.Warning is not null)
-            .ExceptBy(rulesOfFailures, run => run.Warning!.GeneralRule)
-            .Select(run => (run, FormatHint(run.Warning!)))
-            .ToList();
-        if (runs.Find(run => run.SharesEntries) is { } sharingRun) warnings.Add((sharingRun, SharedEntriesWarning));
-        return warnings;
+        if (!run.IsRaftAtFault || run.HasCrashed || run.GobWarnings.LowerCaseFields.Any()) return null;
+        return ScriptedTests.MistakesByTest.GetValueOrDefault(run.Test);
     }
 
     private static string? RuleOf(GoRun run) => run.Failure?.LikeliestBreach?.GeneralRule;
 
     private static LabRun RecordRun(GoRun run) => new GoRun(run.Program, run.Test, run.Seed).Play(isRecorded: true);
 
-    private static string FormatHint(Breach breach) =>
-        $"{Words.Capitalize(breach.Fact)}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}";
+    private static Trouble DescribeBreach(Breach breach) =>
+        new(RulesProperty, $"{Words.Capitalize(breach.Fact)}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}", breach.At);
 
     private static string? FormatHint(LabFailure failure)
     {
@@ -121,9 +147,9 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
         return $"The first sign of trouble: {breach.Fact}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}";
     }
 
-    private void ExplainFailure(List<GoRun> similarRuns)
+    private void ExplainFailure(GoRun run)
     {
-        var run = similarRuns[0];
+        _explainedRuns.Add(run);
         var recording = RecordRun(run);
         if (recording.Message != run.Failure!.Sentence)
             throw new InvalidOperationException($"{run.Test} did not repeat from seed {run.Seed}. That is our bug.");
@@ -131,49 +157,61 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
         var advice = run.IsRaftAtFault
             ? FormatHint(recording.Failure!)
             : $"Your Raft may be correct: {run.ReasonForDoubt}.";
-        List<string?> sentences = [recording.Message, advice];
+        if (advice is null && FindScriptedMistake(run) is { } mistake)
+            advice = $"A possible cause is the mistake that this test looks for: {mistake}.";
+
+        var lostField = run.GobWarnings.LowerCaseFields.FirstOrDefault();
+        List<string?> sentences = [recording.Message, lostField?.Text, advice];
         if (run.IsRaftAtFault && run.HasStalls) sentences.Add("Goroutines stall in this seed, so this may be a race.");
 
-        var otherTests = similarRuns.Select(other => other.Test).Except([run.Test]).ToList();
-        var names = otherTests.Count > 4 ? $"{otherTests.Count} more tests" : Words.List(otherTests);
-        if (otherTests.Count > 0) sentences.Add($"The same kind of failure ends {names}.");
+        var trouble = lostField;
+        if (run.IsRaftAtFault && recording.Failure!.LikeliestBreach is { } breach)
+            trouble ??= new Trouble(RulesProperty, $"The first sign of trouble: {breach.Fact}.", breach.At);
 
-        PrintFinding(run, recording, run.IsRaftAtFault ? "✗" : "?", [.. sentences]);
+        if (lostField is not null) _printedWarnings.Add(lostField.Text);
+        PrintFinding(run, recording, run.IsRaftAtFault ? "✗" : "?", sentences, trouble);
     }
 
-    private void PrintFinding(GoRun run, LabRun recording, string mark, string?[] sentences)
+    /// <summary>These warnings come last, because a later failure may name the same rule.</summary>
+    private void PrintRuleWarnings(List<GoRun> runs)
+    {
+        var rulesOfFailures = runs.Where(run => run.IsRaftAtFault).Select(RuleOf);
+        var warnedRuns = runs.Where(run => run.Warning is not null)
+            .ExceptBy(rulesOfFailures, run => run.Warning!.GeneralRule);
+        foreach (var run in warnedRuns) PrintWarning(run, DescribeBreach(run.Warning!));
+
+        if (runs.Find(run => run.EntriesChangedAt is not null) is { EntriesChangedAt: { } time } sharingRun)
+            PrintWarning(sharingRun, new Trouble("a request stays the same", SharedEntriesWarning, time));
+    }
+
+    private void PrintWarning(GoRun run, Trouble warning)
+    {
+        var isNew = _printedWarnings.Add(warning.Text);
+        if (isNew) PrintFinding(run, RecordRun(run), "!", [$"A warning. {warning.Text}"], warning);
+    }
+
+    private void PrintFinding(GoRun run, LabRun recording, string mark, List<string?> sentences, Trouble? trouble)
     {
         var title = $"{run.Test}, seed {run.Seed}";
         string[] lines = [.. sentences.OfType<string>(), $"Repeat: {command} --test {run.Test} --seed {run.Seed}"];
 
-        // The steps would show our own C# as their source.
-        var replay = recording.Replay();
-        replay = new(replay.Title, replay.Nodes, replay.Steps.Select(step => step with { Source = null }));
-
-        var paragraphs = lines.Append(recording.DescribeSteps())
-            .Select(line => $"<p>{WebUtility.HtmlEncode(line)}</p>");
-        var page = $$"""
-            <!DOCTYPE html>
-            <html lang="en">
-            <meta charset="utf-8">
-            <meta name="viewport" content="width=device-width, initial-scale=1">
-            <title>{{title}}</title>
-            <style>
-            :root { color-scheme: light dark; }
-            body { margin: 24px auto; padding: 0 16px; max-width: 1400px; font: 15px/1.5 system-ui, sans-serif; }
-            body > p, body > details pre { white-space: pre-wrap; overflow-wrap: anywhere; }
-            </style>
-            <h1>{{title}}</h1>
-            {{string.Concat(paragraphs)}}
-            {{replay.ToMimeBundle().Html}}
-            {{recording.RenderPrintedLines()}}
-            </html>
-            """;
-
         // Two Rafts, or two findings, may share a test and a seed.
-        var bytes = Encoding.UTF8.GetBytes(page);
+        var bytes = Encoding.UTF8.GetBytes(ReplayPage.Render(title, lines, recording, trouble));
         var hash = Convert.ToHexStringLower(SHA256.HashData(bytes))[..8];
         var file = cache.Add($"{run.Test}-{run.Seed}-{hash}.html", bytes, GoCache.MaxReplays);
-        output.WriteLine($"\n{mark} {title}\n  {string.Join("\n  ", lines)}\n  Replay: {file}");
+        PrintBlankLine();
+        PrintLine($"{mark} {title}\n  {string.Join("\n  ", lines)}\n  Replay: {file}");
+        PrintBlankLine();
+    }
+
+    private void PrintBlankLine()
+    {
+        if (!_endsWithBlankLine) PrintLine("");
+    }
+
+    private void PrintLine(string line)
+    {
+        output.WriteLine(line);
+        _endsWithBlankLine = line == "";
     }
 }

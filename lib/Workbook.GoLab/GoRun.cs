@@ -21,14 +21,16 @@ internal sealed class GoRun(GoProgram program, string test, ulong seed)
     /// <summary>The services' snapshots, by their last index. Go gets only that index.</summary>
     public Dictionary<long, string> Snapshots { get; } = [];
 
-    /// <summary>Whether the Raft has the interface of part 2D.</summary>
+    /// <summary>Whether the Raft has the interface of part D.</summary>
     public bool HasSnapshots { get; set; }
 
     /// <summary>Whether the failure is a panic, a deadlock or another end of a program.</summary>
     public bool HasCrashed { get; set; }
 
-    /// <summary>Whether the entries of a request have changed during its Call.</summary>
-    public bool SharesEntries { get; set; }
+    /// <summary>The end of the first Call whose entries have changed meanwhile.</summary>
+    public Instant? EntriesChangedAt { get; set; }
+
+    public GobWarnings GobWarnings { get; } = new();
 
     /// <summary>Whether GetState had to wait, so that the test saw an old answer.</summary>
     public bool HasStaleState { get; set; }

@@ -7,17 +7,12 @@ namespace Workbook.GoLab;
 /// <summary>Chooses the tests, and plays them on all cores.</summary>
 internal static class GoSuite
 {
-    /// <summary>In each part, our scripted tests follow those of the course.</summary>
-    private static readonly string[] FirstScriptedTests =
-        ["TestLateVotes", "TestLateAppend", "TestPersistVote", "TestSnapshotLate"];
-
-    private static readonly string[] ScriptedTests =
-        [.. Lab2.Parts.SelectMany(part => part.Tests.SkipWhile(test => !FirstScriptedTests.Contains(test)))];
-
     /// <summary>All tests. The scripted ones come first: they are short, and find most.</summary>
-    private static readonly string[] AllTests = [.. ScriptedTests.Union(Lab2.Parts.SelectMany(part => part.Tests))];
+    private static readonly string[] AllTests =
+        [.. Lab2.Parts.SelectMany(part => part.Tests).OrderByDescending(ScriptedTests.MistakesByTest.ContainsKey)];
 
-    public static string PartOf(string test) => Lab2.Parts.Single(part => part.Tests.Contains(test)).Name;
+    /// <summary>The letter of the test's part. The lab's number depends on the year.</summary>
+    public static char PartOf(string test) => Lab2.Parts.Single(part => part.Tests.Contains(test)).Name[^1];
 
     /// <summary>The tests that have these names, or all tests if there are no names.</summary>
     public static string[] ChooseTests(string[] names)
@@ -25,7 +20,7 @@ internal static class GoSuite
         foreach (var name in names)
         {
             if (!AllTests.Any(test => IsSelectedBy(test, name)))
-                throw new BadInputException($"There is no test “{name}”: name one such as TestRejoin, or 2A to 2D.");
+                throw new BadInputException($"There is no test “{name}”: name one such as TestRejoin, or A to D.");
         }
 
         if (names.Length == 0) return [.. AllTests];
@@ -34,13 +29,12 @@ internal static class GoSuite
 
     /// <summary>
     /// A name is that of the test, of its part, or both, as in the course: <c>TestRejoin2B</c>.
-    /// Raft is lab 3 since 2024, so <c>3B</c> means <c>2B</c>.
+    /// Raft is lab 3 since 2024, so <c>2B</c> and <c>3B</c> both mean <c>B</c>.
     /// </summary>
     private static bool IsSelectedBy(string test, string name)
     {
         const string NotEmpty = "(?=.)";
-        var partLetter = PartOf(test)[1];
-        return Regex.IsMatch(name, $"^{NotEmpty}({test})?([23]{partLetter})?$", RegexOptions.IgnoreCase);
+        return Regex.IsMatch(name, $"^{NotEmpty}({test})?([23]?{PartOf(test)})?$", RegexOptions.IgnoreCase);
     }
 
     /// <summary>Returns the exit code.</summary>
@@ -49,7 +43,7 @@ internal static class GoSuite
         // A Raft that can't get through a calm election would fail every test in the same way.
         var probe = new GoRun(program, "TestInitialElection", seed: 0);
         var messagesSent = probe.Play().Scenario.Run.Network.Sent;
-        if (probe.HasCrashed)
+        if (probe.HasCrashed || (probe.IsRaftAtFault && probe.GobWarnings.LowerCaseFields.Any()))
         {
             report.Add([probe]);
             return report.Finish("No other test was run, because a server fails even without faults.");
@@ -58,11 +52,12 @@ internal static class GoSuite
         if (messagesSent == 0)
             throw new BadInputException("Your Raft sends no RPC in 5 s, like the skeleton: write its election first.");
 
-        const string NoSnapshots = "Part 2D was not run: it needs the Snapshot and ApplyMsg of a skeleton since 2021.";
-        var runnableTests = tests.Where(test => probe.HasSnapshots || PartOf(test) != "2D").ToList();
+        const string NoSnapshots = "Part D was not run: it needs the Snapshot and ApplyMsg of a skeleton since 2021.";
+        var runnableTests = tests.Where(test => probe.HasSnapshots || PartOf(test) != 'D').ToList();
         if (runnableTests is []) throw new BadInputException(NoSnapshots);
 
         var finishedRunsByTest = runnableTests.ToDictionary(test => test, _ => new List<GoRun>());
+        var unreportedTests = new Queue<string>(runnableTests);
         var runs =
             from test in runnableTests
             from offset in Enumerable.Range(0, seeds)
@@ -78,7 +73,7 @@ internal static class GoSuite
                     lock (finishedRunsByTest)
                     {
                         finishedRunsByTest[run.Test].Add(run);
-                        if (finishedRunsByTest[run.Test].Count == seeds) report.Add(finishedRunsByTest[run.Test]);
+                        ReportFinishedTests();
                     }
                 });
         }
@@ -88,5 +83,12 @@ internal static class GoSuite
         }
 
         return report.Finish(runnableTests.Count < tests.Length ? NoSnapshots : null);
+
+        // The tests keep their order, so the report is the same with any number of cores.
+        void ReportFinishedTests()
+        {
+            while (unreportedTests.Count > 0 && finishedRunsByTest[unreportedTests.Peek()].Count == seeds)
+                report.Add(finishedRunsByTest[unreportedTests.Dequeue()]);
+        }
     }
 }

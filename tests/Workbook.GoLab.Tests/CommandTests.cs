@@ -42,13 +42,18 @@ public sealed class CommandTests(Sample sample)
         await Succeed("pack", Repository.FullPath("lib/Workbook.GoLab"), "--no-build", "-o", "packages");
         await Succeed("tool", "install", "Workbook.GoLab", "--tool-path", "tool", "--source", "packages");
 
+        var searchPath = Path.Combine(folder, "tool") + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH");
         var run = await Run(new Command(Path.Combine(folder, "tool", "workbook-go"))
-            .WithEnvironmentVariables(variables =>
-                variables.Set("DOTNET_ROOT", Path.GetDirectoryName(Dotnet.TargetFilePath)))
+            .WithEnvironmentVariables(variables => variables
+                .Set("PATH", searchPath)
+                .Set("DOTNET_ROOT", Path.GetDirectoryName(Dotnet.TargetFilePath)))
             .WithArguments([sample.Folder, "--cache", sample.Cache, "--test", "TestBasicAgree", "--seed", "0"]));
 
         Assert.True(run.IsSuccess, run.StandardOutput + run.StandardError);
-        Assert.Contains("Repeat: workbook-go ", run.StandardOutput);
+        Assert.DoesNotContain("Repeat: dotnet", run.StandardOutput);
+
+        // On macOS, the temporary folder lies behind a link, so the program prints its whole path.
+        if (OperatingSystem.IsLinux()) Assert.Contains("Repeat: workbook-go ", run.StandardOutput);
 
         async Task Succeed(params string[] arguments)
         {
@@ -85,10 +90,10 @@ public sealed class CommandTests(Sample sample)
     }
 
     [Theory]
-    [InlineData("src/tester1")]
-    [InlineData("missing")]
-    public void A_wrong_folder_gets_one_sentence(string folder) =>
-        AssertRefused("name the folder of your raft.go", sample.Command(Path.Combine(sample.Folder, folder)));
+    [InlineData("src/tester1", "only the Raft lab")]
+    [InlineData("missing", "is not a folder")]
+    public void A_wrong_folder_gets_one_sentence(string folder, string words) =>
+        AssertRefused(words, sample.Command(Path.Combine(sample.Folder, folder)));
 
     [Theory]
     [InlineData("--test", "TestNothing", "There is no test")]

@@ -29,6 +29,7 @@ public sealed class CorrectRaftTests(Sample sample)
     [InlineData("CampaignsSlowly", "may be correct: GetState had to wait", "TestLateVotes", "TestEarlierVotes")]
     [InlineData("HidesNoOps", "such as a no-op", "TestRejoin", "TestSnapshotTerm")]
     [InlineData("CallsOften", "1 passed", "TestInitialElection")]
+    [InlineData("PersistsTime", "1 passed", "TestInitialElection")]
     [InlineData("BusyLoop", "1 passed", "TestBasicAgree")]
     [InlineData("RetriesVotes", "2 passed", "TestReElection", "TestFailNoAgree")]
     public void An_unusual_style_is_not_accused(string variant, string note, params string[] tests)
@@ -57,7 +58,8 @@ public sealed class CorrectRaftTests(Sample sample)
     {
         var folder = sample.Copy(text => text.Replace("go.mod", "unused").Replace("raft1", "raft")
             .Replace("\"sample/", "\"../").Replace(") Snapshot(", ") compact(").Replace("Success", "Yes")
-            .Replace("PrevLog", "Anchor").Replace("\n", "\r\n"));
+            .Replace("PrevLog", "Anchor").Replace("ApplyMsg) *Raft", "ApplyMsg, _ ...int) *Raft")
+            .Replace("\n", "\r\n"));
         var before = Files();
 
         var (exitCode, output, errors) =
@@ -66,7 +68,7 @@ public sealed class CorrectRaftTests(Sample sample)
         Assert.True(exitCode == GoCommand.Passed, output + errors);
         Assert.Contains("2 passed, 0 failed, 0 without a verdict, 0 warnings", output);
         Assert.Contains("the fields of the reply to RequestVote (Term, Next, Yes) differ", output);
-        Assert.Contains("Part 2D was not run", output);
+        Assert.Contains("Part D was not run", output);
         Assert.Equal(before, Files());
 
         (string, DateTime)[] Files() => [.. Directory.GetFileSystemEntries(folder, "*", SearchOption.AllDirectories)

@@ -25,6 +25,16 @@ public sealed class PlantedBugTests(Sample sample)
     }
 
     [Fact]
+    public void A_lower_case_field_of_an_RPC_is_named()
+    {
+        var (exitCode, output, _) = sample.Command(sample.Copy(text => text.Replace("Success", "success")));
+
+        Assert.Contains("Answer.success", output);
+        Assert.Contains("0 passed, 1 failed", output);
+        Assert.Equal(GoCommand.Failed, exitCode);
+    }
+
+    [Fact]
     public void A_race_between_goroutines_shows_within_five_seeds()
     {
         var (exitCode, output) = sample.Play("OvertakesSnapshots", 5, "TestSnapshotInstall");
@@ -36,8 +46,10 @@ public sealed class PlantedBugTests(Sample sample)
     }
 
     [Theory]
+    [InlineData("FillsReply", "TestInitialElection", "Answer.Term.*empty reply")]
+    [InlineData("PersistsLowerCase", "TestInitialElection", "Entry.index")]
     [InlineData("SharesEntries", "TestRejoin", "Copy them out of the log before you unlock")]
-    [InlineData("CommitsOldTerms", "TestReliableChurn", "commits entries of earlier terms")]
+    [InlineData("CommitsOldTerms", "TestFigure8Unreliable", "commits entries of earlier terms")]
     public void A_bug_that_does_no_harm_in_a_run_gets_a_warning(string variant, string test, string words)
     {
         var (exitCode, output) = sample.Play(variant, 1, test);
@@ -53,6 +65,7 @@ public sealed class PlantedBugTests(Sample sample)
     [InlineData("Hoards", "needs more than 256 MB at LINE")]
     [InlineData("CountsForever", "loops in misbehave without ever waiting")]
     [InlineData("MisnamesService", "rf.RequestVote must begin with Raft")]
+    [InlineData("CallsBadHandler", "panics at LINE.*a pointer to its reply")]
     [InlineData("Recurses", "overflows its stack in misbehave")]
     public void A_server_that_cannot_go_on_gets_one_sentence_with_its_place(string variant, string sentence)
     {

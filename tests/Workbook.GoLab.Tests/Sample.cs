@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.GoLab.Tests;
 using Workbook.Tests.Conventions;
 
@@ -51,6 +52,10 @@ public sealed class Sample : IDisposable
         var exitCode = GoSuite.Run(new(_module, [$"VARIANT={variant}"]), GoSuite.ChooseTests(tests), 0, seeds, report);
         return (exitCode, $"{output}");
     }
+
+    /// <summary>The replay of a test on a variant, with seed 0.</summary>
+    public Replay Record(string variant, string test) =>
+        new GoRun(new(_module, [$"VARIANT={variant}"]), test, seed: 0).Play(isRecorded: true).Replay();
 
     /// <summary>Runs the whole command in this process.</summary>
     public (int ExitCode, string Output, string Errors) Command(params string[] arguments)

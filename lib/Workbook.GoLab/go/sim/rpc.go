@@ -36,7 +36,11 @@ func (end *ClientEnd) Call(method string, args, reply any) bool {
 	result := <-answer
 	runtime.KeepAlive(pointer) // the host reads the arguments again if they are lost
 	if result != nil {
-		locked(func() { decode(result, reply) })
+		locked(func() {
+			checkFieldNames(reflect.TypeOf(reply))
+			checkReplyIsEmpty(reply)
+			decode(result, reply)
+		})
 	}
 	return result != nil
 }
@@ -60,8 +64,11 @@ func handlerOf(method string) (handler reflect.Value) {
 		}
 		handler = handlers[method]
 	})
-	if !handler.IsValid() || handler.Type().NumOut() > 0 {
-		panic("there is no RPC handler named " + method + " that returns nothing")
+	if !handler.IsValid() {
+		panic("there is no RPC handler named " + method + ": check its spelling and its capital letter")
+	}
+	if t := handler.Type(); t.NumIn() != 2 || t.In(1).Kind() != reflect.Pointer || t.NumOut() > 0 {
+		panic("the RPC handler " + method + " must take its arguments and a pointer to its reply, and return nothing")
 	}
 	return handler
 }
@@ -76,6 +83,7 @@ func handle(id int32, method string, data []byte) {
 }
 
 func encode(value any) string {
+	locked(func() { checkFieldNames(reflect.TypeOf(value)) })
 	var data strings.Builder
 	must(gob.NewEncoder(&data).Encode(value))
 	return data.String()

@@ -107,7 +107,11 @@ func boot(me, servers int, state, snapshot []byte) {
 		ends[to] = &ClientEnd{int32(to)}
 	}
 	of, shape := reflect.ValueOf, reflect.TypeOf(Make)
-	if shape.NumIn() != 4 || shape.In(0) != of(ends).Type() || shape.In(1) != of(me).Type() ||
+	required := shape.NumIn()
+	if shape.IsVariadic() {
+		required--
+	}
+	if required != 4 || shape.In(0) != of(ends).Type() || shape.In(1) != of(me).Type() ||
 		shape.In(2).Kind() != reflect.Pointer || shape.In(3).Kind() != reflect.Chan ||
 		shape.NumOut() != 1 || !shape.Out(0).Implements(reflect.TypeFor[raft]()) {
 		hostRefuse("Make, Start or GetState differs from the course's skeleton: restore its parameters and results.")

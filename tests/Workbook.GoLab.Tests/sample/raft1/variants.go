@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"fmt"
 	"os"
 	"runtime/debug"
 	"syscall"
@@ -21,8 +22,15 @@ func (r *Raft) misbehave() {
 		for i := 0; i < 500; i++ {
 			r.replicate(i % len(r.peers))
 		}
+	case "PersistsLowerCase":
+		// The sample has no labgob, so it prints that package's words.
+		fmt.Println("labgob error: lower-case field index of Entry")
+	case "PersistsTime":
+		fmt.Println("labgob error: lower-case field wall of Time")
 	case "Panics":
 		r.next[len(r.peers)] = 0 // Panics
+	case "CallsBadHandler":
+		r.peers[0].Call("Raft.NoPointer", Ballot{}, &Answer{}) // CallsBadHandler
 	case "Deadlocks":
 		r.GetState() // Deadlocks
 	case "Spins":
@@ -47,6 +55,9 @@ func (r *Raft) misbehave() {
 		}
 	}
 }
+
+// NoPointer can't be an RPC handler.
+func (r *Raft) NoPointer(args Ballot, reply Answer) {}
 
 func service() string {
 	if is("MisnamesService") {

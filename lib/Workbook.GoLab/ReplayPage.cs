@@ -1,0 +1,66 @@
+using System.Net;
+using Workbook.Draw;
+using Workbook.Labs;
+using Workbook.Sim;
+
+namespace Workbook.GoLab;
+
+/// <summary>A moment at which a server did something wrong, perhaps without harm.</summary>
+/// <param name="Property">The property that the replay shows as broken from then on.</param>
+internal sealed record Trouble(string Property, string Text, Instant At);
+
+/// <summary>A finding and its replay, as a page that needs no other file.</summary>
+internal static class ReplayPage
+{
+    public static string Render(string title, IEnumerable<string> lines, LabRun recording, Trouble? trouble)
+    {
+        var replay = MarkReplay(recording, trouble);
+        var paragraphs = lines.Append(recording.DescribeSteps())
+            .Select(line => $"<p>{WebUtility.HtmlEncode(line)}</p>");
+        return $$"""
+            <!DOCTYPE html>
+            <html lang="en">
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>{{title}}</title>
+            <style>
+            :root { color-scheme: light dark; }
+            body { margin: 24px auto; padding: 0 16px; max-width: 1400px; font: 15px/1.5 system-ui, sans-serif; }
+            body > p, body > details pre { white-space: pre-wrap; overflow-wrap: anywhere; }
+            </style>
+            <h1>{{title}}</h1>
+            {{string.Concat(paragraphs)}}
+            {{replay.ToMimeBundle().Html}}
+            {{recording.RenderPrintedLines()}}
+            </html>
+            """;
+    }
+
+    /// <summary>A replay marks each broken property, and opens just before the first one.</summary>
+    private static Replay MarkReplay(LabRun recording, Trouble? trouble)
+    {
+        // The steps would show our own C# as their source.
+        var replay = recording.Replay();
+        var steps = replay.Steps.Select(step => step with { Source = null }).ToList();
+        steps.Add(new ReplayStep(recording.Scenario.Run.Now.SinceStart, "the test ends"));
+
+        if (trouble is not null)
+        {
+            var index = steps.FindIndex(startIndex: 1, step => step.Time >= trouble.At.SinceStart);
+            BreakProperty(steps, index, trouble.Property, trouble.Text);
+        }
+
+        if (recording.Message is { } failure) BreakProperty(steps, steps.Count - 1, "the test passes", failure);
+        return new Replay(replay.Title, replay.Nodes, steps);
+    }
+
+    private static void BreakProperty(List<ReplayStep> steps, int index, string property, string remark)
+    {
+        steps[0] = steps[0] with { Verdicts = [.. steps[0].Verdicts, new(property, Holds: true)] };
+        steps[index] = steps[index] with
+        {
+            Verdicts = [.. steps[index].Verdicts, new(property, Holds: false)],
+            Remarks = [.. steps[index].Remarks, remark],
+        };
+    }
+}
