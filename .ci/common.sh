@@ -49,6 +49,20 @@ use_tools() {
   export OLD_FIREFOX=$prefix/bin/FirefoxApp/firefox
 }
 
+# Runs a copy of the standalone workbook-go, alone in its folder. It must pass the sample Raft, and find a planted bug.
+# DOTNET_ROOT names that folder, so a program that needs .NET finds none.
+try_standalone_go() (
+  export DOTNET_ROOT="$scratch/no dotnet" DOTNET_BUNDLE_EXTRACT_BASE_DIR=$scratch/unpacked
+  mkdir "$DOTNET_ROOT"
+  cp -r "$1"/workbook-go* tests/Workbook.GoLab.Tests/sample "$DOTNET_ROOT"
+  [[ -s $1/LICENSE && -s $1/NOTICES.md ]] || fail "The program lacks its license or its notices."
+  cd "$DOTNET_ROOT"
+  ./workbook-go sample --cache cache --test TestLateAppend
+  status=0
+  ./workbook-go sample --cache cache --test TestLateAppend --env VARIANT=AlwaysTruncates || status=$?
+  [[ $status == 1 ]] || fail "A planted bug must give the exit code 1, but it gave $status."
+)
+
 # Goes into a copy of the tree and of these ignored files. Its folder has a comma, an apostrophe and Chinese in its name.
 enter_copy() {
   local copy="$scratch/O'Brien, 课程"

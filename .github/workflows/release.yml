@@ -1,4 +1,4 @@
-# Publishes our three packages and the finished site. CONTRIBUTING.md says how to make a release.
+# Publishes our three packages, the standalone workbook-go and the finished site. CONTRIBUTING.md says how to make a release.
 name: Release
 
 on:
@@ -45,8 +45,8 @@ jobs:
           name: site
           path: workbook-site.zip
 
-  # A reader unpacks this archive and opens site/index.html, without an SDK.
-  site:
+  # These archives need no .NET.
+  archives:
     needs: try
     runs-on: ubuntu-latest
     timeout-minutes: 15
@@ -56,21 +56,33 @@ jobs:
       - uses: actions/download-artifact@v5
         with:
           name: site
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
       - run: |
           gh release view "$GITHUB_REF_NAME" ||
-            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "Unpack workbook-site.zip, and open site/index.html."
-          gh release upload "$GITHUB_REF_NAME" workbook-site.zip --clobber
+            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "$NOTES"
+          gh release upload "$GITHUB_REF_NAME" workbook-site.zip workbook-go-* --clobber
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
+          NOTES: >-
+            To read the workbook, unpack workbook-site.zip, and open site/index.html.
+            To test a Go Raft, unpack the workbook-go archive for your system (osx is macOS), and follow its README.md.
 
   # A published package can't be replaced, so the tool must first run on each system, outside a clone.
-  # Windows on Arm has no package of its own, so it tries the one for `any`.
+  # Windows on Arm and macOS on Intel have no package of their own, so they try the one for `any`.
   try:
     needs: pack
     strategy:
       matrix:
-        system: [ubuntu-latest, ubuntu-24.04-arm, windows-latest, macos-latest, windows-11-arm]
+        include:
+          - { system: ubuntu-latest, runtime: linux-x64 }
+          - { system: ubuntu-24.04-arm, runtime: linux-arm64 }
+          - { system: windows-latest, runtime: win-x64 }
+          - { system: windows-11-arm, runtime: win-arm64 }
+          - { system: macos-15-intel, runtime: osx-x64 }
+          - { system: macos-latest, runtime: osx-arm64 }
     runs-on: ${{ matrix.system }}
     timeout-minutes: 15
     permissions:
@@ -92,6 +104,7 @@ jobs:
           cache: false
       - run: .ci/steps/release-try
         env:
+          RUNTIME: ${{ matrix.runtime }}
           TAG: ${{ github.ref_name }}
           PACKAGES: ${{ runner.temp }}/packages
 
