@@ -52,6 +52,15 @@ public sealed class CounterexampleTests
         Smallest("C1: |-Wx1-|-Wx2-| |-Wy7-|\n# nothing\nB:  |-Wy1-|        |-Rx1-|  # late\n"));
 
     [Fact]
+    public void An_excerpt_of_a_drawing_keeps_a_bar_that_never_returns()
+    {
+        const string drawing = "A: |-Wx1---\nB:   |-Rx1-|\n";
+        var history = History.Parse(drawing);
+
+        Assert.Equal(drawing, history.Excerpt(drawing, history.Operations));
+    }
+
+    [Fact]
     public void Transactions_keep_what_their_circle_needs()
     {
         var others = string.Concat(Enumerable.Range(5, 200)

@@ -59,7 +59,7 @@ internal static class DrawingReader
             var start = (int)operation.Invoked;
             // Two bars may share an end, which then belongs to both.
             if (row[start] != '|') start--;
-            var end = (int)Math.Min(operation.Returned + 1, row.Length);
+            var end = (int)Math.Min(operation.Returned, row.Length - 1) + 1;
             row.CopyTo(start, copy, start, end - start);
         }
 
