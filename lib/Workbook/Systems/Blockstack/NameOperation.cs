@@ -90,9 +90,9 @@ public sealed record NameOperation(NameOperationKind Kind)
         if (!name.EndsWith(".id", StringComparison.Ordinal) || name.Length < 4)
             return $"“{name}” does not end in .id, with something before it.";
 
-        var invalidLetter = WithoutEnding(name).FirstOrDefault(letter => !IsAllowed(letter));
-        if (invalidLetter == default) return null;
-        return $"“{name}” has the letter “{invalidLetter}”; a name is made of a to z, 0 to 9, - and _.";
+        var invalidLetters = WithoutEnding(name).Where(letter => !IsAllowed(letter)).ToList();
+        if (invalidLetters.Count == 0) return null;
+        return $"“{name}” has the letter “{invalidLetters[0]}”; a name is made of a to z, 0 to 9, - and _.";
     }
 
     /// <summary>

@@ -58,7 +58,7 @@ public sealed class BlockstackLessonTests
     public void Exercises_say_why_an_answer_is_not_right_yet()
     {
         Assert.Equal(
-            Enumerable.Range(20, 5),
+            Enumerable.Range(20, 4),
             Enumerable.Range(0, 101).Where(count => BlockstackExercises.CheckConfirmations(count).IsRight));
         Assert.Contains("24 are allowed", BlockstackExercises.CheckConfirmations(100).Reason, StringComparison.Ordinal);
         Assert.True(BlockstackExercises.CheckRegister("rtm.id", [.. "id:rtm.id"u8, .. new byte[31]]).IsRight);

@@ -33,6 +33,7 @@ public sealed class FrangipaniLessonTests
         Assert.Contains("undo", FrangipaniExercises.CheckReplay(5, 7).Reason, StringComparison.Ordinal);
         Assert.Contains("there already", FrangipaniExercises.CheckReplay(6, 7).Reason, StringComparison.Ordinal);
         Assert.False(FrangipaniExercises.CheckReplay().IsRight);
+        Assert.False(FrangipaniExercises.CheckReplay(0, 7).IsRight);
         Assert.True(FrangipaniExercises.CheckMargin(25, 10).IsRight);
         Assert.False(FrangipaniExercises.CheckMargin(25, 5).IsRight);
         Assert.False(FrangipaniExercises.CheckMargin(15, 10).IsRight);

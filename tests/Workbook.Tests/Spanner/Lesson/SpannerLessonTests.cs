@@ -60,6 +60,7 @@ public sealed class SpannerLessonTests
         Assert.True(SpannerExercises.CheckSafe(10, 24).IsRight);
         Assert.Contains("may be written", SpannerExercises.CheckSafe(10, 25).Reason, StringComparison.Ordinal);
         Assert.False(SpannerExercises.CheckSafe(10).IsRight);
+        Assert.False(SpannerExercises.CheckSafe(0, 10, 24).IsRight);
         Assert.Contains(
             "no record q",
             Assert.Throws<ArgumentException>(() => new SpannerCluster().GroupOf("q")).Message,

@@ -46,6 +46,7 @@ public sealed class TransactionLessonTests
         Assert.Contains(
             "No decision is on", TransactionExercises.CheckDone(3, 4, 5).Reason, StringComparison.Ordinal);
         Assert.False(TransactionExercises.CheckDone(5).IsRight);
+        Assert.False(TransactionExercises.CheckDone(0).IsRight);
         Assert.True(TransactionExercises.CheckOutOfTime("T1 0-3: w x 1\nT2 4-5: r x 0").IsRight);
         Assert.Contains(
             "is strictly serializable",

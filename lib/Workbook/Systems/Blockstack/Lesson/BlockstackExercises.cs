@@ -18,10 +18,10 @@ public static class BlockstackExercises
         var chance = DoubleSpendRace.ExactSuccess(0.3, confirmations);
         var percent = BlockstackFigures.FormatPercent(chance);
         if (chance >= 0.01) return ExerciseResult.NotYet($"The pool undoes it in {percent} of all cases.");
-        if (confirmations > NameTable.RecentBlocks)
+        if (confirmations >= NameTable.RecentBlocks)
             return ExerciseResult.NotYet(
-                $"Safe, but an operation's consensus hash is {confirmations} blocks old when it is mined, "
-                + $"and {NameTable.RecentBlocks} are allowed: servers refuse them all.");
+                $"Safe, but an operation's consensus hash is at least {confirmations} blocks old when it is mined, "
+                + $"and {NameTable.RecentBlocks} are allowed. That leaves no time to wait for a miner.");
         return ExerciseResult.Right($"{percent}. And the consensus hash is still recent enough.");
     }
 

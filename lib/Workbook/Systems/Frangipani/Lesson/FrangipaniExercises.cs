@@ -13,8 +13,9 @@ public static class FrangipaniExercises
     /// </summary>
     public static ExerciseResult CheckReplay(params IReadOnlyList<int> versions)
     {
-        var unknownVersion = versions.FirstOrDefault(version => version is not (5 or 6 or 7));
-        if (unknownVersion != 0) return ExerciseResult.NotYet($"There is no version {unknownVersion} in the log.");
+        var unknownVersions = versions.Where(version => version is not (5 or 6 or 7)).ToList();
+        if (unknownVersions.Count > 0)
+            return ExerciseResult.NotYet($"There is no version {unknownVersions[0]} in the log.");
         if (versions.Contains(5)) return ExerciseResult.NotYet("Version 5 would undo what came with 6.");
         if (versions.Contains(6))
             return ExerciseResult.NotYet(

@@ -32,9 +32,9 @@ public static class SpannerExercises
     /// </summary>
     public static ExerciseResult CheckSafe(params IReadOnlyList<int> times)
     {
-        var unknownTime = times.FirstOrDefault(time => time is not (10 or 24 or 25 or 30));
-        if (unknownTime != 0)
-            return ExerciseResult.NotYet($"{unknownTime} was not asked for; 10, 24, 25 and 30 were.");
+        var unknownTimes = times.Where(time => time is not (10 or 24 or 25 or 30)).ToList();
+        if (unknownTimes.Count > 0)
+            return ExerciseResult.NotYet($"{unknownTimes[0]} was not asked for; 10, 24, 25 and 30 were.");
         if (times.Contains(25) || times.Contains(30))
             return ExerciseResult.NotYet(
                 "The prepared transaction may be written as of 25. Reads from 25 on must wait for its outcome.");

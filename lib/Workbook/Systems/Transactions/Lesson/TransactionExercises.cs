@@ -60,8 +60,9 @@ public static class TransactionExercises
     /// <param name="cases">The numbers of the cases in which it commits.</param>
     public static ExerciseResult CheckDone(params IReadOnlyList<int> cases)
     {
-        var unknownCase = cases.FirstOrDefault(number => number is < 1 or > 5);
-        if (unknownCase != 0) return ExerciseResult.NotYet($"There is no case {unknownCase}, only 1 to 5.");
+        var unknownCases = cases.Where(number => number is < 1 or > 5).ToList();
+        if (unknownCases.Count > 0)
+            return ExerciseResult.NotYet($"There is no case {unknownCases[0]}, only 1 to 5.");
 
         if (cases.Any(number => number < 4))
         {
