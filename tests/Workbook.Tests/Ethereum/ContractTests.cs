@@ -110,6 +110,20 @@ public sealed class ContractTests
             Assert.Throws<ArgumentException>(() => Contracts.Billboard.EncodeCall("write")).Message);
     }
 
+    [Theory]
+    [InlineData("a = a; pop(a)")]
+    [InlineData("a = add(b, 1); b = a; pop(a)")]
+    public void A_circular_definition_is_refused(string source) =>
+        Assert.Contains("'a'", Assert.Throws<FormatException>(() => Assembly.Parse("x", source)).Message);
+
+    [Fact]
+    public void An_instruction_points_at_its_line_after_a_leading_blank_line()
+    {
+        var contract = Assembly.Parse("x", "\npop(1)\nstop");
+
+        Assert.Equal("pop(1)", contract.Source.Split('\n')[contract.LineOf(0) - 1]);
+    }
+
     private static PrivateKey Key(byte value) => PrivateKey.Parse(Enumerable.Repeat(value, 32).ToArray());
 
     private static Address Of(PrivateKey key) => Address.Of(key.PublicKey);

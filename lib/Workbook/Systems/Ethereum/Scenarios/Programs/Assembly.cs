@@ -27,6 +27,7 @@ public sealed class Assembly
 
     private readonly List<byte> _bytes = [];
     private readonly Dictionary<string, string> _definitionByName = [];
+    private readonly HashSet<string> _namesBeingExpanded = [];
     private readonly Dictionary<string, int> _offsetByLabel = [];
     private readonly List<(int Offset, string Label)> _jumps = [];
     private readonly SortedDictionary<int, int> _lineByOffset = [];
@@ -84,7 +85,7 @@ public sealed class Assembly
     {
         ArgumentNullException.ThrowIfNull(source);
         var assembly = new Assembly(source);
-        return new Contract(name, source.Trim('\n'), assembly.Bytes, assembly.Functions, assembly.LineOf);
+        return new Contract(name, source.TrimEnd('\n'), assembly.Bytes, assembly.Functions, assembly.LineOf);
     }
 
     /// <summary>Lists the instructions of any EVM program, one per row.</summary>
@@ -185,11 +186,18 @@ public sealed class Assembly
         else if (text.Length > 0 && char.IsAsciiDigit(text[0]))
             EmitPush(ParseNumber(text));
         else if (_definitionByName.TryGetValue(text, out var value))
-            EmitExpression(value);
+            ExpandName(text, value);
         else if (bracketIndex > 0 && text.EndsWith(')'))
             EmitCall(text[..bracketIndex], SplitArguments(text[(bracketIndex + 1)..^1]));
         else
             EmitCall(text, []);
+    }
+
+    private void ExpandName(string name, string definition)
+    {
+        if (!_namesBeingExpanded.Add(name)) throw new FormatException($"'{name}' is defined in terms of itself.");
+        EmitExpression(definition);
+        _namesBeingExpanded.Remove(name);
     }
 
     private void EmitCall(string function, List<string> arguments)
