@@ -36,7 +36,8 @@ public sealed record SequentialResult(IReadOnlyList<byte[]> Files) : IDisplay
         Table.Of("Output", Lines(), ("line", line => line)).WithMaxRows(10).ToMimeBundle();
 
     /// <inheritdoc/>
-    public override string ToString() => $"{Files.Count} files, {Files.Sum(file => file.LongLength):N0} bytes";
+    public override string ToString() =>
+        $"{Words.Count(Files.Count, "file")}, {Files.Sum(file => file.LongLength):N0} bytes";
 
     private static string? CompareLines(IReadOnlyList<byte[]> expected, IReadOnlyList<byte[]> actual, string place)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Workbook.Draw;
 using Workbook.Raft;
 using Workbook.Sim;
 
@@ -172,5 +173,6 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     }
 
     /// <summary><c>tc, 1 decision not yet known to all</c></summary>
-    public override string ToString() => $"{Self}, {_commitsByTransaction.Count} decisions not yet known to all";
+    public override string ToString() =>
+        $"{Self}, {Words.Count(_commitsByTransaction.Count, "decision")} not yet known to all";
 }
