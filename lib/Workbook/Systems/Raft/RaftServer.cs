@@ -295,7 +295,8 @@ public sealed partial class RaftServer : RaftPeer
 
     /// <summary>
     /// Checks whether the timeout has really elapsed, and otherwise sleeps for the remaining time.
-    /// That is cheaper than canceling an alarm at each heartbeat.
+    /// That is cheaper than canceling an alarm at each heartbeat. If a restart draws an earlier
+    /// deadline, the election waits for the old one, which is still within the longest timeout.
     /// </summary>
     private void WatchElectionTimer()
     {
