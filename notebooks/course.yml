@@ -61,7 +61,7 @@ parts:
     pages:
       - { page: lab-1-mapreduce, needs: [01-mapreduce] }
       - { page: lab-lock, needs: [02-rpc-and-threads] }
-      - { page: lab-2-raft, needs: [05-raft] }
+      - { page: lab-2-raft, needs: [05-raft, 07-raft-logs] }
       - { page: lab-3-key-value, needs: [07-linearizability, lab-2-raft] }
       - { page: lab-4-sharded-key-value, needs: [lab-3-key-value] }
       - { page: lab-commit, needs: [11-transactions] }

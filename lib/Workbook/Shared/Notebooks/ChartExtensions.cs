@@ -211,8 +211,7 @@ public static class ChartExtensions
     private static GenericChart WithUnit<T>(this GenericChart chart, string axisName)
     {
         if (typeof(T) != typeof(TimeSpan) && typeof(T) != typeof(TimeSpan?)) return chart;
-        var axis = new LinearAxis();
-        axis.SetProperty("ticksuffix", " s");
+        var axis = SetAttributes(new LinearAxis(), new { ticksuffix = " s" });
         var layout = new Plotly.NET.Layout();
         layout.SetProperty(axisName, axis);
         return Plotly.NET.Chart.withLayout(layout).Invoke(chart);
