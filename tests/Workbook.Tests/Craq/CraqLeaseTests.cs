@@ -19,6 +19,20 @@ public sealed class CraqLeaseTests
         Assert.Null(craq.Run.Call("s1", "s3", new VersionQuery("x")));
     }
 
+    /// <summary>The lease ends at most 30 ms after the partition begins.</summary>
+    [Theory]
+    [InlineData(100, "1")]
+    [InlineData(130, "no answer")]
+    public void A_server_outlasts_its_lease_only_by_the_allowed_age(int milliseconds, string answer)
+    {
+        var boundedStaleness = new Consistency(Versions: 1, Age: 100.Milliseconds());
+        var craq = new CraqCluster().Put("x", "1");
+
+        craq.Partition("s2", "c2").RunFor(milliseconds.Milliseconds());
+
+        Assert.Equal(answer, craq.GetAt("x", "s2", boundedStaleness, "c2"));
+    }
+
     /// <summary>The new head gives the lost update's number to another update.</summary>
     [Fact]
     public void A_head_that_is_replaced_while_it_asks_the_tail_does_not_show_its_lost_update()

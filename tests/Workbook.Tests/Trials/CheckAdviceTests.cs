@@ -4,7 +4,7 @@ using Workbook.Trials;
 
 namespace Workbook.Tests.Trials;
 
-/// <summary>Each option that <c>workbook check</c> advises leads to a verdict at once.</summary>
+/// <summary>Each change that <c>workbook check</c> advises leads to a verdict at once.</summary>
 public sealed class CheckAdviceTests
 {
     private const string ReadsFirst = """
@@ -67,6 +67,19 @@ public sealed class CheckAdviceTests
     {
         Assert.EndsWith($"try --initially {typed}.", Answer(text, null));
         Assert.StartsWith("yes", Answer(text, null, start));
+    }
+
+    [Fact]
+    public void Sorting_the_events_or_removing_their_times_gives_a_verdict()
+    {
+        const string write = "{:process 0 :type :invoke :f :write :value 1 :time 3}\n"
+            + "{:process 0 :type :ok :f :write :value 1 :time 4}\n";
+        const string read = "{:process 1 :type :invoke :f :read :value nil :time 1}\n"
+            + "{:process 1 :type :ok :f :read :value nil :time 2}\n";
+
+        Assert.Matches("^error .*sort .*remove ", Answer(write + read, null));
+        Assert.StartsWith("yes", Answer(read + write, null));
+        Assert.StartsWith("no", Answer(Regex.Replace(write + read, @" :time \d", ""), null));
     }
 
     private static string Answer(string text, string? model, string? start = null)
