@@ -149,17 +149,26 @@ public sealed partial class RunningCellsTests
     {
         await using var open = await OpenLabAsync();
         var hiding = "// note\u0085A(); //\rB(); //\u2028C(\"\u202e<b>\");" + new string('\n', 900) + $"{"D();",900}";
-        var cell = await open.Page.Locator("[data-workbench=code]").First.GetAttributeAsync("id");
-        var packed = new MemoryStream();
-        await using (var zip = new GZipStream(packed, CompressionLevel.Fastest))
-            JsonSerializer.Serialize(zip, new { cell, code = new[] { new[] { cell, hiding } }, hash = "#stage-" });
 
-        await open.Page.EvaluateAsync(
-            "text => location.hash = `#code:${text}`", Convert.ToBase64String(packed.ToArray()));
+        await FollowLinkAsync(open.Page, hiding);
 
         Assert.Equal(
             "// note\nA(); //\nB(); //\nC(\"‹U+202E›<b>\");\n\n D();",
             await open.Page.Locator("dialog[open] pre").TextContentAsync());
+
+        // The link is short, but the layout of so many lines would freeze the page.
+        await FollowLinkAsync(open.Page, string.Join('\n', Enumerable.Repeat("a", 50_000)));
+        await Expect(open.Page.Locator("dialog[open] button")).ToHaveCountAsync(1);
+
+        static async Task FollowLinkAsync(IPage page, string code)
+        {
+            var cell = await page.Locator("[data-workbench=code]").First.GetAttributeAsync("id");
+            var packed = new MemoryStream();
+            await using (var zip = new GZipStream(packed, CompressionLevel.Fastest))
+                JsonSerializer.Serialize(zip, new { cell, code = new[] { new[] { cell, code } }, hash = "#stage-" });
+            var text = Convert.ToBase64String(packed.ToArray());
+            await page.EvaluateAsync("text => location.hash = `#code:${text}`", text);
+        }
     }
 
     [Fact]

@@ -7,7 +7,7 @@ import { cellRuns } from "./running.js";
 // runs only after the reader has seen it and agreed. It is never saved, and replaces nothing.
 export const sharedCode = (function sharedCode() {
   if (!runner.isPossible) return;
-  const address = "#code:", mostBytes = 1 << 20, sliceBytes = 1024, readingTime = 1000;
+  const address = "#code:", mostBytes = 1 << 18, mostPieces = 20_000, sliceBytes = 1024, readingTime = 1000;
   const cells = () => cellText.sources().map((_, number) => cellText.cellAt(number));
 
   // A link with the code that has made an output. `hash` leads to the run on the stage.
@@ -37,7 +37,8 @@ export const sharedCode = (function sharedCode() {
     return all;
   }
 
-  // The link's cell, its code by cell, and its run; null if it is damaged or names other cells.
+  // The link's cell, its code by cell, and its run; null if it is damaged, too long to show, or
+  // names other cells.
   async function read(text) {
     try {
       const packed = Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), letter => letter.charCodeAt(0));
@@ -45,7 +46,11 @@ export const sharedCode = (function sharedCode() {
       const find = id => cells().find(each => each.id === id && each.querySelector(".run"));
       const texts = new Map(code.map(([id, source]) => [find(id), source]));
       const isSound = find(cell) && hash.startsWith("#stage-") && [...texts].every(([each, source]) => each && typeof source === "string");
-      return isSound ? { cell: find(cell), texts, hash } : null;
+      if (!isSound) return null;
+      const listings = [...texts.values()].map(listLines), lines = listings.flat();
+      // Each line, and each change of font or direction, takes time to lay out.
+      const isShort = lines.length + lines.join("").replace(/[ -~]/g, "").length <= mostPieces;
+      return isShort ? { cell: find(cell), texts, listings, hash } : null;
     } catch {
       return null;
     }
@@ -53,10 +58,15 @@ export const sharedCode = (function sharedCode() {
 
   // A cell's code, in which nothing can hide. Lines end where they do for C#, blank space shrinks,
   // and a character that is unseen or reorders the text appears as its number.
-  function listing(code) {
-    const lines = code.split(/[\n\r\u0085\u2028\u2029]/).map(line => line.trimEnd().replace(/[ \t]{41,}/g, " ")
+  // A browser is slow to lay out one huge line, so such a line is broken.
+  function listLines(code) {
+    return code.split(/[\n\r\u0085\u2028\u2029]/).map(line => line.trimEnd().replace(/[ \t]{41,}/g, " ")
       .replace(/(?![ \t])[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu, letter => `‹U+${letter.codePointAt(0).toString(16).toUpperCase()}›`))
-      .filter((line, place, all) => line || all[place - 1]);
+      .filter((line, place, all) => line || all[place - 1])
+      .flatMap(line => line.match(/.{1,1000}/gu) ?? [""]);
+  }
+
+  function listing(lines) {
     const title = `A changed cell, with ${lines.length} ${lines.length === 1 ? "line" : "lines"}`;
     return [element("p", {}, element("b", {}, title)), element("pre", {}, lines.join("\n"))];
   }
@@ -74,11 +84,11 @@ export const sharedCode = (function sharedCode() {
       // The buttons are below all the code, so the keyboard starts here.
       element("h2", { id: "shared-title", tabindex: -1, autofocus: "" }, "This link holds somebody's code"),
       element("p", {}, "Nothing has run yet. The code could do all that this site can, such as read or change the work that you have saved here. Run it only if you trust its sender. Your own code stays in its cells."),
-      ...shared.texts.size > 0 ? [...shared.texts.values()].flatMap(listing) : [element("p", {}, "The sender has changed no code.")],
+      ...shared.texts.size > 0 ? shared.listings.flatMap(listing) : [element("p", {}, "The sender has changed no code.")],
       element("p", {}, no, " ", yes),
     ] : [
       element("h2", { id: "shared-title" }, "This link does not work"),
-      element("p", {}, "It is cut off, or it was made for another version of this page. Ask its sender for a new one."),
+      element("p", {}, "It is cut off or too long, or it was made for another version of this page. Ask its sender for a new one."),
       element("p", {}, no),
     ]);
     no.addEventListener("click", () => dialog.close());
