@@ -61,6 +61,19 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task A_recording_is_hidden_while_an_earlier_cell_that_it_needs_is_changed()
+    {
+        await using var open = await OpenProtocolAsync(BankLecture);
+        await Expect(open.Page.Locator(PassedCheck)).ToHaveCountAsync(1);
+
+        await open.Page.EvaluateAsync("cellText.write(cellText.cellAt(0), '// no usings')");
+        await Expect(open.Page.Locator(PassedCheck)).ToHaveCountAsync(0);
+
+        await open.Page.EvaluateAsync("cellText.write(cellText.cellAt(0))");
+        await Expect(open.Page.Locator(PassedCheck)).ToHaveCountAsync(1);
+    }
+
+    [Fact]
     public async Task A_click_on_a_recording_goes_on_live_and_its_link_runs_only_when_the_receiver_asks()
     {
         await using var open = await OpenProtocolAsync(BankLecture);

@@ -41,8 +41,11 @@ import { applyTextEdit } from "./text-edit.js";
     // The code of the result in sight, and the reader's code when their last run began.
     let shown = null, started = null;
     const code = () => isStruck ? off : cellText.text(cell);
-    const both = () => code() + cellText.text(check);
-    const isRecorded = () => [on, off].includes(code().trimEnd()) && !cellText.isChanged(check);
+    const ownSources = () => cellText.sources().map((text, number) => number === cellText.number(cell) ? code() : text);
+    // The cells that decide the result. The recording has no code for the others.
+    const inputs = () => [cell, check, ...band.recording?.sources.flatMap((text, number) => text ? [cellText.cellAt(number)] : []) ?? []];
+    const showsResultOf = sources => shown !== null && inputs().map(cellText.number).every(number => shown[number] === sources[number]);
+    const isRecorded = () => [on, off].includes(code().trimEnd()) && inputs().every(each => each === cell || !cellText.isChanged(each));
     const clearStatus = () => writeText(cell.querySelector(".run-status"), "");
     const run = () => cellRuns.run(check, each => each === cell ? code() : null);
 
@@ -53,13 +56,13 @@ import { applyTextEdit } from "./text-edit.js";
 
     function showResult() {
       band.showSwitch(code());
-      if (shown === both()) return note.remove();
+      if (showsResultOf(ownSources())) return note.remove();
       if (cellRuns.isRunning(check) && isRecorded()) return;
       if (isRecorded()) {
         if (!band.recording) return;
         band.showRecording(band.toggle.checked);
         clearStatus();
-        shown = both();
+        shown = ownSources();
       } else if (check.querySelector("[data-ran]")) showNote("This result is from before your change.");
       else {
         band.clearResult();
@@ -72,13 +75,13 @@ import { applyTextEdit } from "./text-edit.js";
       const sources = cellRuns.sourcesOf(check.querySelector("[data-ran]"));
       if (sources !== started.sources) return showResult();
       const [ranCode, ranCheck] = [cell, check].map(each => sources[cellText.number(each)]);
-      shown = ranCode + ranCheck;
-      if (shown !== started.both) return showNote("This result comes from the link's code, and not from yours.");
+      shown = sources;
+      if (!showsResultOf(started.ownSources)) return showNote("This result comes from the link's code, and not from yours.");
       const hasPassed = check.querySelector(".wb-check[data-passed=true]") && ranCheck.trimEnd() === cellText.published(check);
       showResult();
       if (!hasPassed || !isFromSkeleton(ranCode) || !check.dataset.checks) return;
       finishExercise(check.dataset.checks);
-      if (shown === both()) showNote("✓ Your own version passes, so this exercise is done.");
+      if (showsResultOf(ownSources())) showNote("✓ Your own version passes, so this exercise is done.");
     }
 
     band.onLoad = () => { if (shown === null) showResult(); };
@@ -104,14 +107,14 @@ import { applyTextEdit } from "./text-edit.js";
     });
     for (const name of ["workbook:editing", "workbook:reveal"])
       cell.addEventListener(name, () => { if (!cellRuns.isRunning(check)) band.showTab(false); });
-    for (const each of [cell, check]) each.addEventListener("workbook:edited", showResult);
+    addEventListener("workbook:edited", ({ target }) => { if (inputs().includes(target)) showResult(); });
     root.addEventListener("workbook:run", event => {
       event.preventDefault();
       run();
       if (root.getBoundingClientRect().top < 0) root.scrollIntoView();
     });
     check.addEventListener("workbook:began", ({ detail: sources }) => {
-      started = { sources, both: both() };
+      started = { sources, ownSources: ownSources() };
       band.showTab(true);
       showResult();
     });
