@@ -1,9 +1,10 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Workbook.Cells;
 
 /// <summary>
-/// Finds the namespaces that have a type with a name that the compiler does not know.
+/// Finds the namespaces that have a type or an extension method that the compiler does not know.
 /// </summary>
 internal static class MissingUsing
 {
@@ -12,9 +13,17 @@ internal static class MissingUsing
     /// <summary>A hint to append to the error; empty when there is none.</summary>
     internal static string SuggestUsing(Compilation cell, Diagnostic error)
     {
-        if (!CompilerErrors.IsUnknownName(error) || error.Location.SourceTree is not { } tree) return "";
-        var name = tree.GetRoot().FindToken(error.Location.SourceSpan.Start).ValueText;
-        var namespaces = FindNamespaces(cell.GlobalNamespace, name, cell.Assembly);
+        if (error.Location.SourceTree is not { } tree) return "";
+        var name = tree.GetRoot().FindToken(error.Location.SourceSpan.Start);
+        IEnumerable<INamedTypeSymbol> types = [];
+        if (CompilerErrors.IsUnknownName(error))
+            types = ListNamespaces(cell.GlobalNamespace).SelectMany(space => space.GetTypeMembers(name.ValueText));
+        else if (error.Id == "CS1061" && cell.ContainsSyntaxTree(tree))
+            types = FindExtensionClasses(cell.GetSemanticModel(tree), name);
+
+        var namespaces = types.Where(type => CanSuggest(type, cell.Assembly))
+            .Select(type => type.ContainingNamespace.ToDisplayString())
+            .Distinct();
         // The packages beside the library have many of its names, but a reader rarely means those.
         var hints = namespaces
             .OrderByDescending(candidate => candidate.StartsWith("Workbook.", StringComparison.Ordinal))
@@ -26,13 +35,24 @@ internal static class MissingUsing
         return hints.Count == 0 ? "" : $" Is {string.Join(" or ", hints)} missing?";
     }
 
-    private static IEnumerable<string> FindNamespaces(INamespaceSymbol parent, string name, IAssemblySymbol cell)
+    /// <summary>Searches only the library, because reading all of .NET's types is slow.</summary>
+    private static IEnumerable<INamedTypeSymbol> FindExtensionClasses(SemanticModel model, SyntaxToken name)
     {
-        if (!parent.IsGlobalNamespace && parent.GetTypeMembers(name).Any(type => CanSuggest(type, cell)))
-            yield return parent.ToDisplayString();
-        foreach (var found in parent.GetNamespaceMembers().SelectMany(inner => FindNamespaces(inner, name, cell)))
-            yield return found;
+        if (name.Parent?.Parent is not MemberAccessExpressionSyntax access) return [];
+        if (model.GetTypeInfo(access.Expression).Type is not { } receiver) return [];
+        return model.Compilation.GlobalNamespace.GetNamespaceMembers()
+            .Where(space => space.Name == "Workbook")
+            .SelectMany(ListNamespaces)
+            .SelectMany(space => space.GetTypeMembers())
+            .Where(type => type.IsStatic && type.MightContainExtensionMethods)
+            .Where(type => type.GetMembers(name.ValueText).OfType<IMethodSymbol>().Any(ExtendsReceiver));
+
+        bool ExtendsReceiver(IMethodSymbol method) =>
+            method.DeclaredAccessibility == Accessibility.Public && method.ReduceExtensionMethod(receiver) is not null;
     }
+
+    private static IEnumerable<INamespaceSymbol> ListNamespaces(INamespaceSymbol parent) =>
+        parent.GetNamespaceMembers().SelectMany(inner => ListNamespaces(inner).Prepend(inner));
 
     /// <summary>
     /// A cell can reach this program's own types here, but not in another kernel.
