@@ -112,8 +112,10 @@ internal sealed class Properties(Simulation run)
         // property.
         foreach (var (property, holds) in _invariants)
         {
-            if (!EvaluateCondition(property.Name, holds))
-                run.ReportViolation(new(property, $"The property broke at {run.Now}."));
+            if (EvaluateCondition(property.Name, holds)) continue;
+            var milliseconds = run.Now.SinceStart.TotalMilliseconds;
+            var message = FormattableString.Invariant($"The property broke after {milliseconds:#,0.###} ms.");
+            run.ReportViolation(new(property, message));
         }
 
         foreach (var (name, check) in _monitors)
