@@ -16,7 +16,8 @@ public sealed record PartitionFault(TimeSpan At, TimeSpan Length, IReadOnlyList<
 
 /// <summary>
 /// One link is cut in one direction: nothing that <paramref name="From"/> sends reaches
-/// <paramref name="To"/>. The other direction still works.
+/// <paramref name="To"/>. The other direction still works. Cuts of one link don't add up: the
+/// first one that ends heals it.
 /// </summary>
 public sealed record OneWayCutFault(TimeSpan At, TimeSpan Length, NodeId From, NodeId To) : LastingFault(At, Length)
 {
