@@ -7,7 +7,7 @@ import { cellRuns } from "./running.js";
 // runs only after the reader has seen it and agreed. It is never saved, and replaces nothing.
 export const sharedCode = (function sharedCode() {
   if (!runner.isPossible) return;
-  const address = "#code:", mostBytes = 1 << 18, mostPieces = 20_000, sliceBytes = 1024, readingTime = 1000;
+  const address = "#code:", mostBytes = 1 << 18, mostPieces = 10_000, sliceBytes = 1024, readingTime = 1000;
   const cells = () => cellText.sources().map((_, number) => cellText.cellAt(number));
 
   // A link with the code that has made an output. `hash` leads to the run on the stage.
