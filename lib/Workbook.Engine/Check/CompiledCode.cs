@@ -6,7 +6,7 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>Reads a reader's compiled methods, to find the methods and fields they use.</summary>
+/// <summary>Reads the IL of the user's methods, to find the methods and fields they use.</summary>
 internal static class CompiledCode
 {
     /// <summary>The first byte of every opcode that has two bytes.</summary>
@@ -59,8 +59,8 @@ internal static class CompiledCode
     public static bool IsGenerated(Type type) => type.Name.StartsWith('<');
 
     /// <summary>
-    /// The search stays in one assembly, or in a notebook's cells. A package has many threads that
-    /// its caller never starts.
+    /// The search stays in one assembly, or in a notebook's cells. Inside a third-party package it
+    /// would raise false alarms, such as code for threads that this caller never starts.
     /// </summary>
     private static bool IsInSearchScope(MethodBase callee, MethodBase caller) =>
         callee.Module.Assembly == caller.Module.Assembly || IsInCell(callee.DeclaringType);

@@ -4,8 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Tells a run in a few frames. It picks the harm, the events that the view explains, and the point
-/// where the rule would have acted. Faults and the messages that led there fill the other frames.
+/// Tells a failed run in a few frames. Each frame is about one event, its subject. The first
+/// subjects are the violation, the events that have captions, and the point where the missing rule
+/// would have acted. Faults and the messages that led there fill the other frames.
 /// </summary>
 internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? withRule)
 {
@@ -93,6 +94,10 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
         }
     }
 
+    /// <summary>
+    /// The last frame is about the message that caused the violation, unless there is none, or the
+    /// story ends with a note that has its own caption.
+    /// </summary>
     private TraceRecord ChooseLastSubject(TraceRecord end)
     {
         if (end.Kind == TraceKind.Note && FindCaption(end) is not null) return end;
@@ -118,21 +123,21 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
 
     private IEnumerable<StoryFrame> CreateFrames(List<TraceRecord> subjects, Divergence? divergence)
     {
-        var (otherwiseIndex, otherwise) = DescribeRuleEffect(subjects, divergence);
-        var lifelines = _run.View.Lifelines;
-        var replay = lifelines.Count > 0 ? scenario.CreateReplay?.Invoke(scenario.Headline) : null;
+        var (ruleFrameIndex, ruleSentence) = DescribeRuleEffect(subjects, divergence);
+        var laneFields = _run.View.Lifelines;
+        var replay = laneFields.Count > 0 ? scenario.CreateReplay?.Invoke(scenario.Headline) : null;
         foreach (var (index, subject) in subjects.Index())
         {
             var caption = DescribeEvent(subject);
             if (index == subjects.Count - 1) caption += $" {scenario.Harm}";
 
             var picture = DrawFrame(subjects, index);
-            if (replay is not null) picture = picture.WithValuesFrom(replay, lifelines);
+            if (replay is not null) picture = picture.WithValuesFrom(replay, laneFields);
             yield return new StoryFrame(caption.Trim(), picture)
             {
                 Subject = subject,
                 IsWhereRuleActs = _run.View.RuleActsAt is { } ruleEvent && IsSameEvent(ruleEvent, subject),
-                Otherwise = index == otherwiseIndex ? otherwise : "",
+                Otherwise = index == ruleFrameIndex ? ruleSentence : "",
             };
         }
     }
@@ -163,7 +168,9 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
         return _words.ClauseOf(record) is { } clause ? $"{CapitalizeClause(clause)}." : "";
     }
 
-    /// <summary>The name of a machine keeps its small letter.</summary>
+    /// <summary>
+    /// Capitalizes the first word, unless it may be a machine's name, such as s1.
+    /// </summary>
     private static string CapitalizeClause(string clause)
     {
         var firstWord = clause.Split(' ')[0];
@@ -176,6 +183,8 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
         var subject = subjects[index];
         var culprits = ListCulprits();
         var lanes = subjects.Concat(culprits).SelectMany(ListMachines).Distinct().ToList();
+
+        // The last frame draws a ring around the event that broke the property.
         var ringedEvent = index == subjects.Count - 1 ? _fatalEvent : null;
 
         List<TraceRecord> events = [.. ChooseContext(subjects, index, culprits, lanes), subject];
@@ -216,8 +225,8 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     }
 
     /// <summary>
-    /// The message whose arrival triggered the fatal event, if any. It is thick even in a frame
-    /// whose caption belongs to another event.
+    /// The message whose arrival triggered the fatal event, if any. Its arrow is drawn thick even
+    /// in a frame whose caption belongs to another event.
     /// </summary>
     private List<TraceRecord> ListCulprits()
     {
@@ -231,7 +240,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     private bool IsDrawn(TraceRecord record)
     {
         var view = _run.View;
-        if (record.Time.SinceStart < view.Begins || TracePictures.IsLeftOut(record)) return false;
+        if (record.Time.SinceStart < view.Begins || TracePictures.IsDroppedByShrinking(record)) return false;
         if (view.Nodes.Count > 0 && !ListMachines(record).All(view.Nodes.Contains)) return false;
         if (record.Message is { } message) return view.Shows(message);
         return _words.ClauseOf(record) is not null;

@@ -26,7 +26,9 @@ internal static class Determinism
         return replay with
         {
             Message = sentence,
+            // No single event is to blame. The liveness flag keeps pictures from blaming one.
             Violation = new Violation(Property, sentence) { IsLiveness = true },
+            // Without these functions, nobody can shrink the run or play it again.
             WithFaults = null,
             WithSchedule = null,
             Rerun = null,

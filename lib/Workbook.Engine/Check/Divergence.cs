@@ -46,6 +46,8 @@ internal sealed record Divergence(TraceRecord Record, string Otherwise)
         var stepWithRule = withRule.ElementAtOrDefault(commonCount);
         var actionWithRule = stepWithRule is { IsAction: true } ? stepWithRule : null;
 
+        // The machine does not act here without the rule. So the rule can only have added an action
+        // to the machine's response to the last common step.
         if (step is not { IsAction: true })
         {
             if (actionWithRule is null || commonCount == 0) return null;
@@ -56,10 +58,13 @@ internal sealed record Divergence(TraceRecord Record, string Otherwise)
             return new(withoutRule[lastCommon].Record, sentence);
         }
 
-        // A remark that only one run makes describes the mistake itself.
         var record = step.Record;
+
+        // The step is extra if the run with the rule skips it, and does nothing in its place.
         var nextStep = withoutRule.ElementAtOrDefault(commonCount + 1);
         var isExtraStep = actionWithRule is null || actionWithRule.Clause == nextStep?.Clause;
+
+        // An extra note, such as "votes again", already says what went wrong.
         if (record.Kind == TraceKind.Note && isExtraStep) return new(record, "The rule prevents this.");
         if (actionWithRule is not null) return new(record, $"With the rule, {actionWithRule.Clause}.");
         if (record.Kind != TraceKind.Sent) return new(record, $"With the rule, {record.Node} stays as it was.");

@@ -9,7 +9,8 @@ internal static class Explanations
     private const int MaxCaptions = 5;
 
     /// <summary>
-    /// Gives a violation its explanation, in the view's words. The latest event gets the ring.
+    /// Explains a violation by giving captions to some events. Pictures mark the latest of these
+    /// events as the one that broke the property.
     /// </summary>
     /// <param name="scenario">The run. Nothing changes if it broke no property.</param>
     /// <param name="pickEvents">Picks events from the trace, the most important first. It runs
@@ -33,7 +34,7 @@ internal static class Explanations
         {
             var words = new TraceWords(run);
             var events = run.Trace.Records
-                .Where(record => record.Kind != TraceKind.Sent && !TracePictures.IsLeftOut(record));
+                .Where(record => record.Kind != TraceKind.Sent && !TracePictures.IsDroppedByShrinking(record));
             var pickedEvents = pickEvents([.. events]).DistinctBy(words.ClauseOf).Take(MaxCaptions);
             return pickedEvents.ToDictionary(record => record.Index, record => $"{words.ClauseOf(record)}.");
         });
@@ -52,8 +53,8 @@ internal static class Explanations
         trace.Where(record => record.Kind == TraceKind.Note);
 
     /// <summary>
-    /// The remarks that mention one of the subjects. Remarks come first if they mention more
-    /// subjects, then more of the context, and then if they are later in the list.
+    /// The notes that mention one of the subjects. They are ranked by the number of subjects that
+    /// they mention, and then by the number of context words. Among equals, the latest comes first.
     /// </summary>
     public static IEnumerable<TraceRecord> FindRemarksOn(
         this IEnumerable<TraceRecord> trace, IEnumerable<string?> subjects, params IEnumerable<string?> context)

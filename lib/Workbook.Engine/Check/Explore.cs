@@ -259,7 +259,10 @@ public static partial class Explore
         return values;
     }
 
-    /// <summary>Keeps this thread's searches on it, where a mutant's probe can stop them.</summary>
+    /// <summary>
+    /// Makes this thread's searches run on the thread itself, and not on all cores. Code that runs
+    /// a mutant (an edited system) sets it, so that it can stop a search that never ends.
+    /// </summary>
     [field: ThreadStatic]
     internal static bool IsSerial { get; set; }
 
@@ -322,11 +325,13 @@ public static partial class Explore
         if (!lambda.Success) return $"{expression}({string.Join(", ", arguments)})";
         var parameters = lambda.Groups["parameter"].Captures.Select(parameter => parameter.Value).ToList();
 
-        // A number or a string replaces the schedule, and needs a cast before a member access.
+        // The schedule parameter will be replaced by a number or a string. So an access such as
+        // seed.Trace must become ((Schedule)seed).Trace first.
         var scheduleBeforeDot = $@"(?<!\.)\b{parameters[0]}(?=\.)";
         var body = Regex.Replace(lambda.Groups["body"].Value, scheduleBeforeDot, "((Schedule)$0)");
 
-        // A member, a node or a named argument may be spelled like a parameter.
+        // Replace each parameter, but not the same word as a member (.seed), at the start of a
+        // string ("seed"), or as the name of an argument (seed:).
         var parameterUse = $@"(?<![.""])\b({string.Join('|', parameters)})\b(?!:)";
         return Regex.Replace(body, parameterUse, name => arguments[parameters.IndexOf(name.Value)]);
     }

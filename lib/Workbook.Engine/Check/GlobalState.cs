@@ -19,8 +19,8 @@ internal sealed class GlobalState
     private const int MaxParts = 2_000;
 
     /// <summary>
-    /// The fields that have changed before, by their cell or class. A second check may write the
-    /// same values again, and so would see no change.
+    /// The fields that earlier explorations have changed, by their cell or class. A second
+    /// exploration may write the same values again, and its snapshots would then show no change.
     /// </summary>
     private static readonly ConditionalWeakTable<object, FieldInfo> ChangedFieldByOwner = [];
 
@@ -147,7 +147,10 @@ internal sealed class GlobalState
         return IsUserType(type) || type.IsGenericType ? type : part;
     }
 
-    /// <summary>Other objects stay closed, because many fill a cache when they are read.</summary>
+    /// <summary>
+    /// The values directly inside a collection, a generic struct, or an object of the user's. Most
+    /// other objects are not opened: many fill a cache when read, which would look like a change.
+    /// </summary>
     private static IEnumerable<object?> ListParts(object? value, Module userModule)
     {
         if (value is null or string or Enum or Delegate) return [];

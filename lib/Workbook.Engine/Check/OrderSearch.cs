@@ -48,7 +48,8 @@ internal sealed class OrderSearch(Func<Schedule, ScenarioRun> scenario, Bounds b
             throw new ArgumentException(
                 "The scenario does not hand its schedule to its simulation: write new Simulation(schedule, …).");
 
-        // An unfinished run is not judged at its end, because it might still have recovered.
+        // A run that was stopped early might still have recovered. So a violation counts only if it
+        // happened during that run, and not if the scenario found it afterwards.
         var isUnfinished = run.Run.Failure is null && (choices.IsTruncated || choices.IsRedundant);
         var violation = isUnfinished ? null : run.Message;
         return new OrderRun(

@@ -5,9 +5,9 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds code that uses real threads, clocks, files or sockets. .NET announces timers and work for
-/// its pool, but not these, so a wrong protocol could pass without a run noticing them. The search
-/// reads a process's compiled methods, and those of the reader's other classes that they use.
+/// Finds code that uses real threads, clocks, files or sockets. <see cref="RuntimeWatch"/> notices
+/// only the calls for which .NET raises an event, so a wrong protocol could pass by using others.
+/// This search reads a process's compiled methods, and the user's other code that they reach.
 /// </summary>
 internal static class RealWorldCalls
 {
@@ -17,8 +17,8 @@ internal static class RealWorldCalls
     /// <summary><c>Start of Server can start a thread</c>; null if no method does.</summary>
     public static string? FindFirstIn(Node node)
     {
-        if (node.Program is null || CodePlace.IsLibraryCode(node.Program)) return null;
-        return FindCallCached(node.Program) ?? FindCallCached(node.Factory.Method);
+        if (node.ProcessType is null || CodePlace.IsLibraryCode(node.ProcessType)) return null;
+        return FindCallCached(node.ProcessType) ?? FindCallCached(node.Factory.Method);
     }
 
     private static string? FindCallCached(MemberInfo code)

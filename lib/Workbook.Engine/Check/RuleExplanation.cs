@@ -18,6 +18,7 @@ public sealed record RuleExplanation(string Rule, string Clause)
 
     internal Story AddTo(Story story)
     {
+        // The index of the first frame in which the rule acts, or else that of the last frame.
         var ruleFrameIndex = story.Frames.SkipLast(1).TakeWhile(frame => !IsWhereRuleActs(frame)).Count();
         List<StoryFrame> frames = [];
         foreach (var (index, frame) in story.Frames.Index())

@@ -14,7 +14,7 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     private Func<Schedule, ScenarioRun>? _withoutRule;
 
     /// <summary>
-    /// The runs without the rule; null where no run goes wrong and what the rule saves is measured.
+    /// The runs without the rule; null for a rule that only saves a <see cref="Cost"/>.
     /// </summary>
     public Exploration? Exploration { get; private init; }
 

@@ -13,12 +13,15 @@ namespace Workbook.Check;
 [TypeFormatterSource(PreferredMimeTypes = [MimeTypes.Html, MimeTypes.Plain, MimeTypes.Rules])]
 public sealed record RuleFindings(string Name, IReadOnlyList<RuleFinding> Rows) : IDisplay
 {
-    /// <summary>A notebook asks once per MIME type, and each story costs several runs.</summary>
+    /// <summary>
+    /// Caches the drawn rows. A notebook renders the table once per MIME type, and each row's story
+    /// costs several runs.
+    /// </summary>
     private readonly Dictionary<RuleFinding, RuleRow> _rowByFinding = [];
 
     private string Caption => $"{Name}: what goes wrong without each rule";
 
-    /// <summary>The rows, each with its counterexample, which all cores look for.</summary>
+    /// <summary>Creates the table, and shrinks the rows' counterexamples in parallel.</summary>
     internal static RuleFindings Of(string system, IEnumerable<RuleFinding> rows)
     {
         RuleFinding[] findings = [.. rows];

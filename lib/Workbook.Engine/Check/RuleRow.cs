@@ -40,10 +40,11 @@ internal sealed partial class RuleRow
         return (DescribeRuns(finding) + DescribeSearch(finding) + source).TrimEnd();
     }
 
-    /// <summary>The row opens without a script, so it works in editors, too.</summary>
+    /// <summary>The row unfolds without JavaScript, so it works in notebook editors, too.</summary>
     public string ToHtml()
     {
-        var code = _finding.Rule.Contains(' ') ? "" : $" <small><code>{HtmlEncode(_finding.Rule)}</code></small>";
+        var isIdentifier = !_finding.Rule.Contains(' ');
+        var code = isIdentifier ? $" <small><code>{HtmlEncode(_finding.Rule)}</code></small>" : "";
         var body = RenderBody();
         var reproHtml = _finding.ReproCode is { } line
             ? $"<br>To repeat that run: <code>{HtmlEncode(line)}</code>"
@@ -104,6 +105,7 @@ internal sealed partial class RuleRow
 
     private static string FormatInnerWord(string word)
     {
+        // VDL is Aurora's volume durable LSN.
         var isAcronym = word is "Id" or "Vdl";
         return isAcronym ? word.ToUpperInvariant() : word.ToLowerInvariant();
     }

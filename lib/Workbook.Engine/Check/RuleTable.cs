@@ -17,8 +17,8 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
     public TRules? Without { get; init; }
 
     /// <summary>
-    /// The scenario, a function of its schedule and of whether the rule is on; null where what the
-    /// rule saves is measured instead.
+    /// The scenario, a function of its schedule and of whether the rule is on. It is null for a
+    /// rule that only saves a cost.
     /// </summary>
     public Func<Schedule, bool, ScenarioRun>? Scenario { get; init; }
 
@@ -227,7 +227,8 @@ public sealed class RuleTable<TRules>(
         var story = FindScriptedStory(rule.Name);
         var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
         {
-            // A scripted story replaces the counterexample, and a plain seed is shorter to type.
+            // With a scripted story, nobody sees the counterexample. So it is not shrunk, which
+            // also keeps its schedule a plain seed that is easy to type.
             IsShrunk = isShrunk && story is null,
             ScriptedStory = story,
             RuleExplanation = _explanationByRule.GetValueOrDefault(rule.Name),

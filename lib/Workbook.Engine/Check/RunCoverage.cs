@@ -41,7 +41,9 @@ internal readonly record struct RunCoverage(
     /// <summary>The planned faults that began before their run ended.</summary>
     public long StartedFaults { get; init; }
 
-    /// <summary>The reason why the runs prove nothing; null if they do.</summary>
+    /// <summary>
+    /// The reason why the runs prove nothing; null if they have done enough work.
+    /// </summary>
     public string? UnknownReason => this switch
     {
         { RealWorldCall: { } code } =>
@@ -116,7 +118,10 @@ internal readonly record struct RunCoverage(
     private static string FormatCount(long count, string noun) =>
         count == 1 ? $"1 {noun}" : FormattableString.Invariant($"{count:N0} {noun}s");
 
-    /// <summary>A run with answers tells more about the gap than a run without.</summary>
+    /// <summary>
+    /// Keeps the first reason, unless it says only that no call was answered. Any other reason is
+    /// more helpful.
+    /// </summary>
     private static string? ChooseHistoryGap(string? first, string? second)
     {
         if (second is null) return first;

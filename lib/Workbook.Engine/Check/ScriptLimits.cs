@@ -18,7 +18,8 @@ internal sealed class ScriptLimits
     /// <exception cref="EndlessRunException">The run has exceeded a limit.</exception>
     public static ScenarioRun Enforce(Simulation run, Func<ScenarioRun> play)
     {
-        // Workbook.Cells/Running/CellLoops.cs calls this.
+        // The loops in a notebook's cells report their iterations to this callback (see
+        // Workbook.Cells/Running/CellLoops.cs).
         AppContext.SetData("Workbook.LoopTurns", new Action<int>(iterations => _current?.CountIterations(iterations)));
 
         var outerLimits = _current;
@@ -28,7 +29,8 @@ internal sealed class ScriptLimits
         try
         {
             var result = play();
-            // The loop's exception may have ended only a process or a task.
+            // An endless loop has thrown already, but a process or a task may have swallowed that
+            // exception. So check again.
             limits.ThrowIfLoopIsEndless();
             if (run.Failure?.InnerException is InsufficientExecutionStackException recursion)
                 throw new EndlessRunException(recursion.Message);

@@ -33,7 +33,8 @@ internal static class ScriptPicture
         return new(title, OrderLanes(diagram), arrows, diagram.StateSpans, marks)
         {
             Subtitle = subtitle,
-            // A page rewrites the place of an error, so no line break of a drawing may split it.
+            // An error's text goes into the note, where the drawing does not break it into lines.
+            // The web page must find the source location in it, to rewrite that location.
             Note = scenario.Severity == Severity.Error ? scenario.Harm : "",
             Callouts = diagram.Callouts,
             HidesIdle = true,
@@ -89,8 +90,10 @@ internal static class ScriptPicture
     }
 
     /// <summary>
-    /// The remark at the fatal event, if there is one. It clashes with the last remark of another
-    /// node, if the harm names that node and both remarks begin alike: <c>leads term 1</c>.
+    /// The notes that together show the violation, such as two nodes that both say <c>leads term
+    /// 1</c>. One is the note at the fatal event; without it, the list is empty. Another node's
+    /// last note joins it if both begin with the same word, and the violation's text names that
+    /// node.
     /// </summary>
     private static List<Mark> FindClashingRemarks(List<Mark> marks, string node, TimeSpan time, string harm)
     {
@@ -119,7 +122,8 @@ internal static class ScriptPicture
         List<Mark> marks = [];
         foreach (var call in history.Operations.Where(call => call.Outcome == Outcome.Ok))
         {
-            // A recorder moves simultaneous events apart, so the trace has the true time.
+            // A history shifts simultaneous events to distinct times, so we take the true time from
+            // the trace.
             var cause = Highlight.FindLastRecord(scenario.Run, record => record.Time.Ticks <= call.Returned);
             var time = cause?.Time.SinceStart ?? TimeSpan.Zero;
             var accent = conflictingCalls.Contains(call) ? Accent.Culprit : Accent.Normal;
@@ -180,7 +184,10 @@ internal static class ScriptPicture
         }
     }
 
-    /// <summary>No window of time can cut the thousand messages that one handler sends.</summary>
+    /// <summary>
+    /// Limits the arrows that one node sends at one instant. Cropping the picture by time can't
+    /// shorten such a burst.
+    /// </summary>
     private static IEnumerable<Arrow> LimitBursts(IEnumerable<Arrow> arrows) => arrows
         .GroupBy(arrow => (arrow.From, arrow.Sent))
         .SelectMany(burst => burst.Where((arrow, index) => index < MaxEvents || arrow.Accent == Accent.Culprit));

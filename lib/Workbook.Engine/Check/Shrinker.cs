@@ -13,7 +13,10 @@ internal sealed class Shrinker
 {
     private const int BisectionSteps = 10;
 
-    /// <summary>A script's picture rings its last event, which must be the wrong answer.</summary>
+    /// <summary>
+    /// A user's script is cut off more exactly. Its picture blames the last event, so that event
+    /// must be the wrong answer.
+    /// </summary>
     private const int BisectionStepsForScript = 20;
 
     private readonly string? _property;
@@ -40,13 +43,17 @@ internal sealed class Shrinker
     // The failing run may have a trace, but nobody reads the traces of the attempts.
     private Schedule Schedule => _smallest.Run.Schedule with { Trace = TraceLimit.Off };
 
-    // A list of choices fits only this exact run. In a smaller run they would mean something else.
+    // Plays the scenario under another schedule. It is null for a run whose schedule lists every
+    // choice, because those choices would mean something else in a smaller run.
     private Func<Schedule, ScenarioRun>? Scenario => _smallest.Run.ChosenOrder is null ? _smallest.WithSchedule : null;
 
     /// <summary>The number of events in the smallest run so far.</summary>
     private long EventCount => _smallest.Run.Events;
 
-    /// <summary>A lower bound on that number, however exactly the run is cut off.</summary>
+    /// <summary>
+    /// A lower bound on <see cref="EventCount"/> after further bisection: the length of the latest
+    /// attempt that ended too early to fail.
+    /// </summary>
     private long MinEventCount { get; set; }
 
     /// <summary>Shrinks the run with the fewest events before its violation.</summary>
@@ -137,6 +144,8 @@ internal sealed class Shrinker
         var runEnd = _smallest.Run.Now.SinceStart;
         var passingEnd = TimeSpan.Zero;
         var failingEnd = runEnd - TimeSpan.FromTicks(1);
+
+        // If the run passes when it is one tick shorter, the violation is at its very end.
         if (failingEnd <= passingEnd || !TryCutAt(failingEnd, play))
         {
             TryCutAt(runEnd, play);
@@ -291,7 +300,10 @@ internal sealed class Shrinker
         return true;
     }
 
-    /// <summary>A run without a node's restart may wait forever, but for another reason.</summary>
+    /// <summary>
+    /// Whether the attempt leaves a node down that the smallest run has up. Removing a restart can
+    /// make a run wait forever, but that is not the bug that we are shrinking.
+    /// </summary>
     private bool HasAnotherNodeDown(ScenarioRun attempt)
     {
         var nodesUpBefore = _smallest.Run.Nodes.Where(node => node.IsUp).Select(node => node.Id);

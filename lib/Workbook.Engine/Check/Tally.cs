@@ -18,7 +18,8 @@ internal sealed record RunSummary(
 {
     public static RunSummary Of(ScenarioRun run, Schedule givenSchedule)
     {
-        // An order is given only its first choices. The run's own schedule has all of them.
+        // A search of all orders gives a run only its first choices. To repeat a failure, we keep
+        // the run's own schedule, which has all of them.
         var isFailedOrder = run.Message is not null && run.Run.ChosenOrder is not null;
         return new(
             isFailedOrder ? run.Run.Schedule : givenSchedule,
@@ -58,7 +59,8 @@ internal sealed class Tally
         Runs++;
         _coverage = _coverage.Plus(run.Coverage);
 
-        // Runs 1, 2, 4, 8 … are played again before a yes. That costs little, even among millions.
+        // Runs 1, 2, 4, 8 … are later played again, to check that they are deterministic. That
+        // costs little, even among millions.
         if (int.IsPow2(Runs)) _samples.Add(run);
         if (run.BlindSpot is { } spot) _blindSpots.Add(spot);
         _hasVariedSchedules |= run.Schedule.Seed != _samples[0].Schedule.Seed;

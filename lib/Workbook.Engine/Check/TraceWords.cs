@@ -101,7 +101,10 @@ internal sealed class TraceWords
         return $"on {record.Node}: {label.TrimEnd('.')}";
     }
 
-    /// <summary>A trace is terse about links. Their faults hold for one direction only.</summary>
+    /// <summary>
+    /// The view's own label for a fault, if it has one. Otherwise it is the trace's text, with
+    /// plainer words for the faults of links.
+    /// </summary>
     private string? LabelOfFault(TraceRecord record)
     {
         var viewLabel = _view.Mark(record);

@@ -64,7 +64,8 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     public virtual string? UnrecoverableReason => null;
 
     /// <summary>
-    /// The run that the verbs act on. A cluster that boots its nodes later throws here until then.
+    /// The run on which methods such as <see cref="Crash"/> act. A cluster that boots its nodes
+    /// after its constructor overrides this, to throw until they have booted.
     /// </summary>
     protected virtual Simulation BootedRun => Run;
 
@@ -163,7 +164,9 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     public virtual TSelf SetClockDrift(NodeId node, double secondsPerSecond) =>
         ReturnSelf(BootedRun.SetClockDrift(node, secondsPerSecond));
 
-    /// <summary>Returns the cluster where a verb of the simulation returns the run.</summary>
+    /// <summary>
+    /// Discards the result of a call to the simulation, and returns this cluster for chaining.
+    /// </summary>
     private TSelf ReturnSelf(Simulation _) => Self;
 
     /// <inheritdoc cref="Simulation.Invoke"/>
@@ -221,7 +224,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
             {
                 await script(self);
             }
-            catch (Exception exception) when (exception is not (SimulationException or LifeIsOverException))
+            catch (Exception exception) when (exception is not (SimulationException or ProcessCrashedException))
             {
                 failure = ExceptionDispatchInfo.Capture(exception);
             }

@@ -56,6 +56,7 @@ public static class HardScenario
 
     private static ScenarioRun RunRecovery(ICluster cluster)
     {
+        // If the cluster calls itself unrecoverable when the faults end, it must stay so.
         string? causeOfDeath = null;
         var result = cluster.RunToCompletion(run =>
         {

@@ -38,7 +38,10 @@ public static class RecordText
     private static readonly ConcurrentDictionary<(AssemblyLoadContext? Notebook, string Name), Type>
         LastWrittenTypes = [];
 
-    /// <summary>JSON's writer asks for 4 KB at a time, which is too much for each line.</summary>
+    /// <summary>
+    /// A buffer for reuse. JSON's writer asks for 4 KB, which is too much to allocate for each
+    /// line.
+    /// </summary>
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? s_spareBuffer;
 
@@ -59,8 +62,8 @@ public static class RecordText
         var type = record.GetType();
         if (type == declaredType) return Of(record);
         if (IsRecord(declaredType)) return FormatLine(record, declaredType, FullNameOf(type));
-        if (Options.GetTypeInfo(declaredType).ElementType is not null)
-            return FormatLine(record, declaredType, declaredType.Name);
+        var isCollection = Options.GetTypeInfo(declaredType).ElementType is not null;
+        if (isCollection) return FormatLine(record, declaredType, declaredType.Name);
         throw new ArgumentException(
             $"A {type.Name} would not come back from a log of {declaredType.Name}: derive it from an abstract record.");
     }
@@ -72,7 +75,10 @@ public static class RecordText
         return $"{ShortNameOf(outer)}.{type.Name}";
     }
 
-    /// <summary>Without a namespace it begins with a dot, so it is never a short name.</summary>
+    /// <summary>
+    /// The name with its namespace. If the type has no namespace, the result begins with a dot, so
+    /// it still differs from the short name.
+    /// </summary>
     private static string FullNameOf(Type type) => type.IsGenericType
         ? throw new ArgumentException($"{type.Name} would not come back from the log: give it no type parameters.")
         : $"{type.Namespace}.{ShortNameOf(type)}";
@@ -164,6 +170,8 @@ public static class RecordText
     private static Type ReadType(ref Utf8JsonReader json, Type declaredType)
     {
         if (!json.Read() || json.TokenType != JsonTokenType.String) throw new JsonException();
+
+        // A mutant is a system that was compiled again with an edit, in its own load context.
         var mutant = AssemblyLoadContext.CurrentContextualReflectionContext;
         var query = new TypeQuery(declaredType, json.GetString()!, mutant);
         return ResolvedTypes.GetOrAdd(query, FindType);

@@ -33,8 +33,9 @@ public sealed class ReplayRecorder
         _builder = new(run, describe);
 
     /// <summary>
-    /// Watches a property, without ending the run. Those of
-    /// <see cref="Simulation.Always(Property, Func{bool})"/> are watched anyhow.
+    /// Shows at each step whether a property holds. A violation does not end the run. The
+    /// invariants of <see cref="Simulation.Always(Property, Func{bool})"/> are shown without this
+    /// call.
     /// </summary>
     public ReplayRecorder Property(string name, Func<bool> holds)
     {
@@ -52,8 +53,8 @@ public sealed class ReplayRecorder
     }
 
     /// <summary>
-    /// Names the steps in which a field gets another value, or that one: <c>Landmark("election",
-    /// "role", "Candidate")</c>.
+    /// Names the steps in which a field changes, except by a restart. If you give a value, only
+    /// changes to that value count: <c>Landmark("election", "role", "Candidate")</c>.
     /// </summary>
     /// <param name="name">The landmark's name.</param>
     /// <param name="value">Its new value as text; any change by default.</param>

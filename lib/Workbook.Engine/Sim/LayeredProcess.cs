@@ -31,6 +31,10 @@ public abstract class LayeredProcess : Process
     /// <inheritdoc/>
     protected sealed override void Receive(Message message, Sender from) => LayerFor(message).Deliver(message, from);
 
+    /// <summary>
+    /// A replay shows the user's code. So if the receiving layer is the library's, it shows this
+    /// process, which has chosen the layer.
+    /// </summary>
     internal sealed override Process FindHandler(Message message)
     {
         var layer = LayerFor(message).FindHandler(message);

@@ -61,7 +61,7 @@ public sealed class Node
     internal SimulatedHost? Host { get; private set; }
 
     /// <summary>The class of the process that booted last.</summary>
-    internal Type? Program { get; private set; }
+    internal Type? ProcessType { get; private set; }
 
     /// <summary>The code that builds the process.</summary>
     internal Func<Process> Factory => _program;
@@ -71,6 +71,7 @@ public sealed class Node
 
     internal Links Links { get; }
 
+    /// <summary>Holds the priority of this node's timers, under a priority schedule.</summary>
     internal Lane Lane { get; } = new();
 
     internal ServiceQueue Processor { get; } = new();
@@ -96,13 +97,15 @@ public sealed class Node
         Host = host;
         HaltEvent = null;
         host.RunCode(() => host.Boot(_program()));
-        Program = host.Process?.GetType();
+        ProcessType = host.Process?.GetType();
     }
 
     internal void Crash()
     {
         Host?.End();
         Host = null;
+
+        // A crash also ends a pause.
         Resume();
         _simulation.Crashed?.Invoke(Id);
         Processor.Clear();

@@ -5,6 +5,7 @@ namespace Workbook.Sim;
 /// </summary>
 internal sealed class Properties(Simulation run)
 {
+    /// <summary>Stands for an unnamed invariant in error messages.</summary>
     private const string DefaultName = "what is watched";
 
     private readonly List<(Property Property, Func<bool> Holds)> _invariants = [];
@@ -30,7 +31,9 @@ internal sealed class Properties(Simulation run)
         public Instant DeadlineIn(Simulation run)
         {
             var start = StartIn(run);
-            if (run.LastMove > start) start = run.LastMove;
+
+            // A fault that a viewer adds by hand postpones the deadline, too.
+            if (run.LastManualFaultAt > start) start = run.LastManualFaultAt;
             return start + Within;
         }
     }
@@ -87,6 +90,7 @@ internal sealed class Properties(Simulation run)
         _sometimesAtEnd.Add((name, holds));
     }
 
+    /// <summary>Adds a goal that can't say what is missing, so its description is empty.</summary>
     public void AddEventually(Property property, Func<bool> holds, TimeSpan within) =>
         AddEventually(property, () => holds() ? null : "", within);
 
@@ -108,8 +112,8 @@ internal sealed class Properties(Simulation run)
 
     private void CheckInvariants()
     {
-        // If a process threw in this event, the run reports that exception and not a broken
-        // property.
+        // A run keeps only its first failure. So if a process threw in this event, the reports
+        // below have no effect.
         foreach (var (property, holds) in _invariants)
         {
             if (EvaluateCondition(property.Name, holds)) continue;

@@ -20,7 +20,10 @@ public sealed record Schedule
     /// </summary>
     public TraceLimit? Trace { get; init; }
 
-    /// <summary>Gets each new run with this schedule, to record it. It changes nothing.</summary>
+    /// <summary>
+    /// Is called with each new run that has this schedule. It may record the run, but must not
+    /// change it.
+    /// </summary>
     internal Action<Simulation>? Observer { get; init; }
 
     /// <summary>

@@ -37,6 +37,9 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     protected override NodeId Owner => node.Id;
 
+    /// <summary>
+    /// Whether the calling code has left the run's thread. Its calls are then ignored.
+    /// </summary>
     private bool HasEscaped => Simulation.HasEscaped(node.Id);
 
     public void Boot(Process process)
@@ -106,6 +109,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         if (HasEscaped) return new TaskCompletionSource<Message?>().Task;
         if (attempts?.TakeLateReply() is { } lateReply) return Task.FromResult<Message?>(lateReply);
 
+        // All attempts of a request share one call number, so a reply to any of them matches.
         var number = attempts is { Number: > 0 } ? attempts.Number : node.TakeCallNumber();
         var call = new PendingCall(this, number, to, attempts);
         if (attempts is not null) attempts.Number = call.Number;
@@ -152,7 +156,8 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     {
         if (HasEscaped) return;
         RequireLiveNode();
-        if (Current == this) RunCode(() => StartTask(code));
+        var isCalledByOwnProcess = Current == this;
+        if (isCalledByOwnProcess) RunCode(() => StartTask(code));
         else RunOrPostpone(() => StartTask(code));
     }
 
@@ -160,7 +165,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public void Halt(NodeHalted why)
     {
         if (!HasEscaped) RequireLiveNode().Halt(why);
-        throw new LifeIsOverException();
+        throw new ProcessCrashedException();
     }
 
     public void Note(TraceKind kind, string text, TraceEvent? happened = null)
@@ -227,7 +232,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     private void ReportException(Exception exception)
     {
         // After a crash, running code stops at its next call to the host. That is not a failure.
-        if (IsOver && exception is LifeIsOverException) return;
+        if (IsOver && exception is ProcessCrashedException) return;
         Simulation.Fail(node.Id, exception);
     }
 
@@ -237,7 +242,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     private Instant ToDueTime(TimeSpan length) =>
         Simulation.Now + node.Clock.ToTrueLength(RequireNonNegative(length));
 
-    private Node RequireLiveNode() => IsOver ? throw new LifeIsOverException() : node;
+    private Node RequireLiveNode() => IsOver ? throw new ProcessCrashedException() : node;
 
     internal static TimeSpan RequireNonNegative(TimeSpan length) => length >= TimeSpan.Zero
         ? length
@@ -248,5 +253,5 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 /// <summary>
 /// Thrown in the code of a process that crashed in the middle of a handler, so that it stops there.
 /// </summary>
-internal sealed class LifeIsOverException()
+internal sealed class ProcessCrashedException()
     : Exception("This process has crashed, and a restart makes a new one: ask the cluster or the run for it again.");

@@ -151,7 +151,7 @@ public sealed partial class Simulation
         return this;
     }
 
-    /// <summary>The far ends of a node's links. The list may include the node itself.</summary>
+    /// <summary>Returns the other nodes without the node itself. Throws if none is left.</summary>
     internal static NodeId[] RequireOtherEnds(NodeId node, IEnumerable<NodeId> others)
     {
         var ends = others.Where(other => other != node).ToArray();

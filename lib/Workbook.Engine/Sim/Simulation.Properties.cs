@@ -43,7 +43,7 @@ public sealed partial class Simulation
     }
 
     /// <summary>Checks once more if a property was added after the last event.</summary>
-    internal SimulationException? CheckLateProperties()
+    internal SimulationException? CheckNewInvariants()
     {
         if (_properties.HasUncheckedInvariants && Schedule.Until is null) _properties.Check();
         return Failure;
@@ -123,7 +123,8 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Ends the run without a verdict, unless a script has reached the situation that it is about.
+    /// Checks that a script has reached the situation that it was written to test. If not, the run
+    /// fails as inconclusive.
     /// </summary>
     internal Simulation Require(bool isReached, string otherwise)
     {
@@ -134,7 +135,10 @@ public sealed partial class Simulation
     /// <summary>The time that a script allows for something that must happen.</summary>
     internal TimeSpan ScaleTimeout(TimeSpan timeout) => TimeSpan.FromTicks(timeout.Ticks * Schedule.DeadlineFactor);
 
-    /// <summary>Adds a check for damage, which runs before a missed deadline is reported.</summary>
+    /// <summary>
+    /// Adds a safety check that runs when a liveness property breaks. If it finds damage, such as a
+    /// lost write, the run reports that instead.
+    /// </summary>
     internal void AddFinalCheck(Func<Violation?> check) => _finalChecks.Add(check);
 
     /// <summary>

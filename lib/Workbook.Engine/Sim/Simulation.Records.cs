@@ -37,7 +37,10 @@ public sealed partial class Simulation
     /// <summary>The faults that wait for an action; null until there is one.</summary>
     internal Triggers? Triggers { get; set; }
 
-    /// <summary>Lists a planned fault in a form that says what it did.</summary>
+    /// <summary>
+    /// Replaces an entry of <see cref="Faults"/>. A trigger that has fired uses this to show what
+    /// it did.
+    /// </summary>
     internal void ReplaceFault(PlannedFault original, PlannedFault replacement) =>
         _faults[_faults.IndexOf(original)] = replacement;
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Workbook.Sim;
 
-// A run has one thread at a time. It may change between two calls, as in a notebook.
+// A run belongs to one thread at a time. The thread may change between calls, as in a notebook.
 public sealed partial class Simulation
 {
     private volatile EscapedNode? _escapedNode;
@@ -28,6 +28,8 @@ public sealed partial class Simulation
     internal bool HasEscaped(NodeId node)
     {
         if (OwnerThreadId == Environment.CurrentManagedThreadId) return false;
+
+        // While no thread owns the run, any caller is accepted, unless an escape has ended the run.
         if (OwnerThreadId == 0) return Failure?.InnerException is EscapeException;
         _escapedNode ??= new(node);
         return true;

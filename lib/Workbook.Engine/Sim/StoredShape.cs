@@ -54,6 +54,8 @@ internal static class StoredShape
             throw CreateTypeError(member, type);
 
         var shape = options.GetTypeInfo(type);
+
+        // The kind None is a value with a converter of its own, such as a number or a string.
         if (shape.Kind == JsonTypeInfoKind.Object) CheckObject(shape, member);
         else if (shape.Kind != JsonTypeInfoKind.None) CheckCollection(shape, member);
 
@@ -136,7 +138,8 @@ internal static class StoredShape
 
     private static bool IsBackedBy(MemberInfo member, FieldInfo field)
     {
-        // JSON passes the property Term to the parameter term, which a class may capture.
+        // A field named <term>P holds the captured constructor parameter term. JSON fills that
+        // parameter from the property Term, so case does not matter here.
         var isParameter = field.Name.EndsWith(">P", StringComparison.Ordinal);
         var comparison = isParameter ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
         if (!member.Name.Equals(SourceNameOf(field), comparison)) return false;
@@ -151,7 +154,10 @@ internal static class StoredShape
         .GetMember(SourceNameOf(field), DeclaredMembers)
         .Any(member => member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition == JsonIgnoreCondition.Always);
 
-    /// <summary>The field of a property or a captured parameter X begins with &lt;X>.</summary>
+    /// <summary>
+    /// A field's name in the source. The compiler stores a property or a captured parameter X in a
+    /// field whose name begins with &lt;X>.
+    /// </summary>
     public static string SourceNameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
 
     private static IEnumerable<Type> ListAncestors(Type? type) =>

@@ -7,8 +7,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Workbook.Sim;
 
 /// <summary>
-/// The part of <see cref="StoredShape"/>'s rule that only a value can show. JSON reads back the
-/// declared type, so it loses a subclass, and a collection's comparer.
+/// Checks the values that are stored as JSON, as <see cref="StoredShape"/> checks their types. JSON
+/// reads back only the declared type, so it would lose a subclass or a collection's comparer.
 /// </summary>
 internal static class StoredValues
 {
@@ -37,7 +37,10 @@ internal static class StoredValues
 
         private readonly ConcurrentDictionary<Type, Action<object>?> _checkByType = [];
 
-        /// <summary>Such a member comes back in its order, and nobody can add to it.</summary>
+        /// <summary>
+        /// Whether the member is declared as read-only. It then needs no comparer to stay sorted:
+        /// JSON keeps the order of its items, and nobody can add more.
+        /// </summary>
         private bool IsReadOnly => declared.Name.StartsWith("IReadOnly", StringComparison.Ordinal)
             || declared.Name == typeof(IEnumerable<>).Name;
 
@@ -97,7 +100,9 @@ internal static class StoredValues
     }
 }
 
-/// <summary>A value breaks the rule. JSON adds the path to it, such as <c>$.Log</c>.</summary>
+/// <summary>
+/// A value would not come back as it was. JSON adds the value's path, such as <c>$.Log</c>.
+/// </summary>
 internal sealed class LostValueException(string reason) : JsonException(reason)
 {
     /// <param name="root">The name of the type or member at which the path begins.</param>

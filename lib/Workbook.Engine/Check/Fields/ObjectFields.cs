@@ -52,6 +52,7 @@ internal static class ObjectFields
 
             foreach (var innerField in Flatten(field.Value, flattensRecords, levels - 1))
             {
+                // Everything inside a constructor parameter counts as a parameter, too.
                 var kind = field.Kind == FieldKind.Declared ? innerField.Kind : field.Kind;
                 yield return new ObjectField($"{field.Name}.{innerField.Name}", kind, innerField.Value);
             }
@@ -105,6 +106,7 @@ internal static class ObjectFields
 
     private static NamedField NameField(FieldInfo field)
     {
+        // The compiler stores a primary constructor's parameter x in a field named <x>P.
         var isCapturedParameter = field.Name.EndsWith(">P", StringComparison.Ordinal);
         var kind = isCapturedParameter ? FieldKind.Parameter : FieldKind.Declared;
         return new(StoredShape.SourceNameOf(field), kind, field);

@@ -125,7 +125,10 @@ internal static class ValueWriter
         return prefix + WritePart(value, width - prefix.Length);
     }
 
-    /// <summary>A large key would leave no room for its value, so its name replaces it.</summary>
+    /// <summary>
+    /// A key with many fields would leave no room for its value. If its first field is called
+    /// <c>Name</c>, only that field is shown.
+    /// </summary>
     private static object? ShortenKey(object? key)
     {
         if (key is null || !ObjectFields.CanRead(key.GetType())) return key;
@@ -187,7 +190,10 @@ internal static class ValueWriter
         return count is null ? null : (items.Cast<object?>(), count.Value);
     }
 
-    /// <summary>A read-only wrapper may hold a collection of the reader's own class.</summary>
+    /// <summary>
+    /// The collection inside a read-only wrapper. Enumerating the wrapper itself could run the
+    /// user's code, because the inner collection may be of the user's class.
+    /// </summary>
     private static IEnumerable? Unwrap(object wrapper) => wrapper.GetType()
         .GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
         .Select(field => field.GetValue(wrapper))

@@ -3,8 +3,9 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Compares a viewer's moves with the faults that a run's swarms may draw. It judges at the end,
-/// because a script may plan a swarm after a move.
+/// Checks whether the faults that a viewer adds by hand, the moves, are of the kinds that the run's
+/// <see cref="Swarm"/>s allow. It judges at the end of the run, because a script may plan a swarm
+/// after a move.
 /// </summary>
 internal sealed class FaultModel(Simulation run)
 {

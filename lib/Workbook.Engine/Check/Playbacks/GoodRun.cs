@@ -49,6 +49,7 @@ internal static class GoodRun
         HashSet<(Node, NodeField)> states = [];
         playback.Changed += changedNode =>
         {
+            // Only the first events count, so a run gains nothing by being long.
             if (playback.Run.Events > IdealMessageCount) return;
             foreach (var node in playback.Run.Nodes)
             {

@@ -35,6 +35,8 @@ public sealed class Playback
         Run = ScenarioRun.CreateRun(schedule with { Trace = TraceLimit.Unlimited });
         _faultModel = new(Run);
         _log = new(Run);
+
+        // The budget of events must be large enough to reach the violation.
         if (check.Counterexample is { IsStuck: false } counterexample) _eventsLeft += counterexample.Run.Events;
     }
 
@@ -64,7 +66,8 @@ public sealed class Playback
     {
         if (check.Script is null) return null;
         if (check.Counterexample is not { } counterexample) return GoodRun.Choose(check);
-        if (check.ReproCode is null) return null;
+        var isRepeatable = check.ReproCode is not null;
+        if (!isRepeatable) return null;
         return counterexample.Run.Schedule with { Until = null };
     }
 
@@ -86,9 +89,10 @@ public sealed class Playback
     /// </summary>
     public ScenarioRun Play()
     {
-        // Plan would renumber the script's faults, which a shrunk schedule names by their places.
+        // The moves use Run.At and not Run.Plan. A shrunk schedule refers to the planned faults by
+        // their positions, and more planned faults would shift those.
         foreach (var move in _moves) Run.At(move.At, () => ApplyMove(move));
-        Run.LastMove = Instant.Start + _moves.Select(move => move.At).DefaultIfEmpty().Max();
+        Run.LastManualFaultAt = Instant.Start + _moves.Select(move => move.At).DefaultIfEmpty().Max();
 
         Node? changedNode = null;
         Run.BeforeEach += next => changedNode = next.Node;
@@ -144,7 +148,7 @@ public sealed class Playback
         if (result.Message is not null || _moves.Count == 0) return result;
 
         var timeout = Run.Swarms.Select(swarm => swarm.Timeout).DefaultIfEmpty(1.Seconds()).Max();
-        var end = Run.LastMove + TimeoutsAfterLastMove * timeout;
+        var end = Run.LastManualFaultAt + TimeoutsAfterLastMove * timeout;
         if (end <= Run.Now) return result;
 
         result = ScriptLimits.Enforce(Run, () => ScenarioRun.Play(Run, run => run.RunFor(end - run.Now)));
@@ -163,7 +167,8 @@ public sealed class Playback
 
     private void EndEvent(Node? changedNode)
     {
-        // Without moves, the exploration has judged such histories already.
+        // A new answer can be wrong only if the viewer has added faults, or the exploration has
+        // found violations. Otherwise the costly check is skipped.
         var mayBeWrong = _hasNewAnswer && (_moves.Count > 0 || _exploration.Violations.Count > 0);
         _hasNewAnswer = false;
         if (mayBeWrong && _calls is { Count: <= MaxJudgedCalls })
@@ -173,7 +178,7 @@ public sealed class Playback
         }
 
         Changed?.Invoke(changedNode);
-        if (Run.Now >= Run.LastMove) _eventsLeft--;
+        if (Run.Now >= Run.LastManualFaultAt) _eventsLeft--;
         if (IsTooLong) throw new EndlessRunException("The run is too long to watch.");
     }
 

@@ -46,7 +46,7 @@ internal sealed record EventStory(NodeId? Node, string FallbackText, Message? Me
         return string.Join("; ", clauses);
     }
 
-    /// <summary>States in the process's own words, and remarks.</summary>
+    /// <summary>A line for each change of state and each note among the records.</summary>
     public static IEnumerable<string> ListRemarks(List<TraceRecord> records) =>
         from record in records
         where record.Kind is TraceKind.State or TraceKind.Note
@@ -76,7 +76,8 @@ internal sealed record EventStory(NodeId? Node, string FallbackText, Message? Me
     private static string DescribeArrival(TraceRecord record, TraceView view)
     {
         var label = record.Message is { } message ? view.Label(message) : null;
-        if (label != record.Message?.GetType().Name) label = $"“{label}”";
+        var isTypeName = label == record.Message?.GetType().Name;
+        if (!isTypeName) label = $"“{label}”";
         return record.Kind == TraceKind.Delivered
             ? $"{record.Node} receives {label} from {record.Peer}"
             : $"{label} from {record.Peer} to {record.Node} is lost: {record.Text}";

@@ -21,7 +21,10 @@ internal sealed class FieldReplay(ScenarioRun scenario)
         return new(title, replay.Nodes, steps);
     }
 
-    /// <summary>A deadline or a history is judged after the last event.</summary>
+    /// <summary>
+    /// Adds a last step that shows the violation, unless some step already does. A missed deadline
+    /// or a wrong history is found only after the last event, and so has no step of its own.
+    /// </summary>
     private void AddEnding(List<ReplayStep> steps, string violation)
     {
         var showsViolation = steps.SelectMany(step => step.Verdicts).Any(verdict => !verdict.Holds);
@@ -39,7 +42,10 @@ internal sealed class FieldReplay(ScenarioRun scenario)
     private void ObserveRun(Simulation run)
     {
         if (!run.Trace.IsOn) return;
-        var builder = new ReplayBuilder(run, process => DescribeFields(run[process.Self])) { IsPassive = true };
+        var builder = new ReplayBuilder(run, process => DescribeFields(run[process.Self]))
+        {
+            AvoidsInvariantCalls = true,
+        };
         builder.AddLandmark("fault", step => step.Kind == ReplayKind.Fault);
         _builderByRun[run] = builder;
     }

@@ -17,8 +17,9 @@ internal sealed class ReplayBuilder
     private readonly HashSet<long> _sentMessageIds = [];
 
     /// <summary>
-    /// A page knows which lines of its cells have run (<c>Workbook.Browser/CellLine.cs</c>). The
-    /// function names those since its last call, and is told whether to watch from now on.
+    /// Returns the lines of notebook cells that have run since its last call. Its argument says
+    /// whether to record lines from now on. Only a browser provides this function
+    /// (<c>Workbook.Browser/CellLine.cs</c>).
     /// </summary>
     private readonly Func<bool, string>? _takeLines = AppContext.GetData("Workbook.TakeLines") as Func<bool, string>;
 
@@ -41,10 +42,10 @@ internal sealed class ReplayBuilder
     }
 
     /// <summary>
-    /// Whether only the run's failure tells if an invariant holds. A reader's invariant may throw
-    /// or keep state, so it must not be called again.
+    /// If set, the builder never calls an invariant, and assumes that it holds unless the run has
+    /// failed because of it. A user's invariant may throw or keep state, so extra calls are unsafe.
     /// </summary>
-    public bool IsPassive { get; init; }
+    public bool AvoidsInvariantCalls { get; init; }
 
     public void AddProperty(string name, Func<bool> holds) => _properties.Add((name, holds));
 
@@ -73,8 +74,8 @@ internal sealed class ReplayBuilder
     }
 
     /// <summary>
-    /// The first step. It waits for the first event, so that properties and landmarks can still be
-    /// named before.
+    /// Adds the first step, unless it exists. The constructor can't do that, because properties and
+    /// landmarks are added after it.
     /// </summary>
     private void EnsureFirstStep()
     {
@@ -220,7 +221,7 @@ internal sealed class ReplayBuilder
     private List<ReplayVerdict> CollectChangedVerdicts()
     {
         var changedVerdicts = new List<ReplayVerdict>();
-        var verdicts = IsPassive
+        var verdicts = AvoidsInvariantCalls
             ? _run.InvariantNames.Select(name => (name, Holds: _run.Failure?.Property != name))
             : _properties.Concat(_run.Invariants).Select(property => (property.Name, property.Holds()));
         foreach (var (name, holds) in verdicts)

@@ -36,8 +36,8 @@ internal static class SourceLines
     private static readonly ConcurrentDictionary<(Type Process, Type Message), MethodInfo?> HandlerCache = new();
 
     /// <summary>
-    /// The method of a process that takes in messages of a type: one made for them, otherwise the
-    /// one for all.
+    /// The method of a process that handles a type of message. It is one whose first parameter has
+    /// that type, or else the general handler for all messages.
     /// </summary>
     public static MethodInfo? FindHandler(Type process, Type message) =>
         HandlerCache.GetOrAdd((process, message), static key => ChooseHandler(key.Process, key.Message));
@@ -67,7 +67,7 @@ internal static class SourceLines
 
     private static ReplaySource? LocateMethod(MethodBase method)
     {
-        // A page has neither symbols nor sources, so it names the method.
+        // A browser has neither symbols nor source files, so we give only the method's name.
         if (OperatingSystem.IsBrowser()) return new ReplaySource(FormatSignature(method), Line: 0);
 
         // The body of an async method or an iterator lives in a class of its own.
@@ -184,6 +184,8 @@ internal static class SourceLines
     {
         List<string> excerpt = [.. lines[(firstLine - 1)..Math.Min(lastLine, lines.Length)]];
         if (excerpt.Count > MaxLines) excerpt = [.. excerpt.Take(MaxLines), "…"];
+
+        // Blank lines and the "…" above don't count for the common indentation.
         var indent = excerpt.Where(line => line.Trim().Length > 1)
             .Select(line => line.Length - line.TrimStart().Length)
             .DefaultIfEmpty()

@@ -62,7 +62,11 @@ internal static class StuckPicture
         return picture.Between(from, to + TimeSpan.FromTicks(1));
     }
 
-    /// <summary>A short prelude stays whole, as does a message in flight at the fault.</summary>
+    /// <summary>
+    /// The time at which the picture begins. With few messages before the fault, it is the run's
+    /// start. Otherwise it is a few messages before the fault, or earlier if that is needed to show
+    /// a recent message that is still in flight.
+    /// </summary>
     private static TimeSpan FindStart(SpaceTimeDiagram diagram, TimeSpan faultTime)
     {
         var earlierArrows = diagram.Arrows.Where(arrow => arrow.Sent < faultTime).OrderBy(arrow => arrow.Sent).ToList();
@@ -71,7 +75,10 @@ internal static class StuckPicture
         return inFlight.Append(earlierArrows[^EventsBeforeFault]).Min(arrow => arrow.Sent);
     }
 
-    /// <summary>A request without its immediate reply would look like the cause.</summary>
+    /// <summary>
+    /// Adds the immediate reply of each kept request, and the request of each kept reply. A request
+    /// that is drawn without its reply would look like the reason why the run is stuck.
+    /// </summary>
     private static List<Arrow> CompleteExchanges(IReadOnlyList<Arrow> keptArrows, IReadOnlyList<Arrow> allArrows)
     {
         var arrows = keptArrows.ToHashSet();

@@ -64,7 +64,10 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
         return sentences;
     }
 
-    /// <summary>A later answer makes up for a timeout, but not for a call that is open.</summary>
+    /// <summary>
+    /// The calls that are still open, and then all calls since the last answered one. An earlier
+    /// timeout does not matter, because the caller has had an answer since.
+    /// </summary>
     private static IEnumerable<ScriptLog.Call> ListUnansweredCalls(IEnumerable<ScriptLog.Call> calls)
     {
         var openCalls = calls.Where(call => !call.Pending.IsOver);
@@ -86,6 +89,7 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
         var isReplyInFlight = exchange is [.., var latest] && latest.Kind == TraceKind.Sent && IsReply(latest);
         if (isReplyInFlight) return null;
 
+        // The last arrival or loss. If there is none, we get a default record without a message.
         var end = exchange.FindLast(record => record.Kind != TraceKind.Sent);
         if (end.Message is null) return null;
         var noun = IsReply(end) ? "reply" : "request";
@@ -102,7 +106,7 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     private static string DescribeDrop(TraceRecord drop) => drop.Text switch
     {
         SimulatedNetwork.CutOff => "was lost on a cut link",
-        _ when drop.Text == SimulatedNetwork.Lost || TracePictures.IsLeftOut(drop) => "was lost",
+        _ when drop.Text == SimulatedNetwork.Lost || TracePictures.IsDroppedByShrinking(drop) => "was lost",
         _ => $"arrived while {drop.Node} was down",
     };
 
@@ -153,7 +157,9 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
         return IsRecent(lastSend) ? [] : [$"No process sends a message after {Words.Time(lastSend.Time.SinceStart)}."];
     }
 
-    /// <summary>Whether an event is in the second half of the wait after the faults.</summary>
+    /// <summary>
+    /// Whether an event is closer to the end of the run than to the end of the faults.
+    /// </summary>
     private bool IsRecent(TraceRecord record)
     {
         var runEnd = run.Failure?.Time ?? run.Now;

@@ -138,7 +138,8 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> nextReque
 
                 if (step.ChooseSteps is { } chooseSteps)
                 {
-                    // Earlier events of other requests must happen before this decision.
+                    // This request has computed its way ahead of the run's clock. The decision may
+                    // depend on other requests, so it waits until the clock has caught up.
                     if (now > run._now)
                     {
                         run._events.Add(now, this);

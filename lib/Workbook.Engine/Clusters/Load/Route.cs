@@ -52,8 +52,8 @@ public sealed class Route(string kind)
     public Route Wait(TimeSpan length) => WithStep(new Step(RequireNonNegative(length)));
 
     /// <summary>
-    /// Asks several servers at the same time, from where it is, and goes on there when enough have
-    /// answered.
+    /// Sends a question to each server in parallel. Unlike with <see cref="To"/>, the request stays
+    /// where it is, and goes on from there when enough answers have come back.
     /// </summary>
     /// <param name="cost">The service time at each server.</param>
     /// <param name="answers">

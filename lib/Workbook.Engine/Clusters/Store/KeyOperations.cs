@@ -3,9 +3,9 @@ using Workbook.Sim;
 namespace Workbook.Clusters;
 
 /// <summary>
-/// Every kind of request on one key. Most values are new, so that a read shows whose write it has
-/// found. The others are empty or repeated. The history has no error codes, and its model takes a
-/// missing key for an empty one, so this class checks those.
+/// Every kind of request on one key. Most written values are unique, so that a read shows whose
+/// write it has found; the rest are empty or repeated. This class also checks two things that the
+/// linearizability checker can't see: error codes, and whether a key is missing or only empty.
 /// </summary>
 internal sealed class KeyOperations(Simulation run, string key)
 {

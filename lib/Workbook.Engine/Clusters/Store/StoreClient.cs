@@ -52,7 +52,10 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     /// <summary>The number of requests begun.</summary>
     public int RequestCount { get; private set; }
 
-    /// <summary>A value that no client has written before: <c>c2.14,</c></summary>
+    /// <summary>
+    /// A value that no client has written before, such as <c>c2.14,</c> for the 14th value of c2.
+    /// The final comma separates values that are appended to one key.
+    /// </summary>
     public string NewValue()
     {
         _valueCount++;
@@ -135,8 +138,8 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     }
 
     /// <summary>
-    /// Makes a request once the client's earlier ones are answered. With several open, servers
-    /// could not tell a late copy of one from the next.
+    /// Makes a request once the client's earlier ones are answered. Servers detect duplicates by
+    /// the latest sequence number, which works only if each client has one open request.
     /// </summary>
     private async Task<KeyValueReply> QueueRequest(
         Func<long, KeyValueRequest> createRequest, string function, string? argument = null, string? expected = null)
@@ -186,7 +189,7 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
 
             if (!_options.SameSequenceOnRetry)
             {
-                // Without the rule each attempt is a request of its own.
+                // With a new number, the servers take the next attempt for a new request.
                 _sequence++;
                 request = request with { Sequence = _sequence };
             }

@@ -206,7 +206,8 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         new(client, name, async process => StoreWords.Of(await request((StoreClient)process)));
 
     /// <summary>
-    /// Judges the clients' history. Its violation replaces any other, because it says more.
+    /// Judges the clients' history. A violation in it replaces any earlier violation of the run,
+    /// because it shows what a client saw.
     /// </summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {

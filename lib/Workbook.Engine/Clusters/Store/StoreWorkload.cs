@@ -78,7 +78,7 @@ public sealed record StoreWorkload
 public sealed record PlannedRequest(TimeSpan At, NodeId Client, int Number, string Function, string Key)
     : PlannedFault(At)
 {
-    /// <summary>The value that it writes, which is unique.</summary>
+    /// <summary>The unique value that it writes. The comma separates appended values.</summary>
     public string Value => string.Create(CultureInfo.InvariantCulture, $"{Client}.{Number},");
 
     internal override void Apply(Simulation run)

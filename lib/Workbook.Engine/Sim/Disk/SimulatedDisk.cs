@@ -105,6 +105,8 @@ public sealed class SimulatedDisk : IDisk
     public void Flush()
     {
         CheckWritable(file: "", extraBytes: 0);
+
+        // A fault may strike just before the flush. Null means that the action sends no message.
         if (_unflushed.Count > 0) _node.Simulation.BeforeAction?.Invoke(_node, null);
         _unflushed.Clear();
     }

@@ -9,7 +9,8 @@ namespace Workbook.Sim;
 /// </summary>
 /// <remarks>
 /// An <c>async</c> method keeps its exception in its task. If nobody awaits the task, .NET tells of
-/// the exception only when it collects the task. So this object must not refer to its run.
+/// the exception only when it collects the task. So this object must not refer to its run, which
+/// would keep the task alive.
 /// </remarks>
 internal sealed class BlindSpot
 {
@@ -23,7 +24,10 @@ internal sealed class BlindSpot
     /// <summary>Whether this thread plays a reader's script.</summary>
     public static bool IsWatching => s_watchedRun is not null;
 
-    /// <summary>Begins to listen for exceptions. A browser can't wait for its collector.</summary>
+    /// <summary>
+    /// Begins to listen for exceptions. It does nothing in a browser, where we can't wait for the
+    /// garbage collector to report unobserved tasks.
+    /// </summary>
     public static void ListenForExceptions()
     {
         if (OperatingSystem.IsBrowser()) return;
@@ -54,7 +58,7 @@ internal sealed class BlindSpot
         if (s_watchedRun is not { } run) return;
         if (run.BlindSpot?._warning is not null) return;
 
-        // A checker may use all cores.
+        // Only the user's own calls are mistakes. The library's checkers may use other threads.
         if (!CodePlace.IsCalledByUser(new StackTrace())) return;
 
         var escape = new EscapeException(mistake, new StackTrace(fNeedFileInfo: true));
@@ -85,7 +89,7 @@ internal sealed class BlindSpot
 
     private static void OnThrown(Exception exception)
     {
-        if (exception is LifeIsOverException or SimulationException or OutOfMemoryException) return;
+        if (exception is ProcessCrashedException or SimulationException or OutOfMemoryException) return;
         if (SynchronizationContext.Current is not SimulatedHost { RunsUserCode: true, Node: var node }) return;
         var spot = GetOrCreate(node.Simulation);
         if (exception is AssertionException) OnMistake(node, exception.Message);

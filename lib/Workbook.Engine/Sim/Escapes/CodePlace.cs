@@ -19,15 +19,15 @@ internal static class CodePlace
 
     private enum Owner
     {
-        Reader,
+        User,
         DotNet,
         Library,
         Mutant,
     }
 
     /// <summary>
-    /// The innermost method that is not the library's or .NET's own, with its line: there the
-    /// reader looks first. Null if there is no such method.
+    /// The innermost method of the user's code on the stack, with its line. Null if all methods are
+    /// the library's or .NET's.
     /// </summary>
     public static string? Of(StackTrace stack)
     {
@@ -128,13 +128,13 @@ internal static class CodePlace
         if (DotNetKeys.Contains(keyToken)) return Owner.DotNet;
         try
         {
-            if (assembly.GetCustomAttribute<CourseCodeAttribute>() is not { } attribute) return Owner.Reader;
+            if (assembly.GetCustomAttribute<CourseCodeAttribute>() is not { } attribute) return Owner.User;
             return attribute.IsMutant ? Owner.Mutant : Owner.Library;
         }
         catch (Exception error) when (error is IOException or TypeLoadException)
         {
             // Another attribute needs a missing assembly, as in a trimmed program. Ours never do.
-            return Owner.Reader;
+            return Owner.User;
         }
     }
 }

@@ -14,6 +14,9 @@ internal sealed class EscapeException(string mistake, StackTrace? stack = null, 
 
     public const string Pool = $"hands work to another thread. {Advice}, and use Disk for files";
 
+    /// <summary>
+    /// For work that went to the pool's shared queue, where a run can't take it back.
+    /// </summary>
     public const string SharedPool = $"hands work to another thread. {Advice}. "
         + "Read a Channel with ReadAsync or WaitToReadAsync, without ConfigureAwait(false), and not with ReadAllAsync";
 

@@ -39,7 +39,8 @@ internal sealed class PoolQueue
     {
         if (LocalsField is null || PopMethod is null || MoveNextMethod is null || ExecuteMethod is null) return;
 
-        // The constructor and the finalizer would show the queue to the pool's threads.
+        // Create the pool's per-thread state without its constructor and its finalizer. They would
+        // show our queue to the pool's threads, which could then steal its work.
         _locals = RuntimeHelpers.GetUninitializedObject(LocalsType!);
         GC.SuppressFinalize(_locals);
         _queue = Activator.CreateInstance(QueueField!.FieldType, nonPublic: true);
@@ -53,7 +54,7 @@ internal sealed class PoolQueue
     public static void EnablePoolEvents() =>
         GlobalQueue?.GetType().GetMethod("RefreshLoggingEnabled", AnyMember)?.Invoke(GlobalQueue, null);
 
-    /// <summary>Gives the thread its own queue back, if it has lent one.</summary>
+    /// <summary>Gives the thread its own queue back, if it is using one of ours.</summary>
     public static void EndDiversion()
     {
         if (s_originalLocals is null) return;

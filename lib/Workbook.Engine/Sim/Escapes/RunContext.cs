@@ -13,10 +13,12 @@ namespace Workbook.Sim;
 /// </remarks>
 internal abstract class RunContext : SynchronizationContext
 {
-    // A stack trace takes as long as a hundred events, so only the first few are taken.
+    // A hand-over is one piece of work that the code gives to the thread pool. Only the first few
+    // get a stack trace, because one trace takes as long as a hundred events.
     private const int MaxTracedHandOvers = 4;
 
-    // Code that yields forever must reach the event queue, which notices endless loops.
+    // After this many rounds, continuations go through the event queue instead of running at once.
+    // The event loop can then notice code that yields forever.
     private const int MaxRoundsInPlace = 1_000;
 
     private PoolQueue? _pool;
@@ -62,8 +64,9 @@ internal abstract class RunContext : SynchronizationContext
         throw new NotSupportedException("A run has one thread; nothing can be run on it from outside.");
 
     /// <summary>
-    /// .NET calls this before the thread blocks. Another run may release a lock, but only this
-    /// thread could complete a task of this run.
+    /// .NET calls this before the thread blocks. Waiting for a lock is allowed, because another
+    /// thread can release it. Waiting for a task is an error, because only this thread could
+    /// complete it.
     /// </summary>
     public sealed override int Wait(nint[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
@@ -96,14 +99,15 @@ internal abstract class RunContext : SynchronizationContext
     {
         for (var round = 0; _pendingHandOvers > 0; round++)
         {
-            var count = _pendingHandOvers;
+            var handOverCount = _pendingHandOvers;
             var work = _pool!.TakeAll();
             var foreignWork = work.Find(item => !PoolQueue.IsContinuation(item));
             _pendingHandOvers = 0;
-            if (foreignWork is not null || work.Count < count)
+            var hasMissedWork = work.Count < handOverCount;
+            if (foreignWork is not null || hasMissedWork)
             {
-                // The stack is that of the last hand-over.
-                var stack = count == 1 ? _lastHandOverStack : null;
+                // Only the last hand-over's stack is kept. With several, it may be the wrong one.
+                var stack = handOverCount == 1 ? _lastHandOverStack : null;
                 Fail(foreignWork is null
                     ? new(EscapeException.SharedPool, stack)
                     : new(EscapeException.Pool, stack, PoolQueue.MethodOf(foreignWork)));

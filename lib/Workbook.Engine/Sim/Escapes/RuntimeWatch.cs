@@ -32,6 +32,7 @@ internal sealed class RuntimeWatch : EventListener
 
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
+        // A diversion is only for the work that the previous event announced.
         PoolQueue.EndDiversion();
         var mistake = eventData.EventName switch
         {
@@ -49,6 +50,9 @@ internal sealed class RuntimeWatch : EventListener
         else context.ReportEscape(mistake);
     }
 
-    /// <summary>A notebook's console may use timers and threads of its own.</summary>
+    /// <summary>
+    /// Whether this thread is writing to the console, and so holds its lock. A notebook's console
+    /// may use timers and threads, which are not the user's mistake.
+    /// </summary>
     public static bool IsPrinting => Monitor.IsEntered(Console.Out) || Monitor.IsEntered(Console.Error);
 }

@@ -10,7 +10,10 @@ internal abstract record ActionTrigger(TimeSpan At, TimeSpan Wait, int Skip) : P
 {
     public override TimeSpan Ends => At + Wait;
 
-    /// <summary>A trigger that fires is replaced by its fault in the run's list.</summary>
+    /// <summary>
+    /// Describes a trigger that has not fired. Once it fires, the resulting fault takes its place
+    /// in <see cref="Simulation.Faults"/>.
+    /// </summary>
     public sealed override string ToString() => FormatLine($"a trigger waits");
 
     internal override void Apply(Simulation run)
@@ -58,8 +61,11 @@ internal sealed record CrashTrigger(TimeSpan At, TimeSpan Wait, int Skip, Outage
 {
     private protected override bool CanHit(Node actor, Delivery? delivery)
     {
-        if (actor.Id != Outage.Node || SynchronizationContext.Current != actor.Host) return false;
-        if (NeedsSend && actor.EventOfLastSend != actor.Simulation.Events) return false;
+        var isInOwnHandler = SynchronizationContext.Current == actor.Host;
+        if (actor.Id != Outage.Node || !isInOwnHandler) return false;
+
+        var hasSentInThisEvent = actor.EventOfLastSend == actor.Simulation.Events;
+        if (NeedsSend && !hasSentInThisEvent) return false;
         return Outage.Swarm.CanCrash(actor);
     }
 
@@ -68,7 +74,7 @@ internal sealed record CrashTrigger(TimeSpan At, TimeSpan Wait, int Skip, Outage
         var action = delivery is null ? "write to its disk" : $"send {delivery.Message.GetType().Name}";
         run.Record(TraceKind.Note, Outage.Node, $"is about to {action}");
         Inject(run, Outage with { At = run.Now.SinceStart });
-        throw new LifeIsOverException();
+        throw new ProcessCrashedException();
     }
 }
 
@@ -111,7 +117,8 @@ internal sealed record MessageTrigger(
         };
         Inject(run, fault);
 
-        // Delays add up, and they are over only when the last late message has arrived.
+        // The fault is over only when the last delayed message has arrived. That message suffers
+        // both its link's extra delay and its own.
         var lastLateSend = Kind == FaultKinds.Holds ? now + Length : now;
         run.ExtendFaults(lastLateSend + delivery.Link.ExtraDelay + delivery.ExtraDelay);
     }

@@ -198,7 +198,10 @@ public sealed record FaultProfile
         });
     }
 
-    /// <summary>The time until the next fault. Without a mean, it lasts to the end.</summary>
+    /// <summary>
+    /// The time until the next fault. A null mean stands for never, and gives a gap that reaches
+    /// the end of the plan.
+    /// </summary>
     private TimeSpan DrawGap(Rng random, TimeSpan? mean) => mean is null ? Until : DrawTime(random, mean.Value);
 
     /// <summary>Draws faults of one kind as a Poisson process. They may overlap.</summary>
@@ -216,6 +219,8 @@ public sealed record FaultProfile
     private static (NodeId From, NodeId To) DrawLink(Rng random, IReadOnlyList<NodeId> nodes)
     {
         var from = random.Next(nodes.Count);
+
+        // An offset from 1 to Count - 1 picks any node but the sender.
         var to = (from + random.Next(1, nodes.Count)) % nodes.Count;
         return (nodes[from], nodes[to]);
     }

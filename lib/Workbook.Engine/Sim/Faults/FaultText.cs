@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Workbook.Sim;
 
 /// <summary>
-/// Reads and writes the faults that a reader can cause by hand. The words are the faults' own, and
-/// the time is exact: <c>12.5ms crash s1</c>.
+/// Reads and writes the faults that a user can cause by hand: <c>12.5ms crash s1</c>. The text is
+/// that of the fault's <c>ToString</c>, but the time is not rounded.
 /// </summary>
 internal static class FaultText
 {

@@ -1,8 +1,9 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// Turns a <see cref="TriggeredFault"/> into ordinary faults, at the moment when it fires. The
-/// victim is the node that acts, or the receiver of its message. The other one is the peer.
+/// Turns a <see cref="TriggeredFault"/> into ordinary faults, at the moment when it fires. Of the
+/// acting node and the receiver of its message, one becomes the victim, and the other the peer. The
+/// probabilities and factors here are heuristics, which only vary the faults.
 /// </summary>
 internal sealed class HarmPlan
 {
@@ -45,28 +46,32 @@ internal sealed class HarmPlan
     public List<PlannedFault> Draw()
     {
         if (_harm == HarmKind.Crash) return DrawCrashes(downtime: _length);
-        if (_harm == HarmKind.Reboot && _victim.Disk.Used > 0) return DrawCrashes(downtime: _swarm.Request / 50);
+
+        var hasSavedState = _victim.Disk.Used > 0;
+        var rebootTime = _swarm.Request / 50;
+        if (_harm == HarmKind.Reboot && hasSavedState) return DrawCrashes(downtime: rebootTime);
 
         // All other harms need a message between two nodes.
         if (_outgoingMessage is null || _victim == _peer) return [];
 
-        var canWait = !_swarm.Synchronous.Contains(_victim.Id);
+        var toleratesDelay = !_swarm.Synchronous.Contains(_victim.Id);
         return _harm switch
         {
-            HarmKind.Repeat when canWait && !_run.Network.Options.InOrder => DrawOldMessages(),
+            HarmKind.Repeat when toleratesDelay && !_run.Network.Options.InOrder => DrawOldMessages(),
             HarmKind.Cut => DrawCut(),
-            HarmKind.Pause when canWait => DrawPause(),
+            HarmKind.Pause when toleratesDelay => DrawPause(),
             HarmKind.Delay => DrawDelay(_outgoingMessage),
-            HarmKind.Hold when canWait => DrawHold(),
+            HarmKind.Hold when toleratesDelay => DrawHold(),
             _ => [],
         };
     }
 
     private List<PlannedFault> DrawCrashes(TimeSpan downtime)
     {
-        // A power failure hits all machines of a kind. Only those with disks can survive it.
+        // A power failure hits all machines that run the victim's program. It is drawn only if the
+        // victim keeps state on its disk, because no state in memory could survive it.
         var isPowerFailure = _random.Chance(0.2) && _victim.Disk.Used > 0;
-        var nodes = isPowerFailure ? ListNodesLike(_victim) : [_victim.Id];
+        var nodes = isPowerFailure ? ListNodesWithSameProgram(_victim) : [_victim.Id];
         CrashLoss? loss = _random.Chance(0.7) ? CrashLoss.All : null;
 
         List<PlannedFault> faults = [];
@@ -109,13 +114,17 @@ internal sealed class HarmPlan
 
     private List<PlannedFault> DrawDelay(Delivery delivery)
     {
-        var candidates = _random.Chance(0.3) ? ListNodesLike(delivery.To) : [delivery.To.Id];
+        var candidates = _random.Chance(0.3) ? ListNodesWithSameProgram(delivery.To) : [delivery.To.Id];
         NodeId[] receivers = [.. candidates.Except(_swarm.Synchronous)];
         var duration = _random.Pick([_swarm.Request / 4, _swarm.Timeout, _length]);
         if (receivers.Length == 0) return [];
         return [new LateMessagesFault(Now, duration, delivery.Message.GetType(), receivers, By: _length)];
     }
 
+    /// <summary>
+    /// Delays the messages to the victim, and then cuts it off. Clients send requests just before
+    /// and just after the delayed messages arrive.
+    /// </summary>
     private List<PlannedFault> DrawHold()
     {
         var farSide = DrawFarSide();
@@ -128,12 +137,15 @@ internal sealed class HarmPlan
         return [.. slowLinks, .. cuts, .. requestsBeforeArrival, .. requestsAfterArrival];
     }
 
-    /// <summary>The victim loses its peer and all machines like it, or nearly everybody.</summary>
+    /// <summary>
+    /// Draws the nodes that the victim is separated from: its peer, often all nodes with the peer's
+    /// program, and a random share of the others.
+    /// </summary>
     private List<NodeId> DrawFarSide()
     {
         var share = _random.Pick([0, 0.6, 1]);
         var losesAllPeers = share == 0 || _random.Chance(0.5);
-        var peers = losesAllPeers ? ListNodesLike(_peer) : [_peer.Id];
+        var peers = losesAllPeers ? ListNodesWithSameProgram(_peer) : [_peer.Id];
         var randomNodes = _run.Nodes.Select(node => node.Id).Where(_ => _random.Chance(share));
         return [.. randomNodes.Union(peers).Except([_victim.Id])];
     }
@@ -167,6 +179,6 @@ internal sealed class HarmPlan
         return requests;
     }
 
-    private IEnumerable<NodeId> ListNodesLike(Node example) =>
-        _run.Nodes.Where(node => node.Program == example.Program).Select(node => node.Id);
+    private IEnumerable<NodeId> ListNodesWithSameProgram(Node example) =>
+        _run.Nodes.Where(node => node.ProcessType == example.ProcessType).Select(node => node.Id);
 }

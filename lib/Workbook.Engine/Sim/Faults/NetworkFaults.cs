@@ -50,10 +50,13 @@ internal sealed record LateDeliveryFault(TimeSpan At, TimeSpan By, Delivery Deli
         else Delivery.ExtraDelay += By;
     }
 
-    /// <summary>A message has no number if its sender crashed just before sending it.</summary>
+    /// <summary>
+    /// Delivers the copy, unless the sender crashed just before sending the original.
+    /// </summary>
     private void DeliverCopy(Simulation run)
     {
-        if (Delivery.Number > 0) new OldMessagesFault(Ends, [Delivery]).Apply(run);
+        var wasSent = Delivery.Number > 0;
+        if (wasSent) new OldMessagesFault(Ends, [Delivery]).Apply(run);
     }
 
     public override string ToString()

@@ -214,6 +214,8 @@ public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeS
     {
         var clock = run[Node].Clock;
         clock.SetOffset(clock.Offset + jump);
+
+        // Rounding removes the floating-point error that adding and undoing a drift would leave.
         clock.SetDrift(Math.Round(clock.Drift + drift, digits: 12));
         run.RecordFault(Node, description);
     }

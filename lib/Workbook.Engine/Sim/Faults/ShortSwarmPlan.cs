@@ -3,7 +3,8 @@ namespace Workbook.Sim;
 /// <summary>One seed's plan of a <see cref="Swarm"/> with <see cref="Swarm.During"/>.</summary>
 /// <remarks>
 /// A small protocol uses few links, each for a moment. A fault at a random time and place would
-/// mostly miss, so these faults wait for a message, and hit that message or its link.
+/// mostly miss, so these faults wait for a message, and hit that message or its link. The
+/// probabilities and factors here are heuristics, which only vary the faults.
 /// </remarks>
 internal sealed class ShortSwarmPlan(Swarm swarm, int swarmIndex, Simulation run, TimeSpan during)
 {
@@ -64,6 +65,8 @@ internal sealed class ShortSwarmPlan(Swarm swarm, int swarmIndex, Simulation run
     {
         var victims = ListVictims(kind);
         var node = _random.Pick(victims);
+
+        // The number of fitting actions that a trigger lets pass. Repeated entries are likelier.
         var skip = _random.Pick([0, 0, 0, 1, 1, 2]);
         return kind switch
         {
@@ -77,7 +80,10 @@ internal sealed class ShortSwarmPlan(Swarm swarm, int swarmIndex, Simulation run
         };
     }
 
-    /// <summary>Few handlers act after a send, so a crash that needs one waits early.</summary>
+    /// <summary>
+    /// Draws a crash inside a handler. Few handlers do anything more after a send. So a crash that
+    /// must follow a send skips fewer chances, and often waits from the plan's start.
+    /// </summary>
     private CrashTrigger DrawCrashInHandler(OutageFault outage, int skip)
     {
         if (_random.Chance(0.4)) return new(outage.At, during, skip, outage, NeedsSend: false);
@@ -86,6 +92,7 @@ internal sealed class ShortSwarmPlan(Swarm swarm, int swarmIndex, Simulation run
         return new(at, during, skip / 2, outage, NeedsSend: true);
     }
 
+    /// <summary>One side of a partition: the node, and maybe some others, but never all.</summary>
     private List<NodeId> DrawSide(NodeId node, List<NodeId> nodes)
     {
         var share = _random.Pick([0, 0.4]);

@@ -112,7 +112,7 @@ public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
     /// Draws a plan that begins at the run's present time, for the nodes that it has now. Without
     /// <see cref="During"/>, it has 20 to 400 steps, and one plan in 40 has five times as many.
     /// Each step is a fault, or one of the run's <see cref="Simulation.Operations"/>, if there are
-    /// any. The faults that wait come on top.
+    /// any. Faults that wait for a machine's action don't count as steps.
     /// </summary>
     /// <exception cref="ArgumentException">
     /// A setting is out of range or needs <see cref="During"/>, or a node is missing.

@@ -4,7 +4,8 @@ namespace Workbook.Sim;
 /// <remarks>
 /// The plan first draws its mix: the kinds of operations and faults, their weights, and the pace.
 /// Then it walks through time, and adds an operation or a fault at each step. Most numbers are
-/// log-uniform, so that each order of magnitude is equally likely.
+/// log-uniform, so that each order of magnitude is equally likely. Their bounds are heuristics.
+/// A mix is a list in which an option occurs as often as its weight says.
 /// </remarks>
 internal sealed class SwarmPlan(Swarm swarm, Simulation run)
 {
@@ -36,6 +37,9 @@ internal sealed class SwarmPlan(Swarm swarm, Simulation run)
         Both,
     }
 
+    /// <summary>
+    /// Odd seeds also get triggers: faults that wait for an action (<see cref="TriggeredFault"/>).
+    /// </summary>
     private bool HasTriggers => run.Seed % 2 == 1;
 
     public IReadOnlyList<PlannedFault> Draw()
@@ -76,10 +80,16 @@ internal sealed class SwarmPlan(Swarm swarm, Simulation run)
         return isLongPlan ? 5 * steps : steps;
     }
 
-    /// <summary>Triggers need a system that is well enough to do something.</summary>
+    /// <summary>
+    /// The share of steps that are faults. It is lower with triggers, because they fire only while
+    /// the system is healthy enough to act.
+    /// </summary>
     private double DrawFaultShare() => HasTriggers ? DrawBetween(0.005, 0.1) : DrawBetween(0.04, 0.5);
 
-    /// <summary>Triggers need time for the system to recover.</summary>
+    /// <summary>
+    /// The longest pause between steps. With triggers it tends to be longer, so that the system can
+    /// recover.
+    /// </summary>
     private TimeSpan DrawLongestGap()
     {
         var recoveryTime = HasTriggers ? swarm.Timeout / 3 : swarm.Timeout / 10;
@@ -148,9 +158,10 @@ internal sealed class SwarmPlan(Swarm swarm, Simulation run)
     private int DrawWeight(double chanceOfUse) => _random.Chance(chanceOfUse) ? _random.Next(1, 4) : 0;
 
     /// <summary>
-    /// Sets triggers in groups. The first of a group soon fires, and the others wait for something
-    /// rare, which is often the recovery from the first. Some wait for the same kinds throughout
-    /// the run, so that one leader after another fails at the same point.
+    /// Adds triggers in groups. The first of a group has a high chance, and soon fires. The others
+    /// wait for a rare action, which is often part of the recovery from the first. A trigger's salt
+    /// picks the kinds of actions that set it off. Some triggers share one salt, so that one leader
+    /// after another fails at the same point.
     /// </summary>
     private void AddTriggers(TimeSpan from)
     {
@@ -286,7 +297,9 @@ internal sealed class SwarmPlan(Swarm swarm, Simulation run)
         return links;
     }
 
-    /// <summary>Bad luck often stays with one machine, which is still recovering.</summary>
+    /// <summary>
+    /// Draws a node. It favors the previous victim, to hit a node that is recovering.
+    /// </summary>
     private NodeId DrawVictim(NodeId[] nodes)
     {
         if (_lastVictim is { } lastVictim && nodes.Contains(lastVictim) && _random.Chance(0.3)) return lastVictim;

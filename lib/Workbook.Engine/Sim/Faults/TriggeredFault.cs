@@ -36,7 +36,7 @@ internal enum HarmKind
 /// <param name="Length">The duration of the harm.</param>
 /// <param name="Harm">The harm.</param>
 /// <param name="Salt">Hashed with each kind of action, to pick the kinds that set it off.</param>
-/// <param name="Chance">The chance that a common kind is picked. A rare one has more.</param>
+/// <param name="Chance">The chance that a common kind is picked. Rare kinds get more.</param>
 /// <param name="Seed">Decides the details of the harm.</param>
 /// <param name="Swarm">The system's time scales, and the faults that it allows for.</param>
 internal sealed record TriggeredFault(
@@ -46,6 +46,10 @@ internal sealed record TriggeredFault(
     /// <summary>The longest time that it waits.</summary>
     public TimeSpan MaxWait => 3 * Swarm.Timeout;
 
+    /// <summary>
+    /// An upper bound. The two timeouts cover the parts of a harm that outlast its length, such as
+    /// the cut that follows held messages.
+    /// </summary>
     public override TimeSpan Ends => At + MaxWait + Length + 2 * Swarm.Timeout;
 
     /// <summary>The action and the faults that followed it, once it has happened.</summary>

@@ -9,7 +9,8 @@ namespace Workbook.Sim;
 /// it happens, and sorts these actions into kinds, without knowing the system.
 /// </summary>
 /// <remarks>
-/// Two actions are of one kind if they have the same shape, and follow the same event and action.
+/// The shape of a message is a hash of its types, flags and enums. Two actions are of one kind if
+/// they have the same shape, respond to the same type of event, and follow actions of equal shape.
 /// A trigger favors rare kinds, because a new leader's first message matters more than a heartbeat.
 /// </remarks>
 internal sealed class Triggers
@@ -61,12 +62,15 @@ internal sealed class Triggers
     {
         var run = node.Simulation;
         if (run.Now > run.FaultsEnd) return;
+
+        // Only the actions of the node's own code count, and not those of the script.
         if (node.Host is not { } host || SynchronizationContext.Current != host) return;
 
         var kind = ClassifyAction(delivery);
         _countByKind[kind] = _countByKind.GetValueOrDefault(kind) + 1;
         _actionCount++;
 
+        // At most one trigger fires per instant.
         if (_firedAt == run.Now) return;
         if (delivery is not null && !run.Network.Connects(node.Id, delivery.To.Id)) return;
 
@@ -88,7 +92,7 @@ internal sealed class Triggers
 
             _waitingFaults.RemoveAt(index);
             _firedAt = run.Now;
-            if (host.IsOver) throw new LifeIsOverException();
+            if (host.IsOver) throw new ProcessCrashedException();
             return;
         }
     }

@@ -58,6 +58,7 @@ public abstract record Delay
 
         public override TimeSpan Draw(Rng random)
         {
+            // Inverse transform sampling: for a uniform u in (0, 1], u^(-1/shape) is Pareto.
             var ticks = Min.Ticks * Math.Pow(1 - random.NextDouble(), -1 / Shape);
             return ticks < MaxDelay.Ticks ? new TimeSpan((long)ticks) : MaxDelay;
         }

@@ -21,6 +21,7 @@ internal sealed class Link(Node from, Node to, Rng random)
     /// </summary>
     public Rng FaultRandom => _faultRandom ??= random.Fork("fate");
 
+    /// <summary>Holds the priority of this link's messages, under a priority schedule.</summary>
     public Lane Lane { get; } = new();
 
     /// <summary>The number of messages sent over this link.</summary>
@@ -94,7 +95,8 @@ internal sealed class Links(Node from)
         }
         catch (ArgumentException error) when (SynchronizationContext.Current is SimulatedHost { RunsUserCode: true })
         {
-            var isFirstBoot = from.Program is null;
+            // A node learns its program's type only when its first boot has ended.
+            var isFirstBoot = from.ProcessType is null;
             var mistake = isFirstBoot
                 ? $"{error.Message} Add runs Start at once, so await Sleep(TimeSpan.Zero) before the first message."
                 : error.Message;

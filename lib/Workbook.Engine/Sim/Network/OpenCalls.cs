@@ -51,6 +51,8 @@ internal sealed class OpenCalls<TCall> where TCall : class, IOpenCall
             return null;
         }
 
+        // A reply that is not final, such as "ask another server", ends only the current attempt.
+        // So it counts only if it comes from the node that this attempt has asked.
         var isFromLastCallee = from == call.To;
         return isFinal || isFromLastCallee ? call : null;
     }

@@ -1,8 +1,9 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// One request that is sent again until it is answered. Every attempt counts: an answer to an
-/// earlier one is as good as an answer to the last, however late it comes.
+/// Ties together the attempts of one request, so that a late reply to an earlier attempt still
+/// counts. Create one per request, and pass it to every <c>Call</c> of your retry loop. It sends
+/// nothing by itself.
 /// </summary>
 /// <param name="settles">
 /// Decides whether an answer ends the request; by default, every answer does. "Ask another server"
@@ -15,7 +16,10 @@ public sealed class RetriedCall(Func<Message, bool>? settles = null)
     /// <summary>The number that all attempts share; 0 before the first.</summary>
     internal long Number { get; set; }
 
-    /// <summary>The quorum that the reply is for. Nobody waits once it is complete.</summary>
+    /// <summary>
+    /// For a request of <c>CallQuorum</c>, the task that waits for the quorum. Once that task is
+    /// complete, nobody needs this reply.
+    /// </summary>
     internal Task? Quorum { get; init; }
 
     internal bool IsFinalReply(Message answer) => settles is null || settles(answer);

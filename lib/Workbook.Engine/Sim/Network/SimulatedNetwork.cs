@@ -181,12 +181,14 @@ public sealed partial class SimulatedNetwork
             return;
         }
 
+        // If the schedule chooses every step, messages take no time: they arrive when chosen.
         if (_simulation.ChosenOrder is not null)
         {
             _simulation.Plan(_simulation.Now, delivery);
             return;
         }
 
+        // On a link that keeps order, a message waits behind those that were stopped on their way.
         if (link.Parked is { Count: > 0 } && Options.InOrder)
         {
             link.Parked.Add((delivery, delay));
@@ -240,6 +242,8 @@ public sealed partial class SimulatedNetwork
         }
 
         if (DecideReordering(delivery)) arrival += Options.ReorderDelay.Draw(link.FaultRandom);
+
+        // The link's extra delay is already part of the drawn delay, but counts as lateness, too.
         delivery.Lateness = arrival - (departure + delay) + link.ExtraDelay;
         return KeepInOrder(link, arrival);
     }

@@ -63,7 +63,8 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     {
         if (_lossCount >= _bounds.Losses) return false;
 
-        var isLost = Decide(options: 2) == 1;
+        const int lossOption = 1;
+        var isLost = Decide(options: 2) == lossOption;
         if (isLost) _lossCount++;
         return isLost;
     }
@@ -100,6 +101,7 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
 
     private void AddCrashes(List<SimEvent> readyEvents)
     {
+        // A continuation belongs to the step before it, so no crash may come between them.
         if (_bounds.Crashes == 0 || readyEvents[0] is Continuation) return;
         foreach (var node in run.Nodes)
         {

@@ -109,12 +109,14 @@ internal sealed class EventQueue
     {
         if (!simEvent.IsQueued || time < simEvent.EntryTime)
         {
+            // The event gets a new entry. If it has a live one, that entry dies.
             if (simEvent.IsPlanned) _deadCount++;
             simEvent.IsCanceled = false;
             Add(time, simEvent);
             return;
         }
 
+        // The event keeps its entry. If it was canceled, that entry is live again.
         if (simEvent.IsCanceled) _deadCount--;
         simEvent.IsCanceled = false;
         AssignTime(simEvent, time);

@@ -81,6 +81,8 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
         simulation.Network.Delivered++;
         simulation.Network.Arriving?.Invoke(this);
         simulation.Record(TraceKind.Delivered, this);
+
+        // An action that watches the trace may just have crashed the receiver.
         if (!host.IsOver) host.Deliver(this);
     }
 }

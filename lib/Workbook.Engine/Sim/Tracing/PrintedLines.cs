@@ -15,14 +15,19 @@ internal sealed class PrintedLines
     /// <summary>The console's writers that capture the nodes' lines already.</summary>
     private static readonly ConditionalWeakTable<TextWriter, CapturingWriter> InstalledWriters = [];
 
-    /// <summary>A watchdog may read these while a runaway node still prints.</summary>
+    /// <summary>
+    /// Guarded by a lock, because another thread may read the lines of a node that prints forever.
+    /// </summary>
     private readonly List<PrintedLine> _lines = [];
     private bool _isLineOpen;
 
     /// <summary>The number of lines so far, including those that are no longer kept.</summary>
     public long Total { get; private set; }
 
-    /// <summary>Keeps the lines of a run's nodes from the console. Other text passes.</summary>
+    /// <summary>
+    /// Diverts the lines that a run's nodes print into that run. Other text still reaches the
+    /// console.
+    /// </summary>
     public static void CaptureConsole(Simulation run)
     {
         run.PrintedLines = new();
@@ -86,6 +91,7 @@ internal sealed class PrintedLines
 
     private void BeginLine(PrintedLine line)
     {
+        // Old lines are dropped in batches, because each removal shifts the whole list.
         if (_lines.Count == 2 * MaxLines) _lines.RemoveRange(0, MaxLines);
         _lines.Add(line);
         Total++;

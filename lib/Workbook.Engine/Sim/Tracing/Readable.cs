@@ -19,11 +19,13 @@ internal static class Readable
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> PropertiesByType = new();
     private static readonly ConcurrentDictionary<Type, bool> HasGeneratedToStringByType = new();
 
-    // A nested message comes back here through its ToString, so this can't be a parameter.
+    // The number of records around the current value. It can't be a parameter, because a custom
+    // ToString may print a nested message, and so enter this class again.
     [ThreadStatic]
     private static int _depth;
 
-    // A cycle with many branches is too large long before it is too deep.
+    // The number of values written so far. A limit on depth alone would let a cyclic value with
+    // many branches give a huge text.
     [ThreadStatic]
     private static int _valueCount;
 

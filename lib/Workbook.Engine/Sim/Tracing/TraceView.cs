@@ -23,7 +23,9 @@ public sealed record TraceView
     /// </summary>
     public Func<Message, bool> Shows { get; init; } = _ => true;
 
-    /// <summary>Makes the messages that a node sends to itself routine.</summary>
+    /// <summary>
+    /// Whether pictures leave out by default the messages that a node sends to itself.
+    /// </summary>
     internal bool HidesOwnMessages { get; init; }
 
     /// <summary>
@@ -68,8 +70,8 @@ public sealed record TraceView
     public IReadOnlyCollection<string> Lifelines { get; init; } = [];
 
     /// <summary>
-    /// Picks the event that broke a run: the last one that matches. By default, every event
-    /// matches.
+    /// Picks the events at which a violation can show. The picture of a failed run draws a ring
+    /// around the last such event up to the violation. By default, every event matches.
     /// </summary>
     public Func<TraceRecord, bool> IsFatal { get; init; } = _ => true;
 
