@@ -10,8 +10,8 @@ namespace Workbook.Draw;
 internal static partial class Cast
 {
     /// <summary>
-    /// Replaces the file's own prefix. A page that found the original IDs would assume that it has
-    /// all symbols.
+    /// Replaces <c>cast-</c> in the symbols' IDs. A diagram carries only the symbols that it uses.
+    /// If a stage on the same page found an original ID, it would not load the full set.
     /// </summary>
     private const string IdPrefix = "wb-cast-";
 

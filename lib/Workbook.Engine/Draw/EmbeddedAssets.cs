@@ -23,6 +23,8 @@ internal sealed partial class EmbeddedAssets(Assembly assembly)
     public string GetStyle(string name, string cssClass) => _stylesBySource.GetOrAdd((name, cssClass), _ =>
     {
         var css = InlineImports(Engine.ReadText("theme.css") + ReadText(name)).TrimEnd();
+
+        // The sheets write PICTURE as a placeholder for the picture's class.
         return ColorFallbacks.AddTo(css.Replace("PICTURE", cssClass));
     });
 

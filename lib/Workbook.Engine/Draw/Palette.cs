@@ -1,10 +1,10 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// The colors of data in every picture. They are six hues and gray, and
-/// leave green and red to verdicts. Each was moved until it keeps a contrast of 3 : 1 both to a
-/// light page and to a dark one, and any two stay apart for protanopic, deuteranopic and tritanopic
-/// eyes (simulated after Machado and others, 2009). A test checks both.
+/// The colors of data in every picture: six hues and gray. Green and red are kept for verdicts.
+/// Each color has a contrast of 3 : 1 to both a light page and a dark one. Any two also look
+/// different with the three kinds of color blindness (simulated after Machado and others, 2009). A
+/// test checks both.
 /// </summary>
 public static class Palette
 {

@@ -47,11 +47,13 @@ internal static class Svg
         var scale = size / Math.Max(1e-9, double.Hypot(end.X - start.X, end.Y - start.Y));
         var dx = (end.X - start.X) * scale;
         var dy = (end.Y - start.Y) * scale;
+
         // The head is a triangle. Its wings stick out from the base at right angles to the arrow.
+        const double halfWidthPerLength = 0.45;
         var baseX = end.X - dx;
         var baseY = end.Y - dy;
-        var wingX = 0.45 * dy;
-        var wingY = 0.45 * dx;
+        var wingX = halfWidthPerLength * dy;
+        var wingY = halfWidthPerLength * dx;
         return Path(cssClass, $"M{end.X} {end.Y}L{baseX - wingX} {baseY + wingY}L{baseX + wingX} {baseY - wingY}Z");
     }
 
@@ -83,8 +85,8 @@ internal static class Svg
     public const double BoldCharacterWidth = 7.4;
 
     /// <summary>
-    /// A drawing shrinks to this fraction of its size, and then scrolls. Its labels still have 12
-    /// pixels.
+    /// On a narrow page, a drawing shrinks until its 13-pixel labels have 12 pixels. Then it
+    /// scrolls.
     /// </summary>
     private const double MinScale = 12.0 / 13;
 

@@ -87,7 +87,10 @@ public sealed partial record Table : IDisplay
         ? this with { MaxRows = most }
         : throw new ArgumentException($"Cannot show {most} rows; give 1 or more.", nameof(most));
 
-    /// <summary>Matches the places where a long name may break: before each word in it.</summary>
+    /// <summary>
+    /// Matches the places where a long PascalCase name may break: before a capital, with at least
+    /// seven characters before the break and four after it.
+    /// </summary>
     [GeneratedRegex(@"(?<=\w{6}\p{Ll})(?=\p{Lu}\w{3})")]
     private static partial Regex WordBoundaryPattern();
 

@@ -90,7 +90,7 @@ public sealed class ClientTimelineTests
             var last = double.NegativeInfinity;
             foreach (var (bar, _) in timeline.Bars.Index().OrderBy(bar => bar.Item.Place))
             {
-                var point = Assert.NotNull(layout.PointOf(bar));
+                var point = Assert.NotNull(layout.PointXOf(bar));
                 Assert.InRange(point, layout[bar].Left, layout[bar].Right);
                 Assert.True(point >= last + 18, $"seed {seed}: {timeline.Bars[bar]} at {point}, after {last}");
                 last = point;
@@ -127,7 +127,7 @@ public sealed class ClientTimelineTests
         var timeline = new ClientTimeline(
             "t", [new("a", 0, 1, "first") { Place = 2 }, new("b", 5, 6, "second") { Place = 1 }]);
         var layout = TimelineLayout.Of(timeline, Svg.PageWidth);
-        Assert.All([0, 1], bar => Assert.InRange(layout.PointOf(bar)!.Value, layout[bar].Left, layout[bar].Right));
+        Assert.All([0, 1], bar => Assert.InRange(layout.PointXOf(bar)!.Value, layout[bar].Left, layout[bar].Right));
     }
 
     [Fact]

@@ -194,7 +194,10 @@ internal sealed class BoxSvg
         return group;
     }
 
-    /// <summary>The boxes of trees and pipelines are data, whatever their names are.</summary>
+    /// <summary>
+    /// Only a sketch draws people and machines. In a tree or a pipeline, a box stands for data,
+    /// even if its label is “Alice”.
+    /// </summary>
     private string? SymbolOf(DiagramBox box) => _diagram.Layout == BoxLayout.Sketch ? Cast.FindSymbol(box.Label) : null;
 
     private double SymbolHeightOf(DiagramBox box) => SymbolOf(box) is null ? 0 : SymbolHeight;
@@ -231,6 +234,8 @@ internal sealed class BoxSvg
     private Point FindLabelCenter(DiagramLink link, double halfWidth, double halfHeight)
     {
         var route = RouteArrow(link);
+
+        // The label belongs to the route's middle segment.
         var start = route[route.Length / 2 - 1];
         var end = route[route.Length / 2];
         if (IsLoop(link)) return new(end.X + halfWidth, end.Y - halfHeight);

@@ -23,6 +23,8 @@ internal static class AxisTicks
         }
 
         var hasLongNumbers = !isBytes && (range.Min < 1e-4 || range.Max > 1e7);
+
+        // Here Plotly labels the axis itself, with one power of ten per tick.
         if (range.IsEmpty || range.Min <= 0 || hasLongNumbers)
             return JsonMembers.None.With("dtick", 1).With("exponentformat", "power");
         return LabelTicks(CreateLogTicks(range), isBytes ? FormatBytes : Words.Number);
@@ -42,6 +44,7 @@ internal static class AxisTicks
     /// <summary>Powers of ten, and on a short axis also the twos and fives between them.</summary>
     private static double[] CreateLogTicks(Extent range)
     {
+        // The ticks reach two powers beyond the data, because the axis may be longer than the data.
         var firstPower = (int)Math.Log10(range.Min) - 2;
         var lastPower = (int)Math.Log10(range.Max) + 2;
         var isShort = range.Max / range.Min <= 200;

@@ -30,6 +30,7 @@ public sealed partial record Figure
             ys = ys.Prepend(0);
         }
 
+        // The shape "hv" draws stairs: first horizontally, then vertically.
         var members = CreateTraceMembers("scatter", name)
             .With("mode", "lines").With("line.shape", "hv")
             .With("x", xs).With("y", ys);

@@ -34,7 +34,9 @@ public sealed partial record Figure
         var rowIndexByName = rowNames.Index().ToDictionary(row => row.Item, row => row.Index);
         foreach (var bar in barList) ValidateBar(bar, rowIndexByName);
 
-        var defaultHeight = Math.Clamp(130 + 22 * rowNames.Count, 260, 720);
+        const int marginsHeight = 130;
+        const int rowHeight = 22;
+        var defaultHeight = Math.Clamp(marginsHeight + rowHeight * rowNames.Count, min: 260, max: 720);
         var figure = X.Title.Length > 0 ? this : XAxis("time", "s");
         figure = figure with { Y = CreateRowAxis(Y, rowNames), HeightInPixels = HeightInPixels ?? defaultHeight };
         figure = figure.Layout("barmode", "overlay").Layout("hovermode", "closest");

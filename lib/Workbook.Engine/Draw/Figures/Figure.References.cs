@@ -114,6 +114,8 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
         }
 
         var lines = PlotlyText.Wrap(Label, NoteLineLength).Select(PlotlyText.Escape);
+
+        // "ax" and "ay" are the text's offset from the point, in pixels.
         var pointer = JsonMembers.None
             .With("showarrow", true).With("arrowhead", 0).With("arrowwidth", 1.5).With("arrowcolor", LineColor)
             .With("standoff", RingRadius).With("ax", isLeft ? -14 : 14).With("ay", -24);

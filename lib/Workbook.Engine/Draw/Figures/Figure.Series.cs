@@ -16,6 +16,8 @@ public sealed partial record Figure
     {
         var (xs, ys) = ToCoordinates(x, y, name);
         var members = CreateTraceMembers("scatter", name).With("mode", "lines").With("x", xs).With("y", ys);
+
+        // The shape "hv" draws stairs: first horizontally, then vertically.
         if (stepped) members = members.With("line.shape", "hv");
 
         var description = FigureAlt.DescribeLine(xs, ys);

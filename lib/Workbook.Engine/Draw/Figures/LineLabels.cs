@@ -34,6 +34,8 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     {
         var frame = FigureFrame.Of(figure, panels, None);
         var settings = panels.Select(panel => panel.Figure.LayoutMembers).Append(figure.LayoutMembers);
+
+        // Labels replace the legend, so a figure that would have no legend needs none.
         if (!frame.HasLegend || panels.Any(panel => panel.Column > 0)) return None;
         if (settings.Any(layout => OverridingPaths.Any(layout.Has))) return None;
 

@@ -47,7 +47,9 @@ internal sealed record Axis(string Title, string Unit, bool IsLog, (double From,
     /// <summary>A value's place on the axis: its exponent, if the axis is logarithmic.</summary>
     public double PositionOf(double value) => IsLog ? Math.Log10(value) : value;
 
-    /// <summary>Plotly wants the exponents as the range of a logarithmic axis.</summary>
+    /// <summary>
+    /// The axis as Plotly's settings. The range of a logarithmic axis is given in exponents.
+    /// </summary>
     /// <param name="data">
     /// The data's range. A logarithmic axis over few powers of ten also labels the twos and fives.
     /// </param>
@@ -55,6 +57,8 @@ internal sealed record Axis(string Title, string Unit, bool IsLog, (double From,
     {
         var members = AxisTicks.Of(this, data);
         if (Caption.Length > 0) members = members.With("title.text", PlotlyText.Escape(Caption));
+
+        // "D1" puts a small tick at every digit between two powers of ten.
         if (IsLog) members = members.With("type", "log").With("minor.ticks", "inside").With("minor.dtick", "D1");
         if (Range is { } range) members = members.With("range", new[] { PositionOf(range.From), PositionOf(range.To) });
         return members.With(Members);

@@ -11,7 +11,7 @@ public sealed record LogGrid : IDisplay
     /// <summary>At most this many indexes are drawn, counted from the end.</summary>
     public const int MaxIndexes = 40;
 
-    /// <summary>The legend's text for a ring.</summary>
+    /// <summary>The legend's text for the ring around entries in which two logs differ.</summary>
     internal const string RingLegend = "different or missing";
 
     /// <param name="title">The title above the grid.</param>
@@ -55,8 +55,15 @@ public sealed record LogGrid : IDisplay
     private List<string> ServerNames => [.. Rows.Select(row => row.Name).Distinct()];
 
     /// <summary>The first index that is drawn.</summary>
-    internal long FirstShownIndex =>
-        Math.Max(Math.Max(FirstIndex, MinSnapshotIndex - 1), LastShownIndex - MaxIndexes + 1);
+    internal long FirstShownIndex
+    {
+        get
+        {
+            var firstUsefulIndex = Math.Max(FirstIndex, MinSnapshotIndex - 1);
+            var firstIndexThatFits = LastShownIndex - MaxIndexes + 1;
+            return Math.Max(firstUsefulIndex, firstIndexThatFits);
+        }
+    }
 
     /// <summary>The last index that is drawn.</summary>
     internal long LastShownIndex => Math.Max(FirstIndex, Rows.Max(row => Math.Max(row.Last, row.Snapshot)));

@@ -5,8 +5,8 @@ namespace Workbook.Draw;
 /// <summary>
 /// A recorded run to step through in a page, forward and back: the nodes' state, the messages in
 /// flight, what happened, which properties hold and the code that ran. <see cref="Beside"/> puts
-/// two runs side by side. A run without messages shows only state. If it has two nodes and no step
-/// belongs to just one of them, the values in which they differ are marked.
+/// two runs side by side. A run without messages shows only state. If such a run has two nodes that
+/// take every step together, the values in which they differ are marked.
 /// </summary>
 [TypeFormatterSource]
 public sealed record Replay : IDisplay

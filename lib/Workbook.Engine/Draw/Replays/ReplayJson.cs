@@ -27,7 +27,7 @@ internal static class ReplayJson
             json.WriteStartObject();
             json.WriteString("title", title);
             json.WriteString("id", id);
-            json.WriteNumber("difference", difference ?? -1);
+            json.WriteNumber("difference", difference ?? -1); // The first step that differs; -1 for none.
             WriteStrings(json, "hues", Enumerable.Range(0, Palette.Count).Select(Palette.Color));
             WriteStrings(json, "texts", texts.All);
             json.WriteStartArray("runs");

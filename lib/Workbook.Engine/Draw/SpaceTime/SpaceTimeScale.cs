@@ -43,6 +43,8 @@ internal sealed class SpaceTimeScale
     {
         _startTime = window.From;
         var times = ListEventTimes(window);
+
+        // A frame is one small picture of a story. With few marks to label, it needs less height.
         var isSparseFrame = isFrame && window.Marks.Count < 2;
         var zoom = isSparseFrame ? 0.6 : 1;
         _pixelsPerSecond = height is { } fixedHeight

@@ -44,7 +44,8 @@ internal sealed partial class SpaceTimeSvg
             _labels.Reserve(new(end.X - CrossRadius, end.Y - CrossRadius, 2 * CrossRadius, 2 * CrossRadius));
         }
 
-        // No tile may hide the arrow's head.
+        // A stepwise diagram puts its labels in opaque boxes (tiles), which must not hide an
+        // arrow's head.
         if (_diagram.IsStepwise) _labels.Reserve(new(end.X - 7, end.Y - 6, Width: 14, Height: 10));
 
         var lineId = _lines.Add(start, end);
@@ -63,6 +64,9 @@ internal sealed partial class SpaceTimeSvg
         var receiverX = _laneXByNode[arrow.To];
         var direction = Math.Sign(receiverX - senderX);
         var start = new Point(senderX + 5 * direction, YAt(arrow.Sent) + MeasureRemarksHeight(arrow.From, arrow.Sent));
+
+        // An arrow without a later end time gets a fixed drop, and stops just short of the
+        // receiver.
         if (HasNoDuration(arrow)) return (start, new(receiverX - 20 * direction, start.Y + MinHeightOf(arrow)));
 
         var gapToReceiver = arrow.Fate switch
@@ -197,6 +201,9 @@ internal sealed partial class SpaceTimeSvg
     private IEnumerable<double> ListLabelPositions(double arrowWidth)
     {
         const int maxGaps = 6;
+
+        // Gaps are ranked by their distance from this share of the arrow. It lies just before the
+        // middle, so the receiver's side wins a tie.
         const double worstPosition = 0.45;
         double[] positionsInGap = [0.5, 0.35, 0.65, 0.25, 0.75];
 

@@ -3,8 +3,9 @@ using System.Xml.Linq;
 namespace Workbook.Draw;
 
 /// <summary>
-/// A stepwise diagram reads like a handler: a message arrives, the node's remarks follow on its
-/// line, and its own messages leave below them. Each message is a tile on its arrow.
+/// A stepwise diagram spaces events by their labels, and not by time. A message arrives, the node's
+/// notes and state changes (its remarks) follow on its line, and its own messages leave below them.
+/// Each label is a tile: a small box with text.
 /// </summary>
 internal sealed partial class SpaceTimeSvg
 {

@@ -62,7 +62,9 @@ internal sealed partial class SpaceTimeSvg
         return group;
     }
 
-    /// <summary>Prefers places below the change, where the arrow that caused it is over.</summary>
+    /// <summary>
+    /// Prefers places below the change, because the arrow that caused it comes from above.
+    /// </summary>
     private IEnumerable<LabelSpace.Box> ListValueCandidates(NodeValue value, double width)
     {
         var y = YAt(value.At);

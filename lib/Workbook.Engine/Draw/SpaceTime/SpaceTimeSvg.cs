@@ -63,7 +63,8 @@ internal sealed partial class SpaceTimeSvg
 
     public override string ToString()
     {
-        var symbolsHeight = 96 * SymbolScale;
+        const double unscaledSymbolsHeight = 96;
+        var symbolsHeight = unscaledSymbolsHeight * SymbolScale;
         _top = NamesHeight + symbolsHeight + 4;
 
         var parts = new List<object?>();
@@ -221,6 +222,9 @@ internal sealed partial class SpaceTimeSvg
         return items;
     }
 
+    /// <summary>
+    /// Each sample is drawn with x from 0 to about 26, and with y = 0 on its text's baseline.
+    /// </summary>
     private IEnumerable<(object?[] Sample, string Text)> ListArrowLegendEntries()
     {
         var arrows = _window.Arrows;

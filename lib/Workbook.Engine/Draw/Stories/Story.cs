@@ -9,7 +9,8 @@ namespace Workbook.Draw;
 public sealed record StoryFrame(string Caption, IDisplay Picture)
 {
     /// <summary>
-    /// The alternative at this step: <c>With the rule, s2 says no.</c> Empty in most frames.
+    /// Says what would happen here if the missing rule were on: <c>With the rule, s2 says no.</c>
+    /// Empty in most frames.
     /// </summary>
     public string Otherwise { get; init; } = "";
 

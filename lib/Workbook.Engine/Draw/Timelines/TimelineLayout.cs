@@ -54,7 +54,7 @@ internal sealed class TimelineLayout
     /// <summary>
     /// The x at which an operation takes effect; null when it has no place in the order.
     /// </summary>
-    public double? PointOf(int bar) => _pointXByBar.TryGetValue(bar, out var x) ? x : null;
+    public double? PointXOf(int bar) => _pointXByBar.TryGetValue(bar, out var x) ? x : null;
 
     /// <summary>The lines of a bar's label. A list breaks at its commas first.</summary>
     public List<string> WrapLabel(TimelineBar bar)
@@ -144,8 +144,11 @@ internal sealed class TimelineLayout
 
         var scaleForMostLabels = minScales[minScales.Count * 2 / 3];
         var medianGap = gaps[gaps.Count / 2];
-        var busyTime = gaps.Sum(gap => Math.Min(gap, 4 * medianGap));
-        return Math.Min(1.6 * scaleForMostLabels, TargetWidth / busyTime);
+        var longestCountedGap = 4 * medianGap;
+        var busyTime = gaps.Sum(gap => Math.Min(gap, longestCountedGap));
+
+        const double barWidthPerLabelWidth = 1.6;
+        return Math.Min(barWidthPerLabelWidth * scaleForMostLabels, TargetWidth / busyTime);
     }
 
     /// <summary>The scale at which the bar that ends here is just as wide as its label.</summary>

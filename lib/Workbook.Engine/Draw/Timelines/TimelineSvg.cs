@@ -51,7 +51,7 @@ internal sealed partial class TimelineSvg
 
     private bool HasArrows => _window.Arrows.Count > 0;
 
-    private IEnumerable<int> BarsWithPoints => _window.Bars.Where(bar => _layout.PointOf(bar) is not null);
+    private IEnumerable<int> BarsWithPoints => _window.Bars.Where(bar => _layout.PointXOf(bar) is not null);
 
     public override string ToString()
     {
@@ -198,7 +198,7 @@ internal sealed partial class TimelineSvg
         return Svg.Path("wb-tl-chain", $"M{string.Join('L', points)}");
     }
 
-    private double PointXOf(int bar) => _barsLeft + _layout.PointOf(bar)!.Value;
+    private double PointXOf(int bar) => _barsLeft + _layout.PointXOf(bar)!.Value;
 
     private double BadgeYOf(int bar) => TopOf(bar) - 7;
 
@@ -312,7 +312,7 @@ internal sealed partial class TimelineSvg
             yield return (DrawSampleArrow(CssClassOf(kind)), text);
         }
 
-        // Beside such arrows, one for the direction of time would look like a third kind.
+        // An arrow shows the direction of time, unless it could be mistaken for an ordering arrow.
         if (!HasArrows) yield return (DrawSampleArrow("wb-tl-time"), "time");
 
         static XElement DrawSampleArrow(string cssClass) => Svg.Path(cssClass, $"M0 -4L24 -4M19 -8L24 -4L19 0");
