@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.Text;
 namespace Workbook.Mutation;
 
 /// <summary>
-/// Finds the code in an edit that no probe could stop or undo. This catches mistakes, and is no
-/// sandbox: reflection gets around it.
+/// Finds code in a reader's edit that must not even run, because we could not stop it or undo its
+/// effects. This catches mistakes, and is no sandbox: reflection gets around it.
 /// </summary>
 internal static class EditLimits
 {

@@ -40,7 +40,9 @@ internal sealed class MutantCompiler(Assembly library)
 
     private const string MutantAttribute = "[assembly: Workbook.Sim.CourseCode(IsMutant = true)]";
 
-    /// <summary>A page must fetch these, so they count only if a source names them.</summary>
+    /// <summary>
+    /// A browser would have to download these, so we reference one only if a source file uses it.
+    /// </summary>
     private static readonly string[] OptionalPackages = ["NBitcoin", "Nethereum", "System.Data"];
 
     private static readonly CSharpParseOptions ParseOptions = new(LanguageVersion.Latest, DocumentationMode.None);
@@ -63,6 +65,8 @@ internal sealed class MutantCompiler(Assembly library)
         if (ErrorsOf(editedTree.GetDiagnostics()) is { Count: > 0 } syntaxErrors)
             return CompiledMutant.FromErrors(syntaxErrors);
 
+        // This text is only searched for names. With the script appended, we also find the files
+        // that the script needs.
         Dictionary<string, string> editedTextByFile = new() { [file] = $"{text}\n{script}" };
         var compilation = CompileUnchangedFiles(editedTextByFile, systems);
         if (script is not null)
@@ -110,7 +114,8 @@ internal sealed class MutantCompiler(Assembly library)
     public static SyntaxTree Parse(string path, string text) => CSharpSyntaxTree.ParseText(text, ParseOptions, path);
 
     /// <summary>
-    /// In the library's own namespace, the two copies of an extension method would be ambiguous.
+    /// Moves the systems from <c>Workbook.Raft</c> to <c>Workbook.Mutated.Raft</c>, and so on. In
+    /// one namespace, the original and the copy of an extension method would be ambiguous.
     /// </summary>
     private static string RenameNamespaces(string source, IReadOnlyList<string> systems) =>
         Regex.Replace(source, $@"\bWorkbook(?=\.({string.Join('|', systems)})\b)", Namespace);

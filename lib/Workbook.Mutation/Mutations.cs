@@ -60,6 +60,10 @@ internal static class Mutations
         return textByFile;
     }
 
+    /// <summary>
+    /// While <paramref name="isOn"/> is true, a guard never fires, an assignment is skipped, and a
+    /// comparison is negated (<c>b != true</c> is <c>!b</c>).
+    /// </summary>
     private static SyntaxNode PutBehindSwitch(string isOn, SyntaxNode node) => node switch
     {
         IfStatementSyntax guard =>
@@ -94,6 +98,9 @@ internal static class Mutations
         _ => false,
     };
 
+    /// <summary>
+    /// Whether the condition can hold only with a rule off: <c>!_rules.SomeRule</c>.
+    /// </summary>
     private static bool NeedsRuleOff(ExpressionSyntax condition) => condition switch
     {
         BinaryExpressionSyntax conjunction when conjunction.IsKind(SyntaxKind.LogicalAndExpression) =>
@@ -110,7 +117,10 @@ internal static class Mutations
         _ => false,
     };
 
-    /// <summary>The code after such a guard may need its variable, and would not compile.</summary>
+    /// <summary>
+    /// Whether a guard's condition declares a variable that later code uses. Without that guard,
+    /// the later code would not compile.
+    /// </summary>
     private static bool DeclaresVariableUsedLater(ExpressionSyntax condition)
     {
         var guard = condition.Parent!;

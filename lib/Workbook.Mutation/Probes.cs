@@ -7,9 +7,9 @@ using static Microsoft.CodeAnalysis.CSharp.SyntaxFactory;
 namespace Workbook.Mutation;
 
 /// <summary>
-/// Adds calls of the library's <c>Probe</c> to a mutant's source. They report that a run has
-/// reached the edit, and they stop endless loops, recursion and floods of messages. Line numbers
-/// stay.
+/// Adds calls of the library's <c>Probe</c> to a mutant's source, without changing line numbers.
+/// The calls report that a run has reached the edit. They also use up “fuel”, a budget of steps,
+/// which stops endless loops and recursion.
 /// </summary>
 /// <param name="edit">The changed text; null in a file without the edit.</param>
 /// <param name="model">Gives the types of expressions; needed only in the edit.</param>
@@ -17,16 +17,20 @@ internal sealed class Probes(TextSpan? edit, SemanticModel? model) : CSharpSynta
 {
     public const string ProbeClass = "global::Workbook.Mutants.Probe";
 
-    private static readonly ExpressionSyntax BurnCall = ParseExpression($"{ProbeClass}.Burn(1)");
-    private static readonly ExpressionSyntax ReceivedCall = ParseExpression($"{ProbeClass}.Received()");
-    private static readonly ExpressionSyntax ReachCall = ParseExpression($"{ProbeClass}.Reach()");
+    private static readonly ExpressionSyntax BurnCall = ParseExpression($"{ProbeClass}.BurnFuel(1)");
+    private static readonly ExpressionSyntax ReceivedCall = ParseExpression($"{ProbeClass}.OnMessageReceived()");
+    private static readonly ExpressionSyntax ReachCall = ParseExpression($"{ProbeClass}.MarkEditReached()");
     private static readonly ExpressionSyntax AssertMethod = ParseExpression($"{ProbeClass}.Assert");
 
     // The edit's own loops are stopped sooner, because each round may allocate or send something.
-    private static readonly ExpressionSyntax BurnCallInEdit = ParseExpression($"{ProbeClass}.Burn(20)");
+    private static readonly ExpressionSyntax BurnCallInEdit = ParseExpression($"{ProbeClass}.BurnFuel(20)");
 
-    // An exception needs quadratic time to leave a deep stack of async calls, so they get few.
-    private static readonly ExpressionSyntax BurnCallInAsyncEdit = ParseExpression($"{ProbeClass}.Burn(2000)");
+    // An exception needs quadratic time to leave a deep stack of async calls. So these calls burn
+    // much fuel, which stops their recursion while the stack is still shallow.
+    private static readonly ExpressionSyntax BurnCallInAsyncEdit = ParseExpression($"{ProbeClass}.BurnFuel(2000)");
+
+    /// <summary>Makes a file count as edited, although no part of it is inside the edit.</summary>
+    private static readonly TextSpan EmptyEdit = new(0, 0);
 
     /// <summary>The innermost body around the edit. It reports that a run has reached it.</summary>
     private SyntaxNode? EditedBody { get; init; }
@@ -34,9 +38,12 @@ internal sealed class Probes(TextSpan? edit, SemanticModel? model) : CSharpSynta
     public static SyntaxTree AddToUnchanged(SyntaxTree tree) =>
         tree.WithRootAndOptions(new Probes(edit: null, model: null).Visit(tree.GetRoot())!, tree.Options);
 
-    /// <summary>A script, or a file whose switches report that they are reached.</summary>
+    /// <summary>
+    /// Makes all loops and functions burn fuel, but reports no edit as reached. A reader's script
+    /// has no edit, and the edits of <see cref="Mutations"/> report themselves.
+    /// </summary>
     public static SyntaxTree AddFuelToWholeFile(SyntaxTree tree) =>
-        tree.WithRootAndOptions(new Probes(edit: new TextSpan(0, 0), model: null).Visit(tree.GetRoot())!, tree.Options);
+        tree.WithRootAndOptions(new Probes(edit: EmptyEdit, model: null).Visit(tree.GetRoot())!, tree.Options);
 
     /// <param name="model">The edited file.</param>
     /// <param name="edit">The changed text in it.</param>
@@ -90,7 +97,7 @@ internal sealed class Probes(TextSpan? edit, SemanticModel? model) : CSharpSynta
         MemberAccessExpressionSyntax original, MemberAccessExpressionSyntax access)
     {
         if (!MayBlock(original)) return access;
-        var checkedTask = ParseExpression($"{ProbeClass}.Ended({access.Expression})");
+        var checkedTask = ParseExpression($"{ProbeClass}.RequireCompleted({access.Expression})");
         return access.WithExpression(checkedTask.WithTriviaFrom(access.Expression));
     }
 
@@ -177,7 +184,7 @@ internal sealed class Probes(TextSpan? edit, SemanticModel? model) : CSharpSynta
     /// <summary>Whether the edit may block the run's only thread until a task has ended.</summary>
     private bool MayBlock(MemberAccessExpressionSyntax access) =>
         IsEdited(access) && access.Name.Identifier.Text is "Wait" or "Result" or "GetAwaiter"
-        && !access.ToString().StartsWith('.') // After “?.” the task is no whole expression.
+        && !access.ToString().StartsWith('.') // In “a?.b.Result”, no call can be put around “.b”.
         && model!.GetSymbolInfo(access).Symbol is { ContainingType.Name: nameof(Task) };
 
     private bool IsEdited(SyntaxNode node) => model is not null && edit!.Value.IntersectsWith(node.Span);

@@ -23,7 +23,9 @@ internal static class ScriptSource
             + $"public static object {MethodName}() {{ {script}\n; return null; }} }}";
         var body = MutantCompiler.Parse(FileName, source).GetRoot().DescendantNodes().OfType<BlockSyntax>().First();
 
-        // After a whole statement, the added semicolon is an empty statement of its own.
+        // Look at the statement before our “return null”. If the script ends in an expression
+        // without a semicolon, our added semicolon has completed it, and we return its value.
+        // Otherwise that semicolon is an empty statement, and the script has no result.
         return body.Statements is [.., ExpressionStatementSyntax last, _]
             ? source.Insert(last.SpanStart, "return ")
             : source;

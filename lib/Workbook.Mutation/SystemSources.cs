@@ -85,7 +85,8 @@ internal static partial class SystemSources
             [.. NamePattern().Matches(CommentLinePattern().Replace(text, "")).Select(match => match.Value).Distinct()];
 
         /// <summary>
-        /// Whether the file has scenarios, or extension members, which nobody names.
+        /// Whether the file has scenarios or an extension block. A search by names would miss
+        /// these: reflection finds the scenarios, and callers don't name an extension's class.
         /// </summary>
         public bool IsAlwaysNeeded { get; } = text.Contains("public static RuleTable<", StringComparison.Ordinal)
             || text.Contains("public static ScenarioRun ", StringComparison.Ordinal)

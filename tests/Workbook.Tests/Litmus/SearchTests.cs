@@ -83,7 +83,7 @@ public sealed class SearchTests
     public void A_search_that_cannot_settle_stops_at_its_budget()
     {
         var list = WhatCanHappen.On("Spanner", "c1: put x 1; get x / c2: after c1; get x", "WoundWait");
-        Assert.InRange(list.Work, OutcomeList.EventBudget, 1.1 * OutcomeList.EventBudget);
+        Assert.InRange(list.CostInEvents, OutcomeList.EventBudget, 1.1 * OutcomeList.EventBudget);
         Assert.False(list.IsComplete);
         Assert.EndsWith("With a rule off, the model rules nothing out.", list.Summary, StringComparison.Ordinal);
     }
@@ -101,7 +101,7 @@ public sealed class SearchTests
     {
         var start = WhatCanHappen.On("Memcache", "IRIW", failures: true, runs: 0);
         var (whole, parts) = (start.Search(40), start.Search(25).Search(15));
-        Assert.Equal((whole.ToString(), whole.Work), (parts.ToString(), parts.Work));
+        Assert.Equal((whole.ToString(), whole.CostInEvents), (parts.ToString(), parts.CostInEvents));
     }
 
     [Theory]

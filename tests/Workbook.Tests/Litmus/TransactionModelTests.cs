@@ -100,7 +100,7 @@ public sealed class TransactionModelTests
         foreach (var next in left.Where(
             next => !isStrict || !left.Exists(other => test.Precedes(other.Last, next.Steps[0]))))
         {
-            bool[] endings = next.RollsBack ? [false] : next.IsTriedOnce ? [true, false] : [true];
+            bool[] endings = next.AlwaysAborts ? [false] : next.IsTriedOnce ? [true, false] : [true];
             foreach (var commits in endings)
             {
                 var (changed, seen) = (new Dictionary<string, long>(store), results.ToArray());

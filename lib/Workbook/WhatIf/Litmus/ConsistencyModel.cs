@@ -76,7 +76,10 @@ internal abstract class ConsistencyModel(string name, string meaning)
         return hasOtherReasons ? $"{reasons[0]} Every other way to get these values fails, too." : reasons[0];
     }
 
-    /// <summary>The same for the results of a run that no conceivable execution gives.</summary>
+    /// <summary>
+    /// The reason why the model forbids results that a real run gave, but that match no candidate
+    /// execution; null if it allows them.
+    /// </summary>
     public virtual string? ExplainWhyForbidden(LitmusTest test, IReadOnlyList<string> results) =>
         "The writes cannot make these values if each takes effect once.";
 
@@ -102,7 +105,10 @@ internal abstract class ConsistencyModel(string name, string meaning)
         public override string? FindViolation(Execution execution) => OrderCheck.Of(execution, ordering).Reason;
     }
 
-    /// <summary>An <c>after</c> step is no cause here, because the system cannot see it.</summary>
+    /// <summary>
+    /// An <c>after</c> step creates no causal dependency, because the system can't see that one
+    /// client has waited for another.
+    /// </summary>
     private sealed class CausalPlusModel() : ConsistencyModel(
         "causal+ consistency",
         "A client that sees a write also sees the writes that led to it, "
@@ -128,8 +134,8 @@ internal abstract class ConsistencyModel(string name, string meaning)
     }
 
     /// <summary>
-    /// A client may still miss the later of two writes, because the earlier one removes the remote
-    /// marker of both (§5).
+    /// This forbids only reading the initial value after an own write. In Memcache, two writes of a
+    /// key share one remote marker, and the first removes it. So a client may miss the second (§5).
     /// </summary>
     private sealed class ReadYourWritesModel() : ConsistencyModel(
         "eventual consistency with read-your-writes",

@@ -14,7 +14,10 @@ internal sealed class Execution
 {
     private const int MaxExecutions = 4096;
 
-    /// <summary>The first letter of a record that stands for real time. No key has it.</summary>
+    /// <summary>
+    /// Begins the made-up keys by which <see cref="ToHistory"/> encodes real-time order. No real
+    /// key has this character.
+    /// </summary>
     private const char RealTimePrefix = '<';
 
     private readonly ConsistencyModel _model;
@@ -109,9 +112,9 @@ internal sealed class Execution
 
     /// <summary>The transactions, as the checker takes them.</summary>
     /// <param name="withRealTime">
-    /// Whether a transaction must follow those that are always over before it begins. Times would
-    /// order more pairs than the programs do. So each such pair gets a record of its own, which the
-    /// first one writes and the second one reads.
+    /// Whether a transaction must follow those that are always over before it begins. If we gave
+    /// the checker times, they would order more pairs than the programs do. So each such pair gets
+    /// a made-up key instead, which the first transaction writes and the second one reads.
     /// </param>
     public TransactionHistory ToHistory(bool withRealTime) =>
         new(Test.Transactions.Select(transaction => RecordTransaction(transaction, withRealTime)));
@@ -132,13 +135,14 @@ internal sealed class Execution
     /// <summary>The possible answers to the question whether a transaction aborts.</summary>
     private static bool[] ListAbortChoices(LitmusTransaction transaction)
     {
-        if (transaction.RollsBack) return [true];
+        if (transaction.AlwaysAborts) return [true];
         return transaction.MayAbort ? [false, true] : [false];
     }
 
     /// <summary>A get may see any writes but those that always begin after it.</summary>
     private static LitmusStep[]?[] ListSourceChoices(LitmusTest test, ConsistencyModel model, LitmusStep step)
     {
+        // Null stands for a step that reads nothing: it is no get, or it is skipped.
         if (!step.HasResult) return [null];
         var sources = model.ListReadSources(test, step.Key)
             .Where(writes => !writes.Any(write => test.Precedes(step, write)));
@@ -182,8 +186,11 @@ internal sealed class Execution
     private bool IsAbortConsistent(LitmusTransaction transaction)
     {
         var isAbortChosen = _abortedTransactions.Contains(transaction);
-        var isAbortedByProgram = transaction.RollsBack || transaction.EndsBefore(transaction.Last, Results);
+        var isAbortedByProgram = transaction.AlwaysAborts || transaction.EndsBefore(transaction.Last, Results);
         if (isAbortedByProgram) return isAbortChosen;
+
+        // Only the system can have aborted it. The client would then retry, unless it tries just
+        // once.
         return transaction.IsTriedOnce || !isAbortChosen;
     }
 

@@ -50,6 +50,7 @@ internal static partial class LitmusParser
         foreach (var step in steps) CheckFormulas(test, step);
         if (!test.HasTransactions) CheckWriteCounts(test);
 
+        // An outcome's text is empty only if no step contributes to it, whatever the results are.
         var blankOutcome = test.DescribeOutcome([.. steps.Select(_ => "")]);
         if (blankOutcome == "")
             throw new FormatException("No program reads, so there is no outcome: add a step such as “get x”.");
@@ -145,7 +146,10 @@ internal static partial class LitmusParser
         }
     }
 
-    /// <summary>A key that was never read, or is misspelled, must not pass for a word.</summary>
+    /// <summary>
+    /// A formula takes any name that is no key as a literal value. So we refuse a comparison
+    /// without a key, which is probably a typo, and also a key that the program has not read.
+    /// </summary>
     private static void CheckFormulas(LitmusTest test, LitmusStep step)
     {
         foreach (var part in test.FormulasOf(step).SelectMany(formula => formula.Parts))

@@ -74,7 +74,10 @@ internal sealed partial class LitmusPicture
         }
     }
 
-    /// <summary>Some systems report all steps of a transaction at its end.</summary>
+    /// <summary>
+    /// Whether a “begin” got its answer together with a later step. Some systems answer all steps
+    /// of a transaction at its end, and a mark “begins” would mislead there.
+    /// </summary>
     private bool IsLateBegin(LitmusStep step)
     {
         if (step.Verb is not (LitmusVerb.Begin or LitmusVerb.Try)) return false;

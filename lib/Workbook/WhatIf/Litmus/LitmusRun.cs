@@ -5,11 +5,13 @@ namespace Workbook.Litmus;
 /// <summary>One run of the programs on the real system, by a plan.</summary>
 internal sealed class LitmusRun
 {
-    /// <summary>The programs get this many times the system's recovery time per step.</summary>
+    /// <summary>
+    /// We give up if no step ends within this many times the system's recovery time.
+    /// </summary>
     private const int TimeoutFactor = 8;
 
     /// <summary>Booting a cluster takes about as long as this many events.</summary>
-    private const int BootWork = 100;
+    private const int BootCostInEvents = 100;
 
     private readonly LitmusTest _test;
     private readonly IReadOnlyList<NodeId> _machines;
@@ -76,7 +78,7 @@ internal sealed class LitmusRun
     /// <summary>
     /// The cost of this run, in simulated events. It is the same on every machine.
     /// </summary>
-    public long Work => BootWork + Run.Events;
+    public long CostInEvents => BootCostInEvents + Run.Events;
 
     private Simulation Run => Cluster.Run;
 
@@ -146,7 +148,7 @@ internal sealed class LitmusRun
         }
         catch (FormatException)
         {
-            // A get has returned a value that no list has, and the program can't compute with it.
+            // A get has returned an unforeseen value, on which this step's formula fails.
             EndStep(step, result: null);
         }
     }

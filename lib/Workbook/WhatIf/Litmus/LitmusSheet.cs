@@ -46,7 +46,7 @@ internal static class LitmusSheet
         var headline = $"{Words.Capitalize(list.VerdictOn(outcome))}.";
         return new(outcome.Text, mark, headline, list.ReasonFor(outcome) ?? "")
         {
-            Run = outcome.Witness?.Number.ToString(CultureInfo.InvariantCulture) ?? "",
+            RunNumber = outcome.Witness?.Number.ToString(CultureInfo.InvariantCulture) ?? "",
             Picture = isDrawn && outcome.IsFound ? outcome.SpaceTime() : null,
         };
     }

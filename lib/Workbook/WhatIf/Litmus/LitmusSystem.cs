@@ -9,8 +9,8 @@ namespace Workbook.Litmus;
 public abstract class LitmusSystem
 {
     /// <summary>
-    /// The adapters are named, because shared code may not use a system. A search through all types
-    /// would make a browser load every package.
+    /// The adapters are listed as strings, because shared code may not refer to a system's types.
+    /// Searching all types for them would make a browser load every package.
     /// </summary>
     private static readonly string[] AdapterTypeNames =
     [

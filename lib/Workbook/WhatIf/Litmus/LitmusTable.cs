@@ -10,7 +10,9 @@ namespace Workbook.Litmus;
 [TypeFormatterSource]
 public sealed class LitmusTable : IDisplay
 {
-    /// <summary>A cell's search looks for its outcome after each such number of runs.</summary>
+    /// <summary>
+    /// A cell's search checks after this many runs whether it has found its outcome.
+    /// </summary>
     private const int RunsPerBatch = 10;
 
     private readonly IReadOnlyList<ClassicTest> _tests;

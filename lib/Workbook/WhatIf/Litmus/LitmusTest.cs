@@ -15,7 +15,10 @@ public sealed class LitmusTest
     /// <summary>A get that returns several versions shows them as <c>1|2</c>.</summary>
     internal const char SiblingSeparator = '|';
 
-    /// <summary>By the indexes of two steps. The relation is transitively closed.</summary>
+    /// <summary>
+    /// Entry [i, j] says that step i always ends before step j begins, directly or through other
+    /// steps.
+    /// </summary>
     private readonly bool[,] _precedes;
 
     private readonly Formula?[] _conditions;
@@ -148,8 +151,9 @@ public sealed class LitmusTest
         _values[step.Index] is { } value ? Evaluate(value, step, resultOf) : "";
 
     /// <summary>
-    /// The last value of a key that a program has read before a step; null if there is none. A
-    /// program forgets the reads of a transaction that has aborted. Of siblings, it takes the last.
+    /// The last value of a key that a program has read before a step; null if there is none. Reads
+    /// in an aborted transaction don't count. If the get returned several versions, the last
+    /// counts.
     /// </summary>
     internal string? FindLastRead(string key, LitmusStep step, Func<LitmusStep, string> resultOf)
     {

@@ -23,7 +23,7 @@ internal sealed class LitmusTransaction(string name, IReadOnlyList<LitmusStep> s
     public bool IsTriedOnce => steps[0].Verb == LitmusVerb.Try;
 
     /// <summary>Whether the program always aborts it.</summary>
-    public bool RollsBack => Last.Verb == LitmusVerb.Abort;
+    public bool AlwaysAborts => Last.Verb == LitmusVerb.Abort;
 
     /// <summary>Whether the system or the program may abort it for good.</summary>
     public bool MayAbort => IsTriedOnce || steps.Any(step => step.Verb == LitmusVerb.Abort);
@@ -63,7 +63,7 @@ internal sealed class LitmusTransaction(string name, IReadOnlyList<LitmusStep> s
 
     /// <summary>Whether it aborts in an outcome with these results.</summary>
     public bool IsAborted(IReadOnlyList<string> results) =>
-        RollsBack || (MayAbort && results[Last.Index] == Aborted);
+        AlwaysAborts || (MayAbort && results[Last.Index] == Aborted);
 
     /// <summary>Whether an abort with a true condition comes before that step.</summary>
     public bool EndsBefore(LitmusStep step, IReadOnlyList<string> results) => steps.Any(abort =>

@@ -19,7 +19,8 @@ internal sealed class LiveOutcomes
 
     /// <summary>The rows after some more runs, as JSON.</summary>
     /// <param name="text">
-    /// The number of runs to add, the last answer's progress, and a question.
+    /// A line with the number of runs to add, a line from <see cref="FormatProgress"/>, and then
+    /// a question.
     /// </param>
     /// <exception cref="FormatException">The programs cannot be read or run.</exception>
     public string Search(string text)
@@ -47,7 +48,10 @@ internal sealed class LiveOutcomes
         return foundOutcome.SpaceTime().ToMimeBundle().Html;
     }
 
-    /// <summary>All runs, the unanswered ones, and then the number of each outcome's run.</summary>
+    /// <summary>
+    /// A search's state as numbers: the count of runs, the count of unanswered runs, and then, for
+    /// each outcome found, the number of the run that shows it.
+    /// </summary>
     public static string FormatProgress(OutcomeList list)
     {
         var witnesses = list.Outcomes.Where(outcome => outcome.IsFound).Select(outcome => outcome.Witness!.Number);

@@ -119,6 +119,7 @@ internal sealed class OrderCheck
     {
         foreach (var first in Test.Steps)
         {
+            // A gradual write takes effect before it ends. That needs no sentence in a reason.
             if (EndOf(first) != EffectOf(first)) AddFact(EffectOf(first), EndOf(first), () => "");
             foreach (var second in Test.Steps.Where(second => Test.Precedes(first, second)))
             {
@@ -130,6 +131,7 @@ internal sealed class OrderCheck
             }
         }
 
+        // As in ZooKeeper, writes and syncs pass through the leader, so they keep real-time order.
         bool GoesToLeader(LitmusStep step) =>
             (step.IsWrite || step.Verb == LitmusVerb.Sync) && _execution.Steps.Contains(step);
     }

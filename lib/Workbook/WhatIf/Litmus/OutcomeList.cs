@@ -3,9 +3,8 @@ using Workbook.Draw;
 namespace Workbook.Litmus;
 
 /// <summary>
-/// The conceivable outcomes of a litmus test, after some runs. The model bounds the possible ones
-/// from above, and the runs bound them from below. A list never changes; a search returns a new
-/// one.
+/// The conceivable outcomes of a litmus test, after some runs. The model rules some out, the runs
+/// show that some happen, and the rest are open. A list never changes; a search returns a new one.
 /// </summary>
 [TypeFormatterSource]
 public sealed class OutcomeList : IDisplay
@@ -32,7 +31,7 @@ public sealed class OutcomeList : IDisplay
         _outcomes = [.. earlier._outcomes];
         Runs = earlier.Runs;
         Unanswered = earlier.Unanswered;
-        Work = earlier.Work;
+        CostInEvents = earlier.CostInEvents;
     }
 
     /// <summary>The system, the programs and the conditions.</summary>
@@ -59,8 +58,8 @@ public sealed class OutcomeList : IDisplay
     public int Unanswered { get; private set; }
 
     /// <summary>
-    /// Whether the outcomes that happen are known to be all. That needs every rule, because the
-    /// model does not hold without them.
+    /// Whether every possible outcome has been found. We can know that only with all rules on,
+    /// because otherwise the model rules nothing out.
     /// </summary>
     public bool IsComplete => ModelApplies && !HasVerdict(OutcomeVerdict.NotFound) && !MayGrow;
 
@@ -112,7 +111,7 @@ public sealed class OutcomeList : IDisplay
     }
 
     /// <summary>The cost of the runs so far, in simulated events.</summary>
-    internal long Work { get; private set; }
+    internal long CostInEvents { get; private set; }
 
     private bool ModelApplies => Question.RulesOff is [] && !HasVerdict(OutcomeVerdict.ForbiddenButHappens);
 
@@ -141,7 +140,7 @@ public sealed class OutcomeList : IDisplay
         while (!list.IsSettled && HasBudgetLeft()) list.AddRun(_search.Play(list.Runs));
         return list;
 
-        bool HasBudgetLeft() => runs is null ? list.Work - Work < EventBudget : list.Runs - Runs < runs;
+        bool HasBudgetLeft() => runs is null ? list.CostInEvents - CostInEvents < EventBudget : list.Runs - Runs < runs;
     }
 
     /// <summary>
@@ -181,12 +180,16 @@ public sealed class OutcomeList : IDisplay
         ? outcome.Reason
         : $"With all rules on, it could not happen. {outcome.Reason}";
 
-    /// <summary>The list of an earlier search. Only its witnesses run again.</summary>
+    /// <summary>
+    /// Rebuilds the list of an earlier search. It repeats only the witnesses: the runs, by number,
+    /// that showed an outcome.
+    /// </summary>
     internal OutcomeList Resume(int runs, int unanswered, IEnumerable<int> witnesses)
     {
         var list = new OutcomeList(_search);
         foreach (var number in witnesses)
         {
+            // AddRun takes a run's number from this counter.
             list.Runs = number;
             list.AddRun(_search.Play(number));
         }
@@ -203,7 +206,7 @@ public sealed class OutcomeList : IDisplay
     private void AddRun(LitmusRun run)
     {
         Runs++;
-        Work += run.Work;
+        CostInEvents += run.CostInEvents;
         if (run.Outcome is not { } text)
         {
             Unanswered++;

@@ -3,9 +3,9 @@ using Workbook.Sim;
 namespace Workbook.Litmus;
 
 /// <summary>
-/// Draws the plans of random runs. Each plan first draws how often it uses each kind of
-/// perturbation, because a rare outcome often needs much of one kind and none of another. This is
-/// the idea of swarm testing (Groce et al., 2012).
+/// Makes the plans of random runs; “draw” means to pick at random here. Each plan first draws how
+/// often it uses each kind of perturbation (its “share”), because a rare outcome often needs much
+/// of one kind and none of another. This is swarm testing (Groce et al., 2012).
 /// </summary>
 /// <param name="cluster">A cluster of that question, for the names of its machines.</param>
 internal sealed class RandomPlans(LitmusQuestion question, LitmusCluster cluster)
@@ -22,8 +22,8 @@ internal sealed class RandomPlans(LitmusQuestion question, LitmusCluster cluster
         var clients = machines[.._test.Programs.Count];
 
         var runsPerRace = question.Failures ? 8 : 2;
-        if (number % runsPerRace == 1)
-            return new((ulong)number, [.. DrawRace(random, clients), new Placement(clients)]);
+        var isRace = number % runsPerRace == 1;
+        if (isRace) return new((ulong)number, [.. DrawRace(random, clients), new Placement(clients)]);
 
         var slowDelay = _system.MaxLinkDelay * random.NextLogUniform(0.2, 1);
         List<Perturbation> perturbations = [];

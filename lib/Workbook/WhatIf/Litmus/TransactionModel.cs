@@ -15,11 +15,14 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
         "The committed transactions take effect one at a time, but their order need not agree with real time.",
         isStrict: false);
 
-    /// <summary>Each transaction runs alone. No such run makes the system abort one.</summary>
+    /// <summary>
+    /// An order in which the transactions run one at a time. The system aborts nothing in such a
+    /// run, so we give none if a transaction aborts that could have committed.
+    /// </summary>
     public override IReadOnlyList<LitmusStep>? FindSerialOrder(Execution execution)
     {
         var test = execution.Test;
-        if (test.Transactions.Any(transaction => !transaction.RollsBack && transaction.IsAborted(execution.Results)))
+        if (test.Transactions.Any(transaction => !transaction.AlwaysAborts && transaction.IsAborted(execution.Results)))
             return null;
         var result = execution.ToHistory(withRealTime: true).IsSerializable();
         if (result.Verdict != Verdict.Yes) return null;

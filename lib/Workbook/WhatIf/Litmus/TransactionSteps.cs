@@ -90,8 +90,8 @@ internal sealed class TransactionSteps(TransactionSystem system, LitmusTest test
             };
             if (step == transaction.Last) break;
 
-            // A retry cannot take back an answer. Another run will have the new value from the
-            // start.
+            // The program may have got this step's answer in an earlier attempt. If the retry reads
+            // another value, we can't take that answer back, so this run ends without an outcome.
             var answer = _answers[step.Index];
             var isFirstAnswer = answer.TrySetResult(result);
             if (!isFirstAnswer && await answer.Task != result) throw new StopException(result: null);

@@ -18,6 +18,7 @@ internal abstract class TransactionSystem : LitmusSystem
         base.Check(test);
         foreach (var put in test.Steps.Where(step => step.IsWrite))
         {
+            // Try the put's formula as if every get had returned the initial value.
             var value = test.ValueOf(put, _ => LitmusTest.InitialValue)!;
             if (Formula.ParseNumber(value) is not { } number || Formula.FormatNumber(number) != value)
                 throw new FormatException(

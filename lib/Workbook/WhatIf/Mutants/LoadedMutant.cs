@@ -11,7 +11,7 @@ namespace Workbook.Mutants;
 /// </summary>
 internal sealed class LoadedMutant
 {
-    // All mutants have one name, so each needs a context of its own.
+    // All mutants' assemblies have the same name, so each needs a load context of its own.
     private readonly AssemblyLoadContext _context = new MutantContext();
     private readonly Dictionary<string, SystemScenario> _originalByName;
     private readonly Assembly _assembly;
@@ -39,7 +39,8 @@ internal sealed class LoadedMutant
     /// <summary>Plays one run of the mutant; null if the scenario's own script gives up.</summary>
     public ScenarioRun? Play(Func<ScenarioRun> play, Probe probe)
     {
-        // Journals then read their lines as the mutant's records. Elsewhere they never do.
+        // A journal finds the type of a stored record by its name. Inside this scope, that lookup
+        // also finds the mutant's types.
         using var scope = _context.EnterContextualReflection();
         return probe.Watch(() => TryPlay(play));
     }

@@ -35,7 +35,7 @@ public sealed class Mutant
         File = file;
         string[] systems = [.. SystemsFor(SystemSources.SystemOf(file)).Union(above)];
         _compileWithScript = script => Compiler.Value.Compile(file, text, systems, script);
-        _compilation = new(() => _compileWithScript(null));
+        _compilation = new(() => Compiler.Value.Compile(file, text, systems, script: null));
         _loadedMutant = new(() => new LoadedMutant(_compilation.Value.Image!, _compilation.Value.IsProbed));
     }
 
@@ -109,7 +109,10 @@ public sealed class Mutant
         return new LoadedMutant(compiled.Image, compiled.IsProbed).PlayScript();
     }
 
-    /// <summary>A system, and those above it whose clients see harm that its own don't.</summary>
+    /// <summary>
+    /// The systems whose scenarios judge an edit: the edited one, and any that is built on it and
+    /// shows harm that the edited system's own clients can't see.
+    /// </summary>
     internal static string[] SystemsFor(string system) => system switch
     {
         "Raft" => [system, "KeyValue"],

@@ -21,11 +21,14 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
     private const int DeadlineFactor = 10;
 
     /// <summary>
-    /// A flood that leaves no room for work has this many times the original's events per second.
+    /// A flood is a run with too many messages. It counts as stuck if it has this many times the
+    /// original's events per second.
     /// </summary>
     private const int FloodFactor = 100;
 
-    /// <summary>The search leaves a stuck mutant after this many floods.</summary>
+    /// <summary>
+    /// After this many runs with too many messages, we accept “stuck” and look for nothing worse.
+    /// </summary>
     private const int MaxFloods = 3;
 
     private readonly ScenarioQueue _queue = new(mutant.Scenarios, system);
@@ -42,10 +45,12 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
         {
             if (_queue.Next is null) return true;
             if (_worstFinding is null) return false;
-            if (mutantNumber is not null) return true;
 
-            var isWorseThanStuck = _worstFinding.Kind < Judgment.Stuck;
-            return isWorseThanStuck || (_worstFinding.Kind == Judgment.Stuck && _queue.Floods >= MaxFloods);
+            var stopsAtAnyHarm = mutantNumber is not null;
+            if (stopsAtAnyHarm) return true;
+
+            var isWorseThanStuck = _worstFinding.Kind.IsWorseThan(Judgment.Stuck);
+            return isWorseThanStuck || (_worstFinding.Kind == Judgment.Stuck && _queue.FloodCount >= MaxFloods);
         }
     }
 
@@ -80,7 +85,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
     private void PlayOneRun(ScenarioQueue.Account account)
     {
         var scenario = account.Scenario;
-        var schedule = CreateUntracedSchedule(account.Seed);
+        var schedule = CreateUntracedSchedule(account.NextSeed);
         var probe = new Probe(mutantNumber);
         var run = mutant.Play(() => scenario.Play(schedule), probe);
         var kind = probe.StopReason is null ? MutantVerdict.KindOf(run) : Judgment.Endless;
@@ -92,7 +97,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
 
         // The first run that reaches the edit, and the first failure, are played twice.
         _runsReachingEdit++;
-        var hasFailed = kind < Judgment.NoCounterexample;
+        var hasFailed = kind.IsFailure();
         var isWorse = hasFailed && IsWorse(kind, run);
         var needsSecondRun = _runsReachingEdit == 1 || (isWorse && _worstFinding is null);
         if (needsSecondRun && !IsRepeatable(scenario, schedule, run, probe))
@@ -106,12 +111,13 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
         var isFirstFalseAssertion = _falseAssertion is null && probe.FalseAssertion is not null;
         if (!isWorse && !isFirstFalseAssertion) return;
 
+        // The edit is to blame only if the original code passes with the same seed.
         var original = mutant.PlayOriginal(scenario, schedule);
         if (original is null || original.Message is not null) return;
         _falseAssertion ??= probe.FalseAssertion?.Message;
         if (!isWorse) return;
 
-        if (probe.IsOutOfMessages) JudgeFlood(probe.FloodedRun, original.Run);
+        if (probe.IsFlooded) JudgeFlood(probe.FloodedRun, original.Run);
         else if (probe.StopReason is { } why) KeepIfWorse(Judgment.Endless, why);
         else if (FailsByChance(scenario, run!)) return;
         else if (kind == Judgment.Stuck) JudgeLateRun(run!);
@@ -119,6 +125,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
 
         void JudgeFlood(Simulation? floodedRun, Simulation originalRun)
         {
+            // If the original needs over half as many events, the scenario may just be long.
             if (floodedRun is null || floodedRun.Events < 2 * originalRun.Events)
                 _inconclusiveRuns++;
             else if (EventRateOf(floodedRun) > FloodFactor * EventRateOf(originalRun))
@@ -155,7 +162,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
     private bool IsWorse(Judgment kind, ScenarioRun? run)
     {
         if (_worstFinding is null) return true;
-        if (kind != _worstFinding.Kind) return kind < _worstFinding.Kind;
+        if (kind != _worstFinding.Kind) return kind.IsWorseThan(_worstFinding.Kind);
         return run is not null && run.Run.Events < _worstFinding.Events;
     }
 
@@ -206,13 +213,14 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
         var smallest = Shrinker.ShrinkShortest(candidates, out _);
         return smallest.Message is null ? WithProbedReplays(failingRun) : smallest;
 
-        // A smaller run that spoils the script, never ends, or does other harm is of no use.
+        // A smaller run that spoils the script, never ends, or does other harm is of no use. We
+        // return an empty run that passes instead, so that the shrinker rejects it.
         ScenarioRun PlayWithProbe(Func<ScenarioRun> play)
         {
             var probe = new Probe(mutantNumber);
             var run = mutant.Play(play, probe);
             if (run is null || probe.StopReason is not null || DoesOtherHarm(run))
-                return new ScenarioRun(null, new Simulation(seed: 0));
+                return new ScenarioRun(Message: null, new Simulation(seed: 0));
             return WithProbedReplays(run);
         }
 

@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Mutants;
 
 /// <summary>
-/// The kinds of verdict on an edit. An earlier one takes the place of a later one.
+/// The kinds of verdict on an edit, the worst first. A search reports the worst that it finds.
 /// </summary>
 public enum Judgment
 {
@@ -39,6 +39,14 @@ public enum Judgment
 
     /// <summary>No run has reached the edit, so it is untested.</summary>
     NotReached,
+}
+
+internal static class JudgmentExtensions
+{
+    /// <summary>Whether the verdict says that something is wrong with the edit.</summary>
+    public static bool IsFailure(this Judgment kind) => kind < Judgment.NoCounterexample;
+
+    public static bool IsWorseThan(this Judgment kind, Judgment other) => kind < other;
 }
 
 /// <summary>An error of the compiler.</summary>
@@ -164,6 +172,7 @@ public sealed class MutantVerdict : IDisplay
             return MimeBundle.Stack(heading, run.Story());
         }
 
+        // A story without frames shows just its headline.
         var headlineHtml = new Story(Headline, []).ToMimeBundle().Html;
         return new MimeBundle(headlineHtml + MimeBundle.Text(Reason).Html, ToString());
     }

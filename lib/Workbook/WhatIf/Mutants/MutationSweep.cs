@@ -8,7 +8,7 @@ namespace Workbook.Mutants;
 /// <param name="Mutation">The edit.</param>
 internal sealed record SweptMutant(string Id, SourceEdit Mutation, MutantVerdict Verdict)
 {
-    public bool IsCaught => Verdict.Kind < Judgment.NoCounterexample;
+    public bool IsCaught => Verdict.Kind.IsFailure();
 }
 
 /// <summary>
@@ -51,8 +51,9 @@ internal sealed record MutationSweep(string System, int Runs, string[] Files)
         .OrderBy(mutation => StableHash.Of(IdOf(mutation), seed));
 
     /// <summary>
-    /// Compiles the mutants together, and gives each its judge. If they don't compile, each half is
-    /// tried alone, until those are found that are at fault.
+    /// Compiles the mutants into one assembly, and returns for each a function that judges it. If
+    /// they don't compile together, each half is tried alone, down to the mutants that are at
+    /// fault.
     /// </summary>
     /// <param name="mutations">Mutations from one call of <see cref="ListMutations"/>.</param>
     public List<Func<SweptMutant>> Compile(List<SourceEdit> mutations)

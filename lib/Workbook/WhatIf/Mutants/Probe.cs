@@ -4,8 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Mutants;
 
 /// <summary>
-/// Watches one run of a mutant, whose compiled code calls the static methods. Fuel counts steps and
-/// not time, so an endless run stops at the same place on every machine.
+/// Watches one run of a mutant, and stops it if it never ends. Loops and calls burn fuel, and each
+/// received message refills it. Fuel counts steps and not time, so an endless run stops at the same
+/// place on every machine.
 /// </summary>
 /// <remarks>
 /// Generated code calls the static methods by name. Some always return true, so that a call fits
@@ -14,22 +15,20 @@ namespace Workbook.Mutants;
 /// <param name="mutantNumber">The number of a mechanical mutant; null for a reader's edit.</param>
 internal sealed class Probe(int? mutantNumber)
 {
-    /// <summary>
-    /// The fuel between two messages. Each round of a loop and each call burns some.
-    /// </summary>
+    /// <summary>The fuel that the code may burn between two messages.</summary>
     private const int MaxFuel = 4_000_000;
 
-    /// <summary>The longest honest run needs less than half of these messages.</summary>
+    /// <summary>The longest run of unedited code needs less than half as many messages.</summary>
     private const int MaxMessages = 150_000;
 
     /// <summary>
-    /// A step that checks a signature costs as much as a thousand others. The bytes that a run
-    /// allocates measure such work, and depend on no machine's speed.
+    /// The bytes that a whole run may allocate. Fuel misses costly steps, such as checking a
+    /// signature. Allocated bytes reflect such work, and don't depend on the machine's speed.
     /// </summary>
-    private const long MaxBytes = 4L << 30;
+    private const long MaxBytes = 4L << 30; // 4 GiB
 
     /// <summary>The bytes that a run may allocate between two messages.</summary>
-    private const long MaxBytesPerMessage = 1L << 30;
+    private const long MaxBytesPerMessage = 1L << 30; // 1 GiB
 
     /// <summary>Outside the edit, the bytes are looked up once for this much fuel.</summary>
     private const int FuelPerMemoryCheck = 256;
@@ -48,10 +47,14 @@ internal sealed class Probe(int? mutantNumber)
     /// <summary>The sentence that says why the run was stopped; null if it was not.</summary>
     public string? StopReason { get; private set; }
 
-    /// <summary>Whether the run was stopped because its messages did not end.</summary>
-    public bool IsOutOfMessages { get; private set; }
+    /// <summary>
+    /// Whether the run was stopped for too many messages, or too many bytes in all.
+    /// </summary>
+    public bool IsFlooded { get; private set; }
 
-    /// <summary>The run that was out of messages. Its scenario may not have returned it.</summary>
+    /// <summary>
+    /// The simulation that was stopped for that reason. Its scenario may never return it.
+    /// </summary>
     public Simulation? FloodedRun { get; private set; }
 
     /// <summary>The first false assertion. It is only noted, and the run goes on.</summary>
@@ -65,28 +68,30 @@ internal sealed class Probe(int? mutantNumber)
     public static bool IsOn(int mutant)
     {
         var isOn = s_current?.MutantNumber == mutant;
-        if (isOn) Reach();
+        if (isOn) MarkEditReached();
         return isOn;
     }
 
     /// <summary>Notes that the run has reached the edit.</summary>
-    public static bool Reach()
+    public static bool MarkEditReached()
     {
         s_current?.HasReachedEdit = true;
         return true;
     }
 
     /// <summary>Uses up fuel, and throws if the run must stop.</summary>
-    public static bool Burn(int fuel)
+    public static bool BurnFuel(int fuel)
     {
         if (s_current is not { } probe) return true;
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack()) probe.StopReason ??= "The code calls itself forever.";
         probe._fuelUsed += fuel;
 
-        // A lone server works without messages. Its work counts as some, so the run still ends.
+        // A server that works alone gets no messages, so we also refill its fuel if simulated time
+        // has passed. Such a refill counts as 1% of the allowed messages, so the run still ends.
         if (probe._fuelUsed > MaxFuel / 10 && probe.TryAdvanceLastSeenTime())
             probe.RefillFuel(messages: MaxMessages / 100);
 
+        // Only the edit's own loops and async functions, and any goto, burn more than one unit.
         var checksMemory = fuel > 1 || probe._fuelUsed % FuelPerMemoryCheck == 0;
         var allocatesTooMuch = checksMemory && probe.AllocatedBytes - probe._bytesAtMessage > MaxBytesPerMessage;
         if (probe._fuelUsed > MaxFuel || allocatesTooMuch)
@@ -96,18 +101,18 @@ internal sealed class Probe(int? mutantNumber)
     }
 
     /// <summary>Refills the fuel, because a process has received a message.</summary>
-    public static bool Received()
+    public static bool OnMessageReceived()
     {
         s_current?.RefillFuel(messages: 1);
-        return Burn(1);
+        return BurnFuel(1);
     }
 
     /// <summary>Stops a run that would block its only thread until this task has ended.</summary>
-    public static T Ended<T>(T task) where T : Task
+    public static T RequireCompleted<T>(T task) where T : Task
     {
         if (!task.IsCompleted)
             s_current?.StopReason ??= "The code blocks the only thread, so nothing else can run: write await.";
-        Burn(1);
+        BurnFuel(1);
         return task;
     }
 
@@ -127,6 +132,8 @@ internal sealed class Probe(int? mutantNumber)
     public T Watch<T>(Func<T> play)
     {
         s_current = this;
+
+        // The probe sees only this thread, so an exploration inside the run must stay on it.
         Check.Explore.IsSerial = true;
         try
         {
@@ -144,8 +151,8 @@ internal sealed class Probe(int? mutantNumber)
         _fuelUsed = 0;
         _bytesAtMessage = AllocatedBytes;
         _messages += messages;
-        IsOutOfMessages = _messages > MaxMessages || _bytesAtMessage > MaxBytes;
-        if (!IsOutOfMessages) return;
+        IsFlooded = _messages > MaxMessages || _bytesAtMessage > MaxBytes;
+        if (!IsFlooded) return;
         StopReason ??= "The machines flood the network with messages.";
         FloodedRun ??= (SynchronizationContext.Current as SimulatedHost)?.Simulation;
     }

@@ -2,12 +2,24 @@ namespace Workbook.Mutants;
 
 /// <summary>
 /// Shares a search's runs among the scenarios. Each run has a price, and the scenario that has
-/// spent the least comes next. A run is expensive if it could show nothing new.
+/// spent the least comes next. So twice the price means half as many runs. A run costs more if it
+/// has shown nothing new. Hard scenarios draw random faults; we call the others scripted.
 /// </summary>
 internal sealed class ScenarioQueue
 {
     private const double OwnScenarioPrice = 1;
     private const double OtherScenarioPrice = 3;
+
+    // These factors multiply the price of one run. A wasted run has not tested the edit.
+    private const double WastedHardRunFactor = 2;
+    private const double WastedScriptedRunFactor = 8;
+    private const double RepeatedRunFactor = 4;
+    private const double FalseAssertionFactor = 0.5;
+
+    /// <summary>
+    /// A scenario gets no more turns after this many floods. A flood is a run that had to be
+    /// stopped because it sent too many messages, and it takes seconds.
+    /// </summary>
     private const int MaxFloodsPerScenario = 2;
 
     private readonly List<Account> _accounts;
@@ -16,11 +28,14 @@ internal sealed class ScenarioQueue
     /// <param name="system">The edited system.</param>
     public ScenarioQueue(IReadOnlyList<SystemScenario> scenarios, string system)
     {
-        // The small scenarios come first, because their stories are the clearest. The hard ones
-        // together get at least as many runs as the system's own small ones.
+        // While each of the system's own scripted scenarios runs once, the hard ones should
+        // together get as many runs. With 10 scripted and 2 hard ones, each hard one must run five
+        // times, so its price is 2 / 10.
         var hardCount = scenarios.Count(scenario => scenario.IsHard);
-        var ownSmallCount = scenarios.Count(scenario => !scenario.IsHard && IsOwn(scenario));
-        var hardPrice = (double)hardCount / Math.Max(1, ownSmallCount);
+        var ownScriptedCount = scenarios.Count(scenario => !scenario.IsHard && IsOwn(scenario));
+        var hardPrice = (double)hardCount / Math.Max(1, ownScriptedCount);
+
+        // In a tie, a system's scripted scenarios go first, because their stories are the clearest.
         var orderedScenarios = scenarios.OrderByDescending(IsOwn).ThenBy(scenario => scenario.IsHard);
         _accounts = [.. orderedScenarios.Select(scenario => new Account(scenario, PriceOf(scenario)))];
 
@@ -36,10 +51,10 @@ internal sealed class ScenarioQueue
 
     /// <summary>The scenario whose turn it is; null if none is left.</summary>
     public Account? Next =>
-        _accounts.Where(account => account.Floods < MaxFloodsPerScenario).MinBy(account => account.TotalCost);
+        _accounts.Where(account => account.FloodCount < MaxFloodsPerScenario).MinBy(account => account.TotalCost);
 
-    /// <summary>The runs so far that ran out of messages. Each takes seconds.</summary>
-    public int Floods => _accounts.Sum(account => account.Floods);
+    /// <summary>The number of floods in all scenarios so far.</summary>
+    public int FloodCount => _accounts.Sum(account => account.FloodCount);
 
     /// <summary>A scenario, and its runs so far.</summary>
     internal sealed class Account(SystemScenario scenario, double price)
@@ -49,31 +64,34 @@ internal sealed class ScenarioQueue
         public SystemScenario Scenario => scenario;
 
         /// <summary>The seed of its next run.</summary>
-        public ulong Seed { get; private set; }
+        public ulong NextSeed { get; private set; }
 
         public double TotalCost { get; private set; }
 
-        public int Floods { get; private set; }
+        public int FloodCount { get; private set; }
 
         /// <param name="probe">The probe that has watched the run.</param>
-        /// <param name="events">The run's length; null if it has not tested the edit.</param>
-        public void Charge(Probe probe, long? events)
+        /// <param name="eventCount">The run's length; null if it has not tested the edit.</param>
+        public void Charge(Probe probe, long? eventCount)
         {
-            Seed++;
-            if (probe.IsOutOfMessages) Floods++;
-            TotalCost += price * GetPriceFactor(probe, events);
-            if (events is { } length) _seenLengths.Add(length);
+            NextSeed++;
+            if (probe.IsFlooded) FloodCount++;
+            TotalCost += price * GetPriceFactor(probe, eventCount);
+            if (eventCount is { } length) _seenLengths.Add(length);
         }
 
-        private double GetPriceFactor(Probe probe, long? events)
+        private double GetPriceFactor(Probe probe, long? eventCount)
         {
-            if (events is not { } length) return scenario.IsHard ? 2 : 8;
+            // Random faults may reach the edit with the next seed. A script will probably miss it
+            // again.
+            var hasTestedEdit = eventCount is not null;
+            if (!hasTestedEdit) return scenario.IsHard ? WastedHardRunFactor : WastedScriptedRunFactor;
 
-            // A script takes the same steps with every seed.
-            if (!scenario.IsHard && _seenLengths.Contains(length)) return 4;
+            // A scripted run with the length of an earlier one has probably taken the same steps.
+            if (!scenario.IsHard && _seenLengths.Contains(eventCount!.Value)) return RepeatedRunFactor;
 
             // Harm is more likely where an assertion is false.
-            return probe.FalseAssertion is null ? 1 : 0.5;
+            return probe.FalseAssertion is null ? 1 : FalseAssertionFactor;
         }
     }
 }

@@ -29,7 +29,7 @@ public sealed record ScriptOutcome(string Text, Judgment? Kind = null, ScenarioR
     {
         var probe = new Probe(mutantNumber: null);
         var outcome = probe.Watch(() => RunScript(script));
-        if (probe.IsOutOfMessages)
+        if (probe.IsFlooded)
             outcome = FromFailure(
                 Judgment.Inconclusive, "The script sends too many messages to judge: make it shorter.");
         else if (probe.StopReason is { } why) outcome = FromFailure(Judgment.Endless, why);

@@ -12,11 +12,14 @@ internal sealed record SystemScenario(string Name, Type Owner, Func<Schedule, Sc
 {
     private const BindingFlags PublicStatic = BindingFlags.Public | BindingFlags.Static;
 
+    /// <summary>
+    /// Whether it is a stress test with random faults, such as <c>RaftScenarios.Hard</c>.
+    /// </summary>
     public bool IsHard => Name.Contains(".Hard", StringComparison.Ordinal);
 
     /// <summary>
-    /// Finds every public function that needs only a schedule. It adds those scenarios of the rule
-    /// tables that need more arguments, and gives them their rules' names.
+    /// Finds every public scenario that needs only a schedule. Rule tables supply the arguments for
+    /// further scenarios, and each of those is named after its rule.
     /// </summary>
     public static List<SystemScenario> FindAll(IReadOnlyList<Type> types)
     {

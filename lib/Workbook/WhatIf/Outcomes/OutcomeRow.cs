@@ -27,9 +27,10 @@ internal enum OutcomeMark
 internal sealed record OutcomeRow(string Outcome, OutcomeMark Mark, string Headline, string Reason)
 {
     /// <summary>
-    /// The name by which the output asks for the simplest run; empty without a run.
+    /// The number of the simplest run that shows this outcome; empty if no run does. The page's
+    /// script sends this number to the library to have that run drawn.
     /// </summary>
-    public string Run { get; init; } = "";
+    public string RunNumber { get; init; } = "";
 
     /// <summary>That run; null if it is drawn only when the reader opens it.</summary>
     public IDisplay? Picture { get; init; }
@@ -54,11 +55,12 @@ internal sealed record OutcomeRow(string Outcome, OutcomeMark Mark, string Headl
 
     public string ToHtml()
     {
-        var answer = Run == ""
+        var answer = RunNumber == ""
             ? $"<div class=\"oc-answer\"><p>{VerdictHtml}</p></div>"
             : $"<details class=\"oc-answer\"><summary>{VerdictHtml} "
                 + $"<span class=\"oc-open\">See the run</span></summary>{RunHtml}</details>";
-        return $"<li data-outcome=\"{HtmlEncode(Outcome)}\" data-verdict=\"{MarkName}\" data-run=\"{HtmlEncode(Run)}\">"
+        return $"<li data-outcome=\"{HtmlEncode(Outcome)}\" data-verdict=\"{MarkName}\" "
+            + $"data-run=\"{HtmlEncode(RunNumber)}\">"
             + $"<label><input type=\"checkbox\" disabled>{OutcomeHtml}</label><span class=\"oc-mark\"></span>"
             + $"{answer}</li>";
     }

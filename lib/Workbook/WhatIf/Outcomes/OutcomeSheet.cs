@@ -59,7 +59,9 @@ internal sealed record OutcomeQuestion(
 internal sealed record OutcomeAnswer(
     IReadOnlyList<OutcomeRow> Rows, string Summary, string Model, int Runs, bool IsOver, string Progress)
 {
-    /// <summary>Changes with the verdicts.</summary>
+    /// <summary>
+    /// A hash of the outcomes and their verdicts. It changes whenever one of them does.
+    /// </summary>
     public string Version => $"{VerdictHash:x8}";
 
     private uint VerdictHash => (uint)StableHash.Of(string.Concat(Rows.Select(row => row.Outcome + row.Mark)));
@@ -132,6 +134,8 @@ internal sealed record OutcomeSheet(
     private IEnumerable<string> WriteProgramBoxes()
     {
         var programs = Question.Programs;
+
+        // We make more names than we need, because the programs may already use some of them.
         var candidateNames = Enumerable.Range(programs.Count + 1, 2 * MaxPrograms).Select(number => $"c{number}");
         var usedNames = programs.Select(program => program.Name);
         var spareNames = candidateNames.Except(usedNames).Take(MaxPrograms - programs.Count);

@@ -19,8 +19,8 @@ internal sealed class LiveEdits
     private sealed record JudgedEdit(string ExcerptId, string Lines, Excerpt Excerpt, MutantVerdict Verdict);
 
     /// <param name="question">
-    /// Has the lines <c>system and excerpt, step</c>, and then the edited lines. The step
-    /// is a number of further runs, or <c>draw</c> for the counterexample.
+    /// The first line names a system and the index of an excerpt: <c>Raft 0</c>. The second is the
+    /// number of runs to add, or <c>draw</c> for the counterexample. The edited lines follow.
     /// </param>
     /// <exception cref="FormatException">The question makes no sense.</exception>
     public string Answer(string question)
@@ -41,7 +41,7 @@ internal sealed class LiveEdits
             ("headline", verdict.Headline),
             ("count", DescribeCoverage(verdict)),
             ("canGoOn", !verdict.IsFinal),
-            ("hasFailed", verdict.Kind < Judgment.NoCounterexample),
+            ("hasFailed", verdict.Kind.IsFailure()),
             ("hasRun", verdict.ShrunkRun is not null),
             ("lines", errorLines),
             ("html", WriteVerdict(verdict, file, isDrawn))).Text;

@@ -106,7 +106,10 @@ internal sealed partial record ProposalFile(
             Enum.Parse<Answer>(parts["answer"].Value), parts["explanation"].Value.Trim());
     }
 
-    /// <summary>Further new lines get the first one's indentation. An emptied line goes.</summary>
+    /// <summary>
+    /// Replaces the match with these lines, each indented like the line in which the match begins.
+    /// If that leaves only white space, the line is removed.
+    /// </summary>
     private static string Replace(string text, Match oldText, string[] lines)
     {
         var linesBefore = text[..oldText.Index].Split('\n');

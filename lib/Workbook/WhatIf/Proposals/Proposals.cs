@@ -13,7 +13,10 @@ public sealed class Proposals : IDisplay
 {
     private readonly List<ProposalFile> _systems = [];
 
-    /// <summary>An edit of a cell has no recording, because the lecture's check runs it.</summary>
+    /// <summary>
+    /// The verdict is null for an edit of a lecture's cell, because the lecture's own check judges
+    /// that.
+    /// </summary>
     private readonly List<(Proposal Proposal, RecordedVerdict? Verdict)> _questions = [];
 
     private Proposals(string[] names)

@@ -5,8 +5,8 @@ using Workbook.Draw;
 namespace Workbook.Mutants;
 
 /// <summary>
-/// The markup of "Change one line". It can be read as it is. This folder has its style,
-/// and the script that asks the reader first and opens the editor.
+/// The HTML of "Change one line", which is readable without scripts. <c>proposals.js</c> lets the
+/// reader guess before it shows an answer, and opens the editor.
 /// </summary>
 internal static partial class ProposalsHtml
 {
@@ -44,7 +44,7 @@ internal static partial class ProposalsHtml
     /// <summary>What the simulator has found, in a box.</summary>
     public static string WriteVerdict(Judgment kind, string headline, string reason)
     {
-        var hue = kind < Judgment.NoCounterexample ? "bad" : "gray";
+        var hue = kind.IsFailure() ? "bad" : "gray";
         var sentences = string.Concat(reason.Split('\n').Select(WriteSentence));
         return $"""
             <div class="cl-verdict" data-hue="{hue}">
@@ -134,7 +134,9 @@ internal static partial class ProposalsHtml
             """;
     }
 
-    /// <summary>A site loads the picture with a script, so the words are there, too.</summary>
+    /// <summary>
+    /// The site loads the picture with a script, so readers without scripts get the story as text.
+    /// </summary>
     private static string WriteCounterexample(RecordedVerdict verdict) => verdict.Picture.Length == 0 ? "" : $"""
         <div class="cl-run">{WriteIntroduction(verdict.Kind)}{MimeBundle.MarkForLazyLoading(verdict.ToPictureHtml())}
         <noscript>{string.Concat(verdict.Story.Select(WriteSentence))}</noscript></div>
