@@ -15,8 +15,8 @@ public sealed record Challenge(string Goal, Func<bool> IsMet)
 
     /// <summary>
     /// A script that meets the challenge, which “Show me” leads the reader through. It names the
-    /// rule that must be off, if any. The moves before its first cue set up the scenario: they also
-    /// happen when the reader tries alone.
+    /// rule that must be off, if any. A move may end in a cue, a sentence after “ — ” that asks the
+    /// reader to make it. The moves before the first cue also happen when the reader tries alone.
     /// </summary>
     public required string Solution { get; init; }
 
@@ -27,8 +27,8 @@ public sealed record Challenge(string Goal, Func<bool> IsMet)
     public string? Start { get; init; }
 
     /// <summary>
-    /// While that rule is on, this recognizes the moment at which it stops the reader, and says
-    /// how. It returns null for all other records.
+    /// For a goal that needs a rule off. If the reader tries with the rule on, this recognizes the
+    /// record at which the rule prevents the goal, and says how. It returns null for all others.
     /// </summary>
     public Func<TraceRecord, string?>? Stopped { get; init; }
 

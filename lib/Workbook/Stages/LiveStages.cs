@@ -12,7 +12,10 @@ namespace Workbook.Stages;
 /// </summary>
 internal sealed class LiveStages
 {
-    /// <summary>A segment ends after about this many messages, so that it comes quickly.</summary>
+    /// <summary>
+    /// A segment is the part of a run that one answer holds. It ends after about this many
+    /// messages, so that it comes quickly.
+    /// </summary>
     private const int MessagesPerSegment = 40;
 
     /// <summary>A segment grows in steps, up to four seconds of the reader's time.</summary>
@@ -58,11 +61,11 @@ internal sealed class LiveStages
         var stage = StageName.Find(name);
         var (replay, start) = RecordReplay(stage, script, until);
         IDisplay display = replay;
-        if (script.Without != "")
+        if (script.DisabledRule != "")
         {
-            var (withAllRules, _) = RecordReplay(stage, script with { Without = "" }, until);
+            var (withAllRules, _) = RecordReplay(stage, script with { DisabledRule = "" }, until);
             display = Replay.Beside(
-                replay.Title, ($"without {script.Without}", replay), ("all rules on", withAllRules));
+                replay.Title, ($"without {script.DisabledRule}", replay), ("all rules on", withAllRules));
         }
 
         return StageJson.Of((display.ToMimeBundle().Html, start)).Text;
@@ -75,7 +78,10 @@ internal sealed class LiveStages
         return endsJustBefore ? last.Recording : null;
     }
 
-    /// <summary>A cluster that records no fields of its own shows its appearances.</summary>
+    /// <summary>
+    /// Plays a script as a replay. If the cluster has no recorder, the replay shows the state that
+    /// the stage draws beside each machine.
+    /// </summary>
     private static (Replay Replay, TimeSpan Start) RecordReplay(Type stage, StageScript script, TimeSpan until)
     {
         var run = new StageRun(stage, script, script.Seed);

@@ -11,7 +11,8 @@ namespace Workbook.Stages;
 internal sealed class RandomVisit
 {
     /// <summary>
-    /// The reader's seconds for which a healed system may keep everybody waiting.
+    /// A healed system must give some answer within this many seconds, as a reader would count
+    /// them.
     /// </summary>
     private const int MaxWaitSeconds = 45;
 
@@ -71,7 +72,8 @@ internal sealed class RandomVisit
             Run.PlayTo(Run.Now + Stage.Pace * seconds + Tick);
             if (Run.IsOver) return;
 
-            // A script's moves come first among the events of their time, so this one has its own.
+            // When a script is repeated, its moves run before all other events of the same time.
+            // The events of this moment have already run, so the move must go to the next tick.
             var at = Run.Now + Tick;
             var repairOrFault = PickRepairOrFault(at);
             var button = random.Pick(buttons.Length > 0 ? buttons : Simulation.Operations);
@@ -169,7 +171,7 @@ internal sealed class RandomVisit
         }
 
         var script = Run.Script with { Moves = _moves };
-        var result = new ScenarioRun(null, Simulation)
+        var result = new ScenarioRun(Message: null, Simulation)
         {
             Faults = [.. _moves.Select(move => move.Fault)],
             SometimesReached = Run.Death is null ? [] : [HardScenario.Unrecoverable],
@@ -187,6 +189,8 @@ internal sealed class RandomVisit
     private Violation? HealAndCheck()
     {
         Run.LiftEventLimit();
+
+        // The repairs need no time, because MakeMoves gives them one.
         MakeMoves(ListRepairs(at: default));
 
         // A stage's own move may have divided the network, and no click on a link undoes that.
@@ -194,6 +198,8 @@ internal sealed class RandomVisit
         var isAnswered = WaitForAnswers();
         if (Simulation.Failure is { Property: null } failure)
             return new("no process throws", $"{failure.Node} threw {failure.InnerException}");
+
+        // With a rule off, the system may break any property.
         if (Stage.Without != "") return null;
         if (Run.Death is { } death && Stage.BootedCluster.UnrecoverableReason is null)
             return new("a dead system stays dead", $"The stage said “{death.Why}”, and then the system recovered.");
@@ -206,15 +212,19 @@ internal sealed class RandomVisit
             Stage.Broken ??= StageRun.ViolationOf(HardScenario.End(Stage.BootedCluster));
         }
 
-        // A design may have a known weakness, but then a challenge is about it.
+        // All rules are on, so no challenge that needs a rule off may have been met.
         var metChallenges = Run.MetChallenges.Keys.Select(index => Run.Challenges[index]);
         if (metChallenges.FirstOrDefault(NeedsRuleOff) is { } challenge)
             return new("a challenge is earned", $"All rules are on, yet the visitor has met “{challenge.Goal}”.");
 
+        // If a challenge was met just as the property broke, the stage means to show this weakness.
         var isKnownWeakness = Run.BrokenAt is { } brokenAt && Run.MetChallenges.ContainsValue(brokenAt);
         return isKnownWeakness ? null : Stage.Broken;
     }
 
+    /// <summary>
+    /// Only a challenge that needs a rule off explains how that rule prevents it.
+    /// </summary>
     private static bool NeedsRuleOff(Challenge challenge) => challenge.Stopped is not null;
 
     /// <summary>Waits for as long as answers keep coming; true if all have come.</summary>

@@ -64,7 +64,9 @@ internal sealed class RisingValue
         return $"{value}";
     }
 
-    /// <summary>Says the checker's verdict on the latest get in plain words.</summary>
+    /// <summary>
+    /// If the latest get was stale, replaces the checker's message with a plainer one.
+    /// </summary>
     public Violation? Reword(Violation? verdict) =>
         verdict is null || _staleReadMessage is null ? verdict : verdict with { Message = _staleReadMessage };
 }

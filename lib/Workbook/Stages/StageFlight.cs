@@ -17,7 +17,7 @@ internal sealed class StageFlight(Delivery delivery, string label, Instant sentA
 
     public Instant SentAt => _path[0].At;
 
-    /// <summary>The words on it; empty for routine.</summary>
+    /// <summary>The words on it; empty for a routine message, which is drawn as a dot.</summary>
     public string Label { get; set; } = label;
 
     /// <summary>When it arrived or was lost; null until then.</summary>
@@ -41,6 +41,7 @@ internal sealed class StageFlight(Delivery delivery, string label, Instant sentA
     /// <summary>Notices that the message has been held back or released.</summary>
     public void UpdateHold(Instant now)
     {
+        // A held message has no delivery in the event queue.
         var isHeldNow = !delivery.IsPlanned;
         if (IsHeld == isHeldNow) return;
         AddPathPoint(now);

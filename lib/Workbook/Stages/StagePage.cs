@@ -26,6 +26,9 @@ internal sealed class StagePage
         if (scripts.Count == 0) scripts.Add(StageScript.Read(stage.Script ?? stage.OpeningScript));
         Recordings = [.. scripts.Select(script => StageRecording.Of(stage.GetType(), script))];
         _people = new(_isSmall ? "" : FirstRun.Stage.People);
+
+        // Scenarios have put their steps' texts into _lines. Without any, we use the run's
+        // sentences.
         if (_scenarios.Count > 0) return;
 
         _lines.AddRange(FirstRun.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}"));
@@ -89,7 +92,7 @@ internal sealed class StagePage
         List<StageJson> challenges = [];
         foreach (var challenge in FirstRun.Challenges)
         {
-            var rule = StageScript.Read(challenge.Solution).Without;
+            var rule = StageScript.Read(challenge.Solution).DisabledRule;
             if (rule == "" || _isSmall) continue;
 
             var goal = _people.InsertNames(challenge.Goal);
@@ -110,12 +113,12 @@ internal sealed class StagePage
     {
         var text = stage.Script ?? stage.OpeningScript;
         var end = new StageRun(stage.GetType(), StageScript.Read(text)).End;
-        return new(caption, new GuidedStep("", caption) { Script = text, Until = end, Seconds = 10 });
+        return new(caption, new GuidedStep(Headline: "", caption) { Script = text, Until = end, Seconds = 10 });
     }
 
     public static StageJson WriteScript(StageScript script) => StageJson.Object(
         ("seed", $"{script.Seed}"),
-        ("without", script.Without),
+        ("without", script.DisabledRule),
         ("inputs", StageJson.Object(script.Inputs.Select(input => (input.Key, (object?)input.Value)))),
         ("moves", script.Moves.Select(move => (move.Fault.At, FaultText.Describe(move.Fault), move.Cue))));
 
@@ -123,7 +126,7 @@ internal sealed class StagePage
     private void AddScenario(StageScenario scenario, List<StageScript> scripts)
     {
         List<StageJson> steps = [];
-        foreach (var (step, script, since) in scenario.Unfold())
+        foreach (var (step, script, since) in scenario.ListSteps())
         {
             step.Guess?.Validate(isFirstStep: steps.Count == 0);
             if (step.StartsRun || steps.Count == 0) scripts.Add(script);

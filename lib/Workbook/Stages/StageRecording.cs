@@ -49,7 +49,7 @@ internal sealed class StageRecording
 
     public StageRun Run { get; }
 
-    /// <summary>The machines that are shown, in the order of the cast.</summary>
+    /// <summary>The machines that are shown, in the order in which the stage lists them.</summary>
     public List<Node> Machines { get; }
 
     public IReadOnlyList<StageFlight> Flights => _flights;
@@ -88,7 +88,7 @@ internal sealed class StageRecording
             ("death", Run.Death),
             ("lines", Run.Lines.Where(line => line.At >= _segmentStart)),
             ("met", Run.MetChallenges.Select(met => (At: met.Value, Challenge: met.Key))),
-            ("stopped", Run.StoppedChallenges.Select(stop => (stop.Value.At, Challenge: stop.Key, stop.Value.Text))),
+            ("stopped", Run.PreventedChallenges.Select(stop => (stop.Value.At, Challenge: stop.Key, stop.Value.Text))),
             ("missed", Run.MissedChances),
             ("values", values.Select(value => new StageJson(value))),
             ("changes", _changes.Select(change => (change.At, change.Track, values.IndexOf(change.Json)))),
@@ -124,6 +124,8 @@ internal sealed class StageRecording
 
     private void RecordEvent()
     {
+        // A stage may change its own fields when it says a sentence, and with them any machine's
+        // look.
         var mayAffectAll = _activeNode is null || _linesRead != Run.Lines.Count;
         foreach (var record in Simulation.Trace.Since(_recordsRead))
         {

@@ -15,7 +15,10 @@ internal sealed class StageRun
 
     private const int SecondsAfterLastMove = 6;
 
-    /// <summary>Clusters record a replay only of a whole trace, and a stage needs none.</summary>
+    /// <summary>
+    /// A stage reads only the newest records. The limit also saves work, because a cluster records
+    /// a replay only if the whole trace is kept.
+    /// </summary>
     private static readonly TraceLimit RecentTrace = TraceLimit.Newest(10_000);
 
     private readonly Instant _startTime;
@@ -35,11 +38,13 @@ internal sealed class StageRun
     {
         Stage = (SystemStage)Activator.CreateInstance(stage)!;
         Script = script;
-        if (script.Without != "") RequireKnown(script.Without, Stage.Rules.Select(rule => rule.Name), "rule");
-        Stage.Without = script.Without;
+        if (script.DisabledRule != "") RequireKnown(script.DisabledRule, Stage.Rules.Select(rule => rule.Name), "rule");
+        Stage.Without = script.DisabledRule;
         Stage.Inputs = script.Inputs;
 
         var needsTraceLimit = schedule is null || schedule.Trace == TraceLimit.Off;
+
+        // A seed converts to its schedule.
         schedule ??= script.Seed;
         if (needsTraceLimit) schedule = schedule with { Trace = RecentTrace };
         Stage.BootedCluster = Stage.Boot(schedule);
@@ -63,6 +68,8 @@ internal sealed class StageRun
 
         Run.BeforeFault += fault => _currentMove = fault;
         Run.AfterEach += OnEvent;
+
+        // Challenges are checked after each event, but a toy has no events.
         if (Stage is Toy) CheckChallenges();
     }
 
@@ -82,7 +89,7 @@ internal sealed class StageRun
     public SortedDictionary<int, TimeSpan> MetChallenges { get; } = [];
 
     /// <summary>When and how a rule first stopped the reader, by the challenge's index.</summary>
-    public SortedDictionary<int, (TimeSpan At, string Text)> StoppedChallenges { get; } = [];
+    public SortedDictionary<int, (TimeSpan At, string Text)> PreventedChallenges { get; } = [];
 
     /// <summary>Each time that the chance for a challenge has passed, and why.</summary>
     public List<(TimeSpan At, int Challenge, string Why)> MissedChances { get; } = [];
@@ -109,7 +116,10 @@ internal sealed class StageRun
 
     private Simulation Run => Stage.Run;
 
-    /// <summary>A scenario's violation, with the property and the sentence apart.</summary>
+    /// <summary>
+    /// A scenario's violation; null if it passed. A failure that has only a message gets an unnamed
+    /// property.
+    /// </summary>
     public static Violation? ViolationOf(ScenarioRun scenario)
     {
         if (scenario.Violation is { } violation) return violation;
@@ -137,7 +147,8 @@ internal sealed class StageRun
     public void LiftEventLimit() => _eventLimit = long.MaxValue;
 
     /// <summary>
-    /// The run as a scenario. Shrinking takes moves away, and leaves messages alone.
+    /// The run as a scenario. It never counts as a safety violation, because the shrinker would
+    /// then drop messages, and here it should remove only moves.
     /// </summary>
     public ScenarioRun ToScenario() => Stage.BootedCluster.Verdict() with
     {
@@ -176,7 +187,7 @@ internal sealed class StageRun
         for (var index = 0; index < Challenges.Count; index++)
         {
             if (Challenges[index].IsMet()) MetChallenges.TryAdd(index, Now);
-            var isDecided = MetChallenges.ContainsKey(index) || StoppedChallenges.ContainsKey(index);
+            var isDecided = MetChallenges.ContainsKey(index) || PreventedChallenges.ContainsKey(index);
             var whyMissed = isDecided ? null : Challenges[index].Missed?.Invoke();
             if (whyMissed is null)
             {
@@ -194,7 +205,7 @@ internal sealed class StageRun
         if (Stage.Explain(record) is { } sentence) Stage.Sentences.Add(sentence);
         for (var index = 0; index < Challenges.Count; index++)
         {
-            if (Challenges[index].Stopped?.Invoke(record) is { } how) StoppedChallenges.TryAdd(index, (Now, how));
+            if (Challenges[index].Stopped?.Invoke(record) is { } how) PreventedChallenges.TryAdd(index, (Now, how));
         }
     }
 
@@ -264,8 +275,8 @@ internal sealed class StageRun
     }
 
     /// <summary>
-    /// A name that is a word, such as <c>master</c>, can't start a sentence. And a person does not
-    /// crash.
+    /// A machine as the subject of a sentence. A lowercase word such as <c>master</c> can't begin
+    /// one. For a person we name the computer, so that no sentence says “Alice crashes”.
     /// </summary>
     private string NameMachine(NodeId node)
     {

@@ -9,7 +9,7 @@ public sealed record StageScenario(string Title, params GuidedStep[] Steps)
 {
     /// <summary>Each step with the script of its run so far, and the time of its start.</summary>
     /// <exception cref="FormatException">A script makes no sense.</exception>
-    internal IEnumerable<(GuidedStep Step, StageScript Script, TimeSpan Since)> Unfold()
+    internal IEnumerable<(GuidedStep Step, StageScript Script, TimeSpan Since)> ListSteps()
     {
         var text = "";
         var since = TimeSpan.Zero;

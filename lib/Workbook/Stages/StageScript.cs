@@ -13,7 +13,7 @@ internal sealed record StageMove(PlannedFault Fault, string Cue);
 /// A run on a stage as data: a schedule's seed and end, the rule that is off, inputs, and planned
 /// faults. In the text, semicolons or line breaks separate them.
 /// </summary>
-internal sealed record StageScript(ulong Seed, TimeSpan? Until, string Without, IReadOnlyList<StageMove> Moves)
+internal sealed record StageScript(ulong Seed, TimeSpan? Until, string DisabledRule, IReadOnlyList<StageMove> Moves)
 {
     public const int MaxMoves = 300;
 
@@ -64,7 +64,7 @@ internal sealed record StageScript(ulong Seed, TimeSpan? Until, string Without, 
     {
         var schedule = Schedule.FromSeed(Seed) with { Until = Until };
         List<string> parts = [$"{schedule}"];
-        if (Without != "") parts.Add($"without {Without}");
+        if (DisabledRule != "") parts.Add($"without {DisabledRule}");
         foreach (var (name, value) in Inputs) parts.Add($"set {name} {Escape(value)}".TrimEnd());
         foreach (var move in Moves) parts.Add(FaultText.Write(move.Fault));
         return string.Join("; ", parts);

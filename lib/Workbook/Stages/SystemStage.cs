@@ -84,14 +84,14 @@ public abstract class SystemStage : IDisplay
     protected internal virtual string Links => "";
 
     /// <summary>
-    /// The virtual time that passes in one second of the reader's while no labeled message is
-    /// under way. The longest timeout that matters should last two to six such seconds.
+    /// The virtual time that passes in one real second, while no labeled message is under way. The
+    /// longest timeout that matters should last two to six real seconds.
     /// </summary>
     protected internal abstract TimeSpan Pace { get; }
 
     /// <summary>
-    /// Makes a move end a pause. This suits a system that rests between moves, so that no reader
-    /// needs to stop time.
+    /// Whether a paused stage plays on as soon as the reader makes a move. This suits a system that
+    /// rests between moves, so that no reader needs to stop time.
     /// </summary>
     protected internal virtual bool PlaysAfterMove => false;
 
@@ -103,10 +103,16 @@ public abstract class SystemStage : IDisplay
     /// <summary>Why a link stays cut after the reader has healed it.</summary>
     internal virtual string WhyPartitioned => "The network is still split";
 
-    /// <summary>The buttons under the machines. An empty answer is not shown.</summary>
+    /// <summary>
+    /// The buttons under the machines. Each starts an operation, whose result is shown unless it is
+    /// empty.
+    /// </summary>
     protected internal virtual IEnumerable<ClientOperation> Buttons => Run.Operations;
 
-    /// <summary>More operations, which only views offer, by <see cref="StageView.Move"/>.</summary>
+    /// <summary>
+    /// Operations without a button. The reader starts one by clicking the view that names it as its
+    /// <see cref="StageView.Move"/>.
+    /// </summary>
     protected internal virtual IEnumerable<ClientOperation> PictureMoves => [];
 
     /// <summary>Three or four things for the reader to bring about, the easiest first.</summary>
@@ -125,7 +131,7 @@ public abstract class SystemStage : IDisplay
     protected internal Simulation Run => BootedCluster.Run;
 
     /// <summary>The script of the first scenario's last run.</summary>
-    internal string OpeningScript => $"{Scenarios.FirstOrDefault()?.Unfold().Last().Script}";
+    internal string OpeningScript => $"{Scenarios.FirstOrDefault()?.ListSteps().Last().Script}";
 
     internal ICluster BootedCluster { get; set; } = null!;
 
@@ -168,7 +174,7 @@ public abstract class SystemStage : IDisplay
         var script = StageScript.Read(Script ?? "");
         return script.Moves.Count > 0
             ? RandomVisit.Repeat(GetType(), script)
-            : RandomVisit.Play(GetType(), script.Without, schedule?.Seed ?? script.Seed);
+            : RandomVisit.Play(GetType(), script.DisabledRule, schedule?.Seed ?? script.Seed);
     }
 
     /// <inheritdoc/>
@@ -213,8 +219,8 @@ public abstract class SystemStage : IDisplay
         Run.View.Shows(message) ? Run.View.Label(message) : "";
 
     /// <summary>
-    /// Judges the answers so far, whenever a button has got one. By default the cluster's own
-    /// checker does that. The properties that the run itself watches stop the stage, too.
+    /// Checks the clients' results so far, each time that an operation returns one. By default the
+    /// cluster's own checker does that. A broken invariant stops the stage without this method.
     /// </summary>
     protected internal virtual Violation? Judge() => StageRun.ViolationOf(BootedCluster.Verdict());
 
@@ -223,20 +229,20 @@ public abstract class SystemStage : IDisplay
     /// input while the system boots. The text may come from a stranger's link.
     /// </summary>
     /// <param name="name">One word.</param>
-    /// <param name="usual">The value while the script gives none.</param>
-    protected string ReadInput(string name, string usual)
+    /// <param name="defaultValue">The value while the script gives none.</param>
+    protected string ReadInput(string name, string defaultValue)
     {
         InputsRead.Add(name);
-        return Inputs.GetValueOrDefault(name, usual);
+        return Inputs.GetValueOrDefault(name, defaultValue);
     }
 
     /// <summary>An input that is a whole number in a range, both ends included.</summary>
     /// <exception cref="FormatException">The script gives something else.</exception>
-    protected int ReadInput(string name, int usual, int least, int most)
+    protected int ReadInput(string name, int defaultValue, int min, int max)
     {
-        var text = ReadInput(name, $"{usual}");
-        if (!int.TryParse(text, CultureInfo.InvariantCulture, out var value) || value < least || value > most)
-            throw new FormatException($"Set {name} to a whole number from {least} to {most}.");
+        var text = ReadInput(name, $"{defaultValue}");
+        if (!int.TryParse(text, CultureInfo.InvariantCulture, out var value) || value < min || value > max)
+            throw new FormatException($"Set {name} to a whole number from {min} to {max}.");
         return value;
     }
 
@@ -253,11 +259,13 @@ public abstract class SystemStage : IDisplay
     /// <summary>Whether a property has broken while this rule is off.</summary>
     private protected bool BreaksWithout(string rule) => Without == rule && Broken is not null;
 
-    /// <summary>A button that acts at once, and says the sentence that its act returns.</summary>
-    protected ClientOperation CreateButton<TProcess>(NodeId machine, string name, Func<TProcess, string?> act)
+    /// <summary>
+    /// A button that runs an action at once. The stage says the sentence that the action returns.
+    /// </summary>
+    protected ClientOperation CreateButton<TProcess>(NodeId machine, string name, Func<TProcess, string?> action)
         where TProcess : Process => new(machine, name, process =>
         {
-            if (act((TProcess)process) is { } sentence) Say(sentence);
+            if (action((TProcess)process) is { } sentence) Say(sentence);
             return Task.FromResult("");
         });
 

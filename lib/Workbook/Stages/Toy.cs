@@ -41,6 +41,6 @@ public abstract class Toy : SystemStage
 
         public ScenarioRun RunToCompletion(Action<Simulation> story) => Verdict();
 
-        public ScenarioRun Verdict() => new(null, Run);
+        public ScenarioRun Verdict() => new(Message: null, Run);
     }
 }

@@ -39,7 +39,7 @@ internal static class StageRules
     /// <summary>More rules for the stage at the top of a lecture.</summary>
     public static IEnumerable<string> OfFirstStage(Type stage)
     {
-        var steps = New(stage).Scenarios.First().Unfold().ToList();
+        var steps = New(stage).Scenarios.First().ListSteps().ToList();
         var guesses = steps.Count(each => each.Step.Guess is not null);
         if (guesses != 1) yield return $"The first scenario has {guesses} guesses, and needs one.";
         foreach (var (step, script, _) in steps.Take(steps.FindIndex(each => each.Step.Guess is not null)))
@@ -71,7 +71,7 @@ internal static class StageRules
     private static IEnumerable<string> OfScenario(Type stage, StageScenario scenario)
     {
         var before = TimeSpan.Zero;
-        foreach (var (place, (step, script, since)) in scenario.Unfold().Index())
+        foreach (var (place, (step, script, since)) in scenario.ListSteps().Index())
         {
             var name = $"“{step.Headline}”";
             if (place == 0 && !step.StartsRun) yield return $"{name} is a first step, but starts no run.";
@@ -110,12 +110,12 @@ internal static class StageRules
         setting = setting with { Until = solved.Run.End };
         if (StageRecording.Of(stage, setting).Run.MetChallenges.ContainsKey(place))
             yield return "It is met without any move of the reader's.";
-        if (solution.Without == "") yield break;
-        var guarded = StageRecording.Of(stage, solution with { Without = "" }).Run;
-        if (guarded.MetChallenges.ContainsKey(place)) yield return $"It is met although {solution.Without} is on.";
-        if (!guarded.StoppedChallenges.ContainsKey(place))
-            yield return $"Nothing says how {solution.Without} stops the reader.";
-        if (StageRecording.Of(stage, setting with { Without = "" }).Run.StoppedChallenges.ContainsKey(place))
+        if (solution.DisabledRule == "") yield break;
+        var guarded = StageRecording.Of(stage, solution with { DisabledRule = "" }).Run;
+        if (guarded.MetChallenges.ContainsKey(place)) yield return $"It is met although {solution.DisabledRule} is on.";
+        if (!guarded.PreventedChallenges.ContainsKey(place))
+            yield return $"Nothing says how {solution.DisabledRule} stops the reader.";
+        if (StageRecording.Of(stage, setting with { DisabledRule = "" }).Run.PreventedChallenges.ContainsKey(place))
             yield return "The reader is told to have been stopped without having moved.";
     }
 

@@ -12,7 +12,7 @@ internal static class TileSketch
 {
     public static IEnumerable<string> OfSteps<TStage>(int scenario)
         where TStage : SystemStage, new() =>
-        new TStage().Scenarios.ElementAt(scenario).Unfold().Select(step => Of<TStage>($"{step.Script}"));
+        new TStage().Scenarios.ElementAt(scenario).ListSteps().Select(step => Of<TStage>($"{step.Script}"));
 
     public static string Of<TStage>(string script)
     {
@@ -25,7 +25,7 @@ internal static class TileSketch
     /// <summary>For each step, only the tiles that are dashed, lost or ringed.</summary>
     public static IEnumerable<string> MarksOfSteps<TStage>()
         where TStage : SystemStage, new() =>
-        new TStage().Scenarios.First().Unfold().Select(step => Marks<TStage>($"{step.Script}"));
+        new TStage().Scenarios.First().ListSteps().Select(step => Marks<TStage>($"{step.Script}"));
 
     public static string Marks<TStage>(string script)
     {

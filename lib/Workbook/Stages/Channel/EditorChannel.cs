@@ -6,8 +6,8 @@ using System.Text;
 namespace Workbook.Topics;
 
 /// <summary>
-/// The library's end of the channel through which an editor's outputs ask. The other end is
-/// <c>channel.js</c>.
+/// In a notebook editor, a cell's output sends questions to the library, such as for the next part
+/// of a run. This is the library's end of that channel; the other is <c>channel.js</c>.
 /// </summary>
 /// <remarks>
 /// A request has the lines <c>proof, nonce, topic, question</c>. The proof is an HMAC of the rest,
@@ -18,7 +18,9 @@ namespace Workbook.Topics;
 /// </remarks>
 internal sealed class EditorChannel(OutputQuestions questions)
 {
-    /// <summary>A render finds the secret by this form, and removes it from saved files.</summary>
+    /// <summary>
+    /// The site's renderer recognizes the secret by its prefix, and removes it from saved files.
+    /// </summary>
     private readonly string _secret = $"workbook-secret-{RandomNumberGenerator.GetHexString(64)}";
 
     private readonly ECDsa _signer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -39,7 +41,8 @@ internal sealed class EditorChannel(OutputQuestions questions)
         var isFirstUse = _usedProofs.TryAdd(proof, true);
         if (!isFirstUse) return new(HttpStatusCode.Forbidden);
 
-        // The reader's Stop closes the connection.
+        // “hello” only tests the connection. If the reader presses Stop, the output closes the
+        // connection, and IsAborted ends the work.
         var reply = topic == "hello" ? null : questions.Ask(topic, question, request.IsAborted);
         var outcome = reply is { IsRefusal: true } ? "refusal" : "answer";
         var body = $"{outcome}\n{reply?.Text}";

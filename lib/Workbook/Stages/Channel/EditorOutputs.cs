@@ -8,8 +8,9 @@ using Workbook.Notebooks;
 namespace Workbook.Topics;
 
 /// <summary>
-/// Prepares outputs for editors: figures get plotly.js, widgets keep their keys, and stages get the
-/// channel to the library. A render does not come here, so its pages hold no secret.
+/// Prepares outputs for notebook editors: figures get plotly.js, key presses stay inside widgets,
+/// and stages get the channel to the library. The site is rendered without this class, so its pages
+/// never hold the channel's secret.
 /// </summary>
 internal sealed class EditorOutputs : IDisposable
 {

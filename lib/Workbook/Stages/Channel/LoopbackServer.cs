@@ -20,8 +20,8 @@ internal sealed record LoopbackReply(HttpStatusCode Status, string Body = "", st
 /// </remarks>
 internal sealed class LoopbackServer : IDisposable
 {
-    /// <summary>A script of 300 moves has about a fifth of that.</summary>
-    internal const int MaxRequestBytes = 64 << 10;
+    /// <summary>A stage's longest script, with 300 moves, needs about a fifth of this.</summary>
+    internal const int MaxRequestBytes = 64 * 1024;
 
     private const int MaxConnections = 64;
     private const int TimeoutMilliseconds = 30_000;
@@ -76,6 +76,9 @@ internal sealed class LoopbackServer : IDisposable
             socket.ReceiveTimeout = TimeoutMilliseconds;
             socket.NoDelay = true;
             using var stream = new NetworkStream(socket);
+
+            // A client sends nothing after its request. So if the socket becomes readable again,
+            // the client has closed it.
             var reply = AnswerRequest(
                 new BufferedStream(stream), isAborted: () => socket.Poll(0, SelectMode.SelectRead));
             WriteReply(stream, reply);
@@ -103,7 +106,9 @@ internal sealed class LoopbackServer : IDisposable
 
         var body = new byte[length];
         stream.ReadExactly(body);
-        // A web site can point its name at 127.0.0.1 (DNS rebinding), but the name gives it away.
+
+        // A hostile site can point its own name at 127.0.0.1 (DNS rebinding). The Host header then
+        // has that name instead of our address, so we refuse the request.
         return FindHeader(head, "Host:") == _host
             ? _handler(new(path, Encoding.UTF8.GetString(body), isAborted))
             : new(HttpStatusCode.NotFound);

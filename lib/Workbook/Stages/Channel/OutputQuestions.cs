@@ -46,7 +46,8 @@ internal sealed class OutputQuestions(int limitSeconds, Action<string, Cancellat
     {
         try
         {
-            // A stage's name comes first, and ends in the compilation that declared it.
+            // A question's first line names the stage. For a stage from a cell, that is
+            // “Type@compilationId”.
             var stageName = question.Split('\n', 2)[0];
             var compilationId = stageName.Split('@')[^1];
             adoptThread?.Invoke(compilationId, session.Interrupt.Token);
@@ -54,7 +55,8 @@ internal sealed class OutputQuestions(int limitSeconds, Action<string, Cancellat
         }
         catch (Exception error)
         {
-            // A reader's stage may throw anything, and that must not cost the reader's variables.
+            // A reader's stage may throw anything. Uncaught, that would end the kernel, and the
+            // notebook would lose its variables.
             var cause = error is TargetInvocationException { InnerException: { } inner } ? inner : error;
             return Refuse(cause is FormatException ? cause.Message : $"{cause.GetType().Name}: {cause.Message}");
         }
@@ -63,8 +65,8 @@ internal sealed class OutputQuestions(int limitSeconds, Action<string, Cancellat
     private static QuestionReply Refuse(string sentence) => new(sentence, IsRefusal: true);
 
     /// <summary>
-    /// All its questions share one interrupt, because a run that goes on has async methods that
-    /// still obey the interrupt of the question that began it.
+    /// The questions of a session share one cancellation source. A later question may continue a
+    /// run, whose async methods still watch the token of the question that began it.
     /// </summary>
     private sealed record Session(LiveTopics Topics, CancellationTokenSource Interrupt);
 }

@@ -20,14 +20,17 @@ internal enum EndingKind
     /// <summary>A safety property has broken, or a process has thrown.</summary>
     Broken,
 
-    /// <summary>The same, after a move that the protocol is not built for.</summary>
+    /// <summary>
+    /// Like <see cref="Broken"/>, but the protocol is not to blame: the reader has caused a fault
+    /// that it is not built for.
+    /// </summary>
     Lesson,
 
     /// <summary>The check's own code has thrown.</summary>
     Stopped,
 }
 
-/// <summary>The last words of a check's run.</summary>
+/// <summary>The headline and the text that a stage shows at the end of a check's run.</summary>
 internal sealed partial record CheckEnding(EndingKind Kind, string Headline, string Text)
 {
     private const int MaxTextLength = 300;
@@ -40,6 +43,7 @@ internal sealed partial record CheckEnding(EndingKind Kind, string Headline, str
 
     public static CheckEnding Of(Playback playback, ScenarioRun result, ScenarioRun? counterexample, bool hasMoves)
     {
+        // Excess moves are the reader's faults beyond those that the protocol is built for.
         var excessNote = playback.ExcessMoves is { Count: > 0 } moves
             ? CheckNarration.DescribeExcessMoves(moves)
             : null;
@@ -66,7 +70,9 @@ internal sealed partial record CheckEnding(EndingKind Kind, string Headline, str
         if (result.Message is not null)
         {
             var kind = excessNote is null ? EndingKind.Broken : EndingKind.Lesson;
-            // The verdict above the stage has the counterexample's headline.
+
+            // The verdict above the stage already shows a counterexample's headline, so we don't
+            // repeat it.
             var headline = counterexample is null ? $"{result.Headline}." : "The run goes wrong here.";
             return new(kind, headline, Join(harm, excessNote));
         }

@@ -34,6 +34,7 @@ internal sealed class CheckMachine(Node node, Simulation run)
     /// <summary>The figure that diagrams draw for its name; null for most names.</summary>
     public string? Symbol { get; } = Cast.FindSymbol(node.Id.Name);
 
+    /// <summary>The outline of its symbol. Variants such as <c>person-2</c> share one.</summary>
     public Shape Shape => Symbol?.Split('-')[0] switch
     {
         null when Role.EndsWith("Client", StringComparison.Ordinal) => Shape.Person,
@@ -57,7 +58,7 @@ internal sealed class CheckMachine(Node node, Simulation run)
         {
             { Returned: Operation.Never } => $"{request}…",
             { Outcome: not Outcome.Ok } => $"{request}: no answer",
-            { Result: [_, ..] } => $"{request}: {call.Result}",
+            { Result.Length: > 0 } => $"{request}: {call.Result}",
             { Argument: null } => $"{request}: nothing",
             _ => $"{request}: done",
         };
@@ -76,6 +77,8 @@ internal sealed class CheckMachine(Node node, Simulation run)
     public void ReadState(bool ignoresLimit)
     {
         if (_statesSinceFault >= MaxStates && !ignoresLimit) return;
+
+        // A generic class has a name such as “Server`1”.
         Role = node.Process?.GetType().Name.Split('`')[0] ?? Role;
         Dictionary<Field, StageJson> values = [];
         var isLeader = false;
@@ -92,7 +95,9 @@ internal sealed class CheckMachine(Node node, Simulation run)
         AddState(new(Now, DescribeStatus(), ChooseEmphasis(isLeader), values));
     }
 
-    /// <summary>Fields that change get the room first. Constant settings get none.</summary>
+    /// <summary>
+    /// Picks the fields to show. It prefers those that change, and omits constant settings.
+    /// </summary>
     public List<Field> ChooseFields()
     {
         var candidates = _fields.Keys.Where(field => _changingFields.Contains(field) || !_fields[field].IsSetting);
@@ -100,10 +105,13 @@ internal sealed class CheckMachine(Node node, Simulation run)
         return [.. chosenFields.OrderBy(field => field.IsFile).ThenBy(_fields.IndexOf)];
     }
 
-    /// <summary>The changes on this machine's tracks, which are numbered from 0.</summary>
+    /// <summary>
+    /// The changes on this machine's tracks. A track follows one aspect over time, such as cut
+    /// links.
+    /// </summary>
     public IEnumerable<TrackChange> ListChanges(List<Node> machines)
     {
-        var noRequests = StageJson.Of((StageJson.EmptyList, ""));
+        var noRequests = StageJson.Of((OpenRequests: StageJson.EmptyList, LastAnswer: ""));
         yield return new(TimeSpan.Zero, StageRecording.RequestsTrack, noRequests.Text);
 
         foreach (var (at, unreachable) in _cutHistory)
@@ -124,7 +132,9 @@ internal sealed class CheckMachine(Node node, Simulation run)
         }
     }
 
-    /// <summary>Shows a collection's end, or its start if only that has been read.</summary>
+    /// <summary>
+    /// Shows a collection's last items. If we have only its beginning, it shows the first items.
+    /// </summary>
     private static StageJson WriteCollection(IReadOnlyList<string> items, int totalCount)
     {
         var hasAllItems = items.Count == totalCount;

@@ -76,7 +76,10 @@ internal sealed class CheckMachines(Simulation run)
         return true;
     }
 
-    /// <summary>People face the servers. Otherwise the largest class faces the rest.</summary>
+    /// <summary>
+    /// Splits the machines into two rows, if they fit. The top row gets the people; or else all
+    /// machines but those of the most common role; or else the first half.
+    /// </summary>
     private IEnumerable<IEnumerable<CheckMachine>> ArrangeRows()
     {
         if (_machines.Count is <= 1 or > 2 * MaxInRow) return _machines.Chunk(MaxInRow);

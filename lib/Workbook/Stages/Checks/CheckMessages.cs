@@ -53,7 +53,10 @@ internal sealed partial class CheckMessages
         foreach (var flight in _underWayById.Values) flight.UpdateHold(_run.Now);
     }
 
-    /// <summary>After a fault, or a client's answer, the same message is news again.</summary>
+    /// <summary>
+    /// Lets repeated messages get labels again: those of one client after it got an answer, or all
+    /// (for null) after a fault.
+    /// </summary>
     public void ForgetRepeats(string? client = null)
     {
         foreach (var key in _streams.Keys.ToList())
@@ -62,7 +65,10 @@ internal sealed partial class CheckMessages
         }
     }
 
-    /// <summary>The message that breaks a property is often a repeat.</summary>
+    /// <summary>
+    /// Labels the last messages that arrived. The one that breaks a property is often a repeat,
+    /// which would be only a dot.
+    /// </summary>
     public void LabelLastArrivals()
     {
         var arrivals = Flights.Where(flight => flight is { EndedAt: not null, IsLost: false }).OrderBy(GetLastTime);
@@ -73,7 +79,9 @@ internal sealed partial class CheckMessages
     public TimeSpan FindLastNotableTime() => Flights.Where(flight => flight.Label != "")
         .Concat(_retries).Select(GetLastTime).DefaultIfEmpty().Max();
 
-    /// <summary>These sentences have room for more of a message than its label has.</summary>
+    /// <summary>
+    /// A sentence for each labeled message that arrived or was lost, with its longer text.
+    /// </summary>
     public IEnumerable<(TimeSpan At, string Text)> DescribeArrivals() =>
         from flight in Flights
         where flight.Label != "" && flight.EndedAt is not null
@@ -125,6 +133,9 @@ internal sealed partial class CheckMessages
     private static string ShortenText(string text) =>
         text.Length <= MaxLabelLength ? text : Words.Cut(MemberNamePattern().Replace(text, ""), MaxLabelLength);
 
+    /// <summary>
+    /// Matches the fields' names in a text such as <c>Vote(term 2, granted true)</c>.
+    /// </summary>
     [GeneratedRegex(@"(?<=\(|, )[a-z]\w* ")]
     private static partial Regex MemberNamePattern();
 }

@@ -22,7 +22,10 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
 
     private Simulation Run => playback.Run;
 
-    /// <summary>Names all of these moves, because any of them may have done the harm.</summary>
+    /// <summary>
+    /// Says that these moves exceed the faults that the protocol is built for. It names all of
+    /// them, because any may have done the harm.
+    /// </summary>
     public static string DescribeExcessMoves(IEnumerable<PlannedFault> moves)
     {
         var faults = moves.Select(move => move switch
@@ -39,7 +42,10 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
 
     public void AddAnswer(Operation call) => _answers.Add((Run.Now.SinceStart, DescribeAnswer(call)));
 
-    /// <summary>A move on links leaves many records, or none, so it is told by itself.</summary>
+    /// <summary>
+    /// Describes the cuts and heals that the reader makes at this moment. The trace is no help
+    /// here, because one such move may leave many records in it, or none.
+    /// </summary>
     public void RecordLinkMoves()
     {
         foreach (var (move, _) in script.Moves)
@@ -146,7 +152,10 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
         return StartsWithVerb(record) ? $"{record.Node} {record.Text}" : null;
     }
 
-    /// <summary>Most notes continue their node's name: <c>wins term 2</c>.</summary>
+    /// <summary>
+    /// Whether a note begins with a verb, as in <c>wins term 2</c>. We take any lowercase word that
+    /// ends in “s” for one.
+    /// </summary>
     private static bool StartsWithVerb(TraceRecord record)
     {
         if (record.Message is not null || record.Text is not { } text) return false;

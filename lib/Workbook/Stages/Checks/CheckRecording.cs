@@ -33,7 +33,7 @@ internal sealed class CheckRecording
         Result = playback.Play();
         _machines.ReadFinalState();
 
-        // A check chooses a failing run only as its counterexample.
+        // If the run that the check chose fails, it must be the check's counterexample.
         if (isChosen && Result.Message is not null) counterexample ??= Result;
         Ending = CheckEnding.Of(playback, Result, counterexample, hasMoves: script.Moves.Count > 0);
         if (Ending.IsFinal) _messages.LabelLastArrivals();
@@ -59,7 +59,9 @@ internal sealed class CheckRecording
 
     private Simulation Run => Playback.Run;
 
-    /// <summary>The run in words, for a page without scripts.</summary>
+    /// <summary>
+    /// The run in words, for a page without scripts. The opening line is left out.
+    /// </summary>
     public List<string> ListSentences() =>
         [.. _lines.Skip(1).Select(line => $"{Words.Time(line.At)}: {line.Text}"), $"{Ending.Headline} {Ending.Text}"];
 
@@ -131,6 +133,8 @@ internal sealed class CheckRecording
         _messages.UpdateFlights();
         if (hasFault) _messages.ForgetRepeats();
         _machines.ReadState(activeNode, hasFault);
+
+        // The reader's moves are events that belong to no node.
         if (activeNode is null) _narration.RecordLinkMoves();
     }
 

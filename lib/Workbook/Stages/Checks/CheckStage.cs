@@ -35,13 +35,18 @@ public sealed class CheckStage : IDisplay
     {
         _check = check;
         _schedule = schedule;
-        // This exploration may have found another counterexample than the longer one.
+
+        // The schedule comes from an exploration with more runs, which may have found another
+        // counterexample. Ours applies only if it has the same schedule.
         if (check.Counterexample is { } counterexample && $"{Playback.ChooseSchedule(check)}" == $"{schedule}")
             _counterexample = counterexample;
         _script = StageScript.Read($"seed {schedule.Seed}");
     }
 
-    /// <summary>Tests the stage with a few random clicks. Each sees the run of the last.</summary>
+    /// <summary>
+    /// Tests the stage with a few random clicks. Each is chosen from the run that the earlier
+    /// clicks have led to.
+    /// </summary>
     /// <param name="seed">It decides the clicks.</param>
     /// <returns>
     /// Null, unless faults that the check allows break a property or the check itself. Then it is
@@ -60,7 +65,10 @@ public sealed class CheckStage : IDisplay
     /// <summary>The exploration's own text.</summary>
     public override string ToString() => _check.ToString();
 
-    /// <summary>Answers for a run that a longer exploration of this script has chosen.</summary>
+    /// <summary>
+    /// A stage for the same check that plays this schedule. An exploration with more runs has
+    /// chosen it.
+    /// </summary>
     internal CheckStage WithSchedule(Schedule schedule) => new(_check, schedule);
 
     /// <exception cref="FormatException">The script does not fit the check.</exception>
@@ -73,11 +81,14 @@ public sealed class CheckStage : IDisplay
 
     internal Replay Replay(StageScript script, TimeSpan until) => CreatePlayback(script, until).Play().Replay();
 
-    /// <summary>The chosen faults fit only the chosen seed. Another seed gets its own.</summary>
+    /// <summary>
+    /// The faults in our schedule fit only its own seed. A script with another seed gets the random
+    /// faults of that seed.
+    /// </summary>
     private Playback CreatePlayback(StageScript script, TimeSpan? until)
     {
         List<PlannedFault> moves = [.. script.Moves.Select(move => move.Fault)];
-        if (script.Without != "" || script.Inputs.Count > 0 || moves.Exists(move => move is PlannedOperation))
+        if (script.DisabledRule != "" || script.Inputs.Count > 0 || moves.Exists(move => move is PlannedOperation))
         {
             throw new FormatException("A check takes only a seed and faults, such as “12ms crash s1”. "
                 + "A machine's name must be one word.");

@@ -12,7 +12,8 @@ internal sealed class CheckVisit(CheckStage stage, Rng random)
     /// <inheritdoc cref="CheckStage.Visit" path="/returns"/>
     public string? Play(CheckRecording recording)
     {
-        // One move beyond the check's faults excuses all others, so most visitors take it back.
+        // After one fault that the protocol is not built for, no failure counts against it. So most
+        // visitors take such a move back.
         var staysInFaultModel = random.Chance(0.7);
         for (var click = 0; click < MaxClicks && !recording.Ending.IsFinal; click++)
         {
@@ -42,6 +43,9 @@ internal sealed class CheckVisit(CheckStage stage, Rng random)
         }
 
         var node = random.Pick(recording.Machines).Id;
+
+        // A die picks the kind of fault. If that kind needs a message and there is none, a node
+        // crashes.
         PlannedFault move = (random.Next(6), flight?.Delivery) switch
         {
             (0, { } message) => new LostMessageFault(at, message.From.Id, message.To.Id, message.Number),

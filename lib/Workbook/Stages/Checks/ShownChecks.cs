@@ -18,7 +18,10 @@ internal sealed class ShownChecks
 
     public static ShownChecks Shared { get; } = new();
 
-    /// <summary>The name ends in the compilation, as in <see cref="StageName"/>.</summary>
+    /// <summary>
+    /// Remembers a check, and returns a new name for its stage. As in <see cref="StageName"/>, the
+    /// name ends in the ID of the assembly that has the check's script.
+    /// </summary>
     public string Add(CheckStage check, Assembly scriptAssembly)
     {
         using var lockScope = _lock.EnterScope();

@@ -32,7 +32,7 @@ public sealed record BlockView(int Height, string Previous, string Contents, str
     /// <param name="height">Its number, which is its column.</param>
     /// <param name="tiles">Its contents, from the top.</param>
     public BlockView(int height, IReadOnlyList<TileView> tiles)
-        : this(height, "", string.Join(", ", tiles.Select(tile => tile.Text).DefaultIfEmpty("empty")), "", "") =>
+        : this(height, Previous: "", DescribeTiles(tiles), Nonce: "", Hash: "") =>
         Tiles = tiles;
 
     /// <summary>A letter or two that name it in place of its number.</summary>
@@ -66,4 +66,7 @@ public sealed record BlockView(int Height, string Previous, string Contents, str
     public IReadOnlyList<TileView>? Tiles { get; }
 
     internal override string Kind => "block";
+
+    private static string DescribeTiles(IReadOnlyList<TileView> tiles) =>
+        string.Join(", ", tiles.Select(tile => tile.Text).DefaultIfEmpty("empty"));
 }

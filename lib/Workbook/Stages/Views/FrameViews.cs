@@ -181,7 +181,7 @@ public enum Side
 
 /// <summary>
 /// The place of a machine in the picture. The player adds its shape, state and buttons, and leads
-/// links and messages to it. A machine that has no place is not drawn, and neither are they.
+/// links and messages to it. Without such a view, a machine and its messages are not drawn.
 /// </summary>
 /// <param name="Name">The machine.</param>
 /// <param name="Words">The side for its words.</param>
@@ -194,8 +194,9 @@ public sealed record MachineView(string Name, Side Words = Side.Below) : StageVi
     public bool IsQuiet { get; init; }
 
     /// <summary>
-    /// Draws only a likeness, for the same machine in a second run, with a face such as
-    /// <c>none</c> or <c>leader</c>. It has no buttons or messages. Its key is <c>twin s1</c>.
+    /// Makes this a mere picture of the machine, for showing it in a second run. The value picks
+    /// its face, such as <c>none</c> or <c>leader</c>. It has no buttons or messages, and its key
+    /// is <c>twin s1</c> for the machine s1.
     /// </summary>
     public string? TwinFace { get; init; }
 

@@ -10,8 +10,8 @@ public sealed record LadderView(
     RungView Top, params IReadOnlyList<(string Name, IReadOnlyList<RungView> Rungs)> Ladders) : StageView
 {
     /// <summary>
-    /// The place of the ladder that a figure climbs, as far as its rungs hold; null for none. The
-    /// rung above the figure is shown until the reader presses another.
+    /// The index of the ladder that a little person climbs, up to the first rung that fails; null
+    /// for none. The reason for that rung is shown until the reader presses another.
     /// </summary>
     public int? Climbed { get; init; }
 

@@ -23,7 +23,10 @@ public readonly record struct RingDot(double Position, Hue Hue, bool StandsOut =
 /// <summary>A view that sits on a <see cref="RingView"/>, such as a machine.</summary>
 /// <param name="Position">A share of a turn, clockwise from the top.</param>
 /// <param name="View">The view on the ring.</param>
-/// <param name="Holds">A view that stands outside the ring, or below the first on a phone.</param>
+/// <param name="Holds">
+/// A second view, for what the first one holds. It stands outside the ring. On a phone, it stands
+/// below the first view.
+/// </param>
 public readonly record struct RingSeat(double Position, StageView View, StageView? Holds = null) : IViewTuple;
 
 /// <summary>

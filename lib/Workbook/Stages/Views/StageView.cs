@@ -30,7 +30,9 @@ public abstract record StageView
     /// <summary>Makes the view a button for this move: <c>crash s1</c>, <c>c1 put x</c>.</summary>
     public string? Move { get; init; }
 
-    /// <summary>Leaves the view out of guided steps and small stages, where it is idle.</summary>
+    /// <summary>
+    /// Shows the view only in free play, and not in guided steps or small stages.
+    /// </summary>
     public bool WaitsForFreePlay { get; init; }
 
     /// <summary>The words for a screen reader, where the view's own text is not enough.</summary>

@@ -42,7 +42,10 @@ public enum PanelShape
 /// <param name="Count">The solid coins. At most 60 are drawn.</param>
 public sealed record CoinsView(long Count) : StageView
 {
-    /// <summary>The stack has room for so many coins. Stacks with the same room compare.</summary>
+    /// <summary>
+    /// The number of coins that fit the stack. Give two stacks the same number to draw them at the
+    /// same scale.
+    /// </summary>
     public long Room { get; init; } = 12;
 
     /// <summary>

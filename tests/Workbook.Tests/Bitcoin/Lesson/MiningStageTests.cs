@@ -113,7 +113,7 @@ public sealed class MiningStageTests
     public void A_wrong_input_gets_one_sentence(string script, string complaint) =>
         Assert.Contains(complaint, Assert.Throws<FormatException>(() => Played(script)).Message);
 
-    private static StageScript StepScript(int step) => MiningStory.Steps.Unfold().ElementAt(step).Script;
+    private static StageScript StepScript(int step) => MiningStory.Steps.ListSteps().ElementAt(step).Script;
 
     private static MiningStage Step(int step) => Played(StepScript(step));
 

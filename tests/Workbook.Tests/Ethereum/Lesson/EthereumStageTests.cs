@@ -31,7 +31,7 @@ public sealed class EthereumStageTests
     [Fact]
     public void The_robbery_reaches_every_node_before_the_run_ends()
     {
-        var script = new EthereumStage().Scenarios.Single().Unfold().ElementAt(3).Script;
+        var script = new EthereumStage().Scenarios.Single().ListSteps().ElementAt(3).Script;
 
         var run = new EthereumStage { Script = $"{script}" }.Play().Run;
 

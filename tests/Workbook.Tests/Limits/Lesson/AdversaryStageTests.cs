@@ -31,7 +31,7 @@ public sealed class AdversaryStageTests
         Assert.Equal([0, 1, 2, 3], TileSketch.Missed<RaftAdversaryStage>("seed 1 until 2s; 10ms you start the script"));
 
     private static IEnumerable<(int Held, int Spoiled)> ScoresOfSteps<TStage>()
-        where TStage : SystemStage, new() => new TStage().Scenarios.First().Unfold().Select(step =>
+        where TStage : SystemStage, new() => new TStage().Scenarios.First().ListSteps().Select(step =>
         {
             var score = StageRecording.Of(typeof(TStage), step.Script).Run.Stage.Score!;
             Assert.True(score.Holds);

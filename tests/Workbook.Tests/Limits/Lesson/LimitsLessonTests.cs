@@ -64,7 +64,7 @@ public sealed class LimitsLessonTests
     [Fact]
     public void The_two_worlds_look_alike_to_s1_until_the_network_heals() => Assert.Equal(
         [true, true, true, true, true, false],
-        new CapStage().Scenarios.Single().Unfold().Select(step => LookAlike($"{step.Script}")));
+        new CapStage().Scenarios.Single().ListSteps().Select(step => LookAlike($"{step.Script}")));
 
     [Fact]
     public void Without_a_partition_a_write_tells_the_worlds_apart()

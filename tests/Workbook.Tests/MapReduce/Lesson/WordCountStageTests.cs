@@ -146,7 +146,7 @@ public sealed class WordCountStageTests
     }
 
     private static SystemStage At(StageScenario scenario, int step) =>
-        Play($"{scenario.Unfold().ElementAt(step).Script}");
+        Play($"{scenario.ListSteps().ElementAt(step).Script}");
 
     private static SystemStage Play(string script) =>
         StageRecording.Of(typeof(MapReduceStage), StageScript.Read(script)).Run.Stage;

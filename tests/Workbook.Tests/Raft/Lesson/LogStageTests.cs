@@ -16,7 +16,7 @@ public sealed class LogStageTests
     {
         var told = string.Join("\n",
             from scenario in LogStageScenarios.All
-            from unfolded in scenario.Unfold()
+            from unfolded in scenario.ListSteps()
             let picture = Sketch(Play($"{unfolded.Script}"))
             select $"{scenario.Title}: {unfolded.Step.Headline}\n{unfolded.Step.Text}\n{picture}\n");
 
@@ -80,7 +80,7 @@ public sealed class LogStageTests
         StageRecording.Of(typeof(LogStage), StageScript.Read(script)).Run.Stage;
 
     private static SystemStage EndOf(string title) =>
-        Play($"{LogStageScenarios.All.Single(scenario => scenario.Title == title).Unfold().Last().Script}");
+        Play($"{LogStageScenarios.All.Single(scenario => scenario.Title == title).ListSteps().Last().Script}");
 
     private static IReadOnlyList<RowView> RowsOf(SystemStage stage) => ((RowsView)stage.Picture).Rows;
 

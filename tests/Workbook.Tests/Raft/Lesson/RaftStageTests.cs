@@ -92,7 +92,7 @@ public sealed class RaftStageTests
 
     private static List<SystemStage> StepsOf(SystemStage stage) =>
     [
-        .. from step in stage.Scenarios.Single().Unfold()
+        .. from step in stage.Scenarios.Single().ListSteps()
            select StageRecording.Of(stage.GetType(), step.Script).Run.Stage,
     ];
 

@@ -14,7 +14,7 @@ namespace Workbook.Tests.Redis;
 public sealed class TrialStageTests
 {
     private static readonly StageScript[] Steps =
-        [.. new TrialStage().Scenarios.Single().Unfold().Select(step => step.Script)];
+        [.. new TrialStage().Scenarios.Single().ListSteps().Select(step => step.Script)];
 
     [Fact]
     public void A_failover_loses_confirmed_orders_only_without_WAIT() => Assert.Equal(

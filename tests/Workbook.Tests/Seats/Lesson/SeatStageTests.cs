@@ -20,7 +20,7 @@ public sealed class SeatStageTests
         + "s3 leads, s4, s5, Bob “My seat!” [14 A] (3 of 5: enough)")]
     public void Each_step_shows_what_its_headline_says(string headline, string picture)
     {
-        var stage = Played(SeatStory.Scenario.Unfold().Single(step => step.Step.Headline == headline).Script);
+        var stage = Played(SeatStory.Scenario.ListSteps().Single(step => step.Step.Headline == headline).Script);
 
         Assert.Equal(picture, InWords(stage));
         Assert.Equal(headline != "You sold one seat twice.", stage.Score!.Holds);
@@ -34,7 +34,7 @@ public sealed class SeatStageTests
     [InlineData(5, "0")]
     public void The_slider_repeats_the_last_attack_with_other_votes(int votes, string sold)
     {
-        var attack = SeatStory.Scenario.Unfold().Last().Script with { Until = null };
+        var attack = SeatStory.Scenario.ListSteps().Last().Script with { Until = null };
 
         var stage = Played(StageScript.Read($"{attack}; set votes {votes}"));
 

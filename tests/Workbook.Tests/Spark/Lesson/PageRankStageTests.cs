@@ -141,7 +141,7 @@ public sealed class PageRankStageTests
 
     private static SystemStage Play(string script) => Run(script).Stage;
 
-    private static SystemStage Step(string headline) => Play($"{new PageRankStage().Scenarios.Single().Unfold()
+    private static SystemStage Step(string headline) => Play($"{new PageRankStage().Scenarios.Single().ListSteps()
         .Single(step => step.Step.Headline.StartsWith(headline, StringComparison.Ordinal)).Script}");
 
     private static Dictionary<string, double> Ranks(SystemStage stage) =>

@@ -20,7 +20,7 @@ public sealed class SparkStageTests
             "holds 1 0: db ok ok*, ~db",
             "holds 1 1: db ok ok*",
         ],
-        new SparkStage().Scenarios.Single().Unfold().Select(step => Sketch($"{step.Script}")));
+        new SparkStage().Scenarios.Single().ListSteps().Select(step => Sketch($"{step.Script}")));
 
     [Fact]
     public void A_lost_count_lights_up_all_partitions_of_the_errors() => Assert.Equal(

@@ -23,7 +23,7 @@ public sealed class SundrStageTests
     [Fact]
     public void The_openings_last_step_ends_with_a_lie_that_Carol_has_caught()
     {
-        var script = new SundrStage().Scenarios.Single().Unfold().Last().Script;
+        var script = new SundrStage().Scenarios.Single().ListSteps().Last().Script;
 
         Assert.Contains(
             "Bob's signature does not fit", StageRecording.Of(typeof(SundrStage), script).Run.Lines[^1].Text);

@@ -33,7 +33,7 @@ public sealed class ShortChanceTests
 
         Assert.Contains(why, Assert.Single(Misses(run, place)));
         Assert.Empty(Misses(new(stage, solution), place));
-        Assert.Empty(Misses(new(stage, solution with { Without = "" }), place));
+        Assert.Empty(Misses(new(stage, solution with { DisabledRule = "" }), place));
     }
 
     [Fact]

@@ -59,7 +59,7 @@ public sealed class TimelineStageTests
 
     private static List<SystemStage> Steps<TStage>()
         where TStage : SystemStage, new() =>
-        [.. new TStage().Scenarios.Single().Unfold()
+        [.. new TStage().Scenarios.Single().ListSteps()
             .Select(step => StageRecording.Of(typeof(TStage), step.Script).Run.Stage)];
 
     private static string ScoreOf(SystemStage stage) =>
