@@ -74,6 +74,7 @@ internal sealed class CausalCheck
             return new(Causality.CyclicCausality, reason);
         }
 
+        // A verdict without an anomaly means yes.
         return FindStaleRead(reads) ?? FindDivergentOrder(reads) ?? new Causality();
     }
 
@@ -164,6 +165,7 @@ internal sealed class CausalCheck
         return new(Causality.DivergentOrder, reason) { Evidence = puts.ConvertAll(step => _steps[step]) };
     }
 
+    /// <summary>Whether the first step is in the causal past of the second.</summary>
     private bool IsBefore(int first, int second) => ClockOf(second)[_sessionOfStep[first]] > _indexInSession[first];
 
     private bool IsSameSession(int first, int second) => _sessionOfStep[first] == _sessionOfStep[second];
@@ -183,13 +185,16 @@ internal sealed class CausalCheck
     }
 
     /// <summary>
-    /// Each session's last put of a key before the step. Checking it covers the earlier puts, too.
+    /// Each session's last put of a key in the step's causal past. Earlier puts need no check: if
+    /// one of them overwrites a value, then so does the last one.
     /// </summary>
     private IEnumerable<int> FindLastPuts(int step, string key)
     {
         for (var session = 0; session < _sessions.Count; session++)
         {
             if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var putIndexes)) continue;
+
+            // If BinarySearch finds nothing, it returns the complement of the insertion point.
             var position = putIndexes.BinarySearch(ClockOf(step)[session]);
             var putsBefore = position < 0 ? ~position : position;
             if (putsBefore > 0) yield return _sessions[session][putIndexes[putsBefore - 1]];
@@ -268,6 +273,8 @@ internal sealed class CausalCheck
         var hasSeenPut = earlierSteps.Any(step => !step.IsPut && step.Values.Intersect(_steps[put].Values).Any());
         if (hasSeenPut) return Causality.MonotonicReads;
 
+        // The chain begins with the missed put. It goes on with a later step of the writer, or with
+        // another session's read.
         return IsSameSession(chain[1], put) ? Causality.MonotonicWrites : Causality.WritesFollowReads;
     }
 

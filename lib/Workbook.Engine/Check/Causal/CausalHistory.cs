@@ -90,7 +90,8 @@ public sealed partial class CausalHistory : IDisplay
     {
         var steps = Operations.ToList();
         var original = IsCausal();
-        if (original.Verdict == Verdict.No) DeltaDebugging.Minimize(steps, HasSameAnomalyWithout, () => false);
+        if (original.Verdict == Verdict.No)
+            DeltaDebugging.Minimize(steps, HasSameAnomalyWithout, shouldStop: () => false);
         return new CausalHistory(steps);
 
         bool HasSameAnomalyWithout(IReadOnlyList<CausalOperation> group)
@@ -110,6 +111,9 @@ public sealed partial class CausalHistory : IDisplay
     /// <summary>Whether a text begins as sessions do, and not as a drawing or a log.</summary>
     internal static bool CanParse(string text) => SessionLinePattern().IsMatch(text);
 
+    /// <summary>
+    /// Matches a session's name and the start of a step, as in <c>c1: Wx</c> or <c>c1: put(</c>.
+    /// </summary>
     [GeneratedRegex(@"\A\s*[^\s:|{\[(;#]+:[ \t]*([WR]\S|put\(|get\(|get_trans\()")]
     private static partial Regex SessionLinePattern();
 
@@ -166,6 +170,8 @@ public sealed partial class CausalHistory : IDisplay
         }
 
         if (function is not ("get" or "get_trans")) return null;
+
+        // The results of get_trans are a list in parentheses.
         if (results.Count == 1 && results[0] is ['(', .. var resultList, ')']) results = Texts.Split(resultList, ",");
         if (results.Count == 0 || results.Count != arguments.Count) return null;
 

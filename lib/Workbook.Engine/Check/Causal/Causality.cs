@@ -17,6 +17,10 @@ public sealed record Causality : IDisplay
     internal const string MonotonicWrites = "monotonic writes";
     internal const string WritesFollowReads = "writes follow reads";
 
+    /// <summary>
+    /// With an anomaly, the verdict is no. With only a reason, it is unknown. With neither, it is
+    /// yes.
+    /// </summary>
     internal Causality(string anomaly = "", string reason = "", string guarantee = "")
     {
         Anomaly = anomaly;
@@ -61,7 +65,10 @@ public sealed record Causality : IDisplay
         _ => $"{Evidence[^1].Session} sees an effect without its cause",
     };
 
-    /// <summary>The steps from a missed write to the read that misses it, one key each.</summary>
+    /// <summary>
+    /// The steps from a missed write to the read that misses it, one key each. So the last step
+    /// belongs to the reader. For a divergent order, they are the writes of the cycle.
+    /// </summary>
     internal IReadOnlyList<CausalOperation> Evidence { get; init; } = [];
 
     /// <summary>Two verdicts are equal if they say the same.</summary>

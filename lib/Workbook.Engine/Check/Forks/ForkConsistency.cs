@@ -116,5 +116,6 @@ public sealed record ForkConsistency : IDisplay
         _ => Forks == 0 ? "yes, one history" : $"yes, forked: {Tree}",
     };
 
+    /// <summary>A split into n groups counts as n − 1 forks.</summary>
     private static int CountForks(ForkTree tree) => tree.Forks.Sum(CountForks) + Math.Max(0, tree.Forks.Count - 1);
 }

@@ -26,7 +26,7 @@ internal sealed class ForkSearch
     private readonly Dictionary<string, ForkTree?> _treeByConfiguration = [];
     private int _configurationsTried;
 
-    /// <param name="KeyIndex">The number of its file.</param>
+    /// <param name="KeyIndex">The index of the key that it uses. In SUNDR, a key is a file.</param>
     /// <param name="IsOptional">Whether its outcome is unknown.</param>
     private sealed record Step(Operation Operation, int KeyIndex, bool IsOptional)
     {
@@ -97,11 +97,13 @@ internal sealed class ForkSearch
     /// <param name="forksLeft">The number of forks still allowed.</param>
     private ForkTree? Solve(int clientMask, int[] progress, string?[] values, int forksLeft)
     {
+        // The tree doesn't name the extra clients that stand for unanswered writes.
         var realClients = ClientsIn(clientMask).Where(client => !_stepsByClient[client][0].IsOptional);
         string[] names = [.. realClients.Select(client => _clients[client])];
         clientMask = DropFinishedClients(clientMask, progress);
 
-        // A read that fits may come at once: it changes nothing for the others.
+        // A read of the current value can be placed at once, because it changes nothing for the
+        // other clients.
         var reads = new List<Operation>();
         while (FindReadyReader(clientMask, progress, values) is { } reader)
         {
@@ -257,6 +259,8 @@ internal sealed class ForkSearch
                 return $"{DescribeOperation(read)}, which nobody has written";
         }
 
+        // Drop each operation that the violation doesn't need. A write stays as long as its value
+        // is read.
         for (var index = core.Count - 1; index >= 0; index--)
         {
             var rest = core.ToList();

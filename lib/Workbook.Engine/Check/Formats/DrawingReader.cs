@@ -23,6 +23,8 @@ internal static class DrawingReader
     public static IEnumerable<(Operation Operation, int Line)> Read(string text)
     {
         var bars = ReadBars(text).ToList();
+
+        // MIT's exams draw operations on a single string without a name: Ax appends the letter x.
         var isOneString = bars.Exists(bar => bar.AppendsLetters);
         var entries = bars.ConvertAll(bar => (Operation: bar.ToOperation(isOneString), bar.Line));
 
@@ -36,7 +38,8 @@ internal static class DrawingReader
     {
         var lines = Texts.SplitLines(text).Select(line => NormalizeBars(ExpandTabs(line.Line.Span)).TrimEnd()).ToList();
 
-        // Without any append of letters, the reads that are left could not be parsed.
+        // Only an append such as Ax tells the parser that Rxy reads the letters xy. So if the
+        // drawing has such appends, the excerpt keeps at least one.
         var appends = ReadBars(text).Index().Where(bar => bar.Item.AppendsLetters).Select(bar => bar.Index).ToList();
         int? extraAppend = appends.Count == 0 || appends.Any(isKept) ? null : appends[0];
 
@@ -57,7 +60,9 @@ internal static class DrawingReader
         foreach (var operation in operations)
         {
             var start = (int)operation.Invoked;
-            // Two bars may share an end, which then belongs to both.
+
+            // If this bar shares its | with the previous bar, its call counts as one column later.
+            // The copy must still begin at the |.
             if (row[start] != '|') start--;
             var end = (int)Math.Min(operation.Returned, row.Length - 1) + 1;
             row.CopyTo(start, copy, start, end - start);
@@ -83,7 +88,8 @@ internal static class DrawingReader
             if (row.Length == 0 || IsComment(row)) continue;
             if (firstBar < 0)
             {
-                // A heading, as the notes have above each drawing.
+                // Skip a heading such as "example 1:", which MIT's lecture notes put above a
+                // drawing.
                 if (rowCount == 0 && row[^1] == ':') continue;
                 throw new HistoryFormatException(number,
                     $"there is no bar in '{Texts.Abbreviate(row)}'; an operation is drawn |-Wx1-|, "
@@ -95,7 +101,8 @@ internal static class DrawingReader
             foreach (var bar in new DrawnRow(row, number, client).Read(firstBar)) yield return bar;
         }
 
-        if (rowCount == 0) throw new HistoryFormatException(1, "no operation is drawn here; one is drawn |-Wx1-|.");
+        if (rowCount == 0)
+            throw new HistoryFormatException(line: 1, "no operation is drawn here; one is drawn |-Wx1-|.");
     }
 
     private static bool IsComment(string row)
@@ -178,11 +185,13 @@ internal readonly struct DrawnRow(string row, int line, string client)
         {
             if (row[at] == '"') at = Texts.FindClosingQuote(row, at);
             if (at == row.Length) throw CreateMissingEndError(start, at);
-            if (row[at] == '|' && row[at - 1] == '-' && at > start + 2) return new(at, at, IsClosed: true);
+            var isPastOpening = at > start + opening.Length;
+            if (row[at] == '|' && row[at - 1] == '-' && isPastOpening) return new(at, at, IsClosed: true);
             if (IsGapAfterBar(at)) return new(at, at, IsClosed: false);
             if (row[at] == '|') throw CreateMissingEndError(start, at);
         }
 
+        // A bar without a return may run to the end of the row, as in |-Wx1--- or |-Wx1-->.
         if (row[^1] is not ('-' or '>')) throw CreateMissingEndError(start, row.Length);
         var labelEnd = row[^1] == '>' ? row.Length - 1 : row.Length;
         return new(labelEnd, row.Length, IsClosed: false);

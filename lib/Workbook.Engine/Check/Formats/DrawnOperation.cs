@@ -154,6 +154,7 @@ internal readonly struct DrawnOperation(
         if (arguments.Count > valueCount + 1 || arguments.Count < minArguments)
             throw CreateError($"{arguments.Count} arguments", example);
 
+        // The clause is empty, or "=" followed by the result.
         var result = resultClause.Length == 0 ? null : resultClause[1..].Trim();
         if (result is null && operation.Outcome == Outcome.Ok && FunctionNames.ReturnsData(function))
             throw CreateError("no value that was read", $"{name}(x) = 1, or {name}(x) = nil");

@@ -135,6 +135,7 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
         return _pool.Intern(text.AsSpan(from, _position - from));
     }
 
+    /// <summary>Reads a character literal, such as <c>\a</c> or <c>\space</c>.</summary>
     private Datum ReadCharacter()
     {
         _position++;
@@ -215,6 +216,7 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
         return ushort.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out code);
     }
 
+    /// <summary>Skips blanks, commas, comments (from <c>;</c> on) and discarded values.</summary>
     private void SkipBlank()
     {
         for (; _position < text.Length; _position++)

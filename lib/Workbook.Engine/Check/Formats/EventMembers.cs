@@ -16,7 +16,9 @@ internal sealed class EventMembers(int line)
     private long? _index;
     private List<string>? _unknownMembers;
 
-    /// <summary>Takes a member, unless no checker needs it, like <c>:error</c>.</summary>
+    /// <summary>
+    /// Stores a member. Those that no checker needs, such as <c>:error</c>, are left out.
+    /// </summary>
     public void Add(string name, Datum value, int memberLine)
     {
         switch (name)

@@ -13,7 +13,10 @@ internal sealed class EventPairs
     private readonly List<Pair> _pairs = [];
     private readonly Dictionary<string, Pair> _openPairByProcess = [];
     private readonly SortedSet<string> _unknownMembers = new(StringComparer.Ordinal);
+
+    // The logical time: the number of the current client event, from 0.
     private long _now = -1;
+
     private long _lastIndex = long.MinValue;
     private Pair? _latestCompletedPair;
 
@@ -24,7 +27,10 @@ internal sealed class EventPairs
 
         public RecordedEvent? End { get; set; }
 
-        /// <summary>The operation with the latest timestamp that ended before this line.</summary>
+        /// <summary>
+        /// Of the operations that ended earlier in the log than this call, the one whose call has
+        /// the latest timestamp.
+        /// </summary>
         public Pair? Predecessor { get; init; }
     }
 
@@ -112,8 +118,9 @@ internal sealed class EventPairs
     }
 
     /// <summary>
-    /// No delay in writing a log can swap two whole operations. Logs that were joined one after the
-    /// other do, and a stale read would then seem to come before the write.
+    /// Refuses an operation whose timestamps put it wholly before one that the log lists earlier. A
+    /// delay in logging can't cause that, but joining two logs can. A stale read would then seem to
+    /// come before the write that it missed.
     /// </summary>
     private static void CheckTimes(Pair pair, RecordedEvent end)
     {
@@ -123,7 +130,10 @@ internal sealed class EventPairs
                 $"by its time, this operation ended before that of line {earlierCall.Line} began; {SortAdvice}");
     }
 
-    /// <summary>A log that writes each call together with its answer hides all overlaps.</summary>
+    /// <summary>
+    /// Refuses a log whose operations overlap by their timestamps, but never by their lines. Such a
+    /// log wrote each call only when its answer came.
+    /// </summary>
     private void RefuseHiddenOverlap()
     {
         var looksSequential = _pairs.TrueForAll(pair => pair.Returned == pair.Invoked + 1);

@@ -8,7 +8,7 @@ namespace Workbook.Check;
 internal static class Excerpt
 {
     /// <summary>The events of some calls, one per line.</summary>
-    /// <param name="pairs">All calls in it.</param>
+    /// <param name="pairs">All calls in the text, with their outcomes.</param>
     /// <param name="isKept">Whether a call is wanted, by its number.</param>
     public static string OfEvents(string text, IEnumerable<EventPairs.Pair> pairs, Func<int, bool> isKept)
     {

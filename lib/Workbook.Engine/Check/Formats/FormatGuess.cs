@@ -8,7 +8,10 @@ internal static class FormatGuess
     /// </summary>
     private const int MaxInspectedLength = 1 << 20;
 
-    /// <summary>A text with no more odd characters than this never counts as binary.</summary>
+    /// <summary>
+    /// A text counts as binary if it has a zero, or many <em>odd</em> characters: unusual control
+    /// codes and invalid bytes. This many odd ones are always allowed.
+    /// </summary>
     private const int ToleratedOddCharacters = 16;
 
     public static HistoryFormat Of(string text)
@@ -21,13 +24,15 @@ internal static class FormatGuess
         var content = head.TrimStart();
         if (content.IsEmpty)
             throw new HistoryFormatException(
-                1, "there is nothing here but blanks; a history has at least one operation.");
+                line: 1, "there is nothing here but blanks; a history has at least one operation.");
 
         var lineEnd = content.IndexOf('\n');
         var firstLine = lineEnd < 0 ? content : content[..lineEnd];
-        if (LogEvents.IsBare(firstLine)) return HistoryFormat.JepsenLog;
+        if (LogEvents.StartsWithBareEvent(firstLine)) return HistoryFormat.JepsenLog;
 
-        // An error in EDN or JSON may quote a logger's name, but a log may begin with "[main]".
+        // We recognize a log by a logger's name, but an error inside EDN or JSON may quote that
+        // name, too. So we rule out those formats first. A bracket alone doesn't prove them,
+        // because a log may begin with "[main]".
         var afterBrackets = content.TrimStart("[( \t\r\n");
         var isData = afterBrackets.IsEmpty || afterBrackets[0] is '{' or ';' or '#';
         if (!isData && LogEvents.IsLog(head)) return HistoryFormat.JepsenLog;
@@ -37,6 +42,8 @@ internal static class FormatGuess
             || content.StartsWith("#knossos", StringComparison.Ordinal);
         if (content[0] == '(' || hasEdnTag) return HistoryFormat.Edn;
         if (DrawingReader.HasBars(head)) return HistoryFormat.Drawing;
+
+        // A semicolon begins a comment in EDN.
         if (content[0] == ';') return HistoryFormat.Edn;
 
         throw new HistoryFormatException(LineNumberAt(head, head.Length - content.Length),

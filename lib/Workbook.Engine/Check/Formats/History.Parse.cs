@@ -66,7 +66,9 @@ public sealed partial class History
     /// </summary>
     internal IReadOnlyList<int> Lines { get; } = [];
 
-    /// <summary>The unusual members of events that the reader has left out.</summary>
+    /// <summary>
+    /// The names of the events' members that the parser didn't know, and ignored.
+    /// </summary>
     internal IReadOnlyList<string> UnknownMembers { get; private init; } = [];
 
     /// <summary>
@@ -100,7 +102,8 @@ public sealed partial class History
 
         // An empty history passes every check, which would hide that a test never began.
         if (history.Operations.Count == 0)
-            throw new HistoryFormatException(1, "no client calls anything here; a history has at least one operation.");
+            throw new HistoryFormatException(
+                line: 1, "no client calls anything here; a history has at least one operation.");
         return history;
     }
 

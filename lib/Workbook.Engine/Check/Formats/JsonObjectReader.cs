@@ -48,6 +48,8 @@ internal sealed class JsonObjectReader
             var found = TryReadObject(ref reader, members);
             _state = reader.CurrentState;
             _position += (int)reader.BytesConsumed;
+
+            // Lines were last counted up to the object's opening brace, so the object begins there.
             Range = (_linesCountedUpTo, _position);
             return found;
         }

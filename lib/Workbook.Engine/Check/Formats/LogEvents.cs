@@ -14,13 +14,14 @@ internal static partial class LogEvents
     private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789");
 
     /// <summary>Whether a text begins as <c>history.txt</c> does, with a bare event.</summary>
-    public static bool IsBare(ReadOnlySpan<char> text) => BareEventPattern().IsMatch(text.TrimStart());
+    public static bool StartsWithBareEvent(ReadOnlySpan<char> text) => BareEventPattern().IsMatch(text.TrimStart());
 
     /// <summary>Whether a text has a line from one of Jepsen's loggers.</summary>
     public static bool IsLog(ReadOnlySpan<char> text) =>
         LoggerPattern().IsMatch(text) || text.Contains(" jepsen.core", StringComparison.Ordinal);
 
-    public static IEnumerable<RecordedEvent> Read(string text) => IsBare(text) ? ReadBare(text) : ReadLog(text);
+    public static IEnumerable<RecordedEvent> Read(string text) =>
+        StartsWithBareEvent(text) ? ReadBare(text) : ReadLog(text);
 
     private static IEnumerable<RecordedEvent> ReadBare(string text)
     {
@@ -29,9 +30,14 @@ internal static partial class LogEvents
         foreach (var (lineNumber, line) in Texts.SplitLines(text))
         {
             var fields = line.Span.Trim();
-            if (fields.IsEmpty || (mayContinue && !MayBeEvent(fields))) continue;
+            if (fields.IsEmpty) continue;
+            var continuesLastEvent = mayContinue && !MayBeEvent(fields);
+            if (continuesLastEvent) continue;
+
             var logEvent = ParseEvent(lineNumber, fields, pool) with { Range = RangeOf(line) };
-            // An error, in the fifth column, may go on for many lines. So may a fault's value.
+
+            // An error, in the fifth column, may go on for many lines. So may the value of an event
+            // from the nemesis, Jepsen's fault injector.
             mayContinue = logEvent.IsNemesis || line.Span.Count('\t') >= 4;
             yield return logEvent;
         }
@@ -113,6 +119,8 @@ internal static partial class LogEvents
         var valueField = tab < 0 ? fields : fields[..tab];
         var edn = new EdnReader(valueField.ToString(), lineNumber, pool);
         var value = edn.ReadValue();
+
+        // Only an error may follow the value: a keyword, or any text after a fail or an info.
         if (edn.IsAtEnd() || edn.Peek() == ':' || mayHaveError) return value;
         throw new HistoryFormatException(
             lineNumber, $"'{Texts.Abbreviate(fields)}' is more than one value; put several into brackets, [3 0].");
@@ -125,12 +133,17 @@ internal static partial class LogEvents
     [GeneratedRegex(@"jepsen\.core\W+Running test")]
     private static partial Regex TestStartPattern();
 
+    /// <summary>Matches a process and a type at the start: <c>2 :invoke</c>.</summary>
     [GeneratedRegex(@"^:?[\w-]+[ \t]+:(invoke|ok|fail|info)[ \t]")]
     private static partial Regex BareEventPattern();
 
+    /// <summary>
+    /// Matches the start of an event, even if it is cut off after its process, or lacks one.
+    /// </summary>
     [GeneratedRegex(@"^(\d+(\t| +:|$)|\S*\s*:(invoke|ok|fail|info)\s+:)")]
     private static partial Regex EventStartPattern();
 
+    /// <summary>Matches an event anywhere in a line: <c>2 :invoke :read</c>.</summary>
     [GeneratedRegex(@"\d\s+:(invoke|ok|fail|info)\s+:\w")]
     private static partial Regex EventAnywherePattern();
 

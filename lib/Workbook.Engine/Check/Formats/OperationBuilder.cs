@@ -60,6 +60,8 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
         }
 
         if (!isKeyed) return value.ToText();
+
+        // An update may answer nil, true or false without repeating its key.
         if (!IsRead && (value.IsNil || value.Text is "true" or "false")) return value.ToText();
         if (value.IsPair && value.Items![0].ToText() == Key) return value.Items[1].ToText();
         throw CreateMismatchError(
@@ -86,6 +88,10 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
                 + "it should be the same, or nil");
     }
 
+    /// <summary>
+    /// Whether a value may describe an error, as <c>:timeout</c> and <c>[:unavailable 3]</c> do. A
+    /// number, or a list of numbers, is data.
+    /// </summary>
     private static bool MayBeError(Datum value) => value.Kind switch
     {
         DatumKind.Word => false,
@@ -94,9 +100,9 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
     };
 
     /// <summary>
-    /// A function that is called without a value returns one; one that is called with a value
-    /// returns nothing, or that value. A query or a change may also return true or false, and a
-    /// transaction returns its reads. An unknown function may return anything.
+    /// Adds the argument and the result. If a call has an argument, its answer may only repeat that
+    /// argument, or be nil, true or false. The exceptions are <c>contains</c>, transactions and
+    /// unknown functions. A repeated argument counts as no result.
     /// </summary>
     private Operation WithArgumentAndResult(Operation operation, string? result)
     {

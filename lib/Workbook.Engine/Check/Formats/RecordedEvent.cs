@@ -29,7 +29,7 @@ internal readonly record struct RecordedEvent(int Line, string Process, EventTyp
     /// <summary>The event's place in the whole history, if it states one.</summary>
     public long? Index { get; init; }
 
-    /// <summary>The object, where the event names it beside the value.</summary>
+    /// <summary>The key of the object that is called, if the event has a member for it.</summary>
     public string? Key { get; init; }
 
     /// <summary>
@@ -38,7 +38,7 @@ internal readonly record struct RecordedEvent(int Line, string Process, EventTyp
     /// </summary>
     public Datum? Value { get; init; }
 
-    /// <summary>The time that the event bears, if that is a number.</summary>
+    /// <summary>The event's timestamp, in the log's own unit; null if it has none.</summary>
     public double? Time { get; init; }
 
     /// <summary>The names of unusual members, which nobody reads; null if it has none.</summary>

@@ -60,6 +60,8 @@ public sealed partial class History
             var previous = operations[order[at - 1]];
             var current = operations[order[at]];
             if (previous.Client != current.Client || previous.Returned <= current.Invoked) continue;
+
+            // Of several overlaps, report the one that comes first in the list.
             if (firstError is { } error && error.Index <= order[at]) continue;
             firstError = new(
                 order[at],

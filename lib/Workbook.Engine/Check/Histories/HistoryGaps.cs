@@ -35,7 +35,10 @@ internal static class HistoryGaps
             Observes: isRead && transaction.Outcome == TransactionOutcome.Committed,
             MayChange: !isRead && transaction.Outcome != TransactionOutcome.Aborted));
 
-    /// <summary>A level that respects real time needs times.</summary>
+    /// <summary>
+    /// The gap for a level that respects real time, such as strict serializability: the history has
+    /// no times. A transaction without times begins at 0.
+    /// </summary>
     public static string? OfTimes(TransactionHistory history) =>
         history.Transactions.All(transaction => transaction is { Invoked: 0, Returned: 0 or Operation.Never })
             ? "No transaction has times, so this history proves nothing about real time. Add calls or times."
@@ -62,7 +65,10 @@ internal static class HistoryGaps
         _ => true,
     };
 
-    /// <summary>Whether the answer would be wrong if no other operation had happened.</summary>
+    /// <summary>
+    /// Whether the answer shows another operation's write. It does if the call alone, on the
+    /// initial state, could not have got that answer.
+    /// </summary>
     public static bool ShowsWrite(Operation call, Model model) =>
         ObservesState(call)
         && PartitionVerdict.Of([call], model, new SearchLimits(), shouldStop: null).End == SearchEnd.NoOrder;

@@ -47,6 +47,8 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
     /// <summary>The time of a return that never came.</summary>
     public const long Never = long.MaxValue;
 
+    private const int MaxDescriptionLength = 60;
+
     /// <summary>
     /// The object it was called on: a register, a key, a lock; null when the history has only one.
     /// </summary>
@@ -98,7 +100,7 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
     /// <summary>
     /// The operation and its client, for a sentence. A long operation is shortened.
     /// </summary>
-    internal string Description => $"{Words.Cut(ToString(), 60)} of {Caller}";
+    internal string Description => $"{Words.Cut(ToString(), MaxDescriptionLength)} of {Caller}";
 
     /// <summary>
     /// An operation on a string without a name, as MIT's exams write it: <c>Ax</c>, <c>Rxy</c>.
@@ -124,7 +126,9 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
     public override string ToString()
     {
         var mark = Outcome switch { Outcome.Unknown => "?", Outcome.Failed => "!", _ => "" };
-        // A name and the members of a set would run together: “Rorderstea jam”.
+
+        // The short form would run a long key into a list. A read of "tea jam" from "orders" would
+        // become "Rorderstea jam".
         var isList = Key is { Length: > 1 } && Result?.Contains(' ') == true;
         if (Key is { Length: > 0 } && Key.All(char.IsAsciiLetter) && !isList)
         {

@@ -7,7 +7,8 @@ namespace Workbook.Check;
 internal static class AppendAnomalies
 {
     /// <summary>
-    /// In a longer history looking each piece up among all others would take too long.
+    /// Longer histories get no explanation here, because comparing all pairs of pieces would take
+    /// too long.
     /// </summary>
     private const int MaxOperations = 20_000;
 
@@ -63,6 +64,7 @@ internal static class AppendAnomalies
 
     private static Finding? FindReorderedPieces(List<Operation> seenPieces, Operation get, string reader)
     {
+        // Look for a piece that comes earlier in the text, although it was written later.
         foreach (var (index, piece) in seenPieces.Index())
         {
             var newerPiece = seenPieces.Take(index).FirstOrDefault(piece.Precedes);

@@ -12,6 +12,9 @@ namespace Workbook.Check;
 /// </remarks>
 internal sealed class CoreFinder
 {
+    /// <summary>
+    /// The budget for all searches together. Each costs its steps, plus one per operation.
+    /// </summary>
     private const long MaxWork = 3_000_000;
     private const long MaxStepsPerSearch = 30_000;
     private const long MaxMemoryBytes = 256L << 20;
@@ -52,6 +55,7 @@ internal sealed class CoreFinder
     {
         if (!HasNoOrder()) return [];
 
+        // Relax the reads first, and then the other operations.
         var reads = CoreIndexes.Where(index => _model.AccessOf(_operations[index]) is { Writes: false }).ToList();
         Shrink(reads);
         Shrink([.. CoreIndexes.Except(reads)]);

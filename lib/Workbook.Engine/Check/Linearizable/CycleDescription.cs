@@ -18,7 +18,7 @@ internal enum ValueRule
 
 /// <summary>Tells a cycle step by step. A picture's arrows have the same numbers.</summary>
 /// <param name="cycle">Each constraint begins where the one before it ends.</param>
-/// <param name="model">Says which value an operation read; null where values add up.</param>
+/// <param name="model">Says which value an operation read; null for the cycles of a set.</param>
 internal sealed class CycleDescription(IReadOnlyList<Constraint> cycle, Model? model = null)
 {
     /// <summary>The operations of the cycle, and those that its steps follow from.</summary>

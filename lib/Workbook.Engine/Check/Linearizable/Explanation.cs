@@ -48,7 +48,8 @@ internal sealed record Explanation(string Reason)
     private static Explanation Explain(
         IReadOnlyList<Operation> partition, Model model, PartitionVerdict verdict, Func<bool> shouldStop)
     {
-        // The first search looks ahead and gives up early. This one goes as far as any order can.
+        // The search that gave the verdict skipped states that must fail later, so it may have
+        // stopped before the operation that is to blame. We search again without that shortcut.
         var space = model.Compile(partition, exact: true);
         var timeline = new Timeline(partition.Select(Entry.Of), space);
         var search = new LinearizationSearch(timeline, space, MaxMemoryBytes, looksAhead: false);
@@ -122,6 +123,7 @@ internal sealed record Explanation(string Reason)
     private static AppendAnomalies.Finding? FindGarbageRead(
         IReadOnlyList<Operation> core, IReadOnlyList<Operation> partition, Model model)
     {
+        // With appends, a correct read may return a value that no single operation wrote.
         if (core.Count > ValueOrder.MaxOperations
             || partition.Any(operation => FunctionNames.Normalize(operation) == FunctionNames.Append))
         {

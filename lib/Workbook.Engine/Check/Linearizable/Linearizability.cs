@@ -52,7 +52,7 @@ public sealed record Constraint(Operation First, Operation Second, ConstraintKin
 /// <summary>
 /// The verdict on a history's linearizability (Herlihy and Wing 1990). A history is linearizable if
 /// its operations fit one order that respects real time, and in which each returns what the model
-/// says.
+/// says. Most properties are filled in for only one of the three verdicts.
 /// </summary>
 [TypeFormatterSource]
 public sealed record Linearizability : IDisplay
@@ -82,40 +82,41 @@ public sealed record Linearizability : IDisplay
     public string Reason { get; init; } = "";
 
     /// <summary>
-    /// Yes: an order of all operations that took effect. It leaves out failed operations, and
+    /// For a yes: an order of all operations that took effect. It leaves out failed operations, and
     /// unknown ones that need not have happened.
     /// </summary>
     public IReadOnlyList<Operation> Order { get; init; } = [];
 
     /// <summary>
-    /// No: the key of the object that has no order; null when the history has only one object.
+    /// For a no: the key of the object that has no order; null when the history has only one
+    /// object.
     /// </summary>
     public string? Key { get; init; }
 
     /// <summary>
-    /// No: the operations that rule out every order. They are those that the reason names, or a
-    /// small set that has no order even if all others happen at any time or never, with any result.
-    /// The set may not be minimal if that takes too long, and is empty if none was found.
+    /// For a no: the operations that rule out every order. They are those that the reason names, or
+    /// a small set that has no order even if all others happen at any time or never, with any
+    /// result. The set may not be minimal if that takes too long, and is empty if none was found.
     /// </summary>
     public IReadOnlyList<Operation> Core { get; init; } = [];
 
     /// <summary>
-    /// No: the longest partial order that the search found for the failing object.
+    /// For a no: the longest partial order that the search found for the failing object.
     /// </summary>
     public IReadOnlyList<Operation> LongestPrefix { get; init; } = [];
 
     /// <summary>
-    /// No: the operation that no order could get past. Of the remaining operations, it returns
-    /// first.
+    /// For a no: the operation that no order could get past. Of the remaining operations, it
+    /// returns first.
     /// </summary>
     public Operation? Stuck { get; init; }
 
-    /// <summary>No: a cycle of constraints; empty if the reason is not a cycle.</summary>
+    /// <summary>For a no: a cycle of constraints; empty if the reason is not a cycle.</summary>
     public IReadOnlyList<Constraint> Cycle { get; init; } = [];
 
     /// <summary>
-    /// Unknown because the model does not have the operations of the history, or none fits; not
-    /// because of a limit.
+    /// Whether the verdict is unknown because no model was found, or because the model doesn't
+    /// support the history's operations.
     /// </summary>
     public bool IsUnsupported { get; init; }
 
@@ -130,16 +131,18 @@ public sealed record Linearizability : IDisplay
     /// </summary>
     public long StatesVisited { get; init; }
 
-    /// <summary>Unknown because no operation was answered.</summary>
+    /// <summary>Whether the verdict is unknown because no operation was answered.</summary>
     internal bool IsUnanswered { get; init; }
 
-    /// <summary>Unknown although there was something to check.</summary>
+    /// <summary>Whether the verdict is unknown although there was something to check.</summary>
     internal bool GaveUp => Verdict == Verdict.Unknown && !IsUnanswered;
 
     /// <summary>A value that was seen and that nothing wrote, if that is the reason.</summary>
     internal string? UnwrittenValue { get; init; }
 
-    /// <summary>A no as the violation of a run; null for a yes, and also for an unknown.</summary>
+    /// <summary>
+    /// Turns the verdict no into a violation. Returns null for yes and for unknown.
+    /// </summary>
     public Violation? ToViolation()
     {
         if (Verdict != Verdict.No) return null;
@@ -148,14 +151,16 @@ public sealed record Linearizability : IDisplay
     }
 
     /// <summary>
-    /// Yes: for each operation of <see cref="Order"/>, an instant between its call and its return
-    /// at which it may have taken effect. These <em>linearization points</em> never decrease.
+    /// For a yes: for each operation of <see cref="Order"/>, an instant between its call and its
+    /// return at which it may have taken effect. These <em>linearization points</em> never
+    /// decrease.
     /// </summary>
     public IReadOnlyList<double> Points() => LinearOrder.SpreadPoints(Order);
 
     /// <summary>
-    /// No: the fewest operations that show the problem to others. They are one that no order gets
-    /// past, and those needed for that. <see cref="History.Excerpt"/> prints them.
+    /// For a no: the fewest operations that still show the problem. They are the operation that no
+    /// order gets past, and those that make it impossible. <see cref="History.Excerpt"/> prints
+    /// them.
     /// </summary>
     /// <param name="limits">
     /// The search's limits; 30 seconds and 2 GB by default. At a limit, the result is the smallest
@@ -169,13 +174,13 @@ public sealed record Linearizability : IDisplay
         var partition = partitions.First(operations => operations.Contains(Stuck, ReferenceEqualityComparer.Instance));
         var counterexample = new SmallestHistory(partition, Model, limits ?? new()).Find();
 
-        // A write that failed belongs to it when somebody read its value.
+        // A failed write belongs to the counterexample if somebody read its value.
         return [.. counterexample, .. History.FindFailedWrites(UnwrittenValue, Key)];
     }
 
     /// <summary>
-    /// No: an initial value that would make the history linearizable; null if none was found. See
-    /// <see cref="Model.StartingAt"/>.
+    /// For a no: an initial value that would make the history linearizable; null if none was found.
+    /// See <see cref="Model.StartingAt"/>.
     /// </summary>
     /// <param name="limits">The search's limits; 30 seconds and 2 GB by default.</param>
     public string? FindInitialValue(SearchLimits? limits = null)
@@ -210,7 +215,8 @@ public sealed record Linearizability : IDisplay
     {
         const int maxListed = 40;
         var texts = order.Take(maxListed).Select(operation => operation.ToString()).ToList();
-        // Wx1 Rx1 reads best as it is; calls have blanks of their own.
+
+        // Blanks are enough between Wx1 and Rx1. Calls such as "get(x) = 1" need commas.
         var separator = texts.Exists(text => text.Contains(' ')) ? ", " : " ";
         var text = string.Join(separator, texts);
         return order.Count <= maxListed ? text : $"{text} … ({Words.Count(order.Count, "operation")})";

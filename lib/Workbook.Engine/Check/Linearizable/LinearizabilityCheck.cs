@@ -32,7 +32,8 @@ public sealed partial class History
         if (Operations.Any(operation => FunctionNames.Normalize(operation) == FunctionNames.Transaction))
             return prefix + Model.NoTransactions;
 
-        var usedFunctions = Operations.Select(operation => operation.Function).Distinct().Take(3);
+        const int maxListed = 3;
+        var usedFunctions = Operations.Select(operation => operation.Function).Distinct().Take(maxListed);
         var knownFunctions = Model.All.SelectMany(model => model.Functions).Distinct();
         return $"{prefix}No model has a function {string.Join(" or ", usedFunctions)}; "
             + $"there are {string.Join(", ", knownFunctions)}, and Model.Of makes models of one's own.";

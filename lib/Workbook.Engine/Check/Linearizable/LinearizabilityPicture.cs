@@ -8,8 +8,13 @@ namespace Workbook.Check;
 /// </summary>
 internal static class LinearizabilityPicture
 {
-    /// <summary>Operations before and after those that make it impossible.</summary>
+    /// <summary>
+    /// The number of operations drawn on each side of the <em>core</em>: the operations that rule
+    /// out every order.
+    /// </summary>
     private const int ContextOperations = 4;
+
+    private const int MaxTitleValueLength = 7;
 
     /// <summary>
     /// The most operations that are passed to the timeline, which draws a window of them.
@@ -133,7 +138,7 @@ internal static class LinearizabilityPicture
     private static string WriteTitle(Linearizability verdict) => verdict.Verdict switch
     {
         Verdict.Yes => "This history is linearizable",
-        Verdict.No when verdict.Stuck is { Function: "read", Result.Length: > 0 and < 8 } read =>
+        Verdict.No when verdict.Stuck is { Function: "read", Result.Length: > 0 and <= MaxTitleValueLength } read =>
             $"No order explains {read.Client}'s read of {read.Result}: not linearizable",
         Verdict.No => "This history is not linearizable",
         _ => "The checker could not decide",

@@ -140,7 +140,8 @@ internal sealed partial class LinearizationSearch
         if (IsOptional(operation) && !IsOptionalUseful(operation, nextState)) return;
         if (_lookahead is not null && IsDeadEnd(operation, nextState)) return;
 
-        // Each class has one candidate: its operation that returns first.
+        // Operations that the model can't tell apart form a class. Each class has only one
+        // candidate: its operation that returns first.
         if (_lastExpansionOfClass[classId] == _expansionCount)
         {
             ref var rival = ref _candidates[_candidateOfClass[classId]];
@@ -156,8 +157,9 @@ internal sealed partial class LinearizationSearch
     }
 
     /// <summary>
-    /// Whether the idle operation was linearized too early. Either it is optional and the next one
-    /// gives the same state without it, or the next one returns now and the two commute.
+    /// Whether the idle operation was linearized too early. It is called idle because it enabled
+    /// nothing by itself. It was too early if it is optional, and the next operation gives the same
+    /// state without it. It also was if the next operation returns now, and the two commute.
     /// </summary>
     private bool CanPostpone(int idleOperation, int previousState, int nextOperation, int nextState)
     {
@@ -172,8 +174,9 @@ internal sealed partial class LinearizationSearch
     }
 
     /// <summary>
-    /// Whether this operation makes an upcoming observation impossible: that one needs a state that
-    /// can't be reached, and nothing can replace the state before it returns.
+    /// Whether this operation makes a later observation, such as a read, impossible. It does if the
+    /// new state can't grow into the one that the observation needs, and no write can replace the
+    /// state before the observation returns.
     /// </summary>
     private bool IsDeadEnd(int operation, int nextState)
     {
@@ -184,9 +187,12 @@ internal sealed partial class LinearizationSearch
             moment = _lookahead.FindNextObservation(moment + 1))
         {
             var observation = _returningAt[moment];
+
+            // Operations are numbered in the order of their calls.
             var isInvoked = observation < _invokedBefore[_moment];
             if (observation == operation || (isInvoked && IsLinearized(observation))) continue;
 
+            // A write that begins before the observation returns may still provide its state.
             if (overwrites.HasAnyBetween(_invokedBefore[_moment], _invokedBefore[moment])) return false;
             if (!_lookahead.MayReach(nextState, observation)) return !IsAnyPending(overwrites, except: operation);
             checkedCount++;

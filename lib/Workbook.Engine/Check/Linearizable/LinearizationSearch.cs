@@ -32,7 +32,8 @@ internal enum SearchEnd
 /// </list>
 /// Each order that a rule skips can be turned into one that the search tries, with fewer optional
 /// operations or with operations at later moments. So the search finds an order if there is one.
-/// <see cref="Timeline"/> explains moments and slots.
+/// <see cref="Timeline"/> explains moments and slots. A <em>class</em> is a group of operations
+/// that the model can't tell apart.
 /// </remarks>
 internal sealed partial class LinearizationSearch
 {
@@ -73,8 +74,9 @@ internal sealed partial class LinearizationSearch
     private readonly int[] _order;
     private int _orderLength;
 
-    // A class's candidate is valid only if its last expansion is the current one. That saves
-    // clearing the array for each configuration.
+    // To expand a configuration means to list its candidates, at most one per class. An entry of
+    // _candidateOfClass is valid only if the current expansion wrote it, which
+    // _lastExpansionOfClass tells. That saves clearing the array for each configuration.
     private readonly int[] _lastExpansionOfClass;
     private readonly int[] _candidateOfClass;
     private int _expansionCount;
@@ -92,6 +94,8 @@ internal sealed partial class LinearizationSearch
         _transitions = new TransitionCache(space);
         _wordCount = Math.Max(1, (timeline.SlotCount + SlotsPerWord - 1) / SlotsPerWord);
         _visited = new VisitedConfigurations(_wordCount, maxBytes);
+
+        // The bit sets on the backtracking stack may take half as much memory as the limit allows.
         var maxStackWords = Math.Min(maxBytes / sizeof(ulong), Array.MaxLength) / 2;
         _maxDepth = maxStackWords / _wordCount;
 
@@ -109,7 +113,8 @@ internal sealed partial class LinearizationSearch
         _lastExpansionOfClass = new int[space.ClassCount];
         _candidateOfClass = new int[space.ClassCount];
         _state = space.InitialState;
-        if (looksAhead && space.UnobservedState != StateSpace.Impossible) _lookahead = new Lookahead(timeline, space);
+        var modelSupportsLookahead = space.UnobservedState != StateSpace.Impossible;
+        if (looksAhead && modelSupportsLookahead) _lookahead = new Lookahead(timeline, space);
     }
 
     /// <summary>The number of model steps, cached or not.</summary>
@@ -197,6 +202,8 @@ internal sealed partial class LinearizationSearch
             for (var bits = PendingSlotsIn(word); bits != 0; bits = ClearLowestBit(bits))
             {
                 var slot = LowestSlotIn(word, bits);
+
+                // The remaining slots hold optional operations, which are never read-only.
                 if (slot >= _timeline.RequiredSlotCount) break;
                 hasProgressed |= TryLinearizeReadOnly(_holderOfSlot[slot]);
             }

@@ -46,6 +46,7 @@ internal sealed class Lookahead
 
     /// <summary>
     /// The operations that can replace this state, which <see cref="MayReach"/> does not consider.
+    /// No compare-and-set expects an unobserved value, so only a blind write can replace that.
     /// </summary>
     public OperationSet OverwritesOf(int state) => state == UnobservedState ? _blindWrites : _overwrites;
 

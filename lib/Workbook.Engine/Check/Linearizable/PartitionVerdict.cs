@@ -21,7 +21,10 @@ internal sealed record PartitionVerdict(SearchEnd End)
 
     public bool WasMemoryFull { get; init; }
 
-    /// <summary>The exception of a reader's model, as a sentence.</summary>
+    /// <summary>
+    /// The reason why the model could not judge, such as an exception in a user's own model;
+    /// otherwise null.
+    /// </summary>
     public string? Failure { get; init; }
 
     public static PartitionVerdict Of(

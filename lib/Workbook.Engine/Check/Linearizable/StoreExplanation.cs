@@ -8,8 +8,11 @@ namespace Workbook.Check;
 /// </summary>
 internal static class StoreExplanation
 {
-    /// <summary>A story has room for this many operations.</summary>
-    private const int MaxOperations = 3;
+    /// <summary>The most operations whose answers are marked in the picture of a run.</summary>
+    private const int MaxMarkedAnswers = 3;
+
+    private const int MaxAnswersInSentence = 4;
+    private const int MaxValueLength = 30;
 
     /// <summary>Whether the history has only the operations that these sentences know.</summary>
     public static bool CanExplain(Linearizability verdict) => verdict.Model is KeyValueModel
@@ -20,13 +23,15 @@ internal static class StoreExplanation
         var core = verdict.Core.Where(operation => operation.Outcome == Outcome.Ok)
             .OrderBy(operation => operation.Returned).ToList();
         var answers = core.Select(operation => $"{operation.Client} hears that {DescribeAnswer(operation)}");
-        var sentence = core.Count is > 0 and <= MaxOperations + 1
+        var sentence = core.Count is > 0 and <= MaxAnswersInSentence
             ? $"No order of the requests explains this: {string.Join("; ", answers)}."
             : verdict.Reason;
         var violation = new Violation(Property.Linearizability, sentence)
         {
-            Explains = ExplainAnswers(core.TakeLast(MaxOperations)),
+            Explains = ExplainAnswers(core.TakeLast(MaxMarkedAnswers)),
         };
+
+        // If the last operation is a read, a more specific headline may fit.
         if (core is not [.., { Function: "get" } read]) return violation;
         if (core.FindLast(operation => operation.Precedes(read)) is not { } previous) return violation;
 
@@ -68,6 +73,7 @@ internal static class StoreExplanation
 
     private static bool MissesWrite(Operation read, Operation write)
     {
+        // A read writes nothing, and neither does a refused compare-and-set.
         if (write.Argument is null || write.Result == "false") return false;
         return read.Result is null || !read.Result.Contains(write.Argument, StringComparison.Ordinal);
     }
@@ -91,5 +97,5 @@ internal static class StoreExplanation
         operation.Key is [var first, ..] && char.IsAsciiDigit(first) ? $"key {operation.Key}" : operation.Key;
 
     private static string FormatValue(string? value) =>
-        string.IsNullOrEmpty(value) ? "nothing" : $"“{Words.Tail(value.TrimEnd(','), 30)}”";
+        string.IsNullOrEmpty(value) ? "nothing" : $"“{Words.Tail(value.TrimEnd(','), MaxValueLength)}”";
 }

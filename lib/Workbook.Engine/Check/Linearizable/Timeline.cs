@@ -70,7 +70,7 @@ internal sealed class Timeline
     /// <summary>The slot of each operation.</summary>
     public int[] SlotOf { get; }
 
-    /// <summary>The operation that had the slot of each operation before it.</summary>
+    /// <summary>For each operation: the operation that held its slot before it.</summary>
     public int[] PreviousSlotHolder { get; }
 
     /// <summary>

@@ -10,9 +10,13 @@ namespace Workbook.Check;
 internal sealed class TransitionCache(StateSpace space)
 {
     private const int MaxTableLength = 1 << 14;
+
+    // When the table grows, it leaves room for this many further states and entries.
     private const int SpareStates = 4;
     private const int SpareEntries = 64;
     private const int OverflowIndexBits = 12;
+
+    /// <summary>2⁶⁴ divided by the golden ratio (Fibonacci hashing).</summary>
     private const ulong HashMultiplier = 0x9E37_79B9_7F4A_7C15;
     private const int EmptyEntry = 0;
 
@@ -35,6 +39,8 @@ internal sealed class TransitionCache(StateSpace space)
     {
         var key = ((long)state * _classCount) + classId;
         var table = _table;
+
+        // The unsigned comparison checks both bounds at once.
         var entry = (ulong)key < (ulong)table.Length ? table[key] : EmptyEntry;
         return entry != EmptyEntry ? entry - StateOffset : HandleTableMiss(state, classId, key);
     }

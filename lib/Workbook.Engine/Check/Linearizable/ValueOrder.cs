@@ -42,8 +42,11 @@ internal sealed class ValueOrder
         IReadOnlyList<Operation> core, IReadOnlyList<Operation> partition, Model model)
     {
         if (core.Count > MaxOperations) return [];
+
+        // With appends, a read may return a value that no single operation wrote.
         if (partition.Any(operation => FunctionNames.Normalize(operation) == FunctionNames.Append)) return [];
 
+        // Take the core's operations, and add the write that each of its reads saw.
         var operations = core.Where(HasKnownEffect).ToList();
         foreach (var operation in core)
         {

@@ -9,6 +9,7 @@ namespace Workbook.Check;
 /// </summary>
 internal sealed class VisitedConfigurations
 {
+    /// <summary>2⁶⁴ divided by the golden ratio (Fibonacci hashing).</summary>
     private const ulong HashMultiplier = 0x9E37_79B9_7F4A_7C15;
     private const int HashBits = 64;
     private const int InitialIndexBits = 6;
@@ -19,11 +20,11 @@ internal sealed class VisitedConfigurations
     private readonly int _bucketWords;
     private readonly long _maxTableWords;
 
-    // Each bucket holds a key and then a bit set. The key's high half is the moment plus one, so no
-    // key is empty. Its low half is the state.
+    // Each bucket holds a key and then a bit set. The key's low half is the state. Its high half is
+    // the moment plus one, so that no key equals EmptyKey.
     private ulong[] _table;
 
-    // The table has 2 to the power of this many buckets.
+    // The number of buckets is 2 to the power of _indexBits.
     private int _indexBits = InitialIndexBits;
     private long _usedBuckets;
 

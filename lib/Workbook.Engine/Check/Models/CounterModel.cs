@@ -61,6 +61,8 @@ internal sealed class CounterModel(BigInteger initial)
             var result = Parse(operationClass.Result)?.ToString(CultureInfo.InvariantCulture);
             if (operationClass.Function == FunctionNames.Read)
                 return operationClass with { Argument = null, Result = result };
+
+            // Every change becomes an add. An increment or decrement without an amount counts 1.
             var delta = Parse(operationClass.Argument ?? "1") ?? 0;
             if (operationClass.Function == FunctionNames.Decrement) delta = -delta;
             return new(
@@ -75,7 +77,8 @@ internal sealed class CounterModel(BigInteger initial)
         {
             var delta = Parse(operationClass.Argument) ?? 0;
             _classes.Add((delta, Parse(operationClass.Result)));
-            return delta == 0;
+            var isReadOnly = delta == 0;
+            return isReadOnly;
         }
 
         private int InternState(BigInteger value)

@@ -33,11 +33,12 @@ internal sealed class CustomModel<TState>(
         public override string Describe(int state) => $"is in state {_states[state]}";
 
         /// <summary>
-        /// The function may look at everything except the times and the result, so all of that is
-        /// part of the class.
+        /// Operations of one class must look alike to the user's step function. It may look at the
+        /// client and at the function's exact spelling, so both are part of the class.
         /// </summary>
         protected override OperationClass Classify(Operation operation)
         {
+            // If this class is new, RegisterClass is called next, and stores the operation.
             _lastClassifiedOperation = operation;
             return base.Classify(operation) with { Function = operation.Function, Client = operation.Client };
         }
@@ -76,5 +77,5 @@ internal sealed class CustomModel<TState>(
     }
 }
 
-/// <summary>A reader's model threw an exception.</summary>
+/// <summary>A user's model threw an exception.</summary>
 internal sealed class ModelFailedException(string message) : Exception(message);

@@ -46,8 +46,9 @@ internal sealed class DistinctQueue
         public Element? NextInDrain { get; set; }
 
         /// <summary>
-        /// The number of conditions that still keep it from being next: an earlier enqueue, an
-        /// earlier dequeue, and its predecessor in a drain.
+        /// The number of conditions that still keep it from being next. Every element begins with
+        /// two: no earlier enqueue may be left, and no earlier dequeue. A predecessor in a drain
+        /// adds a third.
         /// </summary>
         public int BlockerCount { get; set; } = 2;
 
@@ -84,7 +85,9 @@ internal sealed class DistinctQueue
         }
     }
 
-    /// <summary>The verdict; null when equal elements were taken out.</summary>
+    /// <summary>
+    /// The verdict; null if a dequeued value was enqueued twice, which needs a search.
+    /// </summary>
     public static PartitionVerdict? Check(IReadOnlyList<Operation> partition) => new DistinctQueue().Run(partition);
 
     private PartitionVerdict? Run(IReadOnlyList<Operation> partition)
@@ -148,6 +151,8 @@ internal sealed class DistinctQueue
 
         element.Dequeue = dequeue;
         if (value is null) _emptyDequeues.Add(element);
+
+        // An element enters the queue before it leaves, which narrows both intervals.
         element.EnqueuedUntil = Math.Min(element.EnqueuedUntil, dequeue.Returned);
         element.DequeuedFrom = Math.Max(previousInDrain?.DequeuedFrom ?? dequeue.Invoked, element.EnqueuedFrom);
         element.DequeuedUntil = dequeue.Returned;
@@ -270,6 +275,8 @@ internal sealed class DistinctQueue
 
             dequeueTime = Math.Max(Math.Max(dequeueTime, element.DequeuedFrom), enqueueTime);
             points.Add((dequeueTime, element.Dequeue!));
+
+            // This dequeue found the queue empty, so later elements must enter after it.
             if (element.Enqueue is null) enqueueTime = dequeueTime;
         }
 

@@ -2,7 +2,9 @@ using System.Collections.Frozen;
 
 namespace Workbook.Check;
 
-/// <summary>The names of functions: one for each, whatever a paper or a log calls it.</summary>
+/// <summary>
+/// The standard names of functions. Papers and logs also use aliases, which are mapped to these.
+/// </summary>
 internal static class FunctionNames
 {
     public const string Read = "read";
@@ -28,7 +30,7 @@ internal static class FunctionNames
     public const string Acquire = "acquire";
     public const string Release = "release";
 
-    /// <summary>Several reads and writes at once, of several objects: no model has it.</summary>
+    /// <summary>A transaction works on several objects at once, so no model supports it.</summary>
     public const string Transaction = "txn";
 
     /// <summary>Whether the function reads a register or a key.</summary>

@@ -46,14 +46,17 @@ internal sealed class GrowOnlySet
         /// <summary>Any operation that saw it.</summary>
         public Operation? SeenBy { get; set; }
 
-        /// <summary>The first read that shows it; reads are numbered by their size.</summary>
+        /// <summary>
+        /// The index of the first read that shows it. Reads are sorted by the number of elements
+        /// that they saw.
+        /// </summary>
         public int FirstRead { get; set; } = NeverRead;
     }
 
     /// <summary>An operation with its point in time.</summary>
     /// <param name="Kind">Its effect on the set.</param>
     /// <param name="Element">The element that it is about; null for a read.</param>
-    /// <param name="Read">The number of a read.</param>
+    /// <param name="Read">For a read: its index among the reads, sorted by size.</param>
     /// <param name="Time">The point in time.</param>
     /// <param name="DelayedBy">
     /// The index of the operation that delays it to that time; else none.
@@ -115,6 +118,7 @@ internal sealed class GrowOnlySet
         var answer = operation is { Outcome: Outcome.Ok, Result: { } result } ? Model.NormalizeBoolean(result) : null;
         switch (function, answer)
         {
+            // An add that returns false has found the element already there.
             case (FunctionNames.Contains, "true") or (FunctionNames.Add, "false"):
                 element.Finds.Add(operation);
                 element.SeenBy = operation;
@@ -157,6 +161,8 @@ internal sealed class GrowOnlySet
             var (operation, elements) = reads[read];
             var newElements = elements.FindAll(element => element.FirstRead == NeverRead);
             var oldElementCount = elements.Count - newElements.Count;
+
+            // The set only grows, so each read must show all elements of the next smaller read.
             if (read > 0 && oldElementCount < reads[read - 1].Elements.Count)
                 _violation ??= ExplainIncomparableReads(reads[read - 1], reads[read]);
 
@@ -191,6 +197,7 @@ internal sealed class GrowOnlySet
         var firstAdd = None;
         foreach (var add in element.Adds)
         {
+            // An unanswered add counts only if it is the earliest, and somebody saw its element.
             var hasHappened = add.Outcome == Outcome.Ok || (element.SeenBy is not null && add == element.Adds[0]);
             if (!hasHappened) continue;
 
@@ -255,6 +262,7 @@ internal sealed class GrowOnlySet
             cycle.Add(new(step.Operation, next.Operation, ConstraintKind.Value) { Rule = rule });
         }
 
+        // Short cycles have sentences of their own. The steps lead from `later` to `earlier`.
         var reason = steps.ConvertAll(step => step.Kind) switch
         {
             [Kind.Adds, _] => $"{later.Description} was called only after {earlier.Description} had seen it.",

@@ -1,8 +1,8 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds the fields of a written history that the library's models would ignore. Such a field
-/// means that the writer had something else in mind, so a verdict would be about another history.
+/// Finds the fields of a parsed history that the library's models would ignore. Such a field
+/// suggests that we misunderstand the history's author, so a verdict could mislead.
 /// </summary>
 internal static class IgnoredFields
 {
@@ -29,6 +29,8 @@ internal static class IgnoredFields
 
         var modelUsesResult = model is CounterModel ? CounterModel.IsNumber(result) : HasResult(function);
         if (modelUsesResult || function == FunctionNames.Read) return null;
+
+        // A plain acknowledgment is harmless.
         if (result.ToLowerInvariant() is "true" or "ok") return null;
         return $"{operation} returned {result}, but a {function} returns nothing; "
             + "if it was not done, mark it as failed";

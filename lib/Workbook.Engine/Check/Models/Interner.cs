@@ -1,6 +1,6 @@
 namespace Workbook.Check;
 
-/// <summary>Numbers texts 0, 1, 2 … as they are first met; null is a text like others.</summary>
+/// <summary>Numbers texts 0, 1, 2 … as they are first met. Null gets a number, too.</summary>
 internal sealed class Interner
 {
     private readonly Dictionary<string, int> _idByText = [];

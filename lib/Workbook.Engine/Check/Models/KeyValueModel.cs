@@ -1,6 +1,8 @@
 namespace Workbook.Check;
 
-/// <summary>A text under a key.</summary>
+/// <summary>
+/// A store of texts. Each key is checked alone, so a state is the text of one key.
+/// </summary>
 internal sealed class KeyValueModel(string initial)
     : Model(
         "kv", FunctionNames.Get, FunctionNames.Put, FunctionNames.Append, FunctionNames.Delete,
@@ -37,6 +39,9 @@ internal sealed class KeyValueModel(string initial)
         UnknownCas,
     }
 
+    /// <summary>
+    /// A class of operations that the model can't tell apart, prepared for the search.
+    /// </summary>
     /// <param name="Piece">The text that is read, put or appended.</param>
     /// <param name="Value">The state of the text that is read or put.</param>
     /// <param name="Expected">The state that a compare-and-set expects.</param>
@@ -74,7 +79,7 @@ internal sealed class KeyValueModel(string initial)
         public override bool MayReach(int state, int classId)
         {
             var (kind, _, value, expected) = _classes[classId];
-            return _texts.MayGrow(state, kind == Kind.Get ? value : expected);
+            return _texts.IsPrefixOf(state, kind == Kind.Get ? value : expected);
         }
 
         public override bool IsObservation(int classId) => _classes[classId].Kind is Kind.Get or Kind.SuccessfulCas;
@@ -89,6 +94,7 @@ internal sealed class KeyValueModel(string initial)
                 Kind.Append => _texts.Append(state, piece),
                 Kind.SuccessfulCas => state == expected ? value : Impossible,
                 Kind.FailedCas => state == expected ? Impossible : state,
+                // A compare-and-set without an answer is possible in every state.
                 _ => state == expected ? value : state,
             };
         }
@@ -132,6 +138,8 @@ internal sealed class KeyValueModel(string initial)
                 _ => Kind.FailedCas,
             };
             var piece = (kind == Kind.Get ? operationClass.Result : operationClass.Argument)!;
+
+            // UnobservedState also fills the fields that this kind of operation doesn't use.
             var value = kind == Kind.Append || operationClass.IsUnobserved ? UnobservedState : _texts.StateOf(piece);
             var expected = operationClass.Expected is null ? UnobservedState : _texts.StateOf(operationClass.Expected);
             _classes.Add(new(kind, piece, value, expected));
@@ -141,6 +149,7 @@ internal sealed class KeyValueModel(string initial)
                 Kind.Get or Kind.FailedCas => true,
                 Kind.Put => false,
                 Kind.Append => piece.Length == 0,
+                // A compare-and-set changes nothing if it writes the value that it expects.
                 _ => value == expected,
             };
             return isReadOnly;

@@ -1,13 +1,18 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// A lock: state 0 is free, and the others say who holds it, or only that somebody does.
+/// A lock. If it has an owner, only the client that holds it may release it, so the state says who
+/// that is. Otherwise the state says only whether it is held.
 /// </summary>
 internal sealed class LockModel(string name, bool hasOwner, string? holder = null)
     : Model(name, FunctionNames.Acquire, FunctionNames.Release)
 {
     internal override Model? WithInitial(string value) => new LockModel(Name, hasOwner, value);
 
+    /// <summary>
+    /// A release can come first if its client held the lock from the start. A refused acquire can
+    /// come first if anybody did.
+    /// </summary>
     internal override string? InferInitialValue(Operation operation) =>
         FunctionNames.Normalize(operation) == FunctionNames.Release ? operation.Client : "somebody";
 

@@ -134,9 +134,11 @@ public abstract partial class Model
     /// <summary>Why the model cannot say anything about the history, or null when it can.</summary>
     internal string? FindUnsupportedOperation(History history)
     {
-        // A text may have been misread, so it gets more checks. A program means what it records.
+        // A history that was parsed from text may have been misread, so it gets more checks than a
+        // recorded one. Only the built-in models list their functions.
         var isBuiltIn = Functions.Count > 0;
-        var isStrict = isBuiltIn && history.Lines.Count > 0;
+        var wasParsed = history.Lines.Count > 0;
+        var isStrict = isBuiltIn && wasParsed;
 
         Operation? first = null;
         foreach (var (index, operation) in history.Operations.Index())
@@ -191,12 +193,12 @@ public abstract partial class Model
     internal virtual string Noun => Name;
 
     /// <summary>
-    /// The values that the operation read and wrote; null if that is unknown, or if the object's
-    /// values do not replace each other.
+    /// The values that the operation read and wrote; null if that is unknown. Only registers and
+    /// keys have such values, and queues, sets, counters and locks do not.
     /// </summary>
     internal virtual Access? AccessOf(Operation operation) => null;
 
-    /// <summary>The value at first, of an object whose values replace each other.</summary>
+    /// <summary>The initial value of a register or a key.</summary>
     internal virtual string? InitialValue => null;
 
     /// <summary>Creates the state space for the search of one partition.</summary>

@@ -17,6 +17,8 @@ internal sealed class ObservedTexts
 
     private readonly string[] _sortedTexts;
     private readonly Dictionary<(int First, int Length), int> _stateByPrefix = [];
+
+    // The first entry is a placeholder for Unobserved.
     private readonly List<State> _states = [default];
 
     public ObservedTexts(IEnumerable<string> texts)
@@ -60,7 +62,7 @@ internal sealed class ObservedTexts
     /// <summary>
     /// Whether the first state's text is a prefix of the second's, or equal to it.
     /// </summary>
-    public bool MayGrow(int state, int targetState)
+    public bool IsPrefixOf(int state, int targetState)
     {
         var prefix = _states[state];
         var target = _states[targetState];
@@ -68,7 +70,9 @@ internal sealed class ObservedTexts
         return isInRange && prefix.Length <= target.Length;
     }
 
-    /// <summary>The text of a state; of a long one the end. Null when it is not known.</summary>
+    /// <summary>
+    /// The text of a state, or only its end if it is long; null for <see cref="Unobserved"/>.
+    /// </summary>
     public string? TextOf(int state)
     {
         const int maxLength = 60;
@@ -81,8 +85,8 @@ internal sealed class ObservedTexts
     /// <summary>The state of those texts in a range that continue with the piece.</summary>
     private int NarrowRange(int first, int end, int length, string piece)
     {
-        first = FindBound(first, end, length, piece, orEqual: false);
-        end = FindBound(first, end, length, piece, orEqual: true);
+        first = FindBound(first, end, length, piece, isUpperBound: false);
+        end = FindBound(first, end, length, piece, isUpperBound: true);
         return first == end ? Unobserved : InternState(first, end, length + piece.Length);
     }
 
@@ -105,17 +109,18 @@ internal sealed class ObservedTexts
     private int FindFirstLongerText(int first, int length) => _sortedTexts[first].Length == length ? first + 1 : first;
 
     /// <summary>
-    /// Binary search for the start, or the end, of the texts that continue with the piece after the
-    /// given length.
+    /// Binary search among texts that share their first <paramref name="length"/> characters. It
+    /// finds the first text that continues with the piece, or for the upper bound, the index after
+    /// the last such text.
     /// </summary>
-    private int FindBound(int first, int end, int length, string piece, bool orEqual)
+    private int FindBound(int first, int end, int length, string piece, bool isUpperBound)
     {
         while (first < end)
         {
             var middle = first + ((end - first) >> 1);
             var rest = _sortedTexts[middle].AsSpan(length);
             var order = rest[..Math.Min(piece.Length, rest.Length)].SequenceCompareTo(piece);
-            if (order < 0 || (orEqual && order == 0)) first = middle + 1;
+            if (order < 0 || (isUpperBound && order == 0)) first = middle + 1;
             else end = middle;
         }
 

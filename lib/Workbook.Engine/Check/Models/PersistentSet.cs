@@ -69,7 +69,7 @@ internal sealed class PersistentSet : IEquatable<PersistentSet>
 
         var word = WordOf(element);
         var isInBitmap = word < set._bits.Length && (set._bits[word] & BitOf(element)) != 0;
-        return isInBitmap != isToggled;
+        return isToggled ? !isInBitmap : isInBitmap;
     }
 
     /// <summary>

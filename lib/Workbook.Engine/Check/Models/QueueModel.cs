@@ -54,6 +54,8 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
         private readonly List<Element> _elements = [new(NoValue, Previous: Root, Jump: Root, Depth: 0)];
         private readonly Dictionary<SequenceFingerprint, int> _stateByFingerprint = [];
         private readonly List<(int Last, SequenceFingerprint Fingerprint)> _states = [];
+
+        // Entry n has the exponent n. A fingerprint needs it to drop the head of n + 1 elements.
         private readonly List<SequenceFingerprint.Powers> _powers = [SequenceFingerprint.Powers.Zeroth];
         private readonly List<CompiledClass> _classes = [];
 
@@ -87,7 +89,7 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
             return InternState(last, fingerprint.RemoveFirst((uint)head, _powers[fingerprint.Length - 1]));
         }
 
-        /// <summary>An element that nobody took out need not have been put in.</summary>
+        /// <summary>An unanswered enqueue matters only if somebody dequeued its element.</summary>
         public override bool MayEnableOthers(int classId) =>
             !_classes[classId].IsEnqueue || _dequeuedValues.Contains(_values.TextOf(_classes[classId].Value));
 

@@ -34,6 +34,9 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
         UnknownCas,
     }
 
+    /// <summary>
+    /// A class of operations that the model can't tell apart, prepared for the search.
+    /// </summary>
     /// <param name="Value">The state that is read or written.</param>
     /// <param name="Expected">The state that a compare-and-set expects.</param>
     private readonly record struct CompiledClass(Kind Kind, int Value, int Expected);
@@ -56,6 +59,8 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
                 var function = FunctionNames.Normalize(operation);
                 if (function == FunctionNames.Read && operation.Outcome == Outcome.Ok) _values.Intern(operation.Result);
                 else if (function == FunctionNames.CompareAndSet) _values.Intern(operation.Expected);
+
+                // For an explanation, even the values that nobody saw get their own states.
                 if (exact && function != FunctionNames.Read) _values.Intern(operation.Argument);
             }
         }
@@ -81,6 +86,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
                 Kind.Write => value,
                 Kind.SuccessfulCas => state == expected ? value : Impossible,
                 Kind.FailedCas => state == expected ? Impossible : state,
+                // A compare-and-set without an answer is possible in every state.
                 _ => state == expected ? value : state,
             };
         }
@@ -121,6 +127,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
             {
                 Kind.Read or Kind.FailedCas => true,
                 Kind.Write => false,
+                // A compare-and-set changes nothing if it writes the value that it expects.
                 _ => value == expected,
             };
             return isReadOnly;

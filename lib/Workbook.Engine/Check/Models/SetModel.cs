@@ -1,8 +1,8 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// A set. Where nobody reads it as a whole, each of its elements is an object of its own, there or
-/// not, and is checked alone.
+/// A set. If nobody reads the whole set, each element is checked separately, as an object that is
+/// either present or absent.
 /// </summary>
 internal sealed class SetModel(params IReadOnlyList<string?> initial)
     : Model("set", FunctionNames.Add, FunctionNames.Remove, FunctionNames.Contains, FunctionNames.Read)
@@ -59,7 +59,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
         private readonly List<PersistentSet> _states = [];
         private readonly List<CompiledClass> _classes = [];
 
-        /// <summary>The elements that somebody found there.</summary>
+        /// <summary>The elements that some operation found in the set.</summary>
         private readonly HashSet<string?> _observedElements = [];
 
         public Space(IEnumerable<string?> initial, IReadOnlyList<Operation> partition)
@@ -77,6 +77,8 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
                 }
 
                 var returnedTrue = NormalizeBoolean(result) == "true";
+
+                // An add returns true if the element was new. The others do if it was present.
                 var wasPresent = function == FunctionNames.Add ? !returnedTrue : returnedTrue;
                 if (wasPresent) _observedElements.Add(operation.Argument);
             }
@@ -98,7 +100,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
             return changesSet ? InternState(set.Toggle(element)) : state;
         }
 
-        /// <summary>An element that nobody found need not have been added.</summary>
+        /// <summary>An unanswered add matters only if somebody found its element.</summary>
         public override bool MayEnableOthers(int classId) =>
             _classes[classId].Kind != Kind.Add
             || _observedElements.Contains(_elements.TextOf(_classes[classId].Element));
@@ -146,6 +148,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
                 _classes.Add(new(kind, _elements.Intern(operationClass.Argument), result, SetRead: null));
             }
 
+            // An add or a remove that returned false has changed nothing.
             var isReadOnly = kind is Kind.Contains or Kind.Read || result == false;
             return isReadOnly;
         }

@@ -23,8 +23,7 @@ internal readonly record struct OperationClass(
 }
 
 /// <summary>
-/// The value that an operation read and the value that it wrote, for an object whose values replace
-/// each other.
+/// The value that an operation read from a register or a key, and the value that it wrote there.
 /// </summary>
 /// <param name="Reads">Whether it saw a value.</param>
 /// <param name="ValueRead">The value it saw; null for nothing.</param>
@@ -45,6 +44,7 @@ internal readonly record struct Access(bool Reads, string? ValueRead, bool Write
 /// </summary>
 internal abstract class StateSpace
 {
+    /// <summary>Takes the place of a state when an operation can't happen.</summary>
     public const int Impossible = -1;
 
     private readonly Dictionary<OperationClass, int> _idByClass = new(OperationClassComparer.Instance);
@@ -73,8 +73,8 @@ internal abstract class StateSpace
     public bool IsReadOnly(int classId) => _isReadOnly[classId];
 
     /// <summary>
-    /// Whether an optional operation of this class can make another one possible. If not, it is
-    /// left out.
+    /// Whether an unanswered operation of this class can make another operation possible. If not,
+    /// the search assumes that it never happened.
     /// </summary>
     public virtual bool MayEnableOthers(int classId) => true;
 

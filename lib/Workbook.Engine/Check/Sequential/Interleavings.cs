@@ -17,6 +17,8 @@ internal sealed class Interleavings
     /// <summary>The bytes that a visited configuration takes, apart from its numbers.</summary>
     private const int OverheadBytes = 64;
 
+    private const int MaxListedObstacles = 3;
+
     // The clients' lanes come first, and then those of the unanswered calls.
     private readonly List<List<Call>> _lanes = [];
     private readonly List<StateSpace> _spaces = [];
@@ -88,7 +90,8 @@ internal sealed class Interleavings
             if (visited.Count > maxConfigurations) return SearchEnd.OutOfMemory;
             if (clock.IsOver) return SearchEnd.Stopped;
 
-            // The stack returns the last one first: an answered call, and of those the earliest.
+            // We try answered calls before unanswered ones, and earlier calls before later ones.
+            // The stack reverses the order, so we sort the other way round.
             var successors = FindSuccessors(visit)
                 .OrderByDescending(successor => successor.LastCall!.Operation.Outcome)
                 .ThenByDescending(successor => successor.LastCall!.Operation.Invoked);
@@ -114,7 +117,7 @@ internal sealed class Interleavings
             ? "No operation can come first."
             : $"The longest attempt is {Linearizability.FormatOrder(order)}.";
         return $"No order keeps each client's own order and explains all results. {start} "
-            + string.Join(' ', obstacles.Take(3).Select(Words.Capitalize));
+            + string.Join(' ', obstacles.Take(MaxListedObstacles).Select(Words.Capitalize));
     }
 
     private string DescribeBlockedCall(Call call, int[] configuration)

@@ -14,6 +14,7 @@ internal sealed class OrderCycle
     /// </summary>
     private const int MaxOperations = 100;
 
+    /// <summary>Takes the place of a write's index when a read saw the initial value.</summary>
     private const int InitialValue = -1;
 
     private readonly IReadOnlyList<Operation> _operations;
@@ -164,6 +165,9 @@ internal sealed class OrderCycle
 
     private bool IsAnswered(int operation) => _operations[operation].Outcome == Outcome.Ok;
 
+    /// <summary>
+    /// An unanswered write gets its first outgoing arrow when a read has seen it.
+    /// </summary>
     private bool HasHappened(int write) => IsAnswered(write) || _arrows[write].Count > 0;
 
     private string NameOf(int operation) => _operations[operation].Description;

@@ -168,8 +168,8 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
     }
 
     /// <summary>
-    /// Whether no remaining result can depend on the group. Only then does a no for the rest prove
-    /// a no for the whole: without its write, any read would have no order.
+    /// Whether no remaining result can depend on the group. Only such a group may be removed. If we
+    /// removed a write and kept its read, the rest would have no order even in a correct history.
     /// </summary>
     private bool AreUnobserved(IReadOnlyList<Operation> group, List<Operation> rest)
     {

@@ -26,23 +26,27 @@ public sealed record SequentialConsistency : IDisplay
     public string Reason { get; internal init; } = "";
 
     /// <summary>
-    /// Yes: an order of all operations that took effect. It leaves out failed operations, and
+    /// For a yes: an order of all operations that took effect. It leaves out failed operations, and
     /// unknown ones that need not have happened.
     /// </summary>
     public IReadOnlyList<Operation> Order { get; internal init; } = [];
 
     /// <summary>
-    /// No: a part of the history that has no order either. It lacks the reads and the unread writes
-    /// that do not matter, as far as the limits allowed to find them.
+    /// For a no: a part of the history that has no order either. Reads and unread writes are left
+    /// out if they don't matter, unless the search reached a limit first.
     /// </summary>
     public IReadOnlyList<Operation> Core { get; internal init; } = [];
 
-    /// <summary>Unknown because no model has the operations; not because of a limit.</summary>
+    /// <summary>
+    /// Whether the verdict is unknown because the checker doesn't support the operations.
+    /// </summary>
     internal bool IsRefused { get; init; }
 
     internal History History { get; }
 
-    /// <summary>Whether the history was made from sessions, whose times mean nothing.</summary>
+    /// <summary>
+    /// Whether the history was made from a <see cref="CausalHistory"/>, which has no times.
+    /// </summary>
     internal bool IsUntimed { get; init; }
 
     /// <summary>

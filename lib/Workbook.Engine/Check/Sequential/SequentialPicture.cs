@@ -13,7 +13,7 @@ internal static class SequentialPicture
 
     public static ClientTimeline Of(SequentialConsistency verdict)
     {
-        // In a long history only the core is drawn, because the rest does not explain it.
+        // In a long history, we draw only the core: the operations that rule out every order.
         var totalCount = verdict.History.Operations.Count;
         var drawsOnlyCore = verdict.Core.Count > 0 && totalCount > ClientTimeline.DefaultShown;
         var candidates = drawsOnlyCore ? verdict.Core : verdict.History.Operations;

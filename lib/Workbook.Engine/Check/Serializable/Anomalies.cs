@@ -44,6 +44,7 @@ internal static class Anomalies
             (AbortedRead, _) => "A transaction reads a write that was aborted",
             (IntermediateRead, _) => "A transaction reads another one's unfinished work",
             (LostUpdate, [var step, ..]) => $"An update of {step.Key} is lost",
+            // A cycle with anti-dependencies begins with one, so step.First has missed a write.
             ($"{GSingle} {ReadSkew}", [var step, { Kind: PrecedenceKind.WriteRead }]) =>
                 $"{nameOf(step.First)} sees only half of a transaction",
             ($"{GSingle} {ReadSkew}", [var step, ..]) => $"{nameOf(step.First)} mixes old and new values",

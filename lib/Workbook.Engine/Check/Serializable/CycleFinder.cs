@@ -17,7 +17,8 @@ internal sealed class CycleFinder(PrecedenceGraph graph)
     /// <summary>Most cycles are short, so we try small lengths first.</summary>
     private static readonly int[] LengthLimits = [MinCycleLength, 3, 5, NoLimit];
 
-    // A node is visited, and its incoming edge is valid, if its last search is the current one.
+    // Each search has a number, and stamps it on the nodes that it visits. So these arrays need no
+    // clearing between searches: an entry counts only if its node has the current stamp.
     private readonly int[] _lastSearchAtNode = new int[graph.NodeCount];
     private readonly Edge[] _incomingEdge = new Edge[graph.NodeCount];
     private long _edgeVisits;
@@ -27,14 +28,16 @@ internal sealed class CycleFinder(PrecedenceGraph graph)
     /// A shortest cycle whose steps have the given kinds. The earliest transaction breaks ties.
     /// Null if there is none.
     /// </summary>
-    /// <param name="firstKinds">Kinds of the one step.</param>
-    /// <param name="otherKinds">Kinds of all other steps.</param>
+    /// <param name="firstKinds">The kinds allowed for the cycle's first step.</param>
+    /// <param name="otherKinds">The kinds allowed for all other steps.</param>
     /// <param name="mustExist">
     /// Whether such a cycle certainly exists. The search then goes on until it finds one.
     /// </param>
     public List<Edge>? FindShortest(PrecedenceKind firstKinds, PrecedenceKind otherKinds, bool mustExist)
     {
         var componentOf = graph.FindComponents(firstKinds | otherKinds);
+
+        // Component 0 holds the nodes that are in no cycle.
         var starts = Enumerable.Range(0, graph.TransactionCount).Where(node => componentOf[node] != 0).ToList();
         _edgeVisits = 0;
 
@@ -66,7 +69,9 @@ internal sealed class CycleFinder(PrecedenceGraph graph)
         for (var steps = 1; steps <= maxLength && current.Count > 0; steps++)
         {
             var kinds = steps == 1 ? firstKinds : otherKinds;
-            // The list grows by junctions, which are passed within a step.
+
+            // A junction is a helper node and no transaction, so passing it costs no step. It joins
+            // the current list, which therefore grows during this loop.
             for (var at = 0; at < current.Count; at++)
             {
                 var edges = graph.EdgesFrom(current[at]);

@@ -2,8 +2,8 @@ namespace Workbook.Check;
 
 /// <summary>
 /// A blind write of a register, and everything derived from it: its readers, the reader that wrote
-/// the next version, that version's readers, and so on. Two chains of one register can't overlap,
-/// but no read shows which came first.
+/// the next version, that version's readers, and so on. A write is blind if its transaction has not
+/// read the register. Two chains of one register can't overlap, but no read shows which came first.
 /// </summary>
 /// <param name="Key">The register.</param>
 /// <param name="Head">The transaction with which it begins.</param>
@@ -12,8 +12,8 @@ namespace Workbook.Check;
 internal sealed record VersionChain(int Key, int Head, int LastWriter, IReadOnlyList<int> Readers)
 {
     /// <summary>
-    /// The node that must follow the last write of the chain before. That is the head, unless the
-    /// graph has a start and a commit for each transaction.
+    /// The node that must come after the previous chain's last write. Usually it is the head. Under
+    /// snapshot isolation, the head is a transaction's commit, and this is its start.
     /// </summary>
     public int Start { get; init; } = Head;
 }
@@ -114,8 +114,8 @@ internal sealed class Dependencies
 
     private void AddListEdges(int key, ArraySegment<RecordAccess> accesses)
     {
-        // An aborted transaction has no place in any order. A read of its element was reported
-        // earlier.
+        // All of these writers have committed, so each has a node. If somebody had read an aborted
+        // append, the check would have ended before this graph is built.
         var writers = _readsFrom.Records[key].Writers;
         for (var place = 1; place < writers.Count; place++)
             Graph.Add(_nodeOf[writers[place - 1]], _nodeOf[writers[place]], PrecedenceKind.WriteWrite, key);
@@ -129,6 +129,8 @@ internal sealed class Dependencies
             if (!access.Reads) continue;
 
             readers.Add(node);
+
+            // A list's version is its length.
             var length = access.VersionRead;
             if (length > 0) Graph.Add(_nodeOf[writers[length - 1]], node, PrecedenceKind.WriteRead, key);
             if (length < writers.Count) Graph.Add(node, _nodeOf[writers[length]], PrecedenceKind.ReadWrite, key);
@@ -154,6 +156,7 @@ internal sealed class Dependencies
         readingWriters.IntersectWith(readers);
         foreach (var reader in readingWriters.Order().Take(2)) AddEdgesToLaterWriters(reader, PrecedenceKind.ReadWrite);
 
+        // One helper node connects all other readers with all writers, which saves edges.
         var junction = Graph.AddJunction();
         foreach (var reader in readers.Where(reader => !readingWriters.Contains(reader)))
             Graph.Add(reader, junction, PrecedenceKind.ReadWrite, key);
@@ -185,7 +188,7 @@ internal sealed class Dependencies
         foreach (var access in reads)
         {
             var node = _nodeOf[access.Transaction];
-            if (access.VersionRead >= 0)
+            if (access.VersionRead != RecordAccess.InitialVersion)
             {
                 Graph.Add(_nodeOf[access.VersionRead], node, PrecedenceKind.WriteRead, key);
                 if (access.Writes) Graph.Add(_nodeOf[access.VersionRead], node, PrecedenceKind.WriteWrite, key);
@@ -200,7 +203,8 @@ internal sealed class Dependencies
             .Select(access => access.Transaction)
             .ToList();
         var initialChain = FollowChain(RecordAccess.InitialVersion);
-        int? lastWriter = initialChain.LastVersion < 0 ? null : _nodeOf[initialChain.LastVersion];
+        var hasWriter = initialChain.LastVersion != RecordAccess.InitialVersion;
+        int? lastWriter = hasWriter ? _nodeOf[initialChain.LastVersion] : null;
         AddLaterWriters(key, lastWriter, initialChain.Readers, blindWriters.ConvertAll(writer => _nodeOf[writer]));
 
         if (blindWriters.Count < 2) return;
@@ -210,8 +214,8 @@ internal sealed class Dependencies
             Chains.Add(new(key, _nodeOf[head], _nodeOf[chain.LastVersion], chain.Readers));
         }
 
-        // Versions that follow each other in a cycle belong to no chain, so this loop ends. The
-        // graph has their cycle, too.
+        // This loop ends, because a chain begins at a version without a predecessor, and no version
+        // has two. If other versions form a cycle, the search of the graph finds it.
         (int LastVersion, List<int> Readers) FollowChain(int version)
         {
             var readers = new List<int>();

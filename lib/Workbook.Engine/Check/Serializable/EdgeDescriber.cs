@@ -62,7 +62,9 @@ internal sealed class EdgeDescriber(
         return record.IsList && read.Elements is null ? "[]" : read.ShortValue;
     }
 
-    /// <summary>The last value it wrote there, which is the one that others can see.</summary>
+    /// <summary>
+    /// The transaction's last write of the record, which is the one that others can see.
+    /// </summary>
     private static string FormatWrite(RecordedTransaction transaction, RecordState record) =>
         transaction.Operations.Last(
             operation => operation.Key == record.Name && operation.Function != TransactionFunction.Read).ShortValue;

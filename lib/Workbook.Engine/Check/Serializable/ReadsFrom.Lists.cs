@@ -15,6 +15,7 @@ internal sealed partial class ReadsFrom
         var list = read.ElementSpan;
         if (!TryExtendVersionOrder(reader, access.Key, record, read)) return;
 
+        // The list must be what the transaction found or last read, plus its own appends since.
         var prefixLength = list.Length - record.OwnAppends.Count;
         var endsWithOwnAppends = list.EndsWith(CollectionsMarshal.AsSpan(record.OwnAppends)!);
         var isFirstRead = record.LastReadLength < 0;
@@ -50,6 +51,7 @@ internal sealed partial class ReadsFrom
         var isCompatible = list[..overlap].SequenceEqual(longest.AsSpan(0, overlap));
         var commonLength = isCompatible ? overlap : list.CommonPrefixLength(longest);
 
+        // Check each element that the longest list so far does not have at that index.
         for (var index = commonLength; index < list.Length; index++)
         {
             var element = list[index];
@@ -63,6 +65,7 @@ internal sealed partial class ReadsFrom
 
             if (writers.Count > 1) throw CreateAmbiguityError(reader, key, element, isInitial: false);
 
+            // An element has a position above 0 once it has been seen in the longest list.
             var isDuplicate = isCompatible ? writers.ListPosition > 0 : list[..index].Contains(element);
             if (isDuplicate)
             {
@@ -102,7 +105,10 @@ internal sealed partial class ReadsFrom
     private static TransactionOperation RecreateRead(RecordState record, int length) =>
         new(TransactionFunction.Read, record.Name) { Elements = record.LongestList[..length] };
 
-    /// <summary>Makes the checks that need all reads.</summary>
+    /// <summary>
+    /// Makes the checks that need all reads. The list that a transaction found must end with
+    /// another transaction's last append. A list's version is its length.
+    /// </summary>
     private void CheckListReads()
     {
         foreach (var access in Accesses)

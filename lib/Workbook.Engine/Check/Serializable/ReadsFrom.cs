@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Workbook.Check;
 
-/// <summary>Why a history is impossible before any order is looked for.</summary>
+/// <summary>A read that is wrong in every order of the transactions.</summary>
 internal sealed record ReadAnomaly(string Anomaly, string Sentence, int[] Transactions)
 {
     /// <summary>A value that was read, and that nobody wrote.</summary>
@@ -25,6 +25,8 @@ internal sealed partial class ReadsFrom
     private readonly Dictionary<string, int> _keyByName = [];
     private readonly Dictionary<(int Key, string? Value), Writers> _writersByValue = [];
     private readonly Dictionary<(int Key, int Transaction), string?> _finalWrites = [];
+
+    // The transactions that appended to one list more than once.
     private readonly HashSet<int> _repeatedAppenders = [];
     private readonly Queue<int> _uncheckedTransactions = [];
     private readonly bool[] _hasCommitted;
@@ -37,6 +39,7 @@ internal sealed partial class ReadsFrom
         _hasCommitted = new bool[_transactions.Count];
         for (var transaction = 0; transaction < _transactions.Count; transaction++) IndexWrites(transaction);
 
+        // A record must not be used both as a list and as a register. -1 means no user.
         var mixedRecord = Records.Find(record => record.IsList && record.RegisterUser >= 0);
         if (mixedRecord is null) CheckAllReads();
         else Refusal = DescribeMixedUse(mixedRecord);
@@ -54,8 +57,8 @@ internal sealed partial class ReadsFrom
     public string? Refusal { get; }
 
     /// <summary>
-    /// A value that nobody wrote, a list that grew in two ways, a transaction that does not agree
-    /// with itself.
+    /// A read that no store could return: a value that nobody wrote, a list that contradicts
+    /// another list, or a value that contradicts the reader's own earlier operations.
     /// </summary>
     public ReadAnomaly? ImpossibleRead { get; private set; }
 
@@ -109,6 +112,8 @@ internal sealed partial class ReadsFrom
 
             ref var writers =
                 ref CollectionsMarshal.GetValueRefOrAddDefault(_writersByValue, (key, operation.Value), out _);
+
+            // A repeated append counts again, because the list then holds the value twice.
             if (isList || !writers.Contains(transaction)) writers.Add(transaction);
 
             ref var finalWrite =

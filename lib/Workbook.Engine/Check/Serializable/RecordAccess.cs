@@ -6,10 +6,10 @@ namespace Workbook.Check;
 /// </summary>
 internal record struct RecordAccess(int Transaction, int Key)
 {
-    /// <summary>It read nothing that was there before its own writes.</summary>
+    /// <summary>The transaction read no version of the record, except perhaps its own.</summary>
     public const int NoVersion = -2;
 
-    /// <summary>It read what was there before all transactions.</summary>
+    /// <summary>The transaction read the register's initial value.</summary>
     public const int InitialVersion = -1;
 
     /// <summary>
@@ -23,7 +23,8 @@ internal record struct RecordAccess(int Transaction, int Key)
 }
 
 /// <summary>
-/// A register or a list, and what the transaction that is being looked at has done with it so far.
+/// A register or a list. <see cref="ReadsFrom"/> replays one transaction at a time, and also notes
+/// here what the current one has done with the record.
 /// </summary>
 internal sealed class RecordState(string name)
 {
@@ -37,19 +38,26 @@ internal sealed class RecordState(string name)
 
     public bool IsList => ListUser >= 0;
 
-    /// <summary>The transaction that is being looked at.</summary>
+    /// <summary>The transaction that is being replayed.</summary>
     public int CurrentTransaction { get; set; } = -1;
 
-    /// <summary>The number of its <see cref="AccessIndex"/>.</summary>
+    /// <summary>
+    /// The index of the current transaction's access in <see cref="ReadsFrom.Accesses"/>.
+    /// </summary>
     public int AccessIndex { get; set; }
 
-    /// <summary>The value that it must see if it reads the register again.</summary>
+    /// <summary>
+    /// The current transaction's last write of the register, or else its first read. A further read
+    /// must return the same value.
+    /// </summary>
     public TransactionOperation? LastOperation { get; set; }
 
-    /// <summary>The list's length when it last read it; -1 before that.</summary>
+    /// <summary>
+    /// The list's length at the current transaction's last read; -1 before its first.
+    /// </summary>
     public int LastReadLength { get; set; }
 
-    /// <summary>The elements that it has appended since.</summary>
+    /// <summary>The current transaction's appends since its last read.</summary>
     public List<string?> OwnAppends { get; } = [];
 
     /// <summary>The longest list that anybody read. All others are prefixes of it.</summary>
@@ -58,7 +66,7 @@ internal sealed class RecordState(string name)
     /// <summary>The transaction that read the longest list.</summary>
     public int LongestReader { get; set; }
 
-    /// <summary>The transaction that appended each of its elements.</summary>
+    /// <summary>For each element of the longest list: the transaction that appended it.</summary>
     public List<int> Writers { get; } = [];
 
     public void BeginTransaction(int transaction, int accessIndex)

@@ -54,9 +54,9 @@ public sealed record TransactionOperation(TransactionFunction Function, string K
     }
 
     /// <summary>
-    /// The name of the transaction that wrote the value read, or <see cref="Initially"/>, where the
-    /// store tells it; null where it does not, and then no other transaction may write the same
-    /// value to this register.
+    /// The name of the transaction that wrote the value read, or <see cref="Initially"/>. It is
+    /// null if the store doesn't say. In that case, no two transactions may write the same value to
+    /// this register.
     /// </summary>
     public string? Writer { get; init; }
 
@@ -78,8 +78,8 @@ public sealed record TransactionOperation(TransactionFunction Function, string K
         Elements is null ? Texts.Quote(Value) : $"[{string.Join(' ', Elements.Select(Texts.Quote))}]";
 
     /// <summary>
-    /// The same for a sentence or a picture, which have no room for a long list: its newest
-    /// elements.
+    /// The value for a sentence or a picture. A list of more than six elements shows only its last
+    /// four, and other texts are cut to 40 characters.
     /// </summary>
     internal string ShortValue => _elements is { Length: > 6 } list
         ? $"[… {string.Join(' ', list[^4..].Select(Texts.Quote))}]"
@@ -100,9 +100,7 @@ public sealed record RecordedTransaction(string Name, string Client, long Invoke
     /// <summary>Its operations, in order.</summary>
     public IReadOnlyList<TransactionOperation> Operations { get; init; } = [];
 
-    /// <summary>
-    /// The line of the text that it was read from, the first being 1; 0 when it was not read.
-    /// </summary>
+    /// <summary>Its line in the parsed text, from 1; 0 if the history was not parsed.</summary>
     public int Line { get; init; }
 
     /// <summary>

@@ -1,10 +1,11 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Chooses the order of two chains if nobody saw it. Each choice knows the guesses that it rests
-/// on. A contradiction reverses the latest guess behind it, and keeps all choices that do not rest
-/// on that guess (dynamic backtracking, Ginsberg 1993). So a mistake in one part of a long history
-/// does not undo the work on its other parts.
+/// Chooses the order of two version chains if no read shows it. A choice is either a free
+/// <em>guess</em>, or it is forced, and then it knows the guesses that it rests on. A contradiction
+/// reverses the latest guess behind it, and keeps all choices that do not rest on that guess
+/// (dynamic backtracking, Ginsberg 1993). So a mistake in one part of a long history does not undo
+/// the work on its other parts.
 /// </summary>
 internal sealed partial class SerialOrderSearch
 {
@@ -28,6 +29,8 @@ internal sealed partial class SerialOrderSearch
         var forcedOrders = new List<ChainOrder>();
         foreach (var order in deadlock.Select(wait => wait.TentativeOrder).OfType<ChainOrder>().Distinct())
         {
+            // Null means that the order is still possible. Any set, even an empty one, rules it
+            // out.
             var guessesAgainstOrder = FindGuessesAgainst(order);
             var guessesAgainstSwap = FindGuessesAgainst(order.Swapped);
             if (guessesAgainstOrder is not null && guessesAgainstSwap is not null)
@@ -52,10 +55,11 @@ internal sealed partial class SerialOrderSearch
 
         if (possibleSwaps.Count == 0) return Backtrack(guesses, forcedOrders);
 
-        // The best guess is the one that agrees most with the order of the calls.
+        // The best guess agrees most with the order of the calls. Nodes are numbered in that order,
+        // so we take the swap whose first chain was called farthest ahead of its second.
         var bestSwap = possibleSwaps.MinBy(swap => swap.First.Head - swap.Second.Head)!;
         var isForced = possibleSwaps.Count == 1;
-        AssumeOrder(bestSwap, isForced ? guesses : null);
+        AssumeOrder(bestSwap, guesses: isForced ? guesses : null);
         return true;
     }
 
@@ -66,6 +70,7 @@ internal sealed partial class SerialOrderSearch
     {
         if (guesses.MaxBy(guess => guess.Number) is not { } latest)
         {
+            // The search has failed. We record these orders so that ForcedEdges shows the cycle.
             foreach (var order in closingOrders) AssumeOrder(order, guesses: []);
             return false;
         }
@@ -112,8 +117,9 @@ internal sealed partial class SerialOrderSearch
         ?? FindGuessesOnPath(order.Second.Start, [order.First.LastWriter]);
 
     /// <summary>
-    /// The guesses on a path from one node to any of the others; null if there is no path. It
-    /// searches backwards, and only among the few nodes that ran later or not at all.
+    /// The guesses on a path from the source to any target; null if there is no path. The search
+    /// goes backwards from the targets. It skips nodes that ran before the source, because no path
+    /// from the source can lead to them.
     /// </summary>
     private HashSet<Choice>? FindGuessesOnPath(int source, IReadOnlyList<int> targets)
     {

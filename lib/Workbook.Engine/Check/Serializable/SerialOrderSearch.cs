@@ -20,6 +20,9 @@ internal sealed partial class SerialOrderSearch
 
     /// <summary>The graph with its edges reversed, so that they lead to predecessors.</summary>
     private readonly PrecedenceGraph _predecessors;
+
+    // The chains of one record must not overlap, so each holds a lock on the record while it runs.
+    // This lookup has the locks that each node takes.
     private readonly ILookup<int, LockHold> _holdsByHead;
 
     /// <summary>The nodes that have run, in order, including junctions.</summary>
@@ -134,7 +137,8 @@ internal sealed partial class SerialOrderSearch
             if (!HasRun(wait.Blocker)) yield return wait;
         }
 
-        // While the node waits for one lock, others may take any of its locks.
+        // While the node waits for one lock, another chain may take a lock that we have already
+        // checked. So we check all locks again after each wait.
         var mustCheckLocks = _holdsByHead.Contains(node);
         while (mustCheckLocks)
         {

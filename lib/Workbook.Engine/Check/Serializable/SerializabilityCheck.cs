@@ -25,7 +25,8 @@ public sealed partial class TransactionHistory
 }
 
 /// <summary>
-/// Serializability forbids every cycle of constraints. A transaction is one point of the order.
+/// Serializability forbids every cycle of constraints. The search orders <em>points</em> in time,
+/// and here each transaction is a single point.
 /// </summary>
 internal sealed class SerializabilityCheck(Serializability blankVerdict, SearchLimits limits)
     : TransactionCheck<Serializability>(blankVerdict, limits)

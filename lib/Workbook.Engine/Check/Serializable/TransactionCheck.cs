@@ -6,11 +6,12 @@ namespace Workbook.Check;
 /// <summary>
 /// One check of one history, after Adya (1999) and Elle (Kingsbury and Alvaro 2020). It matches
 /// reads with writes, builds the graph of dependencies, and looks for a forbidden cycle. If there
-/// is none, a search decides the order of the writes that no read shows. A level of isolation says
-/// which cycles it forbids, and which points of a transaction the order holds.
+/// is none, a search decides the order of the writes that no read shows. Each level of isolation
+/// says which cycles it forbids, and which <em>points</em> the search puts in order: whole
+/// transactions, or their starts and commits.
 /// </summary>
 /// <typeparam name="TVerdict">The level's verdict.</typeparam>
-/// <param name="blankVerdict">A verdict that holds only the question.</param>
+/// <param name="blankVerdict">A verdict with the history and the level, but no answer yet.</param>
 /// <param name="limits">The search's limits.</param>
 internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, SearchLimits limits)
     where TVerdict : TransactionVerdict
@@ -44,6 +45,8 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
         }
 
         var dependencies = new Dependencies(_history, readsFrom, blankVerdict.IsInRealTime, HasSnapshots);
+
+        // The graph has edges of real time only if the level asks for them.
         if (IsRefuted(dependencies, dependencies.Graph, PrecedenceKind.RealTime))
             return ExplainCycle(dependencies, dependencies.Graph, readsFrom);
 
@@ -62,7 +65,7 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
     /// <summary>Whether the constraints rule out every order.</summary>
     /// <param name="dependencies">The constraints that the reads show.</param>
     /// <param name="graph">Their graph, perhaps with edges that the search has assumed.</param>
-    /// <param name="timeEdges">Real time, if its edges count; else no kind.</param>
+    /// <param name="timeEdges">RealTime if those edges count, and otherwise NoEdges.</param>
     protected abstract bool IsRefuted(Dependencies dependencies, PrecedenceGraph graph, PrecedenceKind timeEdges);
 
     /// <summary>The search for an order of the transactions' points.</summary>
@@ -86,8 +89,9 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
         new(Anomalies.LostUpdate, cycle);
 
     /// <summary>
-    /// Tries an order that respects real time first. It serves as well as any other, and real time
-    /// leaves little to search. It also keeps a client's snapshots from overlapping without need.
+    /// Looks for an order that respects real time, although the level doesn't require that. Such an
+    /// order is just as valid, and much quicker to find. In it, a client's transactions also don't
+    /// overlap. Null if none is found in half of the allowed time.
     /// </summary>
     private TVerdict? TryRealTimeOrder(ReadsFrom readsFrom)
     {

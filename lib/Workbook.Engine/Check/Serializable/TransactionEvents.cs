@@ -22,7 +22,10 @@ internal static class TransactionEvents
     public static bool IsTransaction(Datum? value) =>
         value is { Kind: DatumKind.List, Items: { Length: > 0 } items } && Array.TrueForAll(items, IsOperation);
 
-    /// <summary>Whether the first event that says anything is about a transaction.</summary>
+    /// <summary>
+    /// Whether the log holds transactions. The first event that is a transaction or has a value
+    /// decides.
+    /// </summary>
     public static bool CanParse(string text)
     {
         foreach (var logEvent in ReadClientEvents(text))
@@ -63,7 +66,10 @@ internal static class TransactionEvents
     private static IEnumerable<RecordedEvent> ReadClientEvents(string text) =>
         EventPairs.ReadEvents(text).Where(logEvent => !logEvent.IsNemesis);
 
-    /// <summary>Jepsen's long-fork test calls its transactions read and write.</summary>
+    /// <summary>
+    /// The function's name is not enough to tell, because Jepsen's long-fork test names its
+    /// transactions "read" and "write".
+    /// </summary>
     private static bool IsAboutTransaction(RecordedEvent logEvent) =>
         FunctionNames.Normalize(logEvent.Function) == FunctionNames.Transaction || IsTransaction(logEvent.Value);
 
@@ -114,6 +120,8 @@ internal static class TransactionEvents
             throw new HistoryFormatException(
                 pair.Call.Line, "a transaction has no member 'key'; name the keys in its operations, [[:r :x 1]].");
         CheckAnswer(pair);
+
+        // The result has the values that were read, so we prefer it to the call.
         var source = pair.End is { Value.IsNil: false } end ? end : pair.Call;
         var outcome = pair.End?.Type switch
         {
@@ -129,7 +137,8 @@ internal static class TransactionEvents
         foreach (var (item, operation) in items.Zip(operations))
         {
             var needsValue = outcome == TransactionOutcome.Committed || operation.Function != TransactionFunction.Read;
-            if (needsValue && item.Items!.Length < 3)
+            var hasValue = item.Items!.Length > 2;
+            if (needsValue && !hasValue)
                 throw new HistoryFormatException(
                     source.Line, $"'{Texts.Abbreviate(item.ToText())}' has no value; write one, or nil for nothing.");
         }
@@ -152,6 +161,9 @@ internal static class TransactionEvents
         };
     }
 
+    /// <summary>
+    /// An operation is <c>[function key value]</c>, and the value may be missing.
+    /// </summary>
     private static bool IsOperation(Datum item)
     {
         if (item.Kind != DatumKind.List || item.Items!.Length is not (2 or 3)) return false;

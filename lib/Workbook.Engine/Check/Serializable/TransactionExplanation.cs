@@ -4,7 +4,9 @@ namespace Workbook.Check;
 
 /// <summary>Judges the transactions of a run, and finds a cycle's events in the trace.</summary>
 /// <param name="returnsKey">Whether a message brings a client the value of this key.</param>
-/// <param name="isRoutine">Whether healthy runs make this remark, too.</param>
+/// <param name="isRoutine">
+/// Whether healthy runs make this remark, too. A remark is a note that a node adds to the trace.
+/// </param>
 internal sealed class TransactionExplanation(Func<Message, string, bool> returnsKey, Func<TraceRecord, bool> isRoutine)
 {
     /// <summary>The run with its anomaly; null if the history is strictly serializable.</summary>
@@ -22,6 +24,11 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
         return run.WithViolation(violation).WithExplanation(trace => FindEvidence(trace, verdict, run.Run.View));
     }
 
+    /// <summary>
+    /// Picks the events that explain the anomaly, the most important first. The proof consists of
+    /// the cycle's reads and the last steps of its writers. If no read is found, it has the last
+    /// steps of all transactions involved.
+    /// </summary>
     private IEnumerable<TraceRecord> FindEvidence(List<TraceRecord> trace, Serializability verdict, TraceView view)
     {
         var reads = verdict.Cycle.SelectMany(step => step.Kind switch
@@ -63,7 +70,9 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
     }
 
     /// <summary>
-    /// The first unusual remarks about the transactions, or the last about a key.
+    /// Finds the likely causes among the unusual remarks. It takes up to two that name the
+    /// anomaly's transactions, and prefers early ones. If there is none, it takes one that names a
+    /// key of the cycle, and prefers a late one.
     /// </summary>
     private List<TraceRecord> FindCauses(List<TraceRecord> trace, Serializability verdict, IEnumerable<string> servers)
     {
@@ -78,5 +87,6 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
     private static bool HasWrites(RecordedTransaction transaction) =>
         transaction.Operations.Any(operation => operation.Function != TransactionFunction.Read);
 
+    /// <summary>Clients that share a machine have names such as <c>ws1/2</c>.</summary>
     private static string MachineOf(RecordedTransaction transaction) => transaction.Client.Split('/')[0];
 }

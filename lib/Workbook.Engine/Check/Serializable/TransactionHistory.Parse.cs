@@ -20,7 +20,8 @@ public sealed partial class TransactionHistory
         var history = TransactionLine.CanParse(text) ? TransactionLine.Read(text) : TransactionEvents.Read(text);
         if (history.Transactions.Count > 0) return history;
         throw new HistoryFormatException(
-            1, "there is no transaction here; one is written T1 0-8: r x 10, w x 11, or as an event with :f :txn.");
+            line: 1,
+            "there is no transaction here; one is written T1 0-8: r x 10, w x 11, or as an event with :f :txn.");
     }
 
     /// <summary>
@@ -66,6 +67,8 @@ public sealed partial class TransactionHistory
     public override string ToString()
     {
         var initialValues = new List<string>();
+
+        // The parser assumes that registers begin at 0, so only another default is written.
         if (InitialValue != "0") initialValues.Add(Texts.Quote(InitialValue));
         foreach (var (key, value) in Initially) initialValues.Add($"{Texts.Quote(key)} {Texts.Quote(value)}");
 

@@ -59,7 +59,7 @@ public sealed partial class TransactionHistory
         }
     }
 
-    /// <summary>Some of the transactions alone.</summary>
+    /// <summary>A history with these transactions, and the same initial values.</summary>
     internal TransactionHistory WithTransactions(IEnumerable<RecordedTransaction> transactions) =>
         new([.. transactions]) { Initially = Initially, InitialValue = InitialValue, IsInTicks = IsInTicks };
 

@@ -38,7 +38,9 @@ internal sealed class TransactionLine
 
     private bool IsAtEnd => _position >= _tokens.Count;
 
-    /// <summary>Whether the first line that says anything looks like one of these.</summary>
+    /// <summary>
+    /// Whether the text has this format, judged by its first line that is not blank or a comment.
+    /// </summary>
     public static bool CanParse(string text)
     {
         var first = Texts.SplitLines(text)
@@ -55,7 +57,7 @@ internal sealed class TransactionLine
         return !isEdnOrJson && !DrawingReader.HasBars(first) && !LogEvents.IsLog(text);
     }
 
-    /// <summary>Some of the lines, and those that say how things stood at first.</summary>
+    /// <summary>Copies the chosen lines, and those that give the initial values.</summary>
     public static string CopyExcerpt(string text, Func<int, bool> isKept) =>
         string.Concat(Texts.SplitLines(text)
             .Where(line => isKept(line.Number) || line.Line.Span.TrimStart().StartsWith(TransactionOperation.Initially))
@@ -129,10 +131,12 @@ internal sealed class TransactionLine
 
     private void ParseInitialValues(Dictionary<string, string> initialValues, ref string? defaultValue)
     {
+        // Token 0 is the word "initially". The loop's increment skips each comma.
         for (_position = 1; _position < _tokens.Count; _position++)
         {
             var name = ExpectWord("a register and its value");
-            // A value alone is that of all registers that are not named.
+
+            // A single word is no name, but the default value of all registers.
             if (IsAtEnd || IsAt(","))
             {
                 defaultValue = name;
@@ -159,6 +163,8 @@ internal sealed class TransactionLine
         if (words.Count is 0 or > 2) throw CreateError("before the colon stand a name and, if known, client and times");
 
         var (invoked, returned) = interval ?? (0, 0);
+
+        // Without a second word, the transaction's name is also its client's.
         return new(Name: words[0], Client: words[^1], invoked, returned) { Line = _lineNumber };
     }
 

@@ -38,6 +38,7 @@ internal static class TransactionPicture
             return new(barByName[step.First.Name], barByName[step.Second.Name], kind);
         }
 
+        // The difference of two times may not fit into a long.
         double ToOffset(long time) => (double)((Int128)time - origin);
 
         TimelineBar CreateBar(RecordedTransaction transaction) => new(
@@ -54,7 +55,8 @@ internal static class TransactionPicture
     }
 
     /// <summary>
-    /// A yes of snapshot isolation: each bar runs from a start to a commit of the order found.
+    /// Draws a history that is snapshot-isolated. Each bar runs from a transaction's start to its
+    /// commit, in the order found.
     /// </summary>
     public static ClientTimeline OfSteps(SnapshotIsolation verdict)
     {

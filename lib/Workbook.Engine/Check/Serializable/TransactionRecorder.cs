@@ -160,7 +160,10 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
 
         internal RecordedTransaction ToTransaction() => _transaction with { Operations = [.. _operations] };
 
-        /// <summary>A real transaction goes on after its client gave up, and may commit.</summary>
+        /// <summary>
+        /// Records an operation even after the client gave up, because a real transaction goes on
+        /// then, and may commit. The outcome is unknown until a commit or an abort.
+        /// </summary>
         internal void AddEvenIfLate(TransactionOperation operation)
         {
             using var lockScope = _recorder._gate.EnterScope();

@@ -37,53 +37,57 @@ public abstract record TransactionVerdict : IDisplay
     public TransactionHistory History { get; }
 
     /// <summary>
-    /// Yes: all transactions that count, in the order of their commits. Those of unknown outcome
-    /// count only if a committed one saw something of theirs.
+    /// For a yes: all transactions that count, in the order of their commits. Those of unknown
+    /// outcome count only if a committed one saw something of theirs.
     /// </summary>
     public IReadOnlyList<RecordedTransaction> Order { get; init; } = [];
 
     /// <summary>
-    /// No: what went wrong, as the literature calls it: <c>impossible</c>, <c>G1a aborted read</c>,
-    /// <c>G1b intermediate read</c>, <c>G0 write cycle</c>, <c>G1c circular information</c>,
-    /// <c>lost update</c>, <c>G-single read skew</c>, <c>G2-item write skew</c>, <c>G2-item</c>;
-    /// <c>G-single in real time</c> and the like when it is one only because some transactions were
-    /// over before others began. Snapshot isolation has <c>write conflict</c>, <c>G-nonadjacent
-    /// long fork</c> and <c>G-nonadjacent</c> in place of G2-item.
+    /// For a no: the anomaly's name in the literature. It is <c>impossible</c>,
+    /// <c>G1a aborted read</c>, <c>G1b intermediate read</c>, <c>G0 write cycle</c>,
+    /// <c>G1c circular information</c>, <c>lost update</c>, <c>G-single read skew</c>,
+    /// <c>G2-item write skew</c> or <c>G2-item</c>. If the cycle needs real time to close, the name
+    /// says so, as in <c>G-single in real time</c>. Snapshot isolation has <c>write conflict</c>,
+    /// <c>G-nonadjacent long fork</c> and <c>G-nonadjacent</c> in place of G2-item.
     /// </summary>
     public string Anomaly { get; init; } = "";
 
-    /// <summary>No: the anomaly in plain words, such as <c>An update of x is lost</c>.</summary>
+    /// <summary>
+    /// For a no: the anomaly in plain words, such as <c>An update of x is lost</c>.
+    /// </summary>
     public string Headline =>
         Verdict == Verdict.No ? Anomalies.WriteHeadline(this, transaction => transaction.Name) : "";
 
     /// <summary>
-    /// No: a cycle of constraints, as short as bounded effort can find; empty if the reason is not
-    /// a cycle.
+    /// For a no: a cycle of constraints, as short as bounded effort can find; empty if the reason
+    /// is not a cycle.
     /// </summary>
     public IReadOnlyList<Precedence> Cycle { get; init; } = [];
 
-    /// <summary>No: the transactions that make it impossible.</summary>
+    /// <summary>For a no: the transactions that make it impossible.</summary>
     public IReadOnlyList<RecordedTransaction> Core { get; init; } = [];
 
     /// <summary>
-    /// No: the reason why there is no order, one sentence per step of the cycle. Unknown: the limit
-    /// that was reached, or the input that is not understood.
+    /// For a no: the reason why there is no order, one sentence per step of the cycle. For an
+    /// unknown: the limit that was reached, or the input that is not understood.
     /// </summary>
     public string Reason { get; init; } = "";
 
     /// <summary>
-    /// Unknown because the history uses a record both as a list and as a register; not because of a
-    /// limit.
+    /// Whether the verdict is unknown because the history uses a record both as a list and as a
+    /// register.
     /// </summary>
     public bool IsUnsupported { get; init; }
 
-    /// <summary>No: a value that was read and that nobody wrote, if that is the reason.</summary>
+    /// <summary>
+    /// For a no: a value that was read and that nobody wrote, if that is the reason.
+    /// </summary>
     internal string? UnwrittenValue { get; init; }
 
-    /// <summary>No: why the cycle is forbidden, where its steps do not show that.</summary>
+    /// <summary>For a no: why the cycle is forbidden, where its steps do not show that.</summary>
     internal string? Conclusion { get; init; }
 
-    /// <summary>No: the <see cref="Reason"/> in its parts.</summary>
+    /// <summary>For a no: the <see cref="Reason"/> in its parts.</summary>
     internal IEnumerable<string> Sentences => Cycle.Count == 0
         ? [Reason]
         : Cycle.Select(step => step.Reason).Append(Conclusion).OfType<string>();
@@ -94,11 +98,11 @@ public abstract record TransactionVerdict : IDisplay
     /// <summary>The level, as the end of “This history is …”.</summary>
     internal abstract string Level { get; }
 
-    /// <summary>Yes: the order in words; of a long order, its beginning.</summary>
+    /// <summary>For a yes: the order in words, cut short if it is long.</summary>
     internal virtual string OrderText => FormatOrder(Order.Select(transaction => transaction.Name), " ");
 
     /// <summary>
-    /// No: the fewest transactions with the same anomaly, to show to others.
+    /// For a no: the fewest transactions with the same anomaly, to show to others.
     /// <see cref="TransactionHistory.Excerpt"/> writes them down.
     /// </summary>
     /// <param name="limits">
@@ -115,8 +119,9 @@ public abstract record TransactionVerdict : IDisplay
         DeltaDebugging.Minimize(transactions, HasSameAnomalyWithout, clock.HasEnded);
         return transactions;
 
-        // Removing a writer leaves a read of a value that nobody wrote. That shows as another
-        // anomaly, or as another reason.
+        // Removing a writer leaves a read of a value that nobody wrote, which is a new problem. It
+        // may have the same name as an anomaly without a cycle, so for those we also compare the
+        // reasons.
         bool HasSameAnomalyWithout(IReadOnlyList<RecordedTransaction> group)
         {
             var verdict = CheckAtSameLevel(History.WithTransactions(transactions.Except(group)), limits);
@@ -125,8 +130,8 @@ public abstract record TransactionVerdict : IDisplay
     }
 
     /// <summary>
-    /// No: an initial value of the registers that would allow an order; null if none was found. See
-    /// <see cref="TransactionHistory.StartingAt"/>.
+    /// For a no: an initial value of the registers that would allow an order; null if none was
+    /// found. See <see cref="TransactionHistory.StartingAt"/>.
     /// </summary>
     /// <param name="limits">The search's limits; 30 seconds by default.</param>
     public string? FindInitialValue(SearchLimits? limits = null)

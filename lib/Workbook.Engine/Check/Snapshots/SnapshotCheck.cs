@@ -30,16 +30,17 @@ public sealed partial class TransactionHistory
 /// writer commits (Adya's anti-dependency). Every other constraint leads from a commit to a start.
 /// </summary>
 /// <remarks>
-/// Two misses in a row therefore do not chain: the first ends at a commit, and the second begins at
-/// the start before it. So the points have a cycle exactly if the transactions have one without two
-/// misses in a row (Cerone and Gotsman 2016).
+/// If A misses B's write, and B misses C's, the two edges don't connect: the first ends at B's
+/// commit, and the second begins at B's start. So the points have a cycle exactly if the
+/// transactions have one without two misses in a row (Cerone and Gotsman 2016).
 /// </remarks>
 internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits limits)
     : TransactionCheck<SnapshotIsolation>(blankVerdict, limits)
 {
     protected override bool HasSnapshots => true;
 
-    // The graph leaves the order of a lost update's two writes open, so it has no cycle for them.
+    // A lost update needs its own test. Its two transactions miss each other's write, and two
+    // misses in a row form no cycle of points.
     protected override bool IsRefuted(Dependencies dependencies, PrecedenceGraph graph, PrecedenceKind timeEdges) =>
         dependencies.LostUpdate is not null || SplitIntoPoints(graph).HasCycle(DataEdges | timeEdges);
 
@@ -121,7 +122,8 @@ internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits
         var points = new PrecedenceGraph(2 * graph.TransactionCount);
         for (var node = 0; node < graph.NodeCount; node++)
         {
-            // A transaction starts before it commits. Any kind but a miss would do for that edge.
+            // A transaction starts before it commits. That edge has no kind of its own. We call it
+            // WriteWrite, so that it doesn't count as a miss.
             if (graph.IsJunction(node)) points.AddJunction();
             else points.Add(StartOf(node), CommitOf(node), WriteWrite, Edge.NoKey);
 
@@ -139,7 +141,7 @@ internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits
 
         int PointOf(int node, bool isCommit)
         {
-            // Junctions are numbered after all points.
+            // Junctions are numbered after all points, and each transaction has added one point.
             if (graph.IsJunction(node)) return graph.TransactionCount + node;
             return isCommit ? CommitOf(node) : StartOf(node);
         }

@@ -25,7 +25,9 @@ public sealed record SnapshotIsolation : TransactionVerdict
     /// <summary>Whether the order had to agree with real time.</summary>
     public bool IsStrong { get; }
 
-    /// <summary>Yes: the starts and commits of all transactions that count, in order.</summary>
+    /// <summary>
+    /// For a yes: the starts and commits of all transactions that count, in order.
+    /// </summary>
     public IReadOnlyList<SnapshotStep> Steps { get; internal init; } = [];
 
     internal override bool IsInRealTime => IsStrong;
