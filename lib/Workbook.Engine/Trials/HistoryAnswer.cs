@@ -14,6 +14,7 @@ public sealed record HistoryAnswer : IDisplay
     internal const string Sequential = "sequential";
     internal const string Causal = "causal";
 
+    /// <summary>The name of the model of transactions, in error messages.</summary>
     private const string RegisterStore = "store with registers";
     private const int MaxListedMembers = 10;
 
@@ -131,7 +132,10 @@ public sealed record HistoryAnswer : IDisplay
         return limits => CheckLinearizable(history, text, model, isStartKnown: initialState is not null, limits);
     }
 
-    /// <summary>A recording has its own verdict, which also weighs and draws the faults.</summary>
+    /// <summary>
+    /// A recording is judged as its trial was. That verdict also checks that the faults tested
+    /// something, and draws them.
+    /// </summary>
     private static Func<SearchLimits, HistoryAnswer> PrepareRecordingCheck(
         Recording recording, string file, string? modelName, string? initialState)
     {
@@ -209,7 +213,10 @@ public sealed record HistoryAnswer : IDisplay
         }
     }
 
-    /// <summary>A bank's or a set's reads alone would pass for a broken register.</summary>
+    /// <summary>
+    /// Refuses to guess a model if the history only reads collections. We would guess a register,
+    /// and wrongly report that nobody wrote those values.
+    /// </summary>
     private static void RefuseOnlyReads(History history, string file)
     {
         var calls = history.Operations;
@@ -228,7 +235,8 @@ public sealed record HistoryAnswer : IDisplay
 
     /// <summary>
     /// If the model is for another kind of history, this says what the text holds and which models
-    /// fit. Otherwise it returns null. The parser of sessions reports a wrong text itself.
+    /// fit. Otherwise it returns null. The causal model needs no such check, because its parser
+    /// explains a wrong text itself.
     /// </summary>
     private static string? DescribeMismatch(string text, string file, string? modelName)
     {
@@ -253,7 +261,8 @@ public sealed record HistoryAnswer : IDisplay
         return $"single operations, but {modelName} is about transactions; "
             + $"leave out --model, or use --model {Sequential}";
 
-        // A register may hold a value that looks like a transaction.
+        // Whether the text is also a history of single operations. A register may hold a value that
+        // only looks like a transaction.
         bool HasPlainValues() => modelName != Sequential && CanParseWith(History.Parse)
             && History.Parse(text).Operations.All(call => FunctionNames.IsKnown(call.Function));
 
@@ -334,7 +343,10 @@ public sealed record HistoryAnswer : IDisplay
         return $"Checked: {Words.List(phrases)}.";
     }
 
-    /// <summary>Adds the evidence to a yes. If it has a gap, the yes becomes unknown.</summary>
+    /// <summary>
+    /// Adds the evidence to a yes. A <paramref name="gap"/> is a reason why the history proves
+    /// nothing, and turns the yes into unknown.
+    /// </summary>
     private HistoryAnswer WithEvidence(string subject, string? gap, string evidence)
     {
         if (Verdict != Verdict.Yes) return this;

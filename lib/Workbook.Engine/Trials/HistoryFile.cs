@@ -55,7 +55,10 @@ public static partial class HistoryFile
         return ReadText(() => File.OpenRead(file), file);
     }
 
-    /// <summary>The file that a path means. A store means its latest run.</summary>
+    /// <summary>
+    /// The history file that a path names. Jepsen keeps its runs in a folder called <c>store</c>,
+    /// and for that folder we take the latest run.
+    /// </summary>
     internal static string Find(string path)
     {
         if (File.Exists(path)) return path;
@@ -77,12 +80,14 @@ public static partial class HistoryFile
         if (bytes.AsSpan().Contains((byte)0)) throw format.CreateNulBytesError(name);
         if (Utf8.IsValid(bytes)) return Encoding.UTF8.GetString(bytes).TrimStart(ByteOrderMark);
 
-        // Java may write a log in the system's code page. Latin-1 keeps all bytes apart.
+        // Java may write a log in the system's code page, which we don't know. Latin-1 gives each
+        // byte its own character, so different values stay different.
         var text = Encoding.Latin1.GetString(bytes);
         return LogEvents.IsLog(text) ? text : throw format.CreateNotUtf8Error($"The file {name}");
 
         Exception CreateError(string message, Exception? cause)
         {
+            // An error without a cause is about the file's content, and not about reading it.
             var hasBinaryExtension = Path.GetExtension(name) is ".jepsen" or ".fressian";
             if (cause is null && hasBinaryExtension)
                 return new InvalidDataException($"{name} is in Jepsen's binary format; use the run's history.edn.");
@@ -97,6 +102,7 @@ public static partial class HistoryFile
         var shellValue = option.Groups["value"];
         if (!shellValue.Success) return name;
 
+        // Undo the shell's escape for a single quote, and then escape the value for C#.
         var plainValue = shellValue.Value.Replace(@"'\''", "'");
         var csharpValue = plainValue.Replace(@"\", @"\\").Replace("\"", "\\\"");
         return $"{name}: \"{csharpValue}\"";

@@ -58,18 +58,20 @@ internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int po
 
             await nodeSocket.ConnectAsync(IPAddress.Loopback, port, connectionEnd.Token);
             var calledNode = trial.Nodes.First(candidate => candidate.Id == node);
-            calledNode.WasReached = true;
+            calledNode.WasReachedByProxy = true;
 
             var requests = ForwardBytes(callerSocket, nodeSocket, sender, receiver, connectionEnd.Token);
             var replies = ForwardBytes(nodeSocket, callerSocket, receiver, sender, connectionEnd.Token);
 
-            // If one direction breaks, the other ends with it.
+            // Awaiting the first direction throws if it broke, which ends the other one, too. After
+            // a clean close, the other direction may finish.
             var firstToEnd = await Task.WhenAny(requests, replies);
             await firstToEnd;
             await Task.WhenAll(requests, replies);
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
+            // A timeout of 0 resets the connection.
             callerSocket.Close(timeout: 0);
         }
         finally
@@ -78,7 +80,10 @@ internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int po
         }
     }
 
-    /// <summary>Reading goes on while earlier chunks wait, so their delays do not add up.</summary>
+    /// <summary>
+    /// Forwards one direction of a connection. A second task goes on reading while earlier chunks
+    /// wait, so that their delays do not add up.
+    /// </summary>
     private async Task ForwardBytes(
         Socket source, Socket target, Task<NodeId> from, Task<NodeId> to, CancellationToken cancel)
     {
@@ -94,6 +99,7 @@ internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int po
                 await trial.Network.WaitForLink(await from, await to, cancel);
             }
 
+            // Null means that the source was reset, and an empty chunk that it closed cleanly.
             if (bytes is null) throw new SocketException((int)SocketError.ConnectionReset);
             if (bytes.Length == 0) break;
             await SendAll(target, bytes, cancel);
@@ -107,6 +113,7 @@ internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int po
         var timeLeft = time - trial.Now;
         while (timeLeft > TimeSpan.Zero)
         {
+            // Task.Delay rounds down to whole milliseconds.
             await Task.Delay(timeLeft + 1.Milliseconds(), cancel);
             timeLeft = time - trial.Now;
         }

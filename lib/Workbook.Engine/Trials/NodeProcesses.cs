@@ -12,9 +12,9 @@ internal static partial class NodeProcesses
     public const int StopSignal = 19;
 
     /// <summary>
-    /// The node's shell, the processes whose environment names its folder, and their descendants
-    /// and sessions. It takes all three: Redis overwrites its environment, and a daemon leaves its
-    /// parent and its session.
+    /// Finds the node's shell, and the processes whose environment names the node's folder. Then it
+    /// adds their descendants, and the members of their sessions. No single test is enough: Redis
+    /// overwrites its environment, and a daemon leaves its parent and its session.
     /// </summary>
     public static HashSet<int> FindAll(int shellId, string folder)
     {
@@ -46,17 +46,19 @@ internal static partial class NodeProcesses
         return nodeProcesses;
     }
 
-    /// <summary>Stops all processes of a node, including those that start meanwhile.</summary>
-    public static HashSet<int> StopAll(int shellId, string folder)
+    /// <summary>
+    /// Suspends all processes of a node (SIGSTOP), including those that start meanwhile.
+    /// </summary>
+    public static HashSet<int> SuspendAll(int shellId, string folder)
     {
-        var stoppedProcesses = new HashSet<int>();
+        var suspendedProcesses = new HashSet<int>();
         while (true)
         {
-            var runningProcesses = FindAll(shellId, folder).Except(stoppedProcesses).ToList();
-            if (runningProcesses.Count == 0) return stoppedProcesses;
+            var runningProcesses = FindAll(shellId, folder).Except(suspendedProcesses).ToList();
+            if (runningProcesses.Count == 0) return suspendedProcesses;
 
             SendSignal(runningProcesses, StopSignal);
-            stoppedProcesses.UnionWith(runningProcesses);
+            suspendedProcesses.UnionWith(runningProcesses);
         }
     }
 
@@ -83,7 +85,8 @@ internal static partial class NodeProcesses
     }
 
     /// <summary>
-    /// Whether the processes hold a connection, or one to their ports has ended in the last minute.
+    /// Whether the processes hold a connection, or a connection to their ports has ended lately.
+    /// Linux still lists a closed connection for a minute (TIME_WAIT).
     /// </summary>
     public static bool AreConnected(HashSet<int> processes, List<int> ports)
     {

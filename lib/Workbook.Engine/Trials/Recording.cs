@@ -19,7 +19,8 @@ public sealed record RecordedFault(string Where, string What, Instant From)
     public Instant? To { get; init; }
 
     /// <summary>
-    /// Whether it touched nothing: no bytes waited at the link, or nobody talked to the node.
+    /// Whether the fault affected nothing: no bytes waited at the link, or nobody talked to the
+    /// node. Such a fault has tested nothing.
     /// </summary>
     public bool IsIdle { get; init; }
 
@@ -43,11 +44,14 @@ public sealed record Recording(
     /// <summary>The name of the only object, in a history whose calls have no keys.</summary>
     internal const string DefaultKey = "x";
 
-    /// <summary>The most frequent reasons why calls failed; files do not keep them.</summary>
+    /// <summary>
+    /// The most frequent reasons why calls failed. They are not saved with the recording.
+    /// </summary>
     internal IReadOnlyList<string> CommonFailures { get; init; } = [];
 
     /// <summary>
-    /// Whether the trial was judged before a plan had begun; files do not keep it.
+    /// Whether the trial was judged before some planned faults had begun. This is not saved with
+    /// the recording.
     /// </summary>
     internal bool HasUnstartedPlans { get; init; }
 
@@ -77,6 +81,8 @@ public sealed record Recording(
     {
         var result = History.IsLinearizable(model, limits);
         var reason = DescribeStaleRead(result.Cycle) + result.Reason;
+
+        // The model tells which reads saw a write. Only a yes needs that evidence.
         var evidence = TrialEvidence.Of(this, result.Verdict == Verdict.Yes ? result.Model : null);
         return new(this, evidence, "linearizable", result.Verdict, reason)
         {

@@ -79,7 +79,7 @@ internal static class RecordingText
         var history = new History(operations);
         var transactions = ParseTransactions(lines);
         if (date is null)
-            throw new HistoryFormatException(1, "The date is missing: add a line such as “recorded 2026-01-31”.");
+            throw new HistoryFormatException(line: 1, "The date is missing: add a line such as “recorded 2026-01-31”.");
         return new(history, transactions, faults, date.Value);
     }
 
@@ -87,7 +87,10 @@ internal static class RecordingText
 
     private static bool IsTransaction(string line) => line.StartsWith(TransactionPrefix, StringComparison.Ordinal);
 
-    /// <summary>All other lines stay as blank ones, so errors name the right line.</summary>
+    /// <summary>
+    /// Parses the lines of transactions. All other lines are made blank, and not removed, so that
+    /// errors have the right line numbers.
+    /// </summary>
     private static TransactionHistory ParseTransactions(string[] lines)
     {
         if (!lines.Any(IsTransaction)) return new([]);
@@ -124,6 +127,7 @@ internal static class RecordingText
         return call.Result is null ? line : $"{line} = {Texts.Quote(call.Result)}";
     }
 
+    /// <summary>Parses the words <c>FROM-TO WHERE WHAT [idle]</c>.</summary>
     private static RecordedFault? ParseFault(string[] words)
     {
         if (words is not [var intervalText, var where, var what, .. var flags]) return null;
@@ -139,6 +143,9 @@ internal static class RecordingText
         };
     }
 
+    /// <summary>
+    /// Parses the words <c>CLIENT FROM-TO OUTCOME FUNCTION [OPERANDS] [= RESULT]</c>.
+    /// </summary>
     private static Operation? ParseCall(string[] words)
     {
         string? result = null;

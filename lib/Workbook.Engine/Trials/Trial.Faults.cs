@@ -2,8 +2,9 @@ using Workbook.Sim;
 
 namespace Workbook.Trials;
 
-// A recorded fault lies within the real one: it begins when the node has stopped, and it ends
-// before the node goes on.
+// A fault is recorded as a little shorter than it really is: the record begins after the node has
+// stopped, and ends before the node goes on. A fault is "idle" if it affects nobody, such as the
+// crash of a node that nobody talks to. It tests nothing, so the verdict can't be yes.
 public sealed partial class Trial
 {
     private int _unstartedPlanCount;
@@ -12,7 +13,8 @@ public sealed partial class Trial
     /// <exception cref="ArgumentException">No such node was added.</exception>
     public Trial Crash(NodeId node)
     {
-        var isIdle = !GetAddedNode(node).IsConnected;
+        // We must ask before the kill, which closes the node's connections.
+        var isIdle = !GetAddedNode(node).MayBeInUse;
         GetAddedNode(node).Kill();
         Recorder.EndFault(node.Name, RecordedFault.Paused);
         Recorder.BeginFault(node.Name, RecordedFault.Down, isIdle);
@@ -36,7 +38,7 @@ public sealed partial class Trial
     {
         var trialNode = GetAddedNode(node);
         var isPaused = trialNode.TryPause();
-        if (isPaused) Recorder.BeginFault(node.Name, RecordedFault.Paused, isIdle: !trialNode.IsConnected);
+        if (isPaused) Recorder.BeginFault(node.Name, RecordedFault.Paused, isIdle: !trialNode.MayBeInUse);
         return this;
     }
 
@@ -128,7 +130,11 @@ public sealed partial class Trial
         return ScheduleSteps([.. steps.OrderBy(step => step.At)]);
     }
 
-    /// <summary>A client may be named before it is added, because it begins at once.</summary>
+    /// <summary>
+    /// Throws if a name is unknown. Any client's name is allowed, even before that client is added.
+    /// A client starts as soon as it is added, so a fault for its first call must be set up
+    /// earlier.
+    /// </summary>
     internal void CheckNames(params IEnumerable<NodeId> names)
     {
         foreach (var id in names)
@@ -139,8 +145,9 @@ public sealed partial class Trial
     }
 
     /// <summary>
-    /// Finds a node. An unknown name also fails the trial, because a recorded call or a condition
-    /// would swallow the exception.
+    /// Finds a node. An unknown name throws, and also fails the whole trial. The exception alone
+    /// might go unnoticed, because a client's calls and <see cref="RunUntil"/> catch all
+    /// exceptions.
     /// </summary>
     internal TrialNode GetKnownNode(NodeId id)
     {
@@ -202,14 +209,22 @@ public sealed partial class Trial
         }
     }
 
+    /// <summary>
+    /// A node exists once somebody asks for it, but only <see cref="Add"/> gives it a command.
+    /// </summary>
     private TrialNode GetAddedNode(NodeId id) => _nodeById.TryGetValue(id, out var node) && node.Command is not null
         ? node
         : throw CreateNoSuchNodeError(id);
 
     /// <summary>
-    /// Whether nobody has talked to this node. False if no proxy was used, because we can't tell.
+    /// Whether we know that nobody has talked to this node. If the trial's traffic bypasses all
+    /// proxies, we can't tell, and answer false.
     /// </summary>
-    private bool IsUnused(NodeId id) => Nodes.Any(node => node.WasReached) && !_nodeById[id].IsConnected;
+    private bool IsUnused(NodeId id)
+    {
+        var areProxiesUsed = Nodes.Any(node => node.WasReachedByProxy);
+        return areProxiesUsed && !_nodeById[id].MayBeInUse;
+    }
 
     private ArgumentException CreateNoSuchNodeError(NodeId id)
     {

@@ -68,8 +68,8 @@ public sealed partial class Trial : IAsyncDisposable
     public IReadOnlyList<RecordedFault> Faults => [.. Recorder.Faults.Select(RecheckIdleFault)];
 
     /// <summary>
-    /// The reasons why calls failed, the most frequent first. Look here when a history is full of
-    /// question marks.
+    /// The reasons why calls failed, the most frequent first. Look here when many calls of a
+    /// history have an unknown outcome, which is printed as a question mark.
     /// </summary>
     public IEnumerable<(string Why, int Times)> Failures => Recorder.Failures;
 
@@ -102,7 +102,8 @@ public sealed partial class Trial : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts a program. If it ends by itself, the next wait throws with its last words.
+    /// Starts a program. If it ends by itself, the next wait throws an exception with the program's
+    /// last output.
     /// </summary>
     /// <param name="id">The node's name: letters, digits, <c>-</c> and <c>_</c>.</param>
     /// <param name="command">The line that you would type in a terminal. It runs in the node's own
@@ -154,6 +155,8 @@ public sealed partial class Trial : IAsyncDisposable
     public async Task RunFor(TimeSpan length)
     {
         var failureOrDelay = await Task.WhenAny(_failure.Task, Task.Delay(length));
+
+        // This throws if the trial has failed.
         await failureOrDelay;
     }
 
@@ -198,7 +201,10 @@ public sealed partial class Trial : IAsyncDisposable
     /// <summary>Makes the current wait throw, and all later ones.</summary>
     internal void Fail(Exception error) => _failure.TrySetException(error);
 
-    /// <summary>A crash or a pause is not idle if somebody has talked to the node since.</summary>
+    /// <summary>
+    /// A crash or a pause is recorded as idle, which means without effect, if nobody had talked to
+    /// the node. We take that back if somebody has talked to it since.
+    /// </summary>
     private RecordedFault RecheckIdleFault(RecordedFault fault) =>
         fault.IsIdle && fault.IsNodeFault ? fault with { IsIdle = IsUnused(fault.Where) } : fault;
 
@@ -207,7 +213,9 @@ public sealed partial class Trial : IAsyncDisposable
     {
         ThrowIfFailed();
 
-        var missingNode = Nodes.FirstOrDefault(node => node.Command is null && node.HasPorts && !node.WasReached);
+        // A node without a command was never added, so its name is probably a mistake.
+        var missingNode = Nodes.FirstOrDefault(
+            node => node.Command is null && node.HasPorts && !node.WasReachedByProxy);
         if (missingNode is not null)
         {
             var advice = CreateNoSuchNodeError(missingNode.Id).Message;
@@ -254,7 +262,7 @@ public sealed partial class Trial : IAsyncDisposable
         var lines = Recorder.CommonFailures.ToList();
         if (Failures.Any())
         {
-            foreach (var node in Nodes.Where(node => node.IsUp && node.HasPorts && !node.WasReached))
+            foreach (var node in Nodes.Where(node => node.IsUp && node.HasPorts && !node.WasReachedByProxy))
                 lines.Add($"Nobody has reached {node.Id}. Check that it listens on 127.0.0.1, at node.Port().");
         }
 

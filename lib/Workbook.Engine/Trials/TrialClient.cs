@@ -42,7 +42,7 @@ public sealed class TrialClient
     public TimeSpan Timeout { get; set; } = 1.Seconds();
 
     /// <summary>
-    /// The wait after a failure, which keeps the history short; 20 ms if not set.
+    /// The pause after a failed call, so that failures don't flood the history; 20 ms if not set.
     /// </summary>
     public TimeSpan Retry { get; set; } = 20.Milliseconds();
 
@@ -108,7 +108,8 @@ public sealed class TrialClient
     public async Task<string?> Call(
         string function, string? key, string? argument, Func<Task<string?>> call, string? expected = null)
     {
-        // A class that answers at once must not keep a thread of the pool forever.
+        // If the code under test answers without ever waiting, a client's loop would keep its
+        // thread forever. So we let other clients run first.
         await Task.Yield();
         var openCall = BeginRecording(() => _trial.Recorder.Calls.Invoke(Name, function, key, argument, expected));
         try
@@ -120,6 +121,7 @@ public sealed class TrialClient
         }
         catch (Exception exception)
         {
+            // A read changes nothing, so it can count as not done, whatever went wrong.
             if (FunctionNames.IsRead(function) || IsRefusal(exception)) openCall.Fail();
             else openCall.GiveUp();
             await RecordFailureAndWait(exception);
@@ -163,7 +165,10 @@ public sealed class TrialClient
         _ => false,
     };
 
-    /// <summary>Nobody sees the exception of an unawaited call, so the trial fails.</summary>
+    /// <summary>
+    /// Records the start of a call. If the previous call is still open, the script has forgotten an
+    /// await. It might then miss our exception, too, so we also fail the whole trial.
+    /// </summary>
     private T BeginRecording<T>(Func<T> record)
     {
         try

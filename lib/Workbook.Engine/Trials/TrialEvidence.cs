@@ -6,8 +6,8 @@ namespace Workbook.Trials;
 /// <summary>The work that clients did during and after one fault.</summary>
 /// <param name="Calls">The calls that were under way while it lasted.</param>
 /// <param name="Answers">The answers that came while it lasted.</param>
-/// <param name="Reads">The answered calls, made since it began, that could show its harm: all but
-/// plain writes.</param>
+/// <param name="Reads">The answered calls since the fault began, except plain writes. Only they
+/// can show that the fault did harm.</param>
 public sealed record FaultEvidence(RecordedFault Fault, int Calls, int Answers, int Reads)
 {
     /// <summary>Whether a write was acknowledged before the fault ended.</summary>
@@ -114,7 +114,8 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
     /// <summary>Whether it read a value that another transaction wrote.</summary>
     private static bool HasReadOthersWrite(RecordedTransaction transaction, TransactionHistory history)
     {
-        // A later step may only see the transaction's own write.
+        // Only the first step on each key counts, because a later read may see the transaction's
+        // own write.
         var firstStepPerKey = transaction.Operations.DistinctBy(step => step.Key);
         return firstStepPerKey.Where(IsRead).Any(HasWrittenValue);
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Program = System.Diagnostics.Process;
+using OsProcess = System.Diagnostics.Process;
 
 namespace Workbook.Trials;
 
@@ -16,8 +16,10 @@ internal sealed class TrialFolder : IAsyncDisposable
     private const string Prefix = "workbook-trial-";
 
     /// <summary>
-    /// The watchdog repeats the search of <see cref="NodeProcesses"/>, because our process may be
-    /// dead by then. It begins with the nodes' shells, whose sessions stay even if they are killed.
+    /// The watchdog's script; $1 is the folder. It finds the trial's processes as
+    /// <see cref="NodeProcesses"/> does, because our own process may be dead by then. It begins
+    /// with the ids of the nodes' shells. Even after a shell is killed, its id names the session of
+    /// its children.
     /// </summary>
     private const string WatchdogScript = $$"""
         # Keep the output open as file 8 until the end, and lock the folder as file 9.
@@ -77,7 +79,7 @@ internal sealed class TrialFolder : IAsyncDisposable
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly string _path;
-    private readonly Program _watchdog;
+    private readonly OsProcess _watchdog;
     private readonly Lock _gate = new();
     private bool _isClosed;
 
@@ -89,9 +91,10 @@ internal sealed class TrialFolder : IAsyncDisposable
                 "A trial can start servers only on Linux: use WSL, a container or a virtual machine.");
         }
 
-        // A program that cleans up after us finds our children, and those with our environment. It
-        // must not find the watchdog, which would die before its work is done. So the script runs
-        // in the background, and gets our input by way of file 7.
+        // A notebook's runner may kill all our children, and all processes with our environment.
+        // The watchdog must survive that. So it gets an empty environment, and runs in the
+        // background of a shell that exits at once. A background job loses its standard input, so
+        // we pass that as file descriptor 7.
         var startInfo = PrepareShell($"exec 7<&0\n(\n{WatchdogScript}\n) <&7 &");
         startInfo.RedirectStandardOutput = true;
         startInfo.Environment.Clear();
@@ -101,11 +104,12 @@ internal sealed class TrialFolder : IAsyncDisposable
         // Root may hand a node's folder to the server's own user, who must be able to reach it.
         if (Environment.IsPrivilegedProcess) File.SetUnixFileMode(_path, OwnerOnly | UnixFileMode.OtherExecute);
         startInfo.ArgumentList.Add(_path);
-        _watchdog = Program.Start(startInfo)!;
+        _watchdog = OsProcess.Start(startInfo)!;
     }
 
     /// <summary>
-    /// A script in a session of its own, where signals to our process group do not reach it.
+    /// Prepares to run a script in its own session, where signals to our process group do not reach
+    /// it. The last "sh" becomes $0, so further arguments begin at $1.
     /// </summary>
     public static ProcessStartInfo PrepareShell(string script) =>
         new(TrialProgram.Find("setsid"), ["/bin/sh", "-c", script, "sh"]) { RedirectStandardInput = true };
@@ -121,7 +125,9 @@ internal sealed class TrialFolder : IAsyncDisposable
     /// <summary>Tells the watchdog about a node's shell.</summary>
     public void RegisterShell(int shellId) => SendToWatchdog($"+ {shellId}");
 
-    /// <summary>The shell has ended, so the system may give its id to a stranger.</summary>
+    /// <summary>
+    /// Tells the watchdog that a shell has ended. An unrelated process may get its id.
+    /// </summary>
     public void UnregisterShell(int shellId) => SendToWatchdog($"- {shellId}");
 
     public async ValueTask DisposeAsync()

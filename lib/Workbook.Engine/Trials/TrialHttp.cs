@@ -4,7 +4,10 @@ using Workbook.Check;
 
 namespace Workbook.Trials;
 
-/// <summary>Keeps the habits of <see cref="HttpClient"/> from falsifying a recorded call.</summary>
+/// <summary>
+/// Keeps <see cref="HttpClient"/> from falsifying a recorded call. By default, it returns errors
+/// like successes, and may send a request twice.
+/// </summary>
 /// <remarks>A company's web proxy must not come between a client and its node.</remarks>
 internal sealed class TrialHttp() : DelegatingHandler(new HttpClientHandler { UseProxy = false })
 {
@@ -43,7 +46,8 @@ internal sealed class TrialHttp() : DelegatingHandler(new HttpClientHandler { Us
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        // If the connection closes before the answer, .NET sends a request without content again.
+        // If the connection closes before the answer, .NET repeats any request that has no content.
+        // A write could then happen twice, so we give it an empty content.
         if (request.Method != HttpMethod.Get && request.Method != HttpMethod.Head)
             request.Content ??= new ByteArrayContent([]);
         var response = await base.SendAsync(request, cancellationToken);

@@ -122,6 +122,10 @@ public sealed class TrialNetwork
         return new(PortOf(listener));
     }
 
+    /// <summary>
+    /// The link's extra delay. If it has one, the recorder learns that this fault has affected some
+    /// bytes.
+    /// </summary>
     internal TimeSpan GetDelayAndMarkUsed(NodeId from, NodeId to)
     {
         using var lockScope = _gate.EnterScope();
@@ -140,7 +144,8 @@ public sealed class TrialNetwork
                 if (!FindBlockingFaults(from, to).Any()) return;
                 foreach (var (where, what) in FindBlockingFaults(from, to)) _trial.Recorder.MarkFaultUsed(where, what);
 
-                // A held request gets no reply, so it is evidence for both directions of a cut.
+                // A request that is held back gets no reply, so no bytes may ever wait in the
+                // opposite direction. If that direction is cut too, its cut also counts as used.
                 if (_cuts.Contains((from, to))) _trial.Recorder.MarkFaultUsed(FormatLink(to, from), RecordedFault.Cut);
                 nextChange = _nextChange.Task;
             }
@@ -172,6 +177,7 @@ public sealed class TrialNetwork
                 yield return (FormatGroups(groups), RecordedFault.CutOff);
         }
 
+        // All nodes that no group names get -1, so they form one more group.
         static int GroupIndexOf(NodeId[][] groups, NodeId node) =>
             Array.FindIndex(groups, group => group.Contains(node));
     }

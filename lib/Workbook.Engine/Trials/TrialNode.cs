@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Workbook.Sim;
-using Program = System.Diagnostics.Process;
+using OsProcess = System.Diagnostics.Process;
 
 namespace Workbook.Trials;
 
@@ -20,7 +20,7 @@ public sealed partial class TrialNode
     private readonly TrialFolder _folder;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (int Number, TrialAddress Address)> _portByName = [];
-    private Program? _shell;
+    private OsProcess? _shell;
     private bool _isShutDown;
 
     internal TrialNode(NodeId id, Trial trial, TrialFolder folder)
@@ -56,18 +56,21 @@ public sealed partial class TrialNode
         ? string.Join('\n', File.ReadLines(LogFile).Where(line => line.Length > 0).TakeLast(5))
         : "";
 
+    /// <summary>The command line; null until the node is added to the trial.</summary>
     internal string? Command { get; set; }
 
     /// <summary>Whether a proxy has ever connected to it.</summary>
-    internal bool WasReached { get; set; }
+    internal bool WasReachedByProxy { get; set; }
 
     internal bool HasPorts => ListPorts().Count > 0;
 
     /// <summary>
-    /// Whether anybody talks to it, or has lately. A node without ports may work through files.
+    /// Whether anybody may depend on the node: a proxy has reached it, or it has a direct
+    /// connection, or had one lately. A node without ports always counts, because it may work
+    /// through files.
     /// </summary>
-    internal bool IsConnected =>
-        WasReached || !HasPorts || NodeProcesses.AreConnected(ListProcesses(), ListPorts());
+    internal bool MayBeInUse =>
+        WasReachedByProxy || !HasPorts || NodeProcesses.AreConnected(ListProcesses(), ListPorts());
 
     private string LogFile => $"{Folder}.log";
 
@@ -90,9 +93,11 @@ public sealed partial class TrialNode
     {
         using var lockScope = _gate.EnterScope();
         if (IsUp || _isShutDown) return;
+
+        // Forget a shell that has ended, so that its exit doesn't fail the trial.
         Kill();
 
-        _shell = Program.Start(CreateStartInfo())!;
+        _shell = OsProcess.Start(CreateStartInfo())!;
         _folder.RegisterShell(_shell.Id);
         _ = WatchForExit(_shell);
     }
@@ -104,8 +109,9 @@ public sealed partial class TrialNode
         startInfo.ArgumentList.Add(LogFile);
         startInfo.WorkingDirectory = Folder;
 
-        // A notebook's runner kills each process that has its variables. The watchdog could then
-        // no longer find the children of those processes.
+        // A notebook's runner cleans up by killing each process that has its WORKBOOK_ variables.
+        // The watchdog of TrialFolder could then no longer find that process's children. So nodes
+        // don't inherit these variables.
         var workbookVariables = startInfo.Environment.Keys.Where(IsWorkbookVariable).ToList();
         foreach (var name in workbookVariables) startInfo.Environment.Remove(name);
         startInfo.Environment[TrialFolder.NodeFolderVariable] = Folder;
@@ -118,16 +124,19 @@ public sealed partial class TrialNode
         static bool IsWorkbookVariable(string name) => name.StartsWith("WORKBOOK_", StringComparison.Ordinal);
     }
 
-    /// <summary>All processes stop before the first dies, so none sees another's death.</summary>
+    /// <summary>
+    /// Kills all processes of the node. They are suspended first, so that none can react to
+    /// another's death.
+    /// </summary>
     internal void Kill()
     {
         using var lockScope = _gate.EnterScope();
         if (_shell is not { } shell) return;
         _shell = null;
 
-        // The system may have given the id of a dead shell to a stranger.
+        // The system may have given the id of a dead shell to an unrelated process.
         if (shell.HasExited) return;
-        var processes = NodeProcesses.StopAll(shell.Id, Folder);
+        var processes = NodeProcesses.SuspendAll(shell.Id, Folder);
         NodeProcesses.SendSignal(processes, NodeProcesses.KillSignal);
 
         // A restart needs the ports and file locks that dying processes still hold.
@@ -139,8 +148,8 @@ public sealed partial class TrialNode
         var shellId = Process;
         if (shellId == 0) return false;
 
-        var stoppedProcesses = NodeProcesses.StopAll(shellId, Folder);
-        return stoppedProcesses.Count > 0;
+        var suspendedProcesses = NodeProcesses.SuspendAll(shellId, Folder);
+        return suspendedProcesses.Count > 0;
     }
 
     internal void Resume() => NodeProcesses.SendSignal(ListProcesses(), NodeProcesses.ContinueSignal);
@@ -158,10 +167,12 @@ public sealed partial class TrialNode
         Kill();
     }
 
-    private async Task WatchForExit(Program shell)
+    private async Task WatchForExit(OsProcess shell)
     {
         await shell.WaitForExitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var lockScope = _gate.EnterScope();
+
+        // Kill clears the field. So if it still holds this shell, the shell has ended by itself.
         if (_shell == shell)
         {
             _shell = null;

@@ -77,6 +77,7 @@ internal static class TrialPicture
             var overlapsPicture = fault.From.Ticks <= pictureEnd && !IsOverBeforePicture(fault);
             if (!overlapsPicture && fault != previousFault) continue;
 
+            // A client's name already labels the row of its calls.
             var isOfClient = bars.Exists(bar => bar.Client == fault.Where);
             var rowName = isOfClient ? $"link of {fault.Where}" : fault.Where;
             var end = Math.Min(fault.To?.Ticks ?? pictureEnd, pictureEnd);

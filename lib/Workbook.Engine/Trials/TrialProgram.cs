@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Workbook.Draw;
 using Workbook.Files;
-using Program = System.Diagnostics.Process;
+using OsProcess = System.Diagnostics.Process;
 
 namespace Workbook.Trials;
 
@@ -95,7 +95,10 @@ public static class TrialProgram
     private static string? FindOrNull(string name) =>
         ListSearchFolders().Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
 
-    /// <summary>In the shared temporary folder, another user could plant a program.</summary>
+    /// <summary>
+    /// Creates the cache in the user's own folder. In the shared temporary folder, another user
+    /// could plant a program for us to run.
+    /// </summary>
     private static string CreateCacheFolder()
     {
         try
@@ -110,7 +113,10 @@ public static class TrialProgram
         }
     }
 
-    /// <summary>The folder appears in one step, so a build that is cut short leaves none.</summary>
+    /// <summary>
+    /// Builds in a temporary folder, and then renames the result. So an interrupted build never
+    /// leaves half a program in the cache.
+    /// </summary>
     private static async Task Publish(string source, string folder)
     {
         var workFolder = Directory.CreateDirectory($"{folder}-{Guid.NewGuid():N}").FullName;
@@ -121,7 +127,7 @@ public static class TrialProgram
             [
                 "publish", "server.cs", "-o", "out", "-v", "q", "-p:PublishAot=false", "--disable-build-servers",
             ];
-            using var build = Program.Start(new ProcessStartInfo(Find("dotnet"), arguments)
+            using var build = OsProcess.Start(new ProcessStartInfo(Find("dotnet"), arguments)
             {
                 WorkingDirectory = workFolder,
                 RedirectStandardOutput = true,

@@ -7,7 +7,10 @@ namespace Workbook.Trials;
 /// <summary>Collects the calls, transactions and faults of a trial, from any thread.</summary>
 internal sealed class TrialRecorder(Func<Instant> now)
 {
-    /// <summary>With fewer, the failures after a crash could hide a wrong route.</summary>
+    /// <summary>
+    /// The number of reasons that are reported. A crash causes several kinds of failure, which must
+    /// not crowd out a mistake such as a wrong URL.
+    /// </summary>
     private const int MaxCommonFailures = 5;
 
     private readonly Lock _gate = new();
@@ -49,6 +52,10 @@ internal sealed class TrialRecorder(Func<Instant> now)
         _failureCountByReason.AddOrUpdate(reason, addValue: 1, (_, count) => count + 1);
     }
 
+    /// <summary>
+    /// Records the start of a fault. It counts as <em>idle</em> until it has affected something:
+    /// see <see cref="MarkFaultUsed"/>.
+    /// </summary>
     public void BeginFault(string where, string what, bool isIdle = true)
     {
         using var lockScope = _gate.EnterScope();

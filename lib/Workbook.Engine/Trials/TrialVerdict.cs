@@ -20,6 +20,8 @@ public sealed class TrialVerdict : IDisplay
         Recording = recording;
         Evidence = evidence;
         _property = property;
+
+        // A gap is a reason why the trial could not have shown a mistake.
         _isUntested = evidence.Answers == 0 || (checkerVerdict == Verdict.Yes && evidence.Gap is not null);
         Verdict = _isUntested ? Verdict.Unknown : checkerVerdict;
         Reason = _isUntested ? string.Join('\n', [evidence.Gap, .. recording.CommonFailures]) : reason;
