@@ -1,6 +1,9 @@
 namespace Workbook.Files;
 
-/// <summary>Shows a stream's first bytes before they are read, even if it can't seek.</summary>
+/// <summary>
+/// Shows a stream's first bytes before they are read, even if it can't seek. It also detects
+/// damaged gzip data, by adding a byte of padding: see <see cref="ReadPadding"/>.
+/// </summary>
 internal sealed class PeekedStream : Stream
 {
     private const int HeadBytes = 32 << 10;
@@ -20,6 +23,7 @@ internal sealed class PeekedStream : Stream
 
     public ReadOnlySpan<byte> Head => _head.Span;
 
+    /// <summary>Whether the data begins with gzip's magic number.</summary>
     public bool IsGzip => Head is [0x1F, 0x8B, ..];
 
     /// <summary>The gzip data that these bytes come from, if any.</summary>
@@ -48,8 +52,8 @@ internal sealed class PeekedStream : Stream
         var count = _input.Read(buffer);
         if (count > 0) return count;
 
-        // GZipStream stops silently at anything that doesn't begin like a gzip member. Then it
-        // never reaches the padding at the end of its input.
+        // The decompressed data has ended. If GZipStream never reached the padding after its input,
+        // it has silently stopped at bytes that are not gzip.
         if (CompressedSource is not null && !CompressedSource._wasPaddingRead)
             throw new InvalidDataException("Other data follows gzip.");
 

@@ -29,8 +29,8 @@ internal sealed class TextFormat(
     });
 
     /// <summary>
-    /// The text as UTF-8, and whether those are the file's own bytes. Only the start is checked, so
-    /// the caller must look for zeros and for invalid UTF-8.
+    /// The text as UTF-8. It is <em>plain</em> if it was neither decompressed nor converted. Only
+    /// the start is checked, so the caller must look for zeros and for invalid UTF-8.
     /// </summary>
     public (Stream Text, bool IsPlain) Decode(Stream input, string file)
     {
@@ -127,7 +127,8 @@ internal sealed class TextFormat(
         var hasZeros = head.Contains((byte)0);
         if (hasZeros && !isUtf16Or32) throw CreateNulBytesError(file);
 
-        // These encodings switch alphabets by escape sequences, so their bytes are valid UTF-8.
+        // The encodings of ISO 2022 switch alphabets by sequences that begin with ESC $. Their
+        // bytes are also valid UTF-8, so no later check would notice them.
         if (userEncoding is null && head.IndexOf("\e$"u8) >= 0)
             throw CreateError(
                 $"The file {file} has the escape sequences of ISO 2022: {SuggestEncoding("iso-2022-jp")}.");
@@ -155,6 +156,8 @@ internal sealed class TextFormat(
         var status = Utf8.ToUtf16(
             head, characters, out var validBytes, out _, replaceInvalidSequences: false, isFinalBlock: false);
         if (status == OperationStatus.InvalidData) return false;
+
+        // UTF-16 and UTF-32 would have a zero byte in each space and line break.
         if (expectsUtf16Or32) return validBytes > 0 && !head.Contains((byte)0);
 
         // ASCII proves nothing, because it is the same in most encodings.
@@ -185,7 +188,8 @@ internal sealed class TextFormat(
         }
     }
 
-    // This is a separate method, so that a page fetches the code pages only when it needs them.
+    // This is a separate method, so that a browser downloads the assembly with the rare encodings
+    // only when it needs one.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static Encoding? FindCodePage(string name) => CodePagesEncodingProvider.Instance
         .GetEncoding(name, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);

@@ -144,6 +144,7 @@ internal sealed class LiveTimer(EventLoop loop, Action action) : SimEvent
 {
     private readonly EventLoop _loop = loop;
 
+    /// <summary>The loop calls this when the timer is due.</summary>
     public override void Happen() => action();
 
     /// <summary>The timer as its process sees it.</summary>

@@ -65,7 +65,7 @@ internal static class FileNames
         {
             var file = Utf8.GetString([.. bytes]);
 
-            // Each name has only one encoding, so we did not write any other spelling.
+            // If encoding the result gives another spelling, then we did not create this file.
             return file.Length > 0 && Encode(file) == name ? file : null;
         }
         catch (DecoderFallbackException)

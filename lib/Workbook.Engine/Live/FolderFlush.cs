@@ -18,8 +18,8 @@ internal static partial class FolderFlush
         if (descriptor < 0) throw CreateError(folder);
         try
         {
-            // Some network file systems refuse to flush folders (EINVAL): they do it at once, or
-            // never.
+            // Some network file systems can't flush a folder, and answer EINVAL. We can do nothing
+            // more there, so that is no error.
             var isFlushed = Fsync(descriptor) == 0;
             if (!isFlushed && Marshal.GetLastPInvokeError() != InvalidArgumentError) throw CreateError(folder);
         }

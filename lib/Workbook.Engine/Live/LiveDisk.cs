@@ -140,6 +140,7 @@ public sealed class LiveDisk : IDisk, IDisposable
 
     private void AccessFile(string file, Action<string> action) => AccessFile(file, path =>
     {
+        // The overload below needs a result, which nobody uses.
         action(path);
         return true;
     });

@@ -40,6 +40,9 @@ internal sealed class LiveHost : IHost
     {
         public NodeId To => to;
 
+        /// <summary>
+        /// The state that all attempts of a retried request share; null for a single attempt.
+        /// </summary>
         public RetriedCall? Attempts => attempts;
 
         public TaskCompletionSource<Message?> Reply { get; } = new();
@@ -109,8 +112,8 @@ internal sealed class LiveHost : IHost
     }
 
     /// <summary>
-    /// Real work takes its time by itself. Others still get their turn in between, as in the
-    /// simulator.
+    /// Only the simulator must wait for the CPU time, because real work really takes it. We just
+    /// let other tasks run, as they would in the simulator.
     /// </summary>
     public Task Work(TimeSpan cpuTime)
     {
@@ -119,7 +122,7 @@ internal sealed class LiveHost : IHost
         return Sleep(TimeSpan.Zero);
     }
 
-    /// <summary>As for <see cref="Work"/>.</summary>
+    /// <summary>Only lets other tasks run, like <see cref="Work"/>.</summary>
     public Task Transfer(long bytes)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytes);
@@ -148,7 +151,8 @@ internal sealed class LiveHost : IHost
         return _lastCallNumber;
     }
 
-    // The code's exception propagates out of the loop, and ends the node.
+    // This is async void on purpose: an exception is then thrown in the event loop, and ends the
+    // node.
     private static async void RunAndRethrow(Func<Task> code) => await code();
 
     private void Send(NodeId to, Message message, DeliveryKind kind, long call)

@@ -178,7 +178,8 @@ internal sealed class LiveNetwork : IDisposable
             if (!AddressBook.TryParse(hello.Listens, out var address) || !AddressBook.IsLoopback(address))
                 throw new MalformedException($"a greeting from {hello.Listens}, which is no address on this machine");
 
-            // A node that is named by an address listens there; and this one does not call itself.
+            // If the sender's name is an address, it must be the address where the sender listens.
+            // The name can't be ours, because a node never connects to itself.
             var namesOtherAddress =
                 AddressBook.TryParse(hello.Name, out var namedAddress) && !namedAddress.Equals(address);
             if (hello.Name.Length == 0 || hello.Name == network.Self.Name || namesOtherAddress)

@@ -116,6 +116,8 @@ public sealed class LiveNode : IDisposable
         using var network = new LiveNetwork(
             Self, _listener, _addresses, codec, loop, text => Log(loop, TraceKind.Fault, text));
         var seed = _options.Seed ?? (ulong)Random.Shared.NextInt64();
+
+        // The simulator derives a node's generator in the same way: by name, then by boot.
         var random = new Rng(seed).Fork(Self.Name).Fork(FirstBoot);
         var host = new LiveHost(loop, network, disk, random, process, (kind, text) => Log(loop, kind, text));
 

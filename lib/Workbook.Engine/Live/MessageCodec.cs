@@ -86,7 +86,8 @@ internal sealed class MessageCodec
         var call = BinaryPrimitives.ReadInt64BigEndian(header[CallOffset..]);
         var jsonLength = BinaryPrimitives.ReadInt32BigEndian(header[JsonLengthOffset..]);
         var body = frame[HeaderBytes..];
-        if (kind > DeliveryKind.Reply || jsonLength < 0 || jsonLength > body.Length)
+        var isKnownKind = kind <= DeliveryKind.Reply;
+        if (!isKnownKind || jsonLength < 0 || jsonLength > body.Length)
             throw new MalformedException("a frame that is no message");
 
         try

@@ -15,6 +15,7 @@ internal static class MessageShapes
         if (info.Type.IsDefined(typeof(InProcessAttribute), inherit: false))
             throw new NotSupportedException($"{info.Type} holds what only the process has that made it.");
 
+        // These are the same checks against lost data as for values that a node stores on disk.
         StoredValues.AddChecks(info);
 
         // A nullable value is written as its underlying type.
@@ -23,8 +24,8 @@ internal static class MessageShapes
     }
 
     /// <summary>
-    /// Throws unless that type, and all it holds, can be sent. Messages in it are checked by
-    /// themselves.
+    /// Throws unless the type and all types inside it can be sent. A member that is declared as
+    /// <see cref="Message"/> is skipped, because each type of message gets its own check.
     /// </summary>
     /// <exception cref="NotSupportedException">
     /// The type, or something in it, can't be serialized.

@@ -15,7 +15,10 @@ namespace Workbook.Live;
 /// </summary>
 internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConverterFactory
 {
-    /// <summary>Parsing a name takes many times its length in memory.</summary>
+    /// <summary>
+    /// Limits what a sender can make us allocate: parsing a type's name takes many times its length
+    /// in memory.
+    /// </summary>
     private const int MaxNameLength = 1024;
 
     private readonly List<Assembly> _assemblies =
@@ -34,7 +37,10 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
     public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options) =>
         (JsonConverter)Activator.CreateInstance(typeof(Converter<>).MakeGenericType(type), this)!;
 
-    /// <summary>An assembly that uses the course's library may send its messages, too.</summary>
+    /// <summary>
+    /// The assembly, and the course's library if the assembly refers to it. A process may send the
+    /// library's messages, too.
+    /// </summary>
     private static IEnumerable<Assembly> WithCourseLibrary(Assembly assembly)
     {
         var context = AssemblyLoadContext.GetLoadContext(assembly)!;
@@ -45,6 +51,7 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
             .Append(assembly);
     }
 
+    /// <summary>The type's JSON contract, after a check that it loses no data.</summary>
     private JsonTypeInfo ShapeOf(Type type, JsonSerializerOptions options) =>
         _shapeByType.GetOrAdd(type, static (type, options) => StoredShape.Check(type, options), options);
 

@@ -125,6 +125,7 @@ internal sealed class Outbox
     {
         try
         {
+            // The other node never writes on this connection, so the read ends only when it closes.
             await stream.ReadAsync(new byte[1], _shutdown).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is IOException
