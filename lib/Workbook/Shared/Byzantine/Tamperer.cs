@@ -28,7 +28,8 @@ internal sealed class Tamperer(Rng random)
     public IReadOnlyList<object> SeenMessages => _seenMessages;
 
     /// <summary>
-    /// Gets each changed record, the innermost first. The liar may sign or mine it again here.
+    /// Finishes each changed record, the innermost first. Here a liar can give the record a new
+    /// signature or proof of work.
     /// </summary>
     public Func<object, object> Seal { get; set; } = changed => changed;
 
@@ -36,6 +37,8 @@ internal sealed class Tamperer(Rng random)
     {
         if (_seenMessages.Count > 0 && ReferenceEquals(_seenMessages[^1], message)) return;
         _seenMessages.Add(message);
+
+        // When the memory is full, forget the oldest third.
         if (_seenMessages.Count > MaxSeenMessages)
             _seenMessages.RemoveRange(0, MaxSeenMessages / 3);
     }
@@ -123,7 +126,7 @@ internal sealed class Tamperer(Rng random)
 
     private Part MutateRecord(Part record, List<Part> fields, Rng rng)
     {
-        // The same fields may pass for another kind of message, as a prepare for a commit.
+        // A message may keep its fields and change its type, as when a prepare becomes a commit.
         var changesKind = rng.Chance(0.1) && record.Type.IsAbstract;
         var otherKind = changesKind ? FindDonor(IsOtherKind, rng) : null;
         if (otherKind is null)
@@ -215,6 +218,7 @@ internal sealed class Tamperer(Rng random)
 
     private static object? PickNearbyValue(object? value, Rng rng)
     {
+        // Most steps are off by one, and a few are far off.
         var step = rng.Pick([-1, -1, 1, 1, 1, 100]);
         return value switch
         {
@@ -233,6 +237,7 @@ internal sealed class Tamperer(Rng random)
     /// <summary>Takes the value of the same field elsewhere, or any value of its type.</summary>
     private Part? SpliceDonor(Part part, Rng rng)
     {
+        // A list's item and a whole message have no field name.
         var needsSameField = part.Name != "" && rng.Chance(0.7);
         var donor = FindDonor(IsSuitable, rng);
         return donor is null ? null : part with { Value = donor.Value };
@@ -306,7 +311,10 @@ internal sealed class Tamperer(Rng random)
             .ToList();
     }
 
-    /// <summary>A record's own equality would tell two lists with equal items apart.</summary>
+    /// <summary>
+    /// Compares two parts by their contents. A record's own Equals would compare its lists by
+    /// reference.
+    /// </summary>
     private bool AreDifferent(Part first, Part second)
     {
         if (first.Name != second.Name) return true;

@@ -72,6 +72,8 @@ internal static class DerSignature
 
         var bytes = rest.Slice(HeaderBytes, length);
         if (bytes[0] >= SignBit) return $"The signature's {name} is negative.";
+
+        // A leading zero is allowed only if the next byte would make the number look negative.
         if (bytes is [0, < SignBit, ..])
             return $"The signature's {name} is padded with a zero byte that it does not need.";
 

@@ -4,8 +4,9 @@ using System.Numerics;
 namespace Workbook.Crypto;
 
 /// <summary>
-/// A signature: two numbers r and s. A parsed signature may hold numbers that are out of range (0,
-/// or n and more). As in Bitcoin, it is then well formed but verifies for no key.
+/// An ECDSA signature: two numbers r and s, below the order n of the curve's generator. A parsed
+/// signature may hold numbers that are out of range (0, or n and more). As in Bitcoin, it is then
+/// well formed but verifies for no key.
 /// </summary>
 public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
 {
@@ -26,7 +27,7 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     /// <summary>The x of the nonce's point, modulo n.</summary>
     public BigInteger R { get; }
 
-    /// <summary>(hash + r·d) / nonce, modulo n.</summary>
+    /// <summary>(hash + r·d) / nonce, modulo n, where d is the private key.</summary>
     public BigInteger S { get; }
 
     /// <summary>Whether r and s are from 1 to n - 1. No other signature verifies.</summary>

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace Workbook.Crypto;
 
-/// <summary>A SHA-256 hash, as four words of 64 bits. A holds its first bytes.</summary>
+/// <summary>A SHA-256 hash, as four words of 64 bits. The word <c>A</c> comes first.</summary>
 public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
 {
     /// <summary>The length in bytes.</summary>
@@ -16,7 +16,7 @@ public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
         ? new(ReadWord(bytes, 0), ReadWord(bytes, 8), ReadWord(bytes, 16), ReadWord(bytes, 24))
         : throw new ArgumentException($"A hash has {Length} bytes, not {bytes.Length}.");
 
-    /// <summary>Its first eight digits.</summary>
+    /// <summary>Its first eight hexadecimal digits.</summary>
     public override string ToString() => $"{A >> 32:x8}";
 
     internal void Write(Span<byte> bytes)
@@ -38,8 +38,8 @@ public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
 /// </summary>
 public sealed class HashTree
 {
-    // Height h, place i holds the root of the 2^h entries from i · 2^h on. Every complete subtree
-    // is kept.
+    // Entry [h][i] is the root hash of the 2^h entries that begin at index i · 2^h. So every
+    // complete subtree has its hash here.
     private readonly List<List<TreeHash>> _hashesByHeight = [[]];
 
     /// <summary>The number of entries.</summary>
@@ -56,7 +56,9 @@ public sealed class HashTree
         return HashBytes(bytes);
     }
 
-    /// <summary>The hash of two hashes: SHA-256 of a one byte and both.</summary>
+    /// <summary>
+    /// The hash of an inner node: SHA-256 of the byte 1 and both children's hashes.
+    /// </summary>
     public static TreeHash HashChildren(TreeHash left, TreeHash right)
     {
         Span<byte> bytes = stackalloc byte[1 + (2 * TreeHash.Length)];
@@ -213,6 +215,7 @@ public sealed class HashTree
         return HashChildren(HashSubtree(start, leftSize), HashSubtree(start + leftSize, count - leftSize));
     }
 
+    /// <summary>PATH of RFC 6962, §2.1.1. The index counts from the subtree's start.</summary>
     private void AppendPath(long start, long count, long index, List<TreeHash> path)
     {
         if (count == 1) return;
@@ -229,6 +232,10 @@ public sealed class HashTree
         }
     }
 
+    /// <summary>
+    /// SUBPROOF of RFC 6962, §2.1.2. The earlier tree has the <paramref name="first"/> entries of
+    /// this subtree. If those are the whole earlier tree, the verifier already knows their root.
+    /// </summary>
     private void AppendProof(long start, long count, long first, bool isRootKnown, List<TreeHash> proof)
     {
         if (first == count)

@@ -55,8 +55,8 @@ public sealed class PrivateKey : IEquatable<PrivateKey>
     public byte[] ToBytes() => [.. _bytes];
 
     /// <summary>
-    /// Signs a hash. The nonce is RFC 6979's, so the same key and hash give the same signature, and
-    /// s is the lower of the two that would do.
+    /// Signs a hash. The nonce follows RFC 6979, so the same key and hash give the same signature.
+    /// Both s and n - s would be valid, and the signature has the lower one.
     /// </summary>
     /// <param name="hash">32 bytes: the hash of what is signed.</param>
     /// <exception cref="ArgumentException">The hash is not of 32 bytes.</exception>

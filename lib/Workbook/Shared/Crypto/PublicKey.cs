@@ -73,8 +73,8 @@ public sealed class PublicKey : IEquatable<PublicKey>
     }
 
     /// <summary>
-    /// Whether this key's owner signed a hash (SEC 1, §4.1.4). Either of the two s that fit is
-    /// taken, and r or s out of range is false.
+    /// Whether this key's owner signed a hash (SEC 1, §4.1.4). Both s and n - s are accepted. The
+    /// answer is false if r or s is out of range.
     /// </summary>
     /// <param name="hash">32 bytes: the hash of what was signed.</param>
     /// <exception cref="ArgumentException">The hash is not of 32 bytes.</exception>
@@ -145,6 +145,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
         if (Secp256k1.ReadPoint([Uncompressed, .. bytes[1..]]) is null)
             return "The key's point (x, y) is not on the curve.";
 
+        // The point itself is valid, so this must be a hybrid key with the wrong first byte.
         var parity = bytes[0] == HybridEvenY ? "even" : "odd";
         return $"The key begins with {bytes[0]:x2}, which says that y is {parity}, and it is not.";
     }

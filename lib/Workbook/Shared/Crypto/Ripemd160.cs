@@ -14,6 +14,6 @@ public static class Ripemd160
     /// <summary>The hash of some bytes: 20 bytes.</summary>
     public static byte[] HashData(ReadOnlySpan<byte> bytes) => Hashes.RIPEMD160(bytes.ToArray());
 
-    /// <summary>RIPEMD-160 of SHA-256, as addresses have it: 20 bytes.</summary>
+    /// <summary>RIPEMD-160 of SHA-256, as in Bitcoin's addresses: 20 bytes.</summary>
     public static byte[] Hash160(ReadOnlySpan<byte> bytes) => Hashes.Hash160RawBytes(bytes);
 }

@@ -43,8 +43,9 @@ internal static class Secp256k1
 
     public static (EcdsaSignature Signature, int RecoveryId) Sign(byte[] privateKey, ReadOnlySpan<byte> hash)
     {
-        // RFC 6979 derives the nonce from the hash modulo n (§2.3.4), and NBitcoin from the hash as
-        // it is. By default, NBitcoin also tries further nonces until r is short.
+        // NBitcoin differs from RFC 6979 in two ways, which we undo. It derives the nonce from the
+        // hash itself, and not from the hash modulo n (§2.3.4). And by default, it tries further
+        // nonces until r is low.
         using var key = new Key(privateKey);
         var reducedHash = ToBytes(ToNumber(hash) % Order);
         var compactSignature = key.SignCompact(new uint256(reducedHash), forceLowR: false);

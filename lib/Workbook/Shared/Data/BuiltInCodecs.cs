@@ -128,6 +128,8 @@ internal sealed class DoubleCodec : Codec<double>
     public override double Decode(ReadOnlySpan<byte> bytes)
     {
         var sortableBits = BinaryPrimitives.ReadInt64BigEndian(bytes);
+
+        // Encode has flipped the sign bit, so a set bit now means a positive number.
         var bits = sortableBits < 0 ? sortableBits ^ SignBit : ~sortableBits;
         return BitConverter.Int64BitsToDouble(bits);
     }

@@ -11,7 +11,10 @@ namespace Workbook.Data;
 /// </summary>
 public static class Datasets
 {
-    /// <summary>For npm, and again for the public copy. Both fit into a cell's minute.</summary>
+    /// <summary>
+    /// The time for npm, and again for the direct download if npm fails. Together they stay below a
+    /// cell's time limit of one minute.
+    /// </summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(22);
 
     /// <summary>
@@ -42,7 +45,7 @@ public static class Datasets
         var path = Path.Combine(folder, file.Name);
         if (TryInstall(file, folder)) return path;
 
-        // Pages hide the user's folders, but not a path that begins with ~.
+        // The site hides the user's folders in outputs. A path that begins with ~ stays readable.
         var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         if (home.Length > 0 && path.StartsWith(home + Path.DirectorySeparatorChar, StringComparison.Ordinal))
             path = $"~{path[home.Length..]}";
@@ -63,7 +66,10 @@ public static class Datasets
         }
     }
 
-    /// <summary>A page loads the file from its own site, before the cell runs.</summary>
+    /// <summary>
+    /// The file's path. In a browser, the page has loaded the file from its own site before the
+    /// cell runs.
+    /// </summary>
     private static string PathOf(NpmFile file)
     {
         if (!OperatingSystem.IsBrowser()) return Fetch(file, NpmFile.DatasetFolder);
@@ -97,7 +103,9 @@ public static class Datasets
         }
     }
 
-    /// <summary>npm knows the user's mirror and proxy.</summary>
+    /// <summary>
+    /// Downloads the package. We try npm first, because it knows the user's mirror and proxy.
+    /// </summary>
     private static void RunNpmPack(NpmFile file, string scratch)
     {
         string[] npmCommand = OperatingSystem.IsWindows() ? ["cmd", "/c", "npm"] : ["npm"];

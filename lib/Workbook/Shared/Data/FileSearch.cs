@@ -73,7 +73,8 @@ internal static class FileSearch
 
     private static List<string> FindMatches(string root, string pattern)
     {
-        // The matcher knows no question mark. So it gets a star, and we check its matches.
+        // Matcher doesn't support "?". So each run of wildcards with a "?" becomes one "*". That
+        // matches too many files, and IsMatch drops the wrong ones below.
         var starPattern = Regex.Replace(pattern, @"\**\?[*?]*", "*");
         var matcher = new Matcher(IgnoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
         matcher.AddInclude(starPattern);

@@ -43,7 +43,10 @@ internal sealed class LineReader(Stream input, Split split, ErrorFactory createE
     /// <summary>The line with its line break and any byte order mark.</summary>
     public ByteString RawLine { get; private set; }
 
-    /// <summary>Checks each line. Without a format, a line may hold any bytes.</summary>
+    /// <summary>
+    /// With a format, each line must be UTF-8 without zeros, and the format words the error.
+    /// Without one, a line may hold any bytes.
+    /// </summary>
     public TextFormat? Format { get; set; }
 
     /// <summary>The line's offset in the file, in bytes.</summary>

@@ -104,7 +104,9 @@ internal sealed class OutputFolder : IDisposable
     {
         try
         {
-            // A job that was killed between the two renames has left the old output here. Keep it.
+            // If a job was killed between the two renames of Publish, this folder has the only copy
+            // of the old output, so we keep it. A folder without a lock file may belong to a job
+            // that is just starting.
             if (Directory.Exists(OldOutputOf(folder)) || !File.Exists(LockFileOf(folder))) return;
 
             // This throws if a job holds the lock.

@@ -97,7 +97,8 @@ public static class Prose
             while (index < text.Length && char.IsAsciiLetter(text[index])) index++;
             var rune = RuneAt(text, index);
 
-            // A joiner belongs to the word only if the word goes on after it.
+            // An apostrophe, a soft hyphen or a zero-width joiner belongs to the word only if the
+            // word goes on after it.
             var isJoiner = rune.Value is '\'' or '’' or SoftHyphen or NonJoiner or Joiner;
             var decidingRune = isJoiner ? RuneAt(text, index + 1) : rune;
             if (!CanContinueWord(decidingRune)) return index;
@@ -105,7 +106,10 @@ public static class Prose
         }
     }
 
-    /// <summary>Lower case, with Greek's final ς and Turkish's İ, and one apostrophe.</summary>
+    /// <summary>
+    /// Converts a word to lower case. A final Greek Σ becomes ς, and a Turkish İ becomes i. Curly
+    /// apostrophes become straight, and soft hyphens are dropped.
+    /// </summary>
     private static string FoldCase(string word)
     {
         if (word.Length > 1 && word.EndsWith('Σ')) word = word[..^1] + 'ς';
@@ -125,7 +129,10 @@ public static class Prose
     private static bool IsChinese(Rune rune) =>
         rune.Value is (>= 0x3400 and <= 0x9FFF) or (>= 0xF900 and <= 0xFAFF) or (>= 0x20000 and <= 0x3FFFF);
 
-    /// <summary>The end of the text, and half a character, are no letters.</summary>
+    /// <summary>
+    /// The character at an index. Past the end, or inside a surrogate pair, it is U+FFFD, which is
+    /// no letter.
+    /// </summary>
     private static Rune RuneAt(string text, int index) =>
         index < text.Length && Rune.TryGetRuneAt(text, index, out var rune) ? rune : Rune.ReplacementChar;
 }

@@ -32,6 +32,7 @@ internal static class RecordHash
 
     private static ulong HashPart<T>(T value) => value switch
     {
+        // The seed makes null differ from an empty string.
         null => StableHash.OfWord(0, length: 0, seed: 1),
         int number => HashWord((uint)number, sizeof(int)),
         long number => HashWord((ulong)number, sizeof(long)),
@@ -67,7 +68,7 @@ internal static class RecordHash
 
     private static ulong HashDouble(double number)
     {
-        // Zero and NaN have several patterns of bits, so we choose one for each.
+        // Zero and NaN have several patterns of bits, so we choose one for each: −0.0 becomes 0.0.
         if (number == 0) number = 0;
         if (double.IsNaN(number)) number = double.NaN;
         return HashWord(BitConverter.DoubleToUInt64Bits(number), sizeof(double));
@@ -80,6 +81,9 @@ internal static class RecordHash
     private static ulong HashNullable<T>(T? value)
         where T : struct => HashPart(value.GetValueOrDefault());
 
+    /// <summary>
+    /// Gives the same hash as <see cref="CompileFieldHasher"/>, without compiling code.
+    /// </summary>
     private static ulong HashPair<T1, T2>((T1, T2) pair)
     {
         const ulong FieldCount = 2;
@@ -148,6 +152,7 @@ internal static class RecordHash
     /// <summary>Whether the compiler wrote the Equals of a record and of its bases.</summary>
     private static bool IsPlainRecord(Type type)
     {
+        // The compiler gives every record a method of this name.
         var isRecord = type.GetMethod("PrintMembers", RecordType.DeclaredMembers, [typeof(StringBuilder)]) is not null;
         if (!isRecord) return false;
 

@@ -61,6 +61,8 @@ internal static class RecordSize
 
         var sizes = Array.ConvertAll(RecordType.FieldsOf(type), field => FixedSizeOf(field.FieldType));
         if (sizes.Contains(null)) return null;
+
+        // Even a struct without fields takes one byte.
         return Math.Max(1, sizes.Sum() ?? 0);
     }
 
@@ -91,6 +93,7 @@ internal static class RecordSize
         return MeasureLengthPrefix(prefix) + (bytesPerCharacter * text.Length);
     }
 
+    /// <summary>One byte for the length, and then the number.</summary>
     private static long MeasureInteger(BigInteger number) => 1 + number.GetByteCount();
 
     private static long MeasureNullable<T>(T? value, int depth)
@@ -106,6 +109,8 @@ internal static class RecordSize
     {
         if (items is null) return NullFlagBytes;
         ReadOnlySpan<T> span = items as T[] ?? [.. items];
+
+        // The prefix is the length plus one, which leaves 0 for null.
         return MeasureLengthPrefix(span.Length + 1L) + SumSizes(span, depth);
     }
 

@@ -71,7 +71,8 @@ internal static class RecordType
     }
 
     /// <summary>
-    /// The reason why a type is more than its items or fields. Null if it is plain data.
+    /// The reason why a type is not <em>plain data</em>, whose items or fields say all about a
+    /// value. Null if it is plain data.
     /// </summary>
     public static string? ExplainWhyNotPlain(Type type)
     {

@@ -40,8 +40,8 @@ public static class StableHash
     }
 
     /// <summary>
-    /// Packs up to eight bytes into one number, with the first byte lowest. The reads may overlap,
-    /// which does no harm.
+    /// Packs up to eight bytes into one number, with the first byte lowest. To avoid a loop, it may
+    /// read a byte twice. That does no harm, because the byte lands in the same place both times.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static ulong PackWord(ReadOnlySpan<byte> bytes)
@@ -55,6 +55,7 @@ public static class StableHash
 
         if (bytes.Length == 0) return 0;
 
+        // With one to three bytes, the first, the middle and the last cover all of them.
         var middle = bytes.Length / 2;
         var middleByte = (ulong)bytes[middle] << (8 * middle);
         var lastByte = (ulong)bytes[^1] << (8 * (bytes.Length - 1));

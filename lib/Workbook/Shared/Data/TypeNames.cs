@@ -65,7 +65,8 @@ internal static class TypeNames
     private static string FormatList(IEnumerable<Type> types) => string.Join(", ", types.Select(Of));
 
     /// <summary>
-    /// The types of a tuple's items; from the eighth on they are in a tuple inside.
+    /// The types of a tuple's items. .NET stores seven items directly, and all others in a nested
+    /// tuple, which is the eighth part.
     /// </summary>
     private static IEnumerable<Type> ListItemTypes(Type tuple)
     {

@@ -5,9 +5,9 @@ using Workbook.Draw;
 using Workbook.Notebooks;
 using GenericChart = Plotly.NET.GenericChart;
 
-// C# prefers the global namespace to any `using`. So this Show hides the one of Plotly.NET, which
-// opens a browser, and a cell needs no other `using` line than the one from Plotly.NET's guide.
-// Names that break our conventions are those of Plotly.NET.
+// This class has no namespace, because C# prefers the global namespace to any `using`. So our Show
+// hides Plotly.NET's, which opens a browser, and a cell needs no extra `using` line. Some names
+// break our conventions, because they copy Plotly.NET's.
 #pragma warning disable CA1050, IDE1006
 
 /// <summary>
@@ -61,6 +61,8 @@ public static class ChartExtensions
         public static GenericChart Ranking<TKey, TValue>(IEnumerable<(TKey Key, TValue Value)> keysValues)
         {
             var (keys, values) = Unzip(keysValues.Reverse());
+
+            // The template prints each value with thousands separators and at most two decimals.
             return Bar(values, keys)
                 .WithTraceStyle(new { texttemplate = "%{x:,.2~f}", textposition = "outside", cliponaxis = false })
                 .WithLayoutStyle(new { margin = new { l = 56, r = 44, t = 52, b = 64 } });
@@ -83,7 +85,10 @@ public static class ChartExtensions
 
     extension(Plotly.NET.Title)
     {
-        /// <summary>A title, as the guide makes it. Plotly.NET 6 wants 12 arguments.</summary>
+        /// <summary>
+        /// Lets <c>Title.init(text)</c> from Plotly.NET's guide compile. In C#, the method of
+        /// Plotly.NET 6 needs all 12 arguments.
+        /// </summary>
         public static Plotly.NET.Title init(string Text)
         {
             var title = new Plotly.NET.Title();
@@ -140,6 +145,7 @@ public static class ChartExtensions
     /// <summary>Shades a range of the horizontal axis, and names it at the top.</summary>
     public static GenericChart WithBand(this GenericChart chart, double from, double to, string text)
     {
+        // With yref = "paper", y runs from 0 at the plot's bottom to 1 at its top.
         var band = new
         {
             x0 = from,
@@ -171,7 +177,10 @@ public static class ChartExtensions
     private static GenericChart WithShape(this GenericChart chart, object attributes) =>
         Plotly.NET.Chart.withShape(SetAttributes(new Shape(), attributes), Append: true).Invoke(chart);
 
-    /// <summary>A constraint on the type would make reflection load the package.</summary>
+    /// <summary>
+    /// Copies an anonymous object's properties to a DynamicObj. T has no constraint that says so,
+    /// because reflection over this class would then load that package.
+    /// </summary>
     private static T SetAttributes<T>(T target, object attributes)
     {
         var members = (DynamicObj.DynamicObj)(object)target!;
@@ -207,7 +216,10 @@ public static class ChartExtensions
         return chart.WithUnit<TX>("xaxis").WithUnit<TY>("yaxis");
     }
 
-    /// <summary>The unit goes on the ticks, where no title can replace it.</summary>
+    /// <summary>
+    /// Marks an axis of TimeSpans as seconds. The unit goes on the ticks, because a later call may
+    /// replace the axis's title.
+    /// </summary>
     private static GenericChart WithUnit<T>(this GenericChart chart, string axisName)
     {
         if (typeof(T) != typeof(TimeSpan) && typeof(T) != typeof(TimeSpan?)) return chart;

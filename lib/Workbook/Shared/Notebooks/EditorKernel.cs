@@ -12,7 +12,8 @@ internal static class EditorKernel
         Assembly.GetEntryAssembly()?.GetName().Name == "Microsoft.DotNet.Interactive.App";
 
     /// <summary>
-    /// Makes the calling thread print under the cell of a compilation, and obey an interrupt. Only
+    /// A stage calls this from its own thread, with the id of the assembly that its cell was
+    /// compiled to. The thread then prints under that cell, and the token can interrupt it. Only
     /// our kernel offers this, in <c>Workbook.Site/Running/Host/StageThreads.cs</c>.
     /// </summary>
     public static Action<string, CancellationToken>? AdoptThread =>

@@ -7,7 +7,7 @@ internal static class ExerciseMarkup
 {
     /// <summary>Marks an output as the result of a check.</summary>
     /// <param name="output">The verdict as the reader sees it.</param>
-    /// <param name="name">Tells the checks of a lab apart: one test is not the whole part.</param>
+    /// <param name="name">The check's name. It tells one test from a whole part of a lab.</param>
     /// <param name="passed">Whether the check has passed.</param>
     public static MimeBundle AsCheck(this MimeBundle output, string name, bool passed)
     {

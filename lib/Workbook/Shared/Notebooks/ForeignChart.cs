@@ -46,13 +46,17 @@ internal static class ForeignChart
         if ((double?)layout["width"] == PlotlyNetSize) layout.Remove("width");
         if ((double?)layout["height"] == PlotlyNetSize) layout.Remove("height");
 
-        // Without this setting of the template, a few words such as "404" make an axis numeric.
+        // The default template, which we left out, has this setting. Without it, a few labels such
+        // as "404" would make an axis numeric.
         layout["autotypenumbers"] ??= "strict";
         WrapTitles(layout);
         return chart;
     }
 
-    /// <summary>Leaves out the default template, which takes a browser ten seconds.</summary>
+    /// <summary>
+    /// The chart as JSON. The default template is removed meanwhile, because serializing it takes
+    /// ten seconds in a browser.
+    /// </summary>
     private static string Serialize(Type type, object chart)
     {
         var layout = type.GetMethod("getLayout")!.Invoke(obj: null, [chart]);
@@ -71,7 +75,10 @@ internal static class ForeignChart
         }
     }
 
-    /// <summary>Each chart has its own copy of a template, so this color identifies it.</summary>
+    /// <summary>
+    /// A template's background color, by which we recognize the default template. Comparing
+    /// references would fail, because each chart has its own copy.
+    /// </summary>
     private static object? GetBackground(object? template)
     {
         var layout = GetMembers(template).GetValueOrDefault("layout");
@@ -97,7 +104,10 @@ internal static class ForeignChart
         return chart;
     }
 
-    /// <summary>A JSON string has no line break, so no label can pass for a variable.</summary>
+    /// <summary>
+    /// Parses the JSON in the script's line <c>var name = …</c>. No label can fake such a line,
+    /// because JSON strings hold no line breaks.
+    /// </summary>
     private static JsonNode? ReadVariable(string script, string name)
     {
         var prefix = $"var {name} = ";

@@ -52,6 +52,7 @@ internal static class ForeignChartAlt
         var other => $"Chart of the kind “{other}”",
     };
 
+    /// <summary>Plotly draws lines unless the trace has a mode without them.</summary>
     private static bool IsLine(JsonObject trace) =>
         trace["mode"]?.ToString().Contains("lines", StringComparison.Ordinal) ?? true;
 
@@ -78,7 +79,8 @@ internal static class ForeignChartAlt
 
     private static string? DescribePoints(JsonObject trace)
     {
-        // The places of a graph's nodes mean nothing, so only their labels count.
+        // GraphChart draws its nodes as such a trace. Their coordinates mean nothing, so we list
+        // only their labels.
         if (trace["hoverinfo"]?.ToString() == "text" && trace["text"] is JsonArray { Count: <= MaxLabels } labels)
             return string.Join(", ", labels);
 

@@ -48,6 +48,7 @@ internal static class GraphChart
         foreach (var (from, to) in arrows.Where(link => link.From != link.To))
             chart = chart.WithAnnotation(CreateArrow(nodes[from], nodes[to], colorOf(from)));
 
+        // The ring has radius 1. The ranges leave room around it for circles and labels.
         chart = chart.WithLayoutStyle(new
         {
             xaxis = new { visible = false, range = new[] { -1.45, 1.45 } },
@@ -93,6 +94,7 @@ internal static class GraphChart
 
         int CountLinks(string name) => links.Count(link => link.From == name || link.To == name);
 
+        // A circle's area shows its value, so the diameter grows with the square root.
         Node CreateNode(string name, double x, double y) =>
             new(name, x, y, LargestDiameter * Math.Sqrt(valueByNode[name] / valueByNode.Values.Max()));
     }
@@ -106,6 +108,9 @@ internal static class GraphChart
         return node.Y > 0 ? "top center" : "bottom center";
     }
 
+    /// <summary>
+    /// Plotly's arrow leads from (ax, ay) to (x, y). A standoff is the gap at one end.
+    /// </summary>
     private static object CreateArrow(Node from, Node to, string color) => new
     {
         text = "",

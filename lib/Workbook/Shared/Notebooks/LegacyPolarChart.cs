@@ -8,6 +8,7 @@ internal static class LegacyPolarChart
     /// <summary>Rewrites such a chart in today's form. Any other chart stays as it is.</summary>
     public static void UpgradeChart(JsonArray data, JsonObject layout)
     {
+        // An old polar trace has radii in "r" and angles in "t".
         var traces = data.OfType<JsonObject>()
             .Where(trace => trace.ContainsKey("r") && trace.ContainsKey("t"))
             .ToList();

@@ -20,8 +20,8 @@ public static class NotebookSetup
         : [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain];
 
     /// <summary>
-    /// A cell sees only those assemblies beside the library that the library refers to. This list
-    /// makes it refer to both packages.
+    /// A cell can use an assembly in the library's folder only if the library refers to it. This
+    /// list exists to create those references to both packages.
     /// </summary>
     internal static Type[] ReferencedChartTypes => [typeof(Plotly.NET.CSharp.Chart), typeof(XPlot.Plotly.Chart)];
 
@@ -63,6 +63,7 @@ public static class NotebookSetup
     /// </summary>
     private static void UseOwnFSharp()
     {
+        // An earlier call has already done the work if our load context exists.
         if (AssemblyLoadContext.All.Any(context => context.Name == nameof(NotebookSetup))) return;
 
         var folder = Path.GetDirectoryName(typeof(NotebookSetup).Assembly.Location)!;
@@ -87,8 +88,10 @@ public static class NotebookSetup
         RegisterChartOf(arguments.LoadedAssembly);
 
     /// <summary>
-    /// Each kernel has its own version of the formatter, and a program has none. This method also
-    /// runs while Workbook.Engine is loading, so it may use only that assembly's constants.
+    /// If the assembly is a chart package, tells the kernel how to show its charts. We find the
+    /// kernel's Formatter by reflection, because each kernel has its own version, and a plain
+    /// program has none. This method also runs while Workbook.Engine is loading, so it may use
+    /// nothing of that assembly but constants.
     /// </summary>
     private static void RegisterChartOf(Assembly assembly)
     {

@@ -61,7 +61,7 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
     /// <summary>The figure's name and subject. It says so if our numbers were fitted.</summary>
     public string Title => Fitted.Length == 0 ? $"{Name}: {About}" : $"{Name} (fitted): {About}";
 
-    /// <summary>A number.</summary>
+    /// <summary>The number with this panel, category and series.</summary>
     /// <exception cref="ArgumentException">There is none, or more than one.</exception>
     public PaperNumber this[string panel, string category, string series]
     {
