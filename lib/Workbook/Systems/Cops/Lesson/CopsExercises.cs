@@ -35,7 +35,7 @@ public static class CopsExercises
         try
         {
             var causality = CausalHistory.Parse(history).IsCausal();
-            if (causality.Anomaly == "divergent order") return ExerciseResult.Right(causality.Reason);
+            if (causality.Anomaly == Causality.DivergentOrder) return ExerciseResult.Right(causality.Reason);
             return ExerciseResult.NotYet(causality.Verdict == Verdict.Yes
                 ? "Nobody disagrees here."
                 : $"It is not even causal. {causality.Reason}");

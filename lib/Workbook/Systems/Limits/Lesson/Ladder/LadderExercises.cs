@@ -43,10 +43,10 @@ public static class LadderExercises
     {
         ExerciseResult[] results =
         [
-            CheckGuarantee("read your writes", readYourWrites),
-            CheckGuarantee("monotonic reads", monotonicReads),
-            CheckGuarantee("monotonic writes", monotonicWrites),
-            CheckGuarantee("writes follow reads", writesFollowReads),
+            CheckGuarantee(Causality.ReadYourWrites, readYourWrites),
+            CheckGuarantee(Causality.MonotonicReads, monotonicReads),
+            CheckGuarantee(Causality.MonotonicWrites, monotonicWrites),
+            CheckGuarantee(Causality.WritesFollowReads, writesFollowReads),
         ];
         return results.FirstOrDefault(result => !result.IsRight)
             ?? ExerciseResult.Right("Each history breaks its guarantee. Causal consistency forbids all four.");

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Stages;
 
@@ -258,5 +259,5 @@ public sealed class LadderToy : Toy
     }
 
     private bool IsLongFork() => VerdictOf(Rung.SnapshotIsolationName).Holds == false
-        && _history!.Transactions.IsSnapshotIsolated().Anomaly == "G-nonadjacent long fork";
+        && _history!.Transactions.IsSnapshotIsolated().Anomaly == $"{Anomalies.GNonadjacent} {Anomalies.LongFork}";
 }

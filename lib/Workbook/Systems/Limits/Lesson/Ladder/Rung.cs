@@ -86,7 +86,7 @@ internal sealed partial record Rung(
     private static RungVerdict JudgeCausal(LadderHistory history, bool mustConverge)
     {
         var verdict = history.Sessions!.IsCausal();
-        var isAnomalyAllowed = !mustConverge && verdict.Anomaly == "divergent order";
+        var isAnomalyAllowed = !mustConverge && verdict.Anomaly == Causality.DivergentOrder;
         if (verdict.Verdict == Verdict.Yes || isAnomalyAllowed)
         {
             var ending = mustConverge ? ", and no two clients disagree on the order of a key’s writes." : ".";
