@@ -5,12 +5,18 @@
 // cell's own HTML. After a failed download, the promise waits for the reader to try again.
 (function () {
   const { address } = document.currentScript.dataset;
-  let plotly;
-  const load = async () => {
-    if (document.readyState !== "complete") await new Promise(done => addEventListener("load", done));
-    const attempt = tell => downloads.load([address], tell);
+  let loadPromise;
+  const loadPlotly = async () => {
+    if (document.readyState !== "complete") await new Promise(resolve => addEventListener("load", resolve));
+    const download = onProgress => downloads.load([address], onProgress);
     const onFailure = () => document.body.classList.add("without-plotly");
-    await downloadNotices.insist("the figures", attempt, { places: ".figure, .wb-figure", onFailure });
+    await downloadNotices.insist("the figures", download, { places: ".figure, .wb-figure", onFailure });
   };
-  Object.defineProperty(window, "workbookPlotly", { get: () => plotly ??= load(), set() { } });
+  Object.defineProperty(window, "workbookPlotly", {
+    get() {
+      loadPromise ??= loadPlotly();
+      return loadPromise;
+    },
+    set() { },
+  });
 })();

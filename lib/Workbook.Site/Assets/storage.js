@@ -5,19 +5,22 @@
   const key = "workbook.all-pages.v1";
 
   // Adds a page's changes, and answers with those of all pages; with null if the storage refuses.
-  function exchange(theirs = {}) {
+  function exchangeChanges(pageChanges = {}) {
     try {
-      const all = JSON.parse(localStorage.getItem(key)) ?? {};
-      for (const [item, change] of Object.entries(theirs)) if (!(all[item]?.at >= change.at)) all[item] = change;
-      localStorage.setItem(key, JSON.stringify(all));
+      const allChanges = JSON.parse(localStorage.getItem(key)) ?? {};
+      for (const [item, change] of Object.entries(pageChanges)) {
+        const isKnown = allChanges[item]?.at >= change.at;
+        if (!isKnown) allChanges[item] = change;
+      }
+      localStorage.setItem(key, JSON.stringify(allChanges));
       // Files have no origin that a message could name. No page of the web can embed a file.
-      parent.postMessage(all, "*");
+      parent.postMessage(allChanges, "*");
     } catch {
       parent.postMessage(null, "*");
     }
   }
 
-  addEventListener("message", event => { if (event.source === parent) exchange(event.data); });
-  addEventListener("storage", event => { if (event.key === key) exchange(); });
-  addEventListener("pageshow", () => exchange());
+  addEventListener("message", event => { if (event.source === parent) exchangeChanges(event.data); });
+  addEventListener("storage", event => { if (event.key === key) exchangeChanges(); });
+  addEventListener("pageshow", () => exchangeChanges());
 })();

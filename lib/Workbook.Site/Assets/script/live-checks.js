@@ -14,7 +14,8 @@ export const liveChecks = (function liveChecks() {
   function run(sources, tell) {
     const key = JSON.stringify(sources);
     if (!runs.has(key)) {
-      const outputs = [], listeners = [];
+      const outputs = [];
+      const listeners = [];
       const html = runner.runAside(sources, (what, ...values) => {
         if (what === "load") listeners.forEach(listener => listener?.(values[0]));
         if (what === "show") outputs[values[0]] = values[1];
@@ -32,7 +33,9 @@ export const liveChecks = (function liveChecks() {
 
   // Tries each version of the cells, until one shows the stage.
   async function findName(versions, place, tell) {
-    const { content } = Object.assign(document.createElement("template"), { innerHTML: await run(versions[0], tell) });
+    const template = document.createElement("template");
+    template.innerHTML = await run(versions[0], tell);
+    const { content } = template;
     const data = content.querySelectorAll(".wb-check .wb-stage > script")[place];
     if (!data && versions.length > 1) return findName(versions.slice(1), place, tell);
     if (!data) throw new Error(content.querySelector(".failure pre")?.textContent ?? "The check has no run to play.");
@@ -41,18 +44,23 @@ export const liveChecks = (function liveChecks() {
 
   // The members of a channel (channel.js) for a check's stage; null if its code is unknown.
   function openCheck(stage) {
-    const output = stage.closest(".output"), origin = origins.get(output);
-    const sources = origin?.sources ?? cellRuns.sourcesOf(stage)?.slice(0, cellText.number(stage.closest(".cell")) + 1);
+    const output = stage.closest(".output");
+    const origin = origins.get(output);
+    const sources = origin?.sources
+      ?? cellRuns.sourcesOf(stage)?.slice(0, cellText.number(stage.closest(".cell")) + 1);
     if (!sources) return null;
     const place = [...output.parentElement.querySelectorAll(".wb-check .wb-stage")].indexOf(stage);
     const schedule = stage.closest(".wb-check").getAttribute("data-schedule");
     const versions = [skipSearch(sources), sources];
+    let name = null;
     // The name holds as long as `runs` is this map.
-    let name = null, validFor = origin ? null : runs;
+    let validFor = origin ? null : runs;
 
     async function ask(topic, question, tell) {
       if (validFor !== runs) {
-        name = `${await findName(runs.has(JSON.stringify(sources)) ? [sources] : versions, place, tell)} ${schedule}`;
+        const hasRun = runs.has(JSON.stringify(sources));
+        const checkName = await findName(hasRun ? [sources] : versions, place, tell);
+        name = `${checkName} ${schedule}`;
         validFor = runs;
       }
       return window.workbookPage.ask(topic, question.replace(/.*/, own => name ?? own), tell).catch(error => {

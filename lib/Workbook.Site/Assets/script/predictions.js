@@ -8,144 +8,156 @@ import { courseKey } from "./shared-storage.js";
   // without a guess.
   const covers = window.workbookCovers;
   const boxes = [...document.querySelectorAll(".prediction[data-cell]")];
-  const paints = new Map();
-  const linked = new Set();
-  takeOver(boxes);
-  for (const box of boxes) prepare(box);
+  const redrawByCell = new Map();
+  const cellsOpenedByLink = new Set();
+  migrateOldGuesses(boxes);
+  for (const box of boxes) setUpPrediction(box);
 
-  function keptOf(cell) {
-    return progress.read().lectures[progress.page]?.predictions[cell] ?? { pick: null, text: "", shown: false, at: 0 };
+  function readPrediction(cell) {
+    return progress.read().lectures[progress.page]?.predictions[cell]
+      ?? { pick: null, text: "", shown: false, at: 0 };
   }
 
-  function keepFor(cell, change) {
-    const prediction = { ...keptOf(cell), ...change, at: Date.now() };
+  function savePrediction(cell, change) {
+    const prediction = { ...readPrediction(cell), ...change, at: Date.now() };
     progress.update(state => { progress.lecture(state, progress.page).predictions[cell] = prediction; });
   }
 
-  function prepare(box) {
+  function setUpPrediction(box) {
     const cell = box.dataset.cell;
     const answer = Number(box.dataset.answer) || null;
-    const picks = [...box.querySelectorAll("input[type=radio]")];
-    const text = box.querySelector("textarea");
-    const reveal = box.querySelector(".reveal");
-    const until = box.querySelector(".until");
-    const kept = () => keptOf(cell), keep = change => keepFor(cell, change);
-    const isDone = () => kept().shown || (!reveal && kept().pick !== null);
-    const picked = () => Number(picks.find(pick => pick.checked)?.value) || null;
+    const radios = [...box.querySelectorAll("input[type=radio]")];
+    const textarea = box.querySelector("textarea");
+    const revealButton = box.querySelector(".reveal");
+    const coverNote = box.querySelector(".until");
+    const isDone = () => readPrediction(cell).shown || (!revealButton && readPrediction(cell).pick !== null);
+    const readPick = () => Number(radios.find(radio => radio.checked)?.value) || null;
 
-    function commit() {
-      const pick = picked();
-      if (answer !== null && pick !== null) answers.note(progress.page, questionOf(box), [String(pick)], pick === answer);
-      keep({ pick, shown: true });
+    function commitGuess() {
+      const pick = readPick();
+      if (answer !== null && pick !== null)
+        answers.note(progress.page, questionOf(box), [String(pick)], pick === answer);
+      savePrediction(cell, { pick, shown: true });
       uncover(cell);
     }
 
-    let wasDone = false;
-    function paint() {
-      const { pick, text: guess } = kept();
-      const done = isDone();
-      if (done || wasDone) picks.forEach(input => { input.checked = Number(input.value) === pick; });
-      if (text && document.activeElement !== text) text.value = guess;
-      for (const input of picks) {
-        const [value, choice] = [Number(input.value), input.closest(".choice")];
-        const isRight = done && value === answer;
-        const isWrong = done && answer !== null && value === pick && pick !== answer;
+    let wasFinished = false;
+    function redraw() {
+      const { pick, text: guess } = readPrediction(cell);
+      const isFinished = isDone();
+      if (isFinished || wasFinished) radios.forEach(input => { input.checked = Number(input.value) === pick; });
+      if (textarea && document.activeElement !== textarea) textarea.value = guess;
+      for (const input of radios) {
+        const value = Number(input.value);
+        const choice = input.closest(".choice");
+        const isRight = isFinished && value === answer;
+        const isWrong = isFinished && answer !== null && value === pick && pick !== answer;
         choice.classList.toggle("right", isRight);
         choice.classList.toggle("wrong", isWrong);
-        writeText(choice.querySelector(".mark"), isRight ? "✓ correct" : isWrong ? "✗ your guess" : "");
-        if (reveal) input.setAttribute("aria-disabled", String(done));
+        const mark = choice.querySelector(".mark");
+        if (isRight) writeText(mark, "✓ correct");
+        else writeText(mark, isWrong ? "✗ your guess" : "");
+        if (revealButton) input.setAttribute("aria-disabled", String(isFinished));
       }
-      if (reveal) {
-        writeText(reveal, done ? "Hide the answer and try again" : "Show what happens");
-        reveal.hidden = !done && covers.isOpen(cell);
-        until.hidden = covers.isOpen(cell);
+      if (revealButton) {
+        writeText(revealButton, isFinished ? "Hide the answer and try again" : "Show what happens");
+        revealButton.hidden = !isFinished && covers.isOpen(cell);
+        coverNote.hidden = covers.isOpen(cell);
       }
-      if (done) covers.tell(cell);
+      if (isFinished) covers.tell(cell);
       else covers.untell(cell);
-      writeText(box.querySelector(".said"), done ? said(pick, guess) : "");
-      wasDone = done;
+      writeText(box.querySelector(".said"), isFinished ? describeGuess(pick, guess) : "");
+      wasFinished = isFinished;
     }
 
-    function said(pick, guess) {
-      if (answer !== null && pick !== null) return pick === answer ? "You were right." : box.querySelector(".reason") ? "Not quite." : "Not quite. Can you say why?";
-      return pick !== null || guess.trim() !== "" ? "Compare your guess with what happens." : "You skipped this prediction.";
+    function describeGuess(pick, guess) {
+      if (pick === null && guess.trim() === "") return "You skipped this prediction.";
+      if (pick === null || answer === null) return "Compare your guess with what happens.";
+      if (pick === answer) return "You were right.";
+      return box.querySelector(".reason") ? "Not quite." : "Not quite. Can you say why?";
     }
 
     // The arrow keys only move through the choices. Space, Enter or the button picks one.
-    let isWalking = false;
+    let isUsingArrows = false;
     box.querySelector(".choices")?.addEventListener("keydown", event => {
-      isWalking = event.key.startsWith("Arrow");
+      isUsingArrows = event.key.startsWith("Arrow");
       if (event.key !== "Enter" || !event.target.matches("input")) return;
       event.preventDefault();
-      if (picked() && !isDone()) commit();
+      if (readPick() && !isDone()) commitGuess();
     });
-    for (const pick of picks) {
-      pick.addEventListener("click", event => {
-        if (reveal && isDone()) event.preventDefault();
-        else if (!isWalking) commit();
-        isWalking = false;
+    for (const radio of radios) {
+      radio.addEventListener("click", event => {
+        if (revealButton && isDone()) event.preventDefault();
+        else if (!isUsingArrows) commitGuess();
+        isUsingArrows = false;
       });
-      pick.addEventListener("keydown", event => { if (event.key === " " && pick.checked && !isDone()) commit(); });
+      radio.addEventListener("keydown", event => {
+        if (event.key === " " && radio.checked && !isDone()) commitGuess();
+      });
     }
-    reveal?.addEventListener("click", () => {
-      if (!isDone()) return commit();
-      linked.delete(cell);
-      keep({ pick: null, shown: false });
+    revealButton?.addEventListener("click", () => {
+      if (!isDone()) return commitGuess();
+      cellsOpenedByLink.delete(cell);
+      savePrediction(cell, { pick: null, shown: false });
     });
-    text?.addEventListener("input", () => keep({ text: text.value }));
-    paints.set(cell, paint);
-    paint();
+    textarea?.addEventListener("input", () => savePrediction(cell, { text: textarea.value }));
+    redrawByCell.set(cell, redraw);
+    redraw();
   }
 
   function uncover(cell) {
     covers.open(cell);
-    paints.get(cell)?.();
+    redrawByCell.get(cell)?.();
     // Content that was drawn while hidden now measures its width again.
     dispatchEvent(new Event("resize"));
-    document.querySelectorAll(`.covered[data-of="${cell}"] .js-plotly-plot`).forEach(plot => window.Plotly?.Plots.resize(plot));
+    document.querySelectorAll(`.covered[data-of="${cell}"] .js-plotly-plot`)
+      .forEach(plot => window.Plotly?.Plots.resize(plot));
   }
 
   // A link into covered content uncovers it. So does a link to a step of a covered replay.
-  function follow() {
+  function uncoverLinkTarget() {
     const id = fragmentId(location.hash);
     if (!id) return;
-    const target = document.getElementById(id) ?? [...document.querySelectorAll(".covered [id]")].find(element => id.startsWith(element.id + "-"));
+    const target = document.getElementById(id)
+      ?? [...document.querySelectorAll(".covered [id]")].find(element => id.startsWith(element.id + "-"));
     const cell = target?.closest(".covered")?.dataset.of;
     if (!cell || covers.isOpen(cell)) return;
-    linked.add(cell);
+    cellsOpenedByLink.add(cell);
     uncover(cell);
   }
-  addEventListener("hashchange", follow);
-  follow();
+  addEventListener("hashchange", uncoverLinkTarget);
+  uncoverLinkTarget();
 
   addEventListener("workbook:progress", () => {
     const state = progress.read();
     covers.showAll(state.showAll);
-    for (const [cell, paint] of paints) {
-      if (state.lectures[progress.page]?.predictions[cell]?.shown || linked.has(cell)) covers.open(cell);
+    for (const [cell, redraw] of redrawByCell) {
+      if (state.lectures[progress.page]?.predictions[cell]?.shown || cellsOpenedByLink.has(cell)) covers.open(cell);
       else covers.close(cell);
-      paint();
+      redraw();
     }
   });
 
   // A pick is forgotten when its question has changed.
   for (const box of boxes) {
-    const { cell } = box.dataset, old = answers.read().lectures[progress.page]?.[cell];
-    if (old && !answers.to(progress.page, questionOf(box)) && keptOf(cell).pick !== null) keepFor(cell, { pick: null, shown: false });
+    const { cell } = box.dataset;
+    const oldAnswer = answers.read().lectures[progress.page]?.[cell];
+    const hasQuestionChanged = oldAnswer && !answers.to(progress.page, questionOf(box));
+    if (hasQuestionChanged && readPrediction(cell).pick !== null) savePrediction(cell, { pick: null, shown: false });
   }
 
   // Older pages kept a guess under its place on the page.
-  function takeOver(boxes) {
+  function migrateOldGuesses(boxes) {
     try {
       boxes.forEach((box, index) => {
-        const old = courseKey(`workbook.answer.${location.pathname.split("/").pop()}.${index}`);
-        const text = localStorage.getItem(old);
+        const oldKey = courseKey(`workbook.answer.${location.pathname.split("/").pop()}.${index}`);
+        const text = localStorage.getItem(oldKey);
         if (text === null) return;
         if (text.trim()) progress.update(state => {
-          const all = progress.lecture(state, progress.page).predictions;
-          all[box.dataset.cell] ??= { pick: null, text, shown: false, at: 0 };
+          const predictionsByCell = progress.lecture(state, progress.page).predictions;
+          predictionsByCell[box.dataset.cell] ??= { pick: null, text, shown: false, at: 0 };
         });
-        if (progress.isKept()) localStorage.removeItem(old);
+        if (progress.isKept()) localStorage.removeItem(oldKey);
       });
     } catch { /* nothing is kept where the browser forbids it */ }
   }

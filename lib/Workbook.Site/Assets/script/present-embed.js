@@ -3,13 +3,16 @@ import { stageQuery } from "./stage-links.js";
 
 // Copies an iframe that shows the stage at its current step, and says what to do with it.
 export function offerEmbedding(name, stage) {
-  const published = document.querySelector("link[rel=canonical]")?.href;
-  const address = new URL(stageQuery(name, stage), published ?? location.href);
+  const publishedUrl = document.querySelector("link[rel=canonical]")?.href;
+  const address = new URL(stageQuery(name, stage), publishedUrl ?? location.href);
   const isLocal = ({ protocol, hostname }) =>
     protocol === "file:" || /^(127\.[\d.]+|0\.0\.0\.0|\[::1\]|(.+\.)?localhost)$/.test(hostname);
-  const advice = isLocal(address)
-    ? "This address works only on your computer. For your students, publish the site, and press Embed there."
-    : isLocal(location) ? "This address leads to the published site, so publish your latest changes first." : "";
+  let advice = "";
+  if (isLocal(address))
+    advice = "This address works only on your computer. For your students, publish the site, and press Embed there.";
+  else if (isLocal(location))
+    advice = "This address leads to the published site, so publish your latest changes first.";
+
   const frame = element("iframe", {
     src: address, title: stage.data.title, width: 960, height: 540, style: "max-width: 100%; border: 0",
     allowfullscreen: "",
@@ -26,6 +29,7 @@ export function offerEmbedding(name, stage) {
   dialog.showModal();
   code.select();
   // Unlike the newer clipboard interface, this also works from a file, over HTTP and in a frame.
-  status.textContent = `${document.execCommand("copy") ? "Copied. Paste it" : "Copy this, and paste it"}`
-    + " into the HTML of your course page or slides.";
+  const isCopied = document.execCommand("copy");
+  const instruction = isCopied ? "Copied. Paste it" : "Copy this, and paste it";
+  status.textContent = `${instruction} into the HTML of your course page or slides.`;
 }

@@ -4,10 +4,10 @@
 // So all labels grow alike, and no view needs a second style.
 export class SlideFit {
   // The smallest slides, in pixels. An upright window gets the layout for a phone.
-  static wide = { width: 1024, height: 540 };
-  static upright = { width: 390, height: 540 };
+  static wideSize = { width: 1024, height: 540 };
+  static uprightSize = { width: 390, height: 540 };
   // A stage that still overflows at this share of the largest scale scrolls instead.
-  static leastShare = 0.5;
+  static minScaleShare = 0.5;
 
   scale = 1;
   isRehearsing = false;
@@ -23,8 +23,8 @@ export class SlideFit {
   }
 
   // This is 0 in a frame that its page has hidden.
-  get largest() {
-    const { width, height } = innerWidth > innerHeight ? SlideFit.wide : SlideFit.upright;
+  get maxScale() {
+    const { width, height } = innerWidth > innerHeight ? SlideFit.wideSize : SlideFit.uprightSize;
     return Math.min(innerWidth / width, innerHeight / height);
   }
 
@@ -38,21 +38,24 @@ export class SlideFit {
   }
 
   shrink() {
-    while (this.largest && this.overflows && this.scale > SlideFit.leastShare * this.largest)
+    while (this.maxScale && this.overflows && this.scale > SlideFit.minScaleShare * this.maxScale)
       this.setScale(this.scale * 0.97);
     this.slide.classList.toggle("overflowing", this.overflows);
   }
 
   // Tries every step of the scenario before the next paint, so that all steps have the same scale.
   refit() {
-    if (!this.largest || !this.slide.isConnected) return;
-    const { stage } = this, { guide, isStill } = stage, { scenario, place, isAsking } = guide;
-    this.setScale(this.largest);
+    if (!this.maxScale || !this.slide.isConnected) return;
+    const { stage } = this;
+    const { guide, isStill } = stage;
+    const { scenario, place, isAsking } = guide;
+    this.setScale(this.maxScale);
     if (scenario) {
-      this.isRehearsing = stage.isStill = true;
+      stage.isStill = true;
+      this.isRehearsing = true;
       // The round ends at the current step.
-      for (const each of scenario.steps.keys()) {
-        guide.go(scenario, (place + 1 + each) % scenario.steps.length);
+      for (const offset of scenario.steps.keys()) {
+        guide.go(scenario, (place + 1 + offset) % scenario.steps.length);
         this.shrink();
       }
       if (isAsking) guide.goOn();
@@ -61,13 +64,14 @@ export class SlideFit {
       this.isRehearsing = false;
     }
     this.shrink();
-    this.fitted = { scenario, scale: this.scale };
+    this.lastFit = { scenario, scale: this.scale };
   }
 
   // A step has begun. Free play may have needed a smaller scale than the story does.
   follow() {
-    const { fitted, stage: { guide } } = this;
-    if (fitted?.scenario !== guide.scenario) this.refit();
-    else if (fitted.scale !== this.scale) this.setScale(fitted.scale);
+    const { lastFit } = this;
+    const { guide } = this.stage;
+    if (lastFit?.scenario !== guide.scenario) this.refit();
+    else if (lastFit.scale !== this.scale) this.setScale(lastFit.scale);
   }
 }

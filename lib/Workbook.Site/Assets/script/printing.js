@@ -8,39 +8,44 @@ import { element, isShortcut } from "./element.js";
   addEventListener("keydown", event => {
     if (!isShortcut(event, "p")) return;
     // A reader who presses the keys again does not want to wait, and gets the browser's own print.
-    if (notice) return void done();
+    if (notice) return removeNotice();
     event.preventDefault();
     drawAndPrint();
   });
-  addEventListener("workbook:print", () => notice ?? drawAndPrint());
+  addEventListener("workbook:print", () => { if (!notice) drawAndPrint(); });
 
   async function drawAndPrint() {
-    const mine = notice = element("p", { class: "notice floating", role: "status" }, "The figures are being drawn for printing. To print without them, press Ctrl+P or ⌘P.");
+    const ownNotice = element("p", { class: "notice floating", role: "status" },
+      "The figures are being drawn for printing. To print without them, press Ctrl+P or ⌘P.");
+    notice = ownNotice;
     document.body.append(notice);
-    const work = [];
-    dispatchEvent(new CustomEvent("beforeprint", { detail: work }));
-    await Promise.allSettled(work);
-    if (notice !== mine) return;
-    done();
+    const drawingPromises = [];
+    dispatchEvent(new CustomEvent("beforeprint", { detail: drawingPromises }));
+    await Promise.allSettled(drawingPromises);
+    if (notice !== ownNotice) return;
+    removeNotice();
     print();
   }
 
-  function done() {
+  function removeNotice() {
     notice.remove();
     notice = null;
   }
 
   // Each of these places is hidden or emptied when its picture arrives.
   addEventListener("beforeprint", () => {
-    for (const place of document.querySelectorAll(".in-words, .wb-figure:not([data-drawn]), [data-later]"))
-      if (!place.querySelector(".not-ready")) place.append(element("i", { class: "not-ready" }, "This picture was not ready. Print once more to get it."));
+    for (const place of document.querySelectorAll(".in-words, .wb-figure:not([data-drawn]), [data-later]")) {
+      if (place.querySelector(".not-ready")) continue;
+      place.append(element("i", { class: "not-ready" }, "This picture was not ready. Print once more to get it."));
+    }
   });
 
   // A plot that could not be drawn anew for the paper is scaled to fit it.
-  addEventListener("beforeprint", fit);
-  function fit() {
+  addEventListener("beforeprint", fitPlotsToPaper);
+  function fitPlotsToPaper() {
     for (const svg of document.querySelectorAll(".main-svg[width]"))
       svg.setAttribute("viewBox", `0 0 ${svg.getAttribute("width")} ${svg.getAttribute("height")}`);
   }
-  addEventListener("afterprint", () => document.querySelectorAll(".main-svg").forEach(svg => svg.removeAttribute("viewBox")));
+  addEventListener("afterprint", () =>
+    document.querySelectorAll(".main-svg").forEach(svg => svg.removeAttribute("viewBox")));
 })();

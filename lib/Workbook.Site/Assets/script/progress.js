@@ -7,60 +7,81 @@ import { progress } from "./progress-store.js";
   // The rings of the lectures, the table of "Your progress", and the first page's "Continue".
   const dialog = document.getElementById("progress");
   if (!dialog) return;
-  const all = selector => [...document.querySelectorAll(selector)];
-  const say = (selector, text) => all(selector).forEach(place => writeText(place, text));
+  const findAll = selector => [...document.querySelectorAll(selector)];
+  const writeToAll = (selector, text) => findAll(selector).forEach(place => writeText(place, text));
 
-  function words({ isBegun, right, counted, missed, passed, exercises, won }) {
+  function describeLecture({ isBegun, right, counted, missed, passed, exercises, won }) {
     if (!isBegun) return "not started";
-    return [counted.length && `${right} of ${counted.length} questions right`, missed && `${missed} missed`,
-      exercises && `${passed} of ${exercises} exercises done`, won && `${won} ${won === 1 ? "challenge" : "challenges"} won`]
-      .filter(Boolean).join(", ");
+    const phrases = [];
+    if (counted.length) phrases.push(`${right} of ${counted.length} questions right`);
+    if (missed) phrases.push(`${missed} missed`);
+    if (exercises) phrases.push(`${passed} of ${exercises} exercises done`);
+    if (won) phrases.push(`${won} ${won === 1 ? "challenge" : "challenges"} won`);
+    return phrases.join(", ");
   }
 
   function paintLecture(lecture) {
     const { done, missed, total, right, counted, passed, exercises, won } = lecture;
-    const own = `[data-lecture="${CSS.escape(lecture.name)}"]`, outOf = (part, whole) => whole > 0 ? `${part} of ${whole}` : "–";
-    for (const ring of all(`.state${own}`)) {
+    const lectureSelector = `[data-lecture="${CSS.escape(lecture.name)}"]`;
+    const formatFraction = (part, whole) => whole > 0 ? `${part} of ${whole}` : "–";
+    const donePercent = 100 * done / (total || 1);
+    const missedPercent = 100 * missed / (total || 1);
+    for (const ring of findAll(`.state${lectureSelector}`)) {
       ring.classList.toggle("done", total > 0 && done === total);
-      ring.querySelector(".part").setAttribute("stroke-dasharray", `${100 * done / (total || 1)} 200`);
-      ring.querySelector(".missed").setAttribute("stroke-dasharray", `0 ${100 * done / (total || 1)} ${100 * missed / (total || 1)} 200`);
-      ring.title = words(lecture);
+      ring.querySelector(".part").setAttribute("stroke-dasharray", `${donePercent} 200`);
+      ring.querySelector(".missed").setAttribute("stroke-dasharray", `0 ${donePercent} ${missedPercent} 200`);
+      ring.title = describeLecture(lecture);
     }
-    say(`.state${own} .words`, `, ${words(lecture)}`);
-    [outOf(right, counted.length), missed || "–", outOf(passed, exercises), won || "–"]
-      .forEach((text, column) => say(`#progress ${own} td:nth-of-type(${column + 1})`, String(text)));
+    writeToAll(`.state${lectureSelector} .words`, `, ${describeLecture(lecture)}`);
+    const row = [formatFraction(right, counted.length), missed || "–", formatFraction(passed, exercises), won || "–"];
+    for (const [column, text] of row.entries())
+      writeToAll(`#progress ${lectureSelector} td:nth-of-type(${column + 1})`, String(text));
   }
 
-  const painted = new Map();
-  function paint() {
-    const state = progress.read(), lectures = mastery.lectures();
+  // Rounding never gives 0 or 100.
+  function toPercent(done, total) {
+    if (done === 0) return 0;
+    if (done === total) return 100;
+    return Math.min(99, Math.ceil(100 * done / total));
+  }
+
+  const descriptionsByLecture = new Map();
+  function paintProgress() {
+    const state = progress.read();
+    const lectures = mastery.lectures();
     // A new reader has nothing to count, and downloads nothing for it.
-    if (Object.keys({ ...state.lectures, ...answers.read().lectures }).length + state.challenges.length > 0) load();
+    const begunLectures = Object.keys({ ...state.lectures, ...answers.read().lectures });
+    if (begunLectures.length > 0 || state.challenges.length > 0) loadMastery();
     for (const lecture of lectures) {
-      if (painted.get(lecture.name) !== words(lecture)) paintLecture(lecture);
-      painted.set(lecture.name, words(lecture));
+      if (descriptionsByLecture.get(lecture.name) !== describeLecture(lecture)) paintLecture(lecture);
+      descriptionsByLecture.set(lecture.name, describeLecture(lecture));
     }
-    const [done, total, due] = ["done", "total", "due"].map(part => lectures.reduce((sum, lecture) => sum + lecture[part], 0));
-    const percent = done === 0 ? 0 : done === total ? 100 : Math.min(99, Math.ceil(100 * done / total));
-    say(".percent", done > 0 ? `${percent} %` : "");
-    say(".due-count", due > 0 ? `${due} due` : "");
+    const sumOf = property => lectures.reduce((sum, lecture) => sum + lecture[property], 0);
+    const done = sumOf("done");
+    const due = sumOf("due");
+    const percent = toPercent(done, sumOf("total"));
+    writeToAll(".percent", done > 0 ? `${percent} %` : "");
+    writeToAll(".due-count", due > 0 ? `${due} due` : "");
     dialog.querySelector(".show-all").checked = state.showAll;
     paintFirstPage(state.last, percent);
   }
 
-  function paintFirstPage(last, percent) {
-    const resume = document.querySelector(".resume"), lecture = mastery.links.get(last?.lecture);
-    if (resume) resume.hidden = !lecture;
-    if (!resume || !lecture) return;
-    resume.querySelector(".course-bar").setAttribute("value", percent);
-    say(".course-said", `${percent} % done`);
-    resume.querySelector(".go-on").href = lecture.href + (last.section ? `#${encodeURIComponent(last.section)}` : "");
-    say(".go-on", `Continue: ${lecture.title}${last.title ? `, “${last.title}”` : ""}`);
+  function paintFirstPage(lastPlace, percent) {
+    const resumeBox = document.querySelector(".resume");
+    const lecture = mastery.links.get(lastPlace?.lecture);
+    if (resumeBox) resumeBox.hidden = !lecture;
+    if (!resumeBox || !lecture) return;
+    resumeBox.querySelector(".course-bar").setAttribute("value", percent);
+    writeToAll(".course-said", `${percent} % done`);
+    const hash = lastPlace.section ? `#${encodeURIComponent(lastPlace.section)}` : "";
+    const sectionTitle = lastPlace.title ? `, “${lastPlace.title}”` : "";
+    resumeBox.querySelector(".go-on").href = lecture.href + hash;
+    writeToAll(".go-on", `Continue: ${lecture.title}${sectionTitle}`);
   }
 
   // Without a connection the rings stay empty, and the next change tries again.
-  const load = () => mastery.load().catch(() => {});
-  for (const button of all(".open-progress")) button.addEventListener("click", load);
-  addEventListener("workbook:progress", paint);
-  paint();
+  const loadMastery = () => mastery.load().catch(() => {});
+  for (const button of findAll(".open-progress")) button.addEventListener("click", loadMastery);
+  addEventListener("workbook:progress", paintProgress);
+  paintProgress();
 })();

@@ -3,11 +3,13 @@ import { downloads } from "./downloads.js";
 import { element, writeText } from "./element.js";
 import { liveChecks } from "./live-checks.js";
 
+// The groups: the indentation, the slashes if the line is off, the rest, and the statement alone.
 const keyLine = /^([ \t]*)(\/\/ ?)?((\S.*?) *\/\/ the key line)$/m;
 
 // Turns the key line into a comment, or back. The slashes replace spaces, so that no code moves.
 export const switchKeyLine = (code, isOn) => code.replace(keyLine, (line, indent, slashes, rest) => {
-  if (isOn === !slashes) return line;
+  const wasOn = !slashes;
+  if (isOn === wasOn) return line;
   return isOn ? indent.padEnd(4 * Math.ceil(indent.length / 4)) + rest : `${indent.slice(3)}// ${rest}`;
 });
 
@@ -15,7 +17,7 @@ export const switchKeyLine = (code, isOn) => code.replace(keyLine, (line, indent
 export class ProtocolBand {
   // The content of the recording's file (ProtocolRecording.cs), once it has loaded.
   recording = null;
-  loading = null;
+  loadPromise = null;
   // Called when the file has loaded, and when the reader has used the switch.
   onLoad = () => {};
   /** @type {(isOn: boolean) => void} */
@@ -27,10 +29,12 @@ export class ProtocolBand {
     this.cell = root.querySelector(".cell");
     this.check = root.querySelector("[data-judges]");
     this.toggle = element("input", { type: "checkbox", role: "switch", "aria-label": "The key line" });
-    this.label = element("label", { class: "key-switch" }, this.toggle, element("b", {}), element("code", { translate: "no" }));
+    this.label = element("label", { class: "key-switch" },
+      this.toggle, element("b", {}), element("code", { translate: "no" }));
     this.tabs = ["Code", "Result"].map(name => element("button", { type: "button" }, name));
-    root.prepend(element("div", { class: "protocol-bar" }, this.label, element("div", { class: "protocol-tabs" }, ...this.tabs)));
-    this.tabs.forEach((tab, place) => { tab.onclick = () => this.showTab(place === 1); });
+    const tabRow = element("div", { class: "protocol-tabs" }, ...this.tabs);
+    root.prepend(element("div", { class: "protocol-bar" }, this.label, tabRow));
+    this.tabs.forEach((tab, index) => { tab.onclick = () => this.showTab(index === 1); });
     this.toggle.onchange = () => {
       this.onSwitch(this.toggle.checked);
       this.revealKeyLine();
@@ -38,28 +42,32 @@ export class ProtocolBand {
     };
     this.showTab(false);
 
-    const near = new IntersectionObserver(entries => {
+    const observer = new IntersectionObserver(entries => {
       if (!entries.some(entry => entry.isIntersecting)) return;
-      near.disconnect();
+      observer.disconnect();
       this.revealKeyLine();
       this.load();
     }, { rootMargin: "200px" });
     // The workbench may have borrowed the check, and a tab may hide it.
-    for (const part of [root, this.check]) near.observe(part);
+    for (const part of [root, this.check]) observer.observe(part);
   }
 
   load() {
-    const download = tell => downloads.load([this.root.dataset.recording], tell);
-    return this.loading ??= downloadNotices.insist("the protocol's run", download, { places: ".protocol" }).then(([script]) => {
-      this.recording = script.json;
-      this.onLoad();
-      return this.recording;
-    });
+    const download = onProgress => downloads.load([this.root.dataset.recording], onProgress);
+    this.loadPromise ??= downloadNotices.insist("the protocol's run", download, { places: ".protocol" })
+      .then(([script]) => {
+        this.recording = script.json;
+        this.onLoad();
+        return this.recording;
+      });
+    return this.loadPromise;
   }
 
-  showTab(isRun) {
-    this.root.classList.toggle("shows-run", isRun);
-    this.tabs.forEach((tab, place) => { tab.setAttribute("aria-pressed", String(isRun === (place === 1))); });
+  showTab(showsResult) {
+    this.root.classList.toggle("shows-run", showsResult);
+    const [codeTab, resultTab] = this.tabs;
+    codeTab.setAttribute("aria-pressed", String(!showsResult));
+    resultTab.setAttribute("aria-pressed", String(showsResult));
     dispatchEvent(new CustomEvent("workbook:output", { detail: [] }));
   }
 
@@ -90,7 +98,8 @@ export class ProtocolBand {
 
   // Shows outputs of this protocol at the start of a place. Their stage can go on live.
   showOutputs(place, html, code) {
-    const { dataset } = this.root, isChanged = code !== this.recording.sources.at(-2);
+    const { dataset } = this.root;
+    const isChanged = code !== this.recording.sources.at(-2);
     const link = {
       page: this.root.querySelector(".onward")?.href.split("#")[0],
       cell: dataset.checkId ?? this.check.id,
@@ -106,6 +115,6 @@ export class ProtocolBand {
   }
 
   clearResult() {
-    for (const old of this.check.querySelectorAll(":scope > :not(.input, .run-bar)")) old.remove();
+    for (const output of this.check.querySelectorAll(":scope > :not(.input, .run-bar)")) output.remove();
   }
 }

@@ -12,10 +12,10 @@ import "./stages.js";
   stage.draw();
 
   // "Begin the course" does not tell a finished story again.
-  const begin = document.querySelector(".begin");
-  if (begin?.getAttribute("href") !== address.split("#")[0]) return;
-  begin.addEventListener("click", () => {
+  const beginLink = document.querySelector(".begin");
+  if (beginLink?.getAttribute("href") !== address.split("#")[0]) return;
+  beginLink.addEventListener("click", () => {
     const { latest, place } = stage.guide;
-    if (place + 1 === latest?.steps.length) begin.setAttribute("href", address);
+    if (place + 1 === latest?.steps.length) beginLink.setAttribute("href", address);
   });
 })();

@@ -7,204 +7,287 @@ import { withQuestions } from "./search-questions.js";
 (function search() {
   const button = document.getElementById("find");
   if (!button) return;
-  const most = 60, mostTerms = 5;
-  let dialog, input, list, count, find, isLoading = false, options = [], active = -1;
+  const maxResults = 60;
+  const maxTerms = 5;
+  let dialog;
+  let input;
+  let list;
+  let statusLine;
+  let findPlaces;
+  let isLoading = false;
+  let options = [];
+  let activeIndex = -1;
 
-  button.addEventListener("click", open);
-  addEventListener("workbook:search", open);
+  button.addEventListener("click", openDialog);
+  addEventListener("workbook:search", openDialog);
 
-  function open() {
-    if (!dialog) build();
+  function openDialog() {
+    if (!dialog) buildDialog();
     if (!dialog.open) dialog.showModal();
     input.select();
-    prepare();
+    prepareSearch();
   }
 
-  async function prepare() {
-    if (find || isLoading) return;
+  async function prepareSearch() {
+    if (findPlaces || isLoading) return;
     isLoading = true;
     const meter = downloadMeter();
-    count.replaceChildren("Loading the index…", meter);
+    statusLine.replaceChildren("Loading the index…", meter);
     try {
-      find = await load(meter.show);
-      if (!window.MiniSearch) count.before(element("p", { class: "search-count" }, "This site was made without its search engine, so the search forgives no typos."));
-      show();
+      findPlaces = await loadSearch(meter.show);
+      if (!window.MiniSearch) {
+        statusLine.before(element("p", { class: "search-count" },
+          "This site was made without its search engine, so the search forgives no typos."));
+      }
+      showResults();
     } catch (error) {
-      const again = error.offer ? downloadButton(error, () => { input.focus(); prepare(); }) : "";
-      if (document.getElementById("unfinished")) count.textContent = "The search comes when the site is finished.";
-      else count.replaceChildren(`Loading the index failed. ${error.message}`, again);
+      const retry = () => {
+        input.focus();
+        prepareSearch();
+      };
+      const retryButton = error.offer ? downloadButton(error, retry) : "";
+      if (document.getElementById("unfinished")) statusLine.textContent = "The search comes when the site is finished.";
+      else statusLine.replaceChildren(`Loading the index failed. ${error.message}`, retryButton);
     }
     isLoading = false;
   }
 
-  function build() {
+  function buildDialog() {
     dialog = element("dialog", { id: "search", class: "search", "aria-label": "Search" });
     dialog.innerHTML = `
       <div class="search-box">
-        <input type="search" role="combobox" aria-expanded="false" aria-controls="search-results" aria-autocomplete="list" aria-label="Search text, code and headings"
-          placeholder="Text, code or a heading" autocomplete="off" autocapitalize="off" spellcheck="false" enterkeyhint="go">
+        <input type="search" role="combobox" aria-expanded="false" aria-controls="search-results"
+          aria-autocomplete="list" aria-label="Search text, code and headings" placeholder="Text, code or a heading"
+          autocomplete="off" autocapitalize="off" spellcheck="false" enterkeyhint="go">
         <button type="button" class="search-close">Close</button>
       </div>
       <p class="search-count" role="status"></p>
       <div class="search-results" id="search-results" role="listbox" aria-label="Results"></div>
-      <p class="search-keys"><kbd>↑</kbd> <kbd>↓</kbd> choose <kbd>Enter</kbd> open <kbd>Esc</kbd> close <button type="button" class="search-help">All shortcuts</button></p>`;
+      <p class="search-keys"><kbd>↑</kbd> <kbd>↓</kbd> choose <kbd>Enter</kbd> open <kbd>Esc</kbd> close <button
+        type="button" class="search-help">All shortcuts</button></p>`;
     document.body.append(dialog);
     input = dialog.querySelector("input");
     list = dialog.querySelector(".search-results");
-    count = dialog.querySelector(".search-count");
-    input.addEventListener("input", show);
-    input.addEventListener("keydown", key);
+    statusLine = dialog.querySelector(".search-count");
+    input.addEventListener("input", showResults);
+    input.addEventListener("keydown", handleKey);
     dialog.querySelector(".search-close").addEventListener("click", () => dialog.close());
-    dialog.querySelector(".search-help").addEventListener("click", () => { dialog.close(); dispatchEvent(new Event("workbook:keys")); });
+    dialog.querySelector(".search-help").addEventListener("click", () => {
+      dialog.close();
+      dispatchEvent(new Event("workbook:keys"));
+    });
     dialog.addEventListener("click", event => {
       if (event.target === dialog || event.target.closest("a")) dialog.close();
     });
   }
 
   // The index changes with every page, so pages don't name it. A small script does (SearchIndex.cs).
-  async function load(tell) {
-    const [{ index: { examples, chinese, pages, records } }] = await downloads.load((await downloads.loadNewest("assets/search.js")).files, tell);
-    const documents = records.map(([page, section, id, text, code], number) => ({ id: number, title: pages[page][1], section, text, code, href: pages[page][0] + (id && "#" + encodeURIComponent(id)) }));
-    for (const place of documents) place.isExample = examples.includes(place.href);
-    const placesOf = engine => {
-      const ask = withQuestions((words, how) => engine(words, how).map(({ id, terms, score }) => ({ ...documents[id], terms, score })));
-      return words => lecturesFirst(ask(words), words);
+  async function loadSearch(onProgress) {
+    const { files } = await downloads.loadNewest("assets/search.js");
+    const [script] = await downloads.load(files, onProgress);
+    const { examples, chinese, pages, records } = script.index;
+    const documents = records.map(([page, section, anchor, text, code], id) => {
+      const [address, title] = pages[page];
+      const href = address + (anchor && "#" + encodeURIComponent(anchor));
+      return { id, title, section, text, code, href, isExample: examples.includes(href) };
+    });
+
+    const toPlace = ({ id, terms, score }) => ({ ...documents[id], terms, score });
+    const createSearch = engine => {
+      const answerQuery = withQuestions((words, searchOptions) => engine(words, searchOptions).map(toPlace));
+      return words => putLecturesFirst(answerQuery(words), words);
     };
-    const anywhere = placesOf(plain(documents)), inEnglish = window.MiniSearch ? placesOf(ranked(documents)) : anywhere;
+    const searchSubstrings = createSearch(createPlainEngine(documents));
+    const searchInEnglish = window.MiniSearch ? createSearch(createRankingEngine(documents)) : searchSubstrings;
     // Chinese has no spaces between its words, so the engine can't split it.
-    return words => /\p{Script=Han}/u.test(words) ? [...translated(words, chinese, documents, inEnglish), ...anywhere(words)] : inEnglish(words);
+    return words => /\p{Script=Han}/u.test(words)
+      ? [...findByChineseTerm(words, chinese, documents, searchInEnglish), ...searchSubstrings(words)]
+      : searchInEnglish(words);
   }
 
   // A Chinese term leads to the lectures about it, each at its best place for the English term.
   // The closest terms come first: those that contain the words, or that the words contain.
-  function translated(words, terms, documents, inEnglish) {
-    const tight = text => text.toLowerCase().replace(/\s/g, ""), asked = tight(words);
-    const distance = ([name]) => Math.abs(tight(name).length - asked.length);
-    const closest = terms.filter(([name]) => tight(name).includes(asked) || asked.includes(tight(name))).sort((a, b) => distance(a) - distance(b));
-    const places = closest.slice(0, mostTerms).flatMap(([, english, ...lectures]) => {
-      const found = [...inEnglish(english), ...documents];
-      return lectures.flatMap(lecture => found.find(({ href }) => href.split("#")[0] === `${encodeURIComponent(lecture)}.html`) ?? []);
+  function findByChineseTerm(words, terms, documents, searchInEnglish) {
+    const normalize = text => text.toLowerCase().replace(/\s/g, "");
+    const query = normalize(words);
+    const distanceOf = ([name]) => Math.abs(normalize(name).length - query.length);
+    const closestTerms = terms
+      .filter(([name]) => normalize(name).includes(query) || query.includes(normalize(name)))
+      .sort((a, b) => distanceOf(a) - distanceOf(b));
+    const places = closestTerms.slice(0, maxTerms).flatMap(([, english, ...lectures]) => {
+      const candidates = [...searchInEnglish(english), ...documents];
+      return lectures.flatMap(lecture => {
+        const page = `${encodeURIComponent(lecture)}.html`;
+        return candidates.find(({ href }) => href.split("#")[0] === page) ?? [];
+      });
     });
-    return [...new Map(places.map(place => [place.href, { terms: [], ...place }])).values()];
+    const placesByHref = new Map(places.map(place => [place.href, { terms: [], ...place }]));
+    return [...placesByHref.values()];
   }
 
   // The library's sources come last. A type keeps its rank only if the reader typed its exact name.
-  function lecturesFirst(places, words) {
-    const isLate = ({ href, section }) => href.startsWith("source/") && !section.endsWith(` ${words}`);
-    return [...places.filter(place => !isLate(place)), ...places.filter(isLate)];
+  function putLecturesFirst(places, words) {
+    const belongsLast = ({ href, section }) => href.startsWith("source/") && !section.endsWith(` ${words}`);
+    return [...places.filter(place => !belongsLast(place)), ...places.filter(belongsLast)];
   }
 
-  function ranked(documents) {
+  function createRankingEngine(documents) {
     // RaftCluster is found by its parts, too.
-    const split = text => MiniSearch.getDefault("tokenize")(text).flatMap(word => {
+    const tokenizeNames = text => MiniSearch.getDefault("tokenize")(text).flatMap(word => {
       const parts = word.split(/(?<=[a-z\d])(?=[A-Z])/);
       return parts.length > 1 ? [word, ...parts] : [word];
     });
     const index = new MiniSearch({
-      fields: ["title", "section", "text", "code"], tokenize: split,
-      searchOptions: { tokenize: MiniSearch.getDefault("tokenize"), combineWith: "AND", prefix: true, boostDocument: (number, term) => weight(documents[number], term), fuzzy: term => term.length > 4 ? 0.2 : false, boost: { title: 2, section: 4 } },
+      fields: ["title", "section", "text", "code"], tokenize: tokenizeNames,
+      searchOptions: {
+        tokenize: MiniSearch.getDefault("tokenize"),
+        combineWith: "AND",
+        prefix: true,
+        boostDocument: (number, term) => weightOf(documents[number], term),
+        fuzzy: term => term.length > 4 ? 0.2 : false,
+        boost: { title: 2, section: 4 },
+      },
     });
     index.addAll(documents);
-    return (words, how) => index.search(words, how);
+    return (words, searchOptions) => index.search(words, searchOptions);
   }
 
   // Ranks a lecture before the first page's examples, and those before other sections. A prefix
   // match comes before other matches, and text before code.
-  function weight({ title, section, code, href, isExample }, word) {
+  function weightOf({ title, section, code, href, isExample }, word) {
     if (href.startsWith("source/")) return 0.4;
     if (isExample && section.toLowerCase().includes(word)) return 5;
-    return (code ? 0.5 : section === title ? 4 : 1) * (section.toLowerCase().startsWith(word) ? 2 : 1);
+    const prefixBoost = section.toLowerCase().startsWith(word) ? 2 : 1;
+    if (code) return 0.5 * prefixBoost;
+    return section === title ? 4 * prefixBoost : prefixBoost;
   }
 
   // Without the engine: all words must be there, headings come first.
-  function plain(documents) {
+  function createPlainEngine(documents) {
     let texts;
     return words => {
-      texts ??= documents.map(({ title, section, text, code }) => [title + "\n" + section, text + "\n" + code].map(part => part.toLowerCase()));
+      texts ??= documents.map(({ title, section, text, code }) =>
+        [title + "\n" + section, text + "\n" + code].map(part => part.toLowerCase()));
       const terms = words.toLowerCase().split(/\s+/).filter(Boolean);
-      const score = ([heading, body]) => terms.reduce((sum, term) => sum && (heading.includes(term) ? sum + 4 : body.includes(term) ? sum + 1 : 0), 1);
-      return texts.map((text, id) => ({ id, terms, score: score(text) })).filter(found => found.score > 0).sort((a, b) => b.score - a.score);
+      return texts
+        .map((text, id) => ({ id, terms, score: scoreText(text, terms) }))
+        .filter(hit => hit.score > 0)
+        .sort((a, b) => b.score - a.score);
     };
   }
 
-  function show() {
+  function scoreText([heading, body], terms) {
+    let score = 1;
+    for (const term of terms) {
+      if (heading.includes(term)) score += 4;
+      else if (body.includes(term)) score += 1;
+      else return 0;
+    }
+    return score;
+  }
+
+  function showResults() {
     const words = input.value.trim();
     options = [];
-    choose(-1);
+    selectOption(-1);
     list.replaceChildren();
     input.setAttribute("aria-expanded", "false");
-    if (!find) return;
-    if (!words) { count.textContent = ""; return; }
-    const found = find(words);
-    const pages = new Map();
-    for (const one of found.slice(0, most)) {
-      const page = one.href.split("#")[0];
-      if (!pages.has(page)) pages.set(page, []);
-      pages.get(page).push(one);
+    if (!findPlaces) return;
+    if (!words) {
+      statusLine.textContent = "";
+      return;
+    }
+    const results = findPlaces(words);
+    const placesByPage = new Map();
+    for (const place of results.slice(0, maxResults)) {
+      const page = place.href.split("#")[0];
+      if (!placesByPage.has(page)) placesByPage.set(page, []);
+      placesByPage.get(page).push(place);
     }
     let number = 0;
-    for (const [page, places] of pages) {
+    for (const [page, places] of placesByPage) {
       const name = element("div", { class: "search-page", id: `search-page-${number}` }, places[0].title);
       if (page.startsWith("source/")) name.append(element("span", { class: "search-kind" }, "source"));
       const group = element("div", { role: "group", "aria-labelledby": name.id }, name);
-      for (const place of places) group.append(option(place, number++));
+      for (const place of places) {
+        group.append(addOption(place, number));
+        number++;
+      }
       list.append(group);
     }
-    input.setAttribute("aria-expanded", String(found.length > 0));
-    count.textContent = found.length === 0 ? `No results for “${words}”. Try fewer or shorter words.`
-      : (found.length === 1 ? "1 place" : `${found.length} places`) + (pages.size === 1 ? " on 1 page" : ` on ${pages.size} pages`) + (found.length > most ? `; showing the best ${most}` : "");
+    input.setAttribute("aria-expanded", String(results.length > 0));
+    statusLine.textContent = describeResults(words, results.length, placesByPage.size);
     list.scrollTop = 0;
-    if (found.length > 0) choose(0);
+    if (results.length > 0) selectOption(0);
   }
 
-  function option(place, number) {
-    const link = element("a", { role: "option", id: `search-option-${number}`, href: new URL(place.href, siteFolder), tabindex: "-1", "aria-selected": "false" });
+  function describeResults(words, placeCount, pageCount) {
+    if (placeCount === 0) return `No results for “${words}”. Try fewer or shorter words.`;
+    const places = placeCount === 1 ? "1 place" : `${placeCount} places`;
+    const pages = pageCount === 1 ? "1 page" : `${pageCount} pages`;
+    const limitNote = placeCount > maxResults ? `; showing the best ${maxResults}` : "";
+    return `${places} on ${pages}${limitNote}`;
+  }
+
+  function addOption(place, number) {
+    const href = new URL(place.href, siteFolder);
+    const link = element("a",
+      { role: "option", id: `search-option-${number}`, href, tabindex: "-1", "aria-selected": "false" });
     const line = element("span", { class: "search-section" });
-    marked(line, place.section || place.title, place.terms);
+    appendHighlighted(line, place.section || place.title, place.terms);
     if (place.code) line.append(element("span", { class: "search-kind" }, "code"));
     const snippet = element("span", { class: place.code ? "search-snippet search-code" : "search-snippet" });
-    marked(snippet, excerpt(place.code || place.text, place.terms, Boolean(place.code)), place.terms);
+    appendHighlighted(snippet, cutExcerpt(place.code || place.text, place.terms, Boolean(place.code)), place.terms);
     link.append(line, snippet);
-    link.addEventListener("pointermove", () => choose(number, false));
+    link.addEventListener("pointermove", () => selectOption(number, false));
     options.push(link);
     return link;
   }
 
   // The part of a text around the first search word; whole lines for code.
-  function excerpt(text, terms, isCode) {
-    const place = Math.max(0, text.search(pattern(terms)));
-    if (isCode) return text.slice(text.lastIndexOf("\n", place) + 1).split("\n", 2).join("\n");
-    const from = place < 60 ? 0 : text.indexOf(" ", place - 60) + 1;
-    return (from > 0 ? "… " : "") + text.slice(from, from + 170) + (text.length > from + 170 ? " …" : "");
+  function cutExcerpt(text, terms, isCode) {
+    const matchStart = Math.max(0, text.search(createPattern(terms)));
+    if (isCode) {
+      const lineStart = text.lastIndexOf("\n", matchStart) + 1;
+      return text.slice(lineStart).split("\n", 2).join("\n");
+    }
+
+    const leadLength = 60;
+    const excerptLength = 170;
+    const start = matchStart < leadLength ? 0 : text.indexOf(" ", matchStart - leadLength) + 1;
+    const end = start + excerptLength;
+    return (start > 0 ? "… " : "") + text.slice(start, end) + (text.length > end ? " …" : "");
   }
 
-  function marked(target, text, terms) {
+  function appendHighlighted(target, text, terms) {
     let position = 0;
-    for (const match of text.matchAll(pattern(terms))) {
+    for (const match of text.matchAll(createPattern(terms))) {
       target.append(text.slice(position, match.index), element("mark", {}, match[0]));
       position = match.index + match[0].length;
     }
     target.append(text.slice(position));
   }
 
-  function pattern(terms) {
-    const words = [...terms].sort((a, b) => b.length - a.length).map(term => term.replace(/[.*+?^${}()|[\]\\]/g, "\\$&"));
+  function createPattern(terms) {
+    const words = [...terms]
+      .sort((a, b) => b.length - a.length)
+      .map(term => term.replace(/[.*+?^${}()|[\]\\]/g, "\\$&"));
     return new RegExp(words.length === 0 ? "(?!)" : words.join("|"), "gi");
   }
 
-  function key(event) {
+  function handleKey(event) {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (step && options.length > 0) choose((active + step + options.length) % options.length);
+    if (step && options.length > 0) selectOption((activeIndex + step + options.length) % options.length);
     else if (event.key === "Escape") dialog.close(); // A browser would first empty the box.
-    else if (event.key === "Enter" && !event.isComposing) options[active]?.click();
+    else if (event.key === "Enter" && !event.isComposing) options[activeIndex]?.click();
     else return;
     event.preventDefault();
   }
 
-  function choose(number, scrolls = true) {
-    options[active]?.setAttribute("aria-selected", "false");
-    active = number;
-    const link = options[active];
+  function selectOption(number, scrolls = true) {
+    options[activeIndex]?.setAttribute("aria-selected", "false");
+    activeIndex = number;
+    const link = options[activeIndex];
     if (!link) return input.removeAttribute("aria-activedescendant");
     link.setAttribute("aria-selected", "true");
     input.setAttribute("aria-activedescendant", link.id);

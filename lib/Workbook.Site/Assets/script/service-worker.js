@@ -4,8 +4,8 @@ import { offlineCacheName, offlinePageKey } from "./offline-names.js";
 // from the network if that answers, so no reader stays on an old site.
 const folder = registration.scope;
 const cacheName = offlineCacheName(folder);
-const timeout = 8000;
-const stored = key => caches.match(key, { cacheName }).catch(() => undefined);
+const timeoutMs = 8000;
+const readFromCache = key => caches.match(key, { cacheName }).catch(() => undefined);
 
 addEventListener("install", () => skipWaiting());
 
@@ -13,27 +13,33 @@ addEventListener("install", () => skipWaiting());
 addEventListener("fetch", event => {
   const { method, mode, destination, url } = event.request;
   if (method !== "GET" || !url.startsWith(folder)) return;
-  if (mode === "navigate") event.respondWith(page(event.request));
-  else if (["script", "style", "image", "font"].includes(destination)) event.respondWith(part(event.request));
+  if (mode === "navigate") event.respondWith(servePage(event.request));
+  else if (["script", "style", "image", "font"].includes(destination)) event.respondWith(serveFile(event.request));
 });
 
-async function page(request) {
+async function servePage(request) {
   const key = offlinePageKey(request.url);
   // Hosts let browsers keep a page for some minutes. By then, the files that it names may be gone.
-  const answer = fetch(request, { cache: "no-cache" }).catch(() => null), copy = await stored(key);
+  const download = fetch(request, { cache: "no-cache" }).catch(() => null);
+  const storedPage = await readFromCache(key);
   // On a train, a line is often connected but silent. A stored page does not wait for that.
-  const response = await (copy ? Promise.race([answer, new Promise(done => setTimeout(done, timeout))]) : answer);
-  if (!response || response.status >= 500) return copy ?? response ?? notStored();
+  const response = await (storedPage ? withTimeout(download) : download);
+  if (!response || response.status >= 500) return storedPage ?? response ?? createOfflinePage();
   if (response.status === 404) await caches.open(cacheName).then(cache => cache.delete(key)).catch(() => {});
   return response;
 }
 
-// The address of a stored part has the hash of its content, so the part is never out of date.
-async function part(request) {
-  return await stored(request.url) ?? fetch(request);
+// Gives undefined if the time runs out.
+function withTimeout(promise) {
+  return Promise.race([promise, new Promise(resolve => setTimeout(resolve, timeoutMs))]);
 }
 
-function notStored() {
+// The address of a stored part has the hash of its content, so the part is never out of date.
+async function serveFile(request) {
+  return await readFromCache(request.url) ?? fetch(request);
+}
+
+function createOfflinePage() {
   const html = `<!DOCTYPE html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark"><title>This page is not on your device</title>

@@ -7,50 +7,78 @@ import { cellRuns } from "./running.js";
 // runs only after the reader has seen it and agreed. It is never saved, and replaces nothing.
 export const sharedCode = (function sharedCode() {
   if (!runner.isPossible) return;
-  const address = "#code:", mostBytes = 1 << 18, mostPieces = 10_000, sliceBytes = 1024, readingTime = 1000;
-  const cells = () => cellText.sources().map((_, number) => cellText.cellAt(number));
+  const hashPrefix = "#code:";
+  const maxBytes = 256 * 1024;
+  const maxLayoutCost = 10_000;
+  const sliceBytes = 1024;
+  const consentDelayMs = 1000;
+  const listCells = () => cellText.sources().map((_, number) => cellText.cellAt(number));
 
   // A link with the code that has made an output. `hash` leads to the run on the stage.
-  function link(output, hash) {
-    const cell = output.closest(".cell"), sources = cellRuns.sourcesOf(output);
-    const code = cells().slice(0, cellText.number(cell) + 1).map((each, number) => ({ each, text: sources[number] }))
-      .filter(({ each, text }) => text && text !== cellText.published(each)).map(({ each, text }) => [each.id, text]);
+  function linkWithCode(output, hash) {
+    const cell = output.closest(".cell");
+    const sources = cellRuns.sourcesOf(output);
+    const code = [];
+    for (let number = 0; number <= cellText.number(cell); number++) {
+      const input = cellText.cellAt(number);
+      const text = sources[number];
+      if (text && text !== cellText.published(input)) code.push([input.id, text]);
+    }
     return writeLink({ cell: cell.id, code, hash });
   }
 
   // `cell` is the id of the cell to run, and `code` has pairs of a changed cell's id and its text.
   async function writeLink({ page = location.href.split(/[?#]/)[0], cell, code, hash }) {
-    const bytes = await through(new CompressionStream("gzip"), new TextEncoder().encode(JSON.stringify({ cell, code, hash })));
-    return page + address + btoa(bytes.map(byte => String.fromCharCode(byte)).join("")).replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
+    const json = new TextEncoder().encode(JSON.stringify({ cell, code, hash }));
+    const packed = await transformBytes(new CompressionStream("gzip"), json);
+    return page + hashPrefix + toBase64Url(packed);
+  }
+
+  function toBase64Url(bytes) {
+    const base64 = btoa(bytes.map(byte => String.fromCharCode(byte)).join(""));
+    return base64.replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
+  }
+
+  function fromBase64Url(text) {
+    const base64 = text.replaceAll("-", "+").replaceAll("_", "/");
+    return Uint8Array.from(atob(base64), letter => letter.charCodeAt(0));
   }
 
   // A browser unpacks each slice whole, and a slice may grow a thousandfold. So the slices are small.
-  async function through(stream, bytes) {
-    let at = 0;
-    const pull = source => at < bytes.length ? source.enqueue(bytes.slice(at, at += sliceBytes)) : source.close();
+  async function transformBytes(stream, bytes) {
+    let offset = 0;
+    function pull(source) {
+      if (offset >= bytes.length) return source.close();
+      const slice = bytes.slice(offset, offset + sliceBytes);
+      offset += sliceBytes;
+      source.enqueue(slice);
+    }
     const reader = new ReadableStream({ pull }).pipeThrough(stream).getReader();
     let all = [];
     for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
       all = all.concat([...piece.value]);
-      if (all.length > mostBytes) throw new Error("The code is too long for a link.");
+      if (all.length > maxBytes) throw new Error("The code is too long for a link.");
     }
     return all;
   }
 
   // The link's cell, its code by cell, and its run; null if it is damaged, too long to show, or
   // names other cells.
-  async function read(text) {
+  async function readLink(text) {
     try {
-      const packed = Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), letter => letter.charCodeAt(0));
-      const { cell, code, hash } = JSON.parse(new TextDecoder().decode(new Uint8Array(await through(new DecompressionStream("gzip"), packed))));
-      const find = id => cells().find(each => each.id === id && each.querySelector(".run"));
-      const texts = new Map(code.map(([id, source]) => [find(id), source]));
-      const isSound = find(cell) && hash.startsWith("#stage-") && [...texts].every(([each, source]) => each && typeof source === "string");
-      if (!isSound) return null;
-      const listings = [...texts.values()].map(listLines), lines = listings.flat();
+      const json = await transformBytes(new DecompressionStream("gzip"), fromBase64Url(text));
+      const { cell, code, hash } = JSON.parse(new TextDecoder().decode(new Uint8Array(json)));
+      const findCell = id => listCells().find(candidate => candidate.id === id && candidate.querySelector(".run"));
+      const texts = new Map(code.map(([id, source]) => [findCell(id), source]));
+      if (!findCell(cell) || !hash.startsWith("#stage-")) return null;
+      if (![...texts].every(([input, source]) => input && typeof source === "string")) return null;
+
+      const listings = [...texts.values()].map(listLines);
+      const lines = listings.flat();
+      const nonAsciiCount = lines.join("").replace(/[ -~]/g, "").length;
       // Each line, and each change of font or direction, takes time to lay out.
-      const isShort = lines.length + lines.join("").replace(/[ -~]/g, "").length <= mostPieces;
-      return isShort ? { cell: find(cell), texts, listings, hash } : null;
+      if (lines.length + nonAsciiCount > maxLayoutCost) return null;
+      return { cell: findCell(cell), texts, listings, hash };
     } catch {
       return null;
     }
@@ -60,31 +88,36 @@ export const sharedCode = (function sharedCode() {
   // and a character that is unseen or reorders the text appears as its number.
   // A browser is slow to lay out one huge line, so such a line is broken.
   function listLines(code) {
-    return code.split(/[\n\r\u0085\u2028\u2029]/).map(line => line.trimEnd().replace(/[ \t]{41,}/g, " ")
-      .replace(/(?![ \t])[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu, letter => `‹U+${letter.codePointAt(0).toString(16).toUpperCase()}›`))
+    const unseenLetters = /(?![ \t])[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu;
+    const nameLetter = letter => `‹U+${letter.codePointAt(0).toString(16).toUpperCase()}›`;
+    return code.split(/[\n\r\u0085\u2028\u2029]/)
+      .map(line => line.trimEnd().replace(/[ \t]{41,}/g, " ").replace(unseenLetters, nameLetter))
       .filter((line, place, all) => line || all[place - 1])
       .flatMap(line => line.match(/.{1,1000}/gu) ?? [""]);
   }
 
-  function listing(lines) {
+  function createListing(lines) {
     const title = `A changed cell, with ${lines.length} ${lines.length === 1 ? "line" : "lines"}`;
     return [element("p", {}, element("b", {}, title)), element("pre", {}, lines.join("\n"))];
   }
 
-  async function offer() {
+  async function askForConsent() {
+    if (!location.hash.startsWith(hashPrefix)) return;
     // A page around a frame could trick the reader into the click, and a slide would hide the code's cell.
-    if (!location.hash.startsWith(address) || parent !== window || document.documentElement.matches(".presenting")) return;
-    const shared = await read(location.hash.slice(address.length));
+    if (parent !== window || document.documentElement.matches(".presenting")) return;
+    const shared = await readLink(location.hash.slice(hashPrefix.length));
     const dialog = element("dialog", { class: "shared-code", "aria-labelledby": "shared-title" });
     const no = element("button", { type: "button" }, shared ? "Don't run it" : "Close");
     const yes = element("button", { type: "button", disabled: "" }, "Run this code");
     // The page that opened this one can change the link just before a click.
-    setTimeout(() => { yes.disabled = false; }, readingTime);
+    setTimeout(() => { yes.disabled = false; }, consentDelayMs);
     dialog.append(...shared ? [
       // The buttons are below all the code, so the keyboard starts here.
       element("h2", { id: "shared-title", tabindex: -1, autofocus: "" }, "This link holds somebody's code"),
       element("p", {}, "Nothing has run yet. The code could do all that this site can, such as read or change the work that you have saved here. Run it only if you trust its sender. Your own code stays in its cells."),
-      ...shared.texts.size > 0 ? shared.listings.flatMap(listing) : [element("p", {}, "The sender has changed no code.")],
+      ...shared.texts.size > 0
+        ? shared.listings.flatMap(createListing)
+        : [element("p", {}, "The sender has changed no code.")],
       element("p", {}, no, " ", yes),
     ] : [
       element("h2", { id: "shared-title" }, "This link does not work"),
@@ -110,8 +143,8 @@ export const sharedCode = (function sharedCode() {
     location.hash = hash;
   }
 
-  Object.assign(window.workbookPage, { linkWithCode: link });
-  addEventListener("hashchange", offer);
-  offer();
+  Object.assign(window.workbookPage, { linkWithCode });
+  addEventListener("hashchange", askForConsent);
+  askForConsent();
   return { writeLink };
 })();

@@ -5,13 +5,15 @@ import { closeOnDismiss } from "./dismissal.js";
   const list = document.getElementById("sidebar");
   if (!list) return;
   const isOpen = () => list.classList.contains("open");
-  const show = open => {
-    list.classList.toggle("open", open);
-    button.setAttribute("aria-expanded", String(open));
+  const setOpen = shouldOpen => {
+    list.classList.toggle("open", shouldOpen);
+    button.setAttribute("aria-expanded", String(shouldOpen));
   };
   button.addEventListener("click", () => {
-    show(!isOpen());
-    if (isOpen()) (list.querySelector("[aria-current]") ?? list.querySelector("a"))?.focus();
+    setOpen(!isOpen());
+    if (!isOpen()) return;
+    const link = list.querySelector("[aria-current]") ?? list.querySelector("a");
+    link?.focus();
   });
-  closeOnDismiss({ button, list, isOpen, close: () => show(false) });
+  closeOnDismiss({ button, list, isOpen, close: () => setOpen(false) });
 })();

@@ -15,14 +15,16 @@ import { runner } from "./runner.js";
     choiceFor: question => answers.to(page, question)?.choice,
     noteAnswer: (question, choice, isRight) => answers.note(page, question, choice, isRight),
     placeIn: stage => progress.read().lectures[page]?.places[stage]?.place,
-    notePlace: (stage, place) => progress.update(state => { progress.lecture(state, page).places[stage] = { place, at: Date.now() }; }),
+    notePlace: (stage, place) => progress.update(state => {
+      progress.lecture(state, page).places[stage] = { place, at: Date.now() };
+    }),
     load: key => savedCode.read()[progress.page]?.[key],
     save: (key, text) => savedCode.putSoon(progress.page, key, text),
     watchSaved: listener => addEventListener("workbook:code", listener),
     noteFailure: rule => progress.update(state => { if (!state.failures.includes(rule)) state.failures.push(rule); }),
     watch: listener => addEventListener("workbook:progress", listener),
     ...runner.isPossible && {
-      ask: async (topic, question, tell) => cellText.namePlaces(await runner.ask(topic, question, tell)),
+      ask: async (topic, question, onProgress) => cellText.namePlaces(await runner.ask(topic, question, onProgress)),
       codeField,
     },
   };

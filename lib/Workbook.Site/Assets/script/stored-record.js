@@ -11,39 +11,44 @@ export function storedRecord(name, clean) {
   const key = courseKey(name);
   // A full or forbidden storage has refused these changes. They are applied to whatever it holds by
   // now, so they never undo another tab's work. A change must therefore be safe to repeat.
-  let unstored = [];
-  const tell = () => dispatchEvent(new Event("workbook:progress"));
+  let unsavedChanges = [];
+  const announceChange = () => dispatchEvent(new Event("workbook:progress"));
 
   function read() {
-    let stored = null;
+    let raw = null;
     try {
-      stored = JSON.parse(localStorage.getItem(key));
+      raw = JSON.parse(localStorage.getItem(key));
     } catch {
       // Forbidden or damaged storage holds nothing.
     }
-    const state = clean(stored);
-    for (const change of unstored) change(state);
+    const state = clean(raw);
+    for (const change of unsavedChanges) change(state);
     return state;
   }
 
-  function store() {
+  function saveChanges() {
     try {
       saveInBrowser(key, JSON.stringify(read()));
-      unstored = [];
+      unsavedChanges = [];
     } catch {
       // The next change tries again. Earlier versions of code are not given up for progress.
     }
   }
 
   function update(change) {
-    unstored.push(change);
-    store();
-    tell();
+    unsavedChanges.push(change);
+    saveChanges();
+    announceChange();
   }
 
-  addEventListener("pagehide", () => { if (unstored.length > 0) store(); });
-  addEventListener("storage", event => { if (event.key === key) tell(); });
+  addEventListener("pagehide", () => { if (unsavedChanges.length > 0) saveChanges(); });
+  addEventListener("storage", event => { if (event.key === key) announceChange(); });
   // A page that comes back from the browser's history has missed those events.
-  addEventListener("pageshow", event => { if (event.persisted) tell(); });
-  return { read, update, isKept: () => unstored.length === 0, forget: () => update(state => Object.assign(state, clean(null))) };
+  addEventListener("pageshow", event => { if (event.persisted) announceChange(); });
+  return {
+    read,
+    update,
+    isKept: () => unsavedChanges.length === 0,
+    forget: () => update(state => Object.assign(state, clean(null))),
+  };
 }

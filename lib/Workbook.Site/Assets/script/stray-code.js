@@ -10,42 +10,56 @@ import { runner } from "./runner.js";
 export const strayCode = (function strayCode() {
   const cells = runner.isPossible ? [...document.querySelectorAll(".run-bar")].map(bar => bar.closest(".cell")) : [];
   // "Change one line" keeps its edits in the same storage (own-edit.js).
-  const places = new Set([...cells.map(cell => cell.id), ...[...document.querySelectorAll(".cl-excerpt")].map(excerpt => excerpt.dataset.key)]);
-  const isStray = name => cells.length > 0 && /^(cell-|lines of )/.test(name) && !places.has(name);
-  let strays = [], notices = [];
+  const excerptKeys = [...document.querySelectorAll(".cl-excerpt")].map(excerpt => excerpt.dataset.key);
+  const knownKeys = new Set([...cells.map(cell => cell.id), ...excerptKeys]);
+  const isStray = name => cells.length > 0 && /^(cell-|lines of )/.test(name) && !knownKeys.has(name);
+  let strays = [];
+  let notices = [];
 
   // The cell whose published code shares the largest part of its words with the text. The code from
   // which the reader began is the better guide, if it is known.
-  function likeliest(name, text) {
-    const wordsOf = code => new Set(code.match(/\w+/g)), own = wordsOf(codeHistory.of(progress.page, name).starter ?? text);
+  function findMostSimilarCell(name, text) {
+    const wordsOf = code => new Set(code.match(/\w+/g));
+    const strayWords = wordsOf(codeHistory.of(progress.page, name).starter ?? text);
     const scores = cells.map(cell => {
-      const words = wordsOf(cellText.published(cell)), shared = [...words].filter(word => own.has(word)).length;
-      return shared / (words.size + own.size - shared || 1);
+      const words = wordsOf(cellText.published(cell));
+      const sharedCount = [...words].filter(word => strayWords.has(word)).length;
+      const unionCount = words.size + strayWords.size - sharedCount;
+      return sharedCount / (unionCount || 1);
     });
     return cells[scores.indexOf(Math.max(...scores))];
   }
 
   function titleOf(cell) {
     const lines = cellText.published(cell).split("\n").map(line => line.trim());
-    const line = lines.find(text => /^(\w+ )*class /.test(text)) ?? lines.find(text => text && !/^(\/\/|using |#)/.test(text)) ?? lines[0];
+    const classLine = lines.find(text => /^(\w+ )*class /.test(text));
+    const firstStatement = lines.find(text => text && !/^(\/\/|using |#)/.test(text));
+    const line = classLine ?? firstStatement ?? lines[0];
     return `Cell ${cellText.number(cell) + 1}: ${line.slice(0, 60)}`;
   }
 
-  function notice({ name, text, cell }) {
-    const [take, save, discard] = ["Put it into this cell", "Save it to a file", "Discard it"].map(words => element("button", { type: "button" }, words));
-    const list = element("select", { "aria-label": "Cell for this code" }, ...cells.map(each => element("option", {}, titleOf(each))));
+  function createNotice({ name, text, cell }) {
+    const createButton = label => element("button", { type: "button" }, label);
+    const takeButton = createButton("Put it into this cell");
+    const saveButton = createButton("Save it to a file");
+    const discardButton = createButton("Discard it");
+    const list = element("select", { "aria-label": "Cell for this code" },
+      ...cells.map(candidate => element("option", {}, titleOf(candidate))));
     list.selectedIndex = cells.indexOf(cell);
-    take.onclick = () => adopt(name, text, cells[list.selectedIndex]);
-    save.onclick = () => saveFile(`${progress.page}-earlier-code.cs`, text, "text/plain");
-    discard.onclick = () => { if (confirm("Discard this code for good?")) savedCode.put([[progress.page, name, null]]); };
+    takeButton.onclick = () => moveIntoCell(name, text, cells[list.selectedIndex]);
+    saveButton.onclick = () => saveFile(`${progress.page}-earlier-code.cs`, text, "text/plain");
+    discardButton.onclick = () => {
+      if (confirm("Discard this code for good?")) savedCode.put([[progress.page, name, null]]);
+    };
     return element("div", { class: "notice stray-code" },
-      element("p", {}, "You wrote this code for a cell that the page no longer has. Nothing runs it until you put it into a cell."),
+      element("p", {},
+        "You wrote this code for a cell that the page no longer has. Nothing runs it until you put it into a cell."),
       element("pre", { tabindex: 0, role: "group", "aria-label": "Your code" }, text),
-      element("p", { class: "dialog-tools" }, list, take, save, discard));
+      element("p", { class: "dialog-tools" }, list, takeButton, saveButton, discardButton));
   }
 
   // The old entry goes last, so that a failure on the way loses nothing.
-  function adopt(name, text, cell) {
+  function moveIntoCell(name, text, cell) {
     const { starter } = codeHistory.of(progress.page, name);
     cellText.write(cell, text);
     codeHistory.move(progress.page, name, cell.id);
@@ -56,27 +70,27 @@ export const strayCode = (function strayCode() {
     cell.scrollIntoView();
   }
 
-  const all = () => Object.entries(savedCode.read()[progress.page] ?? {}).filter(([name]) => isStray(name));
+  const listStrays = () => Object.entries(savedCode.read()[progress.page] ?? {}).filter(([name]) => isStray(name));
 
-  function paint() {
-    const now = all();
-    if (JSON.stringify(now) === JSON.stringify(strays.map(({ name, text }) => [name, text]))) return;
-    strays = now.map(([name, text]) => ({ name, text, cell: likeliest(name, text) }));
-    for (const old of notices) old.remove();
-    notices = strays.map(notice);
+  function updateNotices() {
+    const storedStrays = listStrays();
+    if (JSON.stringify(storedStrays) === JSON.stringify(strays.map(({ name, text }) => [name, text]))) return;
+    strays = storedStrays.map(([name, text]) => ({ name, text, cell: findMostSimilarCell(name, text) }));
+    for (const notice of notices) notice.remove();
+    notices = strays.map(createNotice);
     document.querySelector("main").prepend(...notices);
   }
-  addEventListener("workbook:code", paint);
-  paint();
+  addEventListener("workbook:code", updateNotices);
+  updateNotices();
 
   return {
     // Pairs of the old cell's id and the code.
-    all,
+    all: listStrays,
 
     // The code that is offered to this cell, if any, and the action that takes it.
     offerFor(cell) {
-      const stray = strays.find(each => each.cell === cell && each.name.startsWith("cell-"));
-      return stray && { text: stray.text, take: () => adopt(stray.name, stray.text, cell) };
+      const stray = strays.find(candidate => candidate.cell === cell && candidate.name.startsWith("cell-"));
+      return stray && { text: stray.text, take: () => moveIntoCell(stray.name, stray.text, cell) };
     },
   };
 })();

@@ -8,59 +8,87 @@ import { cellRuns } from "./running.js";
 (function workbench() {
   // A lab in one screen: the student's code at the left, and one part of the lab at the right. The
   // workbench borrows the page's own cells, and puts them back when it closes.
-  const withRole = (...roles) => [...document.querySelectorAll("[data-workbench]")].filter(each => roles.includes(each.dataset.workbench));
-  const [codes, parts, references] = [withRole("code"), withRole("tests", "stage"), withRole("reference")];
-  if (!runner.isPossible || !codes.length || !parts.length) return;
+  const findByRole = (...roles) =>
+    [...document.querySelectorAll("[data-workbench]")].filter(node => roles.includes(node.dataset.workbench));
+  const codeCells = findByRole("code");
+  const parts = findByRole("tests", "stage");
+  const references = findByRole("reference");
+  if (!runner.isPossible || !codeCells.length || !parts.length) return;
 
-  const address = "#workbench", runKey = /^(Mac|iP)/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
+  const address = "#workbench";
+  const runKey = /^(Mac|iP)/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
   const nameOf = cell => cell.dataset.workbenchName.replace(/^Lab (?=\d[A-Z]$)/, "");
-  const button = (text, action, attributes = {}) => Object.assign(element("button", { type: "button", ...attributes }, text), { onclick: action });
-  const tasks = new Map(parts.map(part => [part, taskOf(part)]));
-  const homes = new Map(), isWide = matchMedia("(min-width: 800px)");
-  let code = null, part = null, opener = null;
+  const createButton = (text, action, attributes = {}) =>
+    Object.assign(element("button", { type: "button", ...attributes }, text), { onclick: action });
+  const tasksByPart = new Map(parts.map(part => [part, taskOf(part)]));
+  const placeholdersByCell = new Map();
+  const isWide = matchMedia("(min-width: 800px)");
+  let currentCode = null;
+  let currentPart = null;
+  let opener = null;
 
-  const [partTabs, codeTabs, viewTabs] = ["Parts of the lab", "Your classes", "Results and texts"]
-    .map(name => element("div", { class: "workbench-tabs", role: "group", "aria-label": name }));
-  const [codePlace, results, task, reference] = ["code", "results", "task", "reference"]
-    .map(name => element("div", { class: `workbench-${name}`, ...name === "code" ? {} : { tabindex: 0, role: "region", "aria-label": name } }));
-  const run = button("", () => cellRuns.isRunning(part) ? cellRuns.stop() : runPart(), { class: "workbench-run" });
-  const next = button("", () => choosePart(parts[parts.indexOf(part) + 1]), { class: "workbench-next" });
-  const legend = element("span", { class: "workbench-legend", hidden: "" }, "The blue lines of your code ran in this step.");
+  const createTabRow = name => element("div", { class: "workbench-tabs", role: "group", "aria-label": name });
+  const partTabs = createTabRow("Parts of the lab");
+  const codeTabs = createTabRow("Your classes");
+  const viewTabs = createTabRow("Results and texts");
+  const codePlace = element("div", { class: "workbench-code" });
+
+  const createView = name =>
+    element("div", { class: `workbench-${name}`, tabindex: 0, role: "region", "aria-label": name });
+  const results = createView("results");
+  const task = createView("task");
+  const reference = createView("reference");
+  const namesByView = new Map([[results, "Results"], [task, "Task"]]);
+  if (references.length) namesByView.set(reference, "Reference");
+
+  const runOrStop = () => cellRuns.isRunning(currentPart) ? cellRuns.stop() : runPart();
+  const findNextPart = () => parts[parts.indexOf(currentPart) + 1];
+  const runButton = createButton("", runOrStop, { class: "workbench-run" });
+  const nextButton = createButton("", () => choosePart(findNextPart()), { class: "workbench-next" });
+  const legend = element("span", { class: "workbench-legend", hidden: "" },
+    "The blue lines of your code ran in this step.");
+  const heading = element("strong", {}, document.querySelector("h1")?.firstChild?.textContent ?? "");
+  const viewBar = element("div", { class: "workbench-views" }, viewTabs, legend, nextButton);
   const root = element("section", { class: "workbench", "aria-label": "Workbench", hidden: "" },
-    element("header", {}, button("‹ Back to the text", leave), element("strong", {}, document.querySelector("h1")?.firstChild?.textContent ?? ""), partTabs, run),
+    element("header", {}, createButton("‹ Back to the text", returnToText), heading, partTabs, runButton),
     element("div", { class: "workbench-left" }, codeTabs, codePlace),
-    element("div", { class: "workbench-right" }, element("div", { class: "workbench-views" }, viewTabs, legend, next), results, task, reference));
-  const views = new Map([[results, "Results"], [task, "Task"], ...references.length ? [[reference, "Reference"]] : []]);
+    element("div", { class: "workbench-right" }, viewBar, results, task, reference));
 
-  partTabs.append(...parts.map(each => button(nameOf(each), () => choosePart(each))));
-  codeTabs.append(...codes.map(each => button(nameOf(each) || "Code", () => chooseCode(each), { translate: "no" })));
-  codeTabs.hidden = codes.length < 2;
-  viewTabs.append(...[...views].map(([view, name]) => button(name, () => chooseView(view))));
+  partTabs.append(...parts.map(part => createButton(nameOf(part), () => choosePart(part))));
+  codeTabs.append(...codeCells.map(cell =>
+    createButton(nameOf(cell) || "Code", () => chooseCode(cell), { translate: "no" })));
+  codeTabs.hidden = codeCells.length < 2;
+  for (const [view, name] of namesByView) viewTabs.append(createButton(name, () => chooseView(view)));
   document.body.append(root);
   partTabs.hidden = parts.length < 2 && Boolean(parts[0].dataset.judges);
-  for (const cell of [...codes, ...parts.filter(each => !each.dataset.judges)]) {
-    const open = button("Open the workbench", () => enter(cell, open), { class: "open-workbench" });
-    cell.querySelector(".run-bar .run")?.after(open);
+  for (const cell of [...codeCells, ...parts.filter(part => !part.dataset.judges)]) {
+    const openButton =
+      createButton("Open the workbench", () => enterFromText(cell, openButton), { class: "open-workbench" });
+    cell.querySelector(".run-bar .run")?.after(openButton);
   }
-  const labCodes = codes.filter(each => !each.closest(".protocol"));
-  for (const cell of labCodes) {
+  const labCodeCells = codeCells.filter(cell => !cell.closest(".protocol"));
+  for (const cell of labCodeCells) {
     cell.querySelector(".run-bar")?.append(element("span", { class: "no-workbench" },
       "Write your code here, and run the tests below. A wider window can show both side by side."));
   }
-  if (labCodes.length) {
-    const start = button("Open the workbench", () => enter(null, start), { class: "begin" });
+  if (labCodeCells.length) {
+    const startButton = createButton("Open the workbench", () => enterFromText(null, startButton), { class: "begin" });
     const title = document.querySelector("h1 + p") ?? document.querySelector("h1");
     title.after(element("div", { class: "lab-start" },
-      start, element("a", { class: "begin", href: `#${labCodes[0].id}` }, "Go to your code")));
+      startButton, element("a", { class: "begin", href: `#${labCodeCells[0].id}` }, "Go to your code")));
   }
 
   // The texts that ask for a part: the exercises since the part before it, or "Write it yourself".
   function taskOf(cell) {
-    if (cell.dataset.judges)
-      return [...document.querySelectorAll(`[data-exercise="${cell.dataset.checks}"]`)].map(mark => mark.closest(".prose"));
-    const all = [...document.querySelectorAll("article .prose, .cell[data-workbench]")];
-    const above = all.slice(all.indexOf(parts[parts.indexOf(cell) - 1] ?? codes[0]) + 1, all.indexOf(cell));
-    return above.filter(each => each.matches(".prose.exercise"));
+    if (cell.dataset.judges) {
+      const marks = [...document.querySelectorAll(`[data-exercise="${cell.dataset.checks}"]`)];
+      return marks.map(mark => mark.closest(".prose"));
+    }
+
+    const blocks = [...document.querySelectorAll("article .prose, .cell[data-workbench]")];
+    const previousCell = parts[parts.indexOf(cell) - 1] ?? codeCells[0];
+    const blocksBetween = blocks.slice(blocks.indexOf(previousCell) + 1, blocks.indexOf(cell));
+    return blocksBetween.filter(block => block.matches(".prose.exercise"));
   }
 
   // Whether a part names a class or a variable of a code cell's skeleton.
@@ -69,128 +97,138 @@ import { cellRuns } from "./running.js";
     return [...cellText.published(cell).matchAll(/^(?:class|var) (\w+)/gm)].some(([, name]) => words.includes(name));
   }
 
-  function copies(texts) {
-    const made = texts.map(text => text.cloneNode(true));
-    for (const copy of made) {
+  function copyTexts(texts) {
+    const copies = texts.map(text => text.cloneNode(true));
+    for (const copy of copies) {
       copy.className = "prose";
-      for (const each of copy.querySelectorAll(".label, .permalink, .write-it")) each.remove();
-      for (const each of copy.querySelectorAll("[id]")) each.removeAttribute("id");
+      for (const node of copy.querySelectorAll(".label, .permalink, .write-it")) node.remove();
+      for (const node of copy.querySelectorAll("[id]")) node.removeAttribute("id");
     }
-    return made;
+    return copies;
   }
 
-  function borrow(cell, place) {
-    const last = place.firstElementChild;
-    if (last === cell) return;
-    if (last) giveBack(last);
-    homes.set(cell, document.createComment(""));
-    cell.replaceWith(homes.get(cell));
+  function borrowCell(cell, place) {
+    const previousCell = place.firstElementChild;
+    if (previousCell === cell) return;
+    if (previousCell) returnCell(previousCell);
+    placeholdersByCell.set(cell, document.createComment(""));
+    cell.replaceWith(placeholdersByCell.get(cell));
     cell.classList.add("in-workbench");
     for (const fold of cell.querySelectorAll(":not([data-judges]) > details.input")) fold.open = true;
     place.append(cell);
   }
 
-  function giveBack(cell) {
+  function returnCell(cell) {
     cell.classList.remove("in-workbench");
-    homes.get(cell).replaceWith(cell);
+    placeholdersByCell.get(cell).replaceWith(cell);
   }
 
-  function press(tabs, place) { [...tabs.children].forEach((tab, each) => { tab.setAttribute("aria-pressed", String(each === place)); }); }
+  function pressTab(tabs, pressedIndex) {
+    [...tabs.children].forEach((tab, index) => { tab.setAttribute("aria-pressed", String(index === pressedIndex)); });
+  }
 
-  function tint(lines) {
-    cellProblems.show(code, lines);
+  function highlightLines(lines) {
+    cellProblems.show(currentCode, lines);
     legend.hidden = lines.length === 0;
   }
 
   function chooseCode(cell) {
-    if (code && code !== cell) tint([]);
-    borrow(code = cell, codePlace);
-    press(codeTabs, codes.indexOf(cell));
+    if (currentCode && currentCode !== cell) highlightLines([]);
+    currentCode = cell;
+    borrowCell(cell, codePlace);
+    pressTab(codeTabs, codeCells.indexOf(cell));
     cellProblems.open(cell);
   }
 
   function choosePart(cell) {
-    if (code) tint([]);
-    borrow(part = cell, results);
-    chooseCode(codes.findLast(each => isUsedBy(each, cell)) ?? code ?? codes[0]);
+    if (currentCode) highlightLines([]);
+    currentPart = cell;
+    borrowCell(cell, results);
+    chooseCode(codeCells.findLast(codeCell => isUsedBy(codeCell, cell)) ?? currentCode ?? codeCells[0]);
     root.dataset.role = cell.dataset.workbench;
     // A reload comes back to this part.
     history.replaceState({ ...history.state, part: cell.id }, "");
-    task.replaceChildren(...copies(tasks.get(cell).filter(text => !text.matches(".not-begun"))));
+    task.replaceChildren(...copyTexts(tasksByPart.get(cell).filter(text => !text.matches(".not-begun"))));
     viewTabs.parentElement.hidden = Boolean(cell.dataset.judges) && !task.firstChild;
     chooseView(cell.querySelector(".output") || !task.firstChild ? results : task);
-    paint();
+    updateControls();
   }
 
-  function chooseView(chosen) {
-    for (const view of [results, task, reference]) view.hidden = view !== chosen;
-    press(viewTabs, [...views.keys()].indexOf(chosen));
+  function chooseView(chosenView) {
+    for (const view of [results, task, reference]) view.hidden = view !== chosenView;
+    pressTab(viewTabs, [...namesByView.keys()].indexOf(chosenView));
     dispatchEvent(new CustomEvent("workbook:output", { detail: [] }));
   }
 
   function runPart() {
     chooseView(results);
-    cellRuns.run(part);
+    cellRuns.run(currentPart);
   }
 
   const isDone = cell => progress.read().lectures[progress.page]?.exercises.includes(cell.dataset.checks) ?? false;
 
   // Whether a cell's code is still the one from which an output came.
-  const isAsRun = (cell, output) => cellRuns.sourcesOf(output)?.[cellText.number(cell)] === cellText.text(cell);
+  const isUnchangedSince = (cell, output) =>
+    cellRuns.sourcesOf(output)?.[cellText.number(cell)] === cellText.text(cell);
 
   // A verdict holds only for the code that has run. An earlier pass outlasts edits and reloads.
   function resultOf(cell) {
     const verdict = cell.querySelector("[data-ran] [data-passed]");
     if (cellRuns.isRunning(cell)) return "running";
-    if (!verdict || codes.some(each => isUsedBy(each, cell) && !isAsRun(each, verdict)))
+    if (!verdict || codeCells.some(codeCell => isUsedBy(codeCell, cell) && !isUnchangedSince(codeCell, verdict)))
       return isDone(cell) && verdict?.dataset.passed !== "false" ? "done" : "";
     return verdict.dataset.passed === "true" ? "passed" : "failed";
   }
 
-  function paint() {
+  function updateControls() {
     if (root.hidden) return;
-    const following = parts[parts.indexOf(part) + 1];
-    press(partTabs, parts.indexOf(part));
-    parts.map(resultOf).forEach((result, place) => {
-      const tab = partTabs.children[place];
+    const nextPart = findNextPart();
+    pressTab(partTabs, parts.indexOf(currentPart));
+    parts.map(resultOf).forEach((result, index) => {
+      const tab = partTabs.children[index];
       if (tab.getAttribute("data-result") === result) return;
       tab.setAttribute("data-result", result);
-      tab.setAttribute("title", result === "done" ? "You passed this part earlier. Run it to test your current code." : "");
+      tab.setAttribute("title",
+        result === "done" ? "You passed this part earlier. Run it to test your current code." : "");
     });
-    const verb = part.dataset.workbench === "stage" ? "Put my code on the stage" : `Run ${nameOf(part)}`;
-    if (cellRuns.isRunning(part)) writeText(run, "Stop");
-    else writeText(run, verb, element("kbd", {}, runKey));
-    next.hidden = !following || resultOf(part) !== "passed";
-    writeText(next, following ? `Next: ${nameOf(following)} ›` : "");
+    const runLabel = currentPart.dataset.workbench === "stage"
+      ? "Put my code on the stage"
+      : `Run ${nameOf(currentPart)}`;
+    if (cellRuns.isRunning(currentPart)) writeText(runButton, "Stop");
+    else writeText(runButton, runLabel, element("kbd", {}, runKey));
+    nextButton.hidden = !nextPart || resultOf(currentPart) !== "passed";
+    writeText(nextButton, nextPart ? `Next: ${nameOf(nextPart)} ›` : "");
   }
 
-  function enter(cell, from) {
-    opener = from;
+  function enterFromText(cell, button) {
+    opener = button;
     history.pushState({ isFromText: true }, "", address);
-    open(cell);
+    openWorkbench(cell);
   }
 
-  function leave() {
+  function returnToText() {
     if (history.state?.isFromText) return history.back();
     history.replaceState(null, "", location.href.split("#")[0]);
-    close();
+    closeWorkbench();
   }
 
   // Without a part, the workbench opens at the first one that is not done yet, and that uses the code.
-  function open(cell = null) {
-    const users = parts.filter(each => !cell || isUsedBy(cell, each));
+  function openWorkbench(cell = null) {
+    const users = parts.filter(part => !cell || isUsedBy(cell, part));
     showPage(false);
-    reference.replaceChildren(...copies(references));
-    choosePart(parts.includes(cell) ? cell : users.find(each => !isDone(each)) ?? users[0] ?? parts[0]);
-    if (codes.includes(cell)) chooseCode(cell);
-    cellProblems.focus(code);
+    reference.replaceChildren(...copyTexts(references));
+    if (parts.includes(cell)) choosePart(cell);
+    else choosePart(users.find(part => !isDone(part)) ?? users[0] ?? parts[0]);
+    if (codeCells.includes(cell)) chooseCode(cell);
+    cellProblems.focus(currentCode);
   }
 
-  function close() {
-    tint([]);
-    for (const cell of [code, part]) giveBack(cell);
+  function closeWorkbench() {
+    highlightLines([]);
+    for (const cell of [currentCode, currentPart]) returnCell(cell);
     showPage(true);
-    (code.closest(".protocol") ?? opener ?? code).scrollIntoView({ block: "center", behavior: "instant" });
+    const scrollTarget = currentCode.closest(".protocol") ?? opener ?? currentCode;
+    scrollTarget.scrollIntoView({ block: "center", behavior: "instant" });
     opener?.focus({ preventScroll: true });
   }
 
@@ -201,8 +239,8 @@ import { cellRuns } from "./running.js";
 
   function followAddress() {
     const isWanted = location.hash === address && isWide.matches;
-    if (isWanted && root.hidden) open(parts.find(each => each.id === history.state?.part));
-    else if (!isWanted && !root.hidden) close();
+    if (isWanted && root.hidden) openWorkbench(parts.find(part => part.id === history.state?.part));
+    else if (!isWanted && !root.hidden) closeWorkbench();
   }
 
   // The lines that ran in a replay's step: "cell 7, lines 12, 14; cell 9, line 3" (CellLine.cs).
@@ -210,20 +248,20 @@ import { cellRuns } from "./running.js";
     const output = target.closest("[data-ran]");
     const places = [...detail.matchAll(/cell (\d+), lines? ([\d, ]+)/g)]
       .map(([, number, lines]) => ({ cell: cellText.cellAt(Number(number) - 1), lines: lines.split(",").map(Number) }))
-      .filter(({ cell }) => codes.includes(cell) && isAsRun(cell, output));
-    const place = places.find(({ cell }) => cell === code) ?? places[0] ?? { cell: code, lines: [] };
-    if (place.cell !== code) chooseCode(place.cell);
-    tint(place.lines);
+      .filter(({ cell }) => codeCells.includes(cell) && isUnchangedSince(cell, output));
+    const place = places.find(({ cell }) => cell === currentCode) ?? places[0] ?? { cell: currentCode, lines: [] };
+    if (place.cell !== currentCode) chooseCode(place.cell);
+    highlightLines(place.lines);
   });
   root.addEventListener("workbook:replay", ({ target }) => target.scrollIntoView({ block: "start" }));
 
   // An error may lie in a class that is not shown.
   document.addEventListener("workbook:reveal", ({ target }) => {
     if (root.hidden || root.contains(target)) return;
-    if (codes.includes(target)) chooseCode(target);
+    if (codeCells.includes(target)) chooseCode(target);
     else {
       history.replaceState(null, "", location.href.split("#")[0]);
-      close();
+      closeWorkbench();
     }
   });
 
@@ -236,8 +274,10 @@ import { cellRuns } from "./running.js";
     event.preventDefault();
     runPart();
   });
-  for (const name of ["workbook:edited", "workbook:began", "workbook:ran", "workbook:progress"]) addEventListener(name, paint);
-  for (const name of ["workbook:edited", "workbook:began"]) root.addEventListener(name, () => legend.hidden || tint([]));
+  for (const name of ["workbook:edited", "workbook:began", "workbook:ran", "workbook:progress"])
+    addEventListener(name, updateControls);
+  for (const name of ["workbook:edited", "workbook:began"])
+    root.addEventListener(name, () => { if (!legend.hidden) highlightLines([]); });
   for (const name of ["popstate", "hashchange"]) addEventListener(name, followAddress);
   isWide.addEventListener("change", followAddress);
   followAddress();

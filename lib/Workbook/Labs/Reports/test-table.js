@@ -3,49 +3,62 @@ import { button, tag } from "../../Stages/Player/markup.js";
 
 // A failed row asks the library for its run (Labs/Reports/FailedRuns.cs), and shows it as a replay.
 export function openTestTables() {
-  for (const row of document.querySelectorAll(".wb-tests details[data-key]:not([data-ready])")) prepare(row);
+  for (const row of document.querySelectorAll(".wb-tests details[data-key]:not([data-ready])")) setUpFailedRow(row);
 }
 
-function prepare(row) {
-  const channel = openChannel(row, true), drawer = row.querySelector(".tt-drawer");
+function setUpFailedRow(row) {
+  const channel = openChannel(row, true);
+  const drawer = row.querySelector(".tt-drawer");
   const bar = tag("p", { class: "tt-bar", role: "status" });
-  const remark = tag("span", { class: "tt-remark" }), firstForm = row.dataset.form ?? "whole";
+  const remark = tag("span", { class: "tt-remark" });
+  const firstForm = row.dataset.form ?? "whole";
   let isAsked = false;
   row.dataset.ready = "";
   drawer.before(bar);
-  bar.append(button("Step through this run", () => show(firstForm)));
+  bar.append(button("Step through this run", () => showReplay(firstForm)));
   // A row that was open from the start waits for its button.
-  row.querySelector("summary").addEventListener("click", () => { if (!row.open && !isAsked) show(firstForm); });
+  row.querySelector("summary").addEventListener("click", () => { if (!row.open && !isAsked) showReplay(firstForm); });
 
-  async function show(form) {
+  async function showReplay(form) {
     isAsked = true;
     if (channel.whyNot) await channel.reach();
-    if (channel.whyNot) return say("Run this cell, and then you can step through the run here.");
-    say(form === firstForm || form === "whole" ? "The run is being repeated, event by event…" : "The search for a smaller run is under way…");
+    if (channel.whyNot) return showInBar("Run this cell, and then you can step through the run here.");
+    showInBar(form === firstForm || form === "whole"
+      ? "The run is being repeated, event by event…"
+      : "The search for a smaller run is under way…");
     try {
-      const hear = wait => { if (wait?.stop) bar.append(" ", button("Stop", wait.stop)); };
-      const html = await channel.ask("failed run", `${row.dataset.key} ${form}`, hear);
+      const offerStop = wait => { if (wait?.stop) bar.append(" ", button("Stop", wait.stop)); };
+      const html = await channel.ask("failed run", `${row.dataset.key} ${form}`, offerStop);
       drawer.replaceChildren(document.createRange().createContextualFragment(html));
     } catch (error) {
-      return say(`The replay could not be made. ${error.message} `, button("Try again", () => show(form)));
+      return showInBar(`The replay could not be made. ${error.message} `, button("Try again", () => showReplay(form)));
     }
-    const { replay } = drawer.querySelector(".wb-replay"), facts = drawer.querySelector("[data-sentence]").dataset;
-    const trouble = facts.trouble ? replay.runs[0].times.findLastIndex(time => time <= Number(facts.trouble)) : -1;
-    drawer.querySelector(".rp-nodes").append(tag("div", { class: "tt-legend" }, "Each box of a log has an index, a term and a command."));
+    const { replay } = drawer.querySelector(".wb-replay");
+    const facts = drawer.querySelector("[data-sentence]").dataset;
+    const firstSignStep = facts.trouble
+      ? replay.runs[0].times.findLastIndex(time => time <= Number(facts.trouble))
+      : -1;
+    drawer.querySelector(".rp-nodes").append(
+      tag("div", { class: "tt-legend" }, "Each box of a log has an index, a term and a command."));
     // No link can lead to this replay, so it leaves the page's address alone.
     replay.onMove = () => {};
-    replay.go(trouble >= 0 ? trouble : replay.count - 1);
+    replay.go(firstSignStep >= 0 ? firstSignStep : replay.count - 1);
     remark.textContent = facts.remark;
     row.querySelector(".tt-why").replaceChildren(facts.sentence, " ", remark);
-    say(...trouble >= 0 ? [button("The first sign", () => replay.go(trouble)), " ", button("The failure", () => replay.last()), " "] : [],
-      form === "whole" ? button("Leave out what it does not need", () => show("shrunk")) : button("Show the whole run", () => show("whole")));
+    const jumpButtons = firstSignStep >= 0
+      ? [button("The first sign", () => replay.go(firstSignStep)), " ", button("The failure", () => replay.last()), " "]
+      : [];
+    const formButton = form === "whole"
+      ? button("Leave out what it does not need", () => showReplay("shrunk"))
+      : button("Show the whole run", () => showReplay("whole"));
+    showInBar(...jumpButtons, formButton);
     row.dispatchEvent(new Event("workbook:replay", { bubbles: true }));
     dispatchEvent(new CustomEvent("workbook:output", { detail: [] }));
   }
 
-  function say(...words) {
+  function showInBar(...content) {
     const hadFocus = bar.contains(document.activeElement);
-    bar.replaceChildren(...words);
+    bar.replaceChildren(...content);
     if (hadFocus) row.querySelector("summary").focus({ preventScroll: true });
   }
 }

@@ -12,42 +12,46 @@ export class OwnEdit {
     this.firstLine = Number(this.source.firstElementChild.dataset.line);
     this.original = [...this.source.children].map(line => line.textContent).join("\n");
     this.title = excerpt.querySelector(".cl-title").textContent;
-    this.opener = button("Edit these lines", () => { this.open(this.original); this.field.focus(); });
-    excerpt.querySelector(".cl-head").append(this.opener);
-    channel.watchSaved(() => this.recall(excerpt));
-    this.recall(excerpt);
+    this.editButton = button("Edit these lines", () => {
+      this.openEditor(this.original);
+      this.field.focus();
+    });
+    excerpt.querySelector(".cl-head").append(this.editButton);
+    channel.watchSaved(() => this.loadSavedEdit(excerpt));
+    this.loadSavedEdit(excerpt);
   }
 
   // Shows the stored edit. It saves nothing, because another tab may have a newer text by then.
-  recall(excerpt) {
-    const kept = this.channel.load(this.key) ?? this.original;
-    if (kept === (this.field?.text() ?? this.original)) return;
+  loadSavedEdit(excerpt) {
+    const savedText = this.channel.load(this.key) ?? this.original;
+    if (savedText === (this.field?.text() ?? this.original)) return;
     excerpt.closest("details").open = true;
-    if (!this.field) return this.open(kept);
-    this.field.write(kept);
+    if (!this.field) return this.openEditor(savedText);
+    this.field.write(savedText);
     this.showChange();
   }
 
-  open(text) {
+  openEditor(text) {
     const options = {
       text, label: `${this.title}: lines ${this.firstLine} and on`, firstLine: this.firstLine,
-      onChange: () => this.change(), onRun: () => { if (!this.judging?.isBusy) this.act(); },
+      onChange: () => this.saveChange(), onRun: () => { if (!this.judging?.isBusy) this.judgeOrStop(); },
     };
     this.field = this.channel.codeField(options);
-    this.main = button("Judge", () => this.act(), { class: "cl-primary" });
-    this.restorer = button("", () => this.restore());
+    this.mainButton = button("Judge", () => this.judgeOrStop(), { class: "cl-primary" });
+    this.restoreButton = button("", () => this.toggleOriginal());
     this.status = tag("span", { role: "status" });
     this.count = tag("span", { class: "cl-count" });
     this.meter = tag("progress", { "aria-label": "Progress", hidden: true });
     this.result = tag("div", { class: "cl-result" });
     this.source.replaceWith(
       this.field.box,
-      tag("div", { class: "cl-actions" }, this.main, this.restorer, this.meter, this.status, this.count), this.result);
-    this.opener.remove();
+      tag("div", { class: "cl-actions" }, this.mainButton, this.restoreButton, this.meter, this.status, this.count),
+      this.result);
+    this.editButton.remove();
     this.showChange();
   }
 
-  change() {
+  saveChange() {
     const text = this.field.text();
     this.channel.save(this.key, text === this.original ? null : text);
     this.showChange();
@@ -56,40 +60,44 @@ export class OwnEdit {
   showChange() {
     const isChanged = this.field.text() !== this.original;
     this.field.mark("wrong", []);
-    setText(this.restorer, isChanged ? "Restore the original" : "Bring my edit back");
-    this.restorer.hidden = !isChanged && !this.putAside;
+    setText(this.restoreButton, isChanged ? "Restore the original" : "Bring my edit back");
+    this.restoreButton.hidden = !isChanged && !this.discardedEdit;
     this.judging?.forget();
     this.judging = null;
     this.result.classList.add("cl-stale");
-    this.show({ status: this.result.hasChildNodes() ? "The result below is for your previous edit." : "" });
+    this.showUpdate({ status: this.result.hasChildNodes() ? "The result below is for your previous edit." : "" });
   }
 
-  restore() {
+  toggleOriginal() {
     const text = this.field.text();
-    if (text !== this.original) this.putAside = text;
-    this.field.write(text === this.original ? this.putAside : this.original);
-    this.change();
+    if (text !== this.original) this.discardedEdit = text;
+    this.field.write(text === this.original ? this.discardedEdit : this.original);
+    this.saveChange();
   }
 
-  act() {
+  judgeOrStop() {
     if (this.judging?.isBusy) return this.judging.stop();
-    if (this.field.text() === this.original) return this.show({ status: "Change something first." });
+    if (this.field.text() === this.original) return this.showUpdate({ status: "Change something first." });
     if (!this.judging?.canGoOn) {
       this.result.replaceChildren();
       this.shownHtml = null;
       this.result.classList.remove("cl-stale");
-      this.judging = new Judging(this.channel, this.place, this.field.text(), news => this.show(news));
+      this.judging = new Judging(this.channel, this.place, this.field.text(), update => this.showUpdate(update));
     }
     this.judging.goOn();
   }
 
   // A screen reader hears the status, but not the count, which changes all the time.
-  show({ status = "", count = "", share = null, verdict = null }) {
+  showUpdate({ status = "", count = "", share = null, verdict = null }) {
     const { isBusy, canGoOn } = this.judging ?? {};
-    setText(this.main, isBusy ? "Stop" : canGoOn ? "Keep looking" : "Judge");
-    const heard = verdict && !isBusy ? [tag("span", { class: "cl-unseen" }, ` ${verdict.headline}`)] : [];
-    if (heard.length > 0) this.status.replaceChildren(status, ...heard);
-    else setText(this.status, status);
+    if (isBusy) setText(this.mainButton, "Stop");
+    else setText(this.mainButton, canGoOn ? "Keep looking" : "Judge");
+    if (verdict && !isBusy) {
+      const spokenHeadline = tag("span", { class: "cl-unseen" }, ` ${verdict.headline}`);
+      this.status.replaceChildren(status, spokenHeadline);
+    } else {
+      setText(this.status, status);
+    }
     setText(this.count, count);
     this.meter.hidden = !isBusy;
     if (share === null) this.meter.removeAttribute("value");

@@ -9,30 +9,32 @@ export class ProposalQuestion {
     this.root = root;
     this.number = number;
     this.channel = channel;
-    this.asked = { id: root.dataset.question, version: root.dataset.version };
+    this.questionKey = { id: root.dataset.question, version: root.dataset.version };
     this.title = root.querySelector(".cl-title");
     this.title.tabIndex = -1;
+    // This proposal's button in the row of all proposals.
     this.step = tag("button", { type: "button" });
-    this.choices = [...root.parentElement.querySelectorAll("[data-choice]")].map(kind => this.makeChoice(kind));
-    this.said = tag("p", { class: "cl-text cl-said", role: "status" });
-    this.actions = tag("div", { class: "cl-actions" }, button("Try again", () => this.askAgain(), { class: "cl-again" }));
+    this.choices = [...root.parentElement.querySelectorAll("[data-choice]")].map(template => this.makeChoice(template));
+    this.feedback = tag("p", { class: "cl-text cl-said", role: "status" });
+    this.actions = tag("div", { class: "cl-actions" },
+      button("Try again", () => this.askAgain(), { class: "cl-again" }));
 
     const answer = root.querySelector(".cl-answer");
     const question = "What does this change do?";
     const choices = tag("div", { class: "cl-choices", role: "group", "aria-label": question },
       tag("strong", { "aria-hidden": "true" }, question), ...this.choices);
-    root.querySelector(".cl-fold").replaceWith(choices, this.said, answer);
+    root.querySelector(".cl-fold").replaceWith(choices, this.feedback, answer);
     answer.append(this.actions);
     const edit = root.querySelector(".cl-edit");
     if (edit) this.offerRun(edit.dataset);
     else this.offerRecording(answer.querySelector(".cl-recording"));
-    followChoice(channel, this.asked, choice => this.showChoice(choice?.[0]));
+    followChoice(channel, this.questionKey, choice => this.showChoice(choice?.[0]));
   }
 
-  makeChoice(kind) {
-    const value = kind.dataset.choice;
+  makeChoice(template) {
+    const value = template.dataset.choice;
     const choice = button("", () => this.decide(value), { value });
-    choice.append(tag("span", {}, ...kind.cloneNode(true).childNodes), tag("span", { class: "cl-mark" }));
+    choice.append(tag("span", {}, ...template.cloneNode(true).childNodes), tag("span", { class: "cl-mark" }));
     return choice;
   }
 
@@ -60,7 +62,7 @@ export class ProposalQuestion {
 
   decide(choice) {
     if (this.isDecided) return;
-    this.channel.noteAnswer?.(this.asked, [choice], choice === this.root.dataset.answer);
+    this.channel.noteAnswer?.(this.questionKey, [choice], choice === this.root.dataset.answer);
     this.showChoice(choice);
   }
 
@@ -69,24 +71,28 @@ export class ProposalQuestion {
     this.choices[0].focus();
   }
 
-  showChoice(chosen) {
-    const right = this.root.dataset.answer;
-    this.isDecided = this.choices.some(({ value }) => value === chosen);
+  showChoice(chosenValue) {
+    const rightValue = this.root.dataset.answer;
+    this.isDecided = this.choices.some(({ value }) => value === chosenValue);
     this.root.classList.toggle("cl-decided", this.isDecided);
-    const hueOf = value => !this.isDecided ? "" : value === right ? "good" : value === chosen ? "bad" : "";
+    const hueOf = value => {
+      if (!this.isDecided) return "";
+      if (value === rightValue) return "good";
+      return value === chosenValue ? "bad" : "";
+    };
     for (const choice of this.choices) {
       choice.setAttribute("aria-disabled", String(this.isDecided));
-      choice.setAttribute("aria-pressed", String(choice.value === chosen));
+      choice.setAttribute("aria-pressed", String(choice.value === chosenValue));
       choice.dataset.hue = hueOf(choice.value);
       setText(choice.lastChild, { good: "✓ correct", bad: "✗ your guess" }[choice.dataset.hue] ?? "");
     }
 
-    const hue = hueOf(chosen);
+    const hue = hueOf(chosenValue);
     const verdict = { good: "You were right.", bad: "Not quite." }[hue] ?? "";
-    setText(this.said, verdict);
+    setText(this.feedback, verdict);
     setText(this.step, { good: "✓", bad: "✗" }[hue] ?? String(this.number));
     this.step.dataset.hue = hue;
-    this.step.title = this.asked.id;
-    this.step.setAttribute("aria-label", `${this.number}. ${this.asked.id}. ${verdict}`);
+    this.step.title = this.questionKey.id;
+    this.step.setAttribute("aria-label", `${this.number}. ${this.questionKey.id}. ${verdict}`);
   }
 }

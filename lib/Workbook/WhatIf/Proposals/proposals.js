@@ -12,33 +12,39 @@ export function openProposals() {
     root.classList.add("cl-live");
     const channel = openChannel(root, false);
     askInTurn(root.querySelector(".cl-card"), channel);
-    root.querySelectorAll(".cl-excerpt").forEach(excerpt => "codeField" in channel ? new OwnEdit(excerpt, channel) : offerCell(excerpt));
+    for (const excerpt of root.querySelectorAll(".cl-excerpt")) {
+      if ("codeField" in channel) new OwnEdit(excerpt, channel);
+      else offerCell(excerpt);
+    }
   }
 }
 
 function askInTurn(card, channel) {
-  const questions = [...card.querySelectorAll(".cl-proposal")].map((root, place) => new ProposalQuestion(root, place + 1, channel));
+  const questions = [...card.querySelectorAll(".cl-proposal")]
+    .map((root, index) => new ProposalQuestion(root, index + 1, channel));
   if (questions.length === 0) return card.remove();
   const label = tag("span", { class: "cl-label" });
-  const steps = tag("div", { class: "cl-steps", role: "group", "aria-label": "The proposals" }, ...questions.map(({ step }) => step));
+  const steps = tag("div", { class: "cl-steps", role: "group", "aria-label": "The proposals" },
+    ...questions.map(({ step }) => step));
   card.prepend(tag("div", { class: "cl-head" }, label, steps));
-  questions.forEach((question, place) => {
-    question.step.onclick = () => showQuestion(place);
-    if (place + 1 < questions.length) question.actions.prepend(button("Next proposal", () => goTo(place + 1), { class: "cl-primary" }));
+  questions.forEach((question, index) => {
+    question.step.onclick = () => showQuestion(index);
+    if (index + 1 < questions.length)
+      question.actions.prepend(button("Next proposal", () => goToQuestion(index + 1), { class: "cl-primary" }));
   });
   showQuestion(Math.max(0, questions.findIndex(question => !question.isDecided)));
 
-  function showQuestion(current) {
-    setText(label, `Proposal ${current + 1} of ${questions.length}`);
-    questions.forEach(({ root, step }, place) => {
-      root.classList.toggle("cl-current", place === current);
-      step.setAttribute("aria-current", String(place === current));
+  function showQuestion(currentIndex) {
+    setText(label, `Proposal ${currentIndex + 1} of ${questions.length}`);
+    questions.forEach(({ root, step }, index) => {
+      root.classList.toggle("cl-current", index === currentIndex);
+      step.setAttribute("aria-current", String(index === currentIndex));
     });
   }
 
-  function goTo(place) {
-    showQuestion(place);
-    questions[place].title.focus({ preventScroll: true });
+  function goToQuestion(index) {
+    showQuestion(index);
+    questions[index].title.focus({ preventScroll: true });
     steps.scrollIntoView({ block: "nearest" });
   }
 }
