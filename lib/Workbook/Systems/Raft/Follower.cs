@@ -34,7 +34,7 @@ public sealed class Follower(NodeId id)
     /// </summary>
     internal long FirstRound { get; init; }
 
-    /// <summary>The time of its latest reply; at first, when the leader began to send.</summary>
+    /// <summary>The time of its latest reply, or else the time when this record was made.</summary>
     internal Instant HeardAt { get; set; }
 
     /// <summary>

@@ -33,7 +33,7 @@ internal sealed class Groups(IReadOnlyDictionary<string, IReadOnlyList<NodeId>> 
         var member = members[group][failures % members[group].Count];
         var reply = await call(member);
 
-        // Requests that fail together move on by one member, or they could skip the leader forever.
+        // Concurrent failures at one member count once. Otherwise they could skip over the leader.
         var hasFailed = reply is null or NotLeader;
         if (hasFailed && _failuresByGroup.GetValueOrDefault(group) == failures) _failuresByGroup[group] = failures + 1;
         return reply as TReply;
@@ -57,7 +57,7 @@ public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : 
 
     /// <summary>
     /// Sends a request to the group's leader, and retries. Returns null if the client's timeout
-    /// runs out before an answer arrives.
+    /// runs out first. All attempts share a <see cref="RetriedCall"/>, so a late answer counts.
     /// </summary>
     private protected async Task<TReply?> Ask<TReply>(string group, Message request) where TReply : Message
     {
@@ -94,12 +94,13 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     private long _ledTerm;
 
     /// <summary>
-    /// The index of that term's <c>Beginning</c>. <c>Life</c> is either this index or 0.
+    /// The index of the <c>Beginning</c> entry of <c>_ledTerm</c>. <c>Life</c> is this index or 0.
     /// </summary>
     private long _beginningIndex;
 
     /// <summary>
-    /// The number of the current life, which only grows; 0 while the server may not serve.
+    /// The log index at which the current life began, so a later life has a higher number; 0 while
+    /// the server may not serve.
     /// </summary>
     public long Life { get; private set; }
 
@@ -153,7 +154,10 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
         return Life > 0;
     }
 
-    /// <summary>Ends the life of a deposed leader, and logs the start of a new leader's.</summary>
+    /// <summary>
+    /// A deposed leader ends its life. A new leader logs a <c>Beginning</c>, and its life starts
+    /// when that entry is applied. A single machine applies it before <c>Propose</c> returns.
+    /// </summary>
     private void UpdateLife()
     {
         var (term, isLeader) = Raft.GetState();
@@ -180,7 +184,7 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
             if (_pendingWrites.Remove(index, out var completion)) completion.SetResult();
         }
 
-        // The base class wants a reply, but no client waits for one there.
+        // This reply is never sent, because we propose entries without a waiting client.
         return new NotLeader();
     }
 

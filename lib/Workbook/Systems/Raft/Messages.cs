@@ -95,6 +95,8 @@ public sealed record AppendEntries(
     /// <inheritdoc/>
     public override long WireBytes()
     {
+        // As for all messages here, this is an estimate: fixed fields, plus 16 bytes and the
+        // command for each entry.
         var bytes = 56L;
         for (var index = 0; index < Entries.Count; index++) bytes += 16 + Entries[index].Command.Length;
         return bytes;

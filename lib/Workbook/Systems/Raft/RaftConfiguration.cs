@@ -40,7 +40,8 @@ public sealed class RaftConfiguration
     }
 
     /// <summary>
-    /// The joint configuration that leads from this set to another: C-old,new of §6.
+    /// The joint configuration that leads from this set to another: C-old,new of §6. The new set
+    /// passes through <see cref="Of"/>, which rejects duplicates.
     /// </summary>
     public RaftConfiguration JointWith(IEnumerable<NodeId> servers) => new(_oldServers, Of(servers)._oldServers);
 

@@ -39,7 +39,7 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
     private const int SecondNumberOffset = 9;
     private const int TextOffset = 17;
 
-    private readonly ArrayBufferWriter<byte> _recordBuffer = new(256);
+    private readonly ArrayBufferWriter<byte> _recordBuffer = new(initialCapacity: 256);
 
     private enum Tag : byte
     {
@@ -143,6 +143,10 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
         disk.Write(JournalFile, journal);
     });
 
+    /// <summary>
+    /// Encodes the vote, the snapshot and the entries, and updates <see cref="LogBytes"/>. A
+    /// snapshot's text has the configuration in its first line, and then the service's state.
+    /// </summary>
     private byte[] EncodeJournal(RaftState state)
     {
         var journal = new MemoryStream();

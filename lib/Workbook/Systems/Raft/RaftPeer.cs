@@ -126,8 +126,8 @@ public abstract class ReplicatedService : Process
     protected RaftPeer Raft { get; private set; } = null!;
 
     /// <summary>
-    /// Whether the log below is the library's own, with all rules. Only then may a service state
-    /// assertions that rely on it: a reader's Raft is judged by the lab's tests instead.
+    /// Whether the Raft underneath is the library's own, with all rules. Only then may a service
+    /// assert that the log behaves correctly. A reader's Raft is judged by the lab's tests instead.
     /// </summary>
     private protected bool HasSoundLog => Raft is OneDisk or RaftServer { HasAllRules: true };
 

@@ -70,6 +70,10 @@ public sealed partial class RaftServer
             new RaftState(CurrentTerm, VotedFor, Log, _snapshot, _snapshotConfiguration), Rules.PersistSnapshotWithLog);
     }
 
+    /// <summary>
+    /// The group as of that index: from the log, or else from the snapshot, or else the initial
+    /// one.
+    /// </summary>
     private string ConfigurationAt(long index)
     {
         for (; index >= Log.FirstIndex; index--)

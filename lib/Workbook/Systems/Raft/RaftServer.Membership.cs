@@ -97,7 +97,8 @@ public sealed partial class RaftServer
 
     /// <summary>
     /// Newcomers may vote once they have all committed entries. Until then they only copy the log
-    /// (§6).
+    /// (§6). When all are ready, and the leader has committed an entry of its own term, it logs the
+    /// requested change. That includes a change that only removes servers.
     /// </summary>
     private void PromoteNewServers()
     {
@@ -146,6 +147,7 @@ public sealed partial class RaftServer
     /// <summary>
     /// Whether this server may start an election. A server whose own log removes it from the group
     /// may still be needed as leader, until that change is committed (dissertation §4.2.2).
+    /// A newcomer that knows no group yet has an empty configuration, and must wait.
     /// </summary>
     private bool CanStartElection() =>
         Configuration.Contains(Self) || (Configuration.Servers.Count > 0 && !IsConfigurationCommitted());

@@ -37,11 +37,15 @@ public sealed partial class RaftServer
 
     /// <summary>
     /// When this leader sent the latest round that a majority has answered; null before the first.
-    /// So the lease never starts later than the followers' promises.
+    /// A follower refuses to vote for a while after it receives a round. The lease counts from the
+    /// sending, so it never starts later than those refusals.
     /// </summary>
     private Instant? _leaseStart;
 
-    /// <summary>A read that waits until its index is applied and its round is confirmed.</summary>
+    /// <summary>
+    /// A read that waits until its index is applied and its round is confirmed. A read under a
+    /// lease has round 0, which is always confirmed.
+    /// </summary>
     private sealed record PendingRead(long Index, long Round, Action<bool> Answer);
 
     /// <summary>

@@ -47,7 +47,8 @@ public sealed partial class RaftServer : RaftPeer
     private Instant _electionTimerSince;
 
     /// <summary>
-    /// When a leader was last heard. A reboot after term 0 counts, too. Null means never.
+    /// When a leader was last heard; null means never. A server that reboots in a term above 0
+    /// assumes that it has just heard one.
     /// </summary>
     private Instant? _leaderHeardAt;
 
@@ -118,8 +119,8 @@ public sealed partial class RaftServer : RaftPeer
     public IReadOnlyList<Follower> Followers => _followers.Values;
 
     /// <summary>
-    /// A hash of every <see cref="Follower.MatchIndex"/>, so that a checker notices changes
-    /// cheaply.
+    /// A polynomial hash of every <see cref="Follower.MatchIndex"/>, so that a checker notices
+    /// changes cheaply. Its factor is just a large prime.
     /// </summary>
     internal long MatchIndexHash
     {
@@ -144,9 +145,7 @@ public sealed partial class RaftServer : RaftPeer
 
     internal RaftRules Rules => _options.Rules;
 
-    /// <summary>
-    /// Assertions hold only with all of the paper's rules. Without one, a checker finds the harm.
-    /// </summary>
+    /// <summary>Whether all of the paper's rules are on. The assertions hold only then.</summary>
     internal bool HasAllRules { get; }
 
     /// <inheritdoc/>

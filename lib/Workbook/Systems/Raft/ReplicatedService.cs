@@ -32,8 +32,9 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
 {
     private const int CacheSize = 256;
 
-    // All servers of a run soon receive the same string object that one of them wrote. This cache
-    // saves parsing it again; text from a disk is still parsed.
+    // The simulated network passes objects by reference, so every server gets the very string that
+    // the leader serialized. This cache finds the command by that string's identity, which saves
+    // parsing it. Text that was read from a disk is a new string, and is parsed.
     [ThreadStatic]
     private static (string Line, TCommand Command)[]? _parseCache;
 
@@ -43,6 +44,7 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     /// </summary>
     private readonly SortedDictionary<long, WaitingClient> _clientsByIndex = [];
 
+    /// <summary>The reply to the command that was applied last.</summary>
     private Message? _lastReply;
 
     /// <summary>

@@ -21,7 +21,7 @@ internal sealed class BallotBoxes(RaftCluster cluster)
     public long Term { get; private set; } = 1;
 
     /// <summary>The number of servers that have won the latest term.</summary>
-    public int Winners => BoxOf(Term).Winners.Count;
+    public int WinnerCount => BoxOf(Term).Winners.Count;
 
     /// <summary>A candidate's color, which its ballots have, too.</summary>
     public int HueOf(NodeId server) => Array.IndexOf(_servers, server);
@@ -63,6 +63,7 @@ internal sealed class BallotBoxes(RaftCluster cluster)
     /// <summary>Notes the votes that a server no longer knows of after a restart.</summary>
     private void MarkForgottenVotes(RaftServer server)
     {
+        // The server remembers nothing of later terms, nor of its current term if it has no vote.
         var firstForgottenTerm = server.VotedFor is null ? server.CurrentTerm : server.CurrentTerm + 1;
         for (var term = firstForgottenTerm; term <= Term; term++)
         {
@@ -128,7 +129,10 @@ internal sealed class BallotBoxes(RaftCluster cluster)
         };
     }
 
-    /// <summary>A server that two majorities share. A plain voter shows that best.</summary>
+    /// <summary>
+    /// A server that has voted for two winners. We prefer one that is not a winner itself, because
+    /// that is easier to see in the picture.
+    /// </summary>
     private static NodeId? FindDoubleVoter(Box box)
     {
         var winningBallots = box.Ballots.Where(ballot => box.Winners.Contains(ballot.Candidate));
@@ -140,6 +144,9 @@ internal sealed class BallotBoxes(RaftCluster cluster)
         return doubleVoters.Except(box.Winners).FirstOrDefault(defaultValue: doubleVoters[0]);
     }
 
+    /// <summary>
+    /// A box's style. A term that has not begun borrows the style of lost things.
+    /// </summary>
     private static Finality FinalityOf(Box box)
     {
         if (box.Ballots is []) return Finality.Lost;

@@ -14,8 +14,10 @@ public sealed class DebuggingStage : ReplicationStage
     private const string Reboot = "60ms crash s2; 70ms restart s2";
     private const string Rival = "80ms restart s3; 90ms s3 time out";
 
-    /// <summary>Each machine's latest process, and the one that its last crash ended.</summary>
+    /// <summary>Each machine's latest process.</summary>
     private readonly Dictionary<NodeId, RaftServer> _latestProcesses = [];
+
+    /// <summary>For each machine that has rebooted, the process before the latest one.</summary>
     private readonly Dictionary<NodeId, RaftServer> _crashedProcesses = [];
     private DebuggingStagePicture _picture = null!;
 
@@ -161,7 +163,10 @@ public sealed class DebuggingStage : ReplicationStage
         return cluster;
     }
 
-    /// <summary>The checker records one leader per term, and stops the run at a second.</summary>
+    /// <summary>
+    /// The checker records only a term's first leader. The caller has ruled out other violations,
+    /// so a broken run means that there is a second one.
+    /// </summary>
     private int CountLeaders(long term)
     {
         if (Broken is not null) return 2;

@@ -19,7 +19,9 @@ internal sealed class DebuggingStagePicture(RaftCluster cluster, bool showsCause
 
     private IReadOnlyList<RunDiary.Line> Lines => _diary.Lines;
 
-    /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
+    /// <summary>
+    /// The picture is cached, because most events are heartbeats that don't change it.
+    /// </summary>
     public StageView GetPicture(bool isBroken)
     {
         var cacheKey = (Lines.Count, isBroken);
@@ -54,7 +56,8 @@ internal sealed class DebuggingStagePicture(RaftCluster cluster, bool showsCause
         var start = Math.Max(0, Lines.Count - VisibleEvents);
         var places = Enumerable.Range(0, Lines.Count);
 
-        // The event that broke a property, and the earlier one that it contradicts.
+        // The last event broke the property. It contradicts the previous event with the same topic,
+        // such as the same term or log index. Both get a ring.
         var brokenTopic = isBroken && Lines.Count > 0 ? Lines[^1].Topic : null;
         var clashPlaces = places.Where(place => brokenTopic is not null && Lines[place].Topic == brokenTopic)
             .TakeLast(2)

@@ -17,15 +17,26 @@ internal sealed class ElectionCaptions(RaftCluster cluster)
     /// <summary>The terms in which the reader has pressed “time out”.</summary>
     private readonly HashSet<long> _forcedTerms = [];
     private long _lastSplitTerm;
+
+    /// <summary>
+    /// Whether the previous record was a real election timeout. If not, a new candidate comes from
+    /// the reader's button.
+    /// </summary>
     private bool _hasTimedOut;
 
     /// <summary>The elections since the last win in which nobody could reach a majority.</summary>
     public int HopelessElections { get; private set; }
 
-    /// <summary>The unforced split votes in a row, among a connected majority.</summary>
+    /// <summary>
+    /// The number of split votes in a row. A term counts only if a majority is up and connected,
+    /// and the reader has not pressed “time out” in it.
+    /// </summary>
     public int SplitVotes { get; private set; }
 
-    /// <summary>The wins in a row that one cut link has caused, and no other fault.</summary>
+    /// <summary>
+    /// The number of elections in a row that were won while the only fault was one cut link, and
+    /// that the reader did not start.
+    /// </summary>
     public int Takeovers { get; private set; }
 
     /// <param name="record">A record of a server that is up.</param>
@@ -77,7 +88,10 @@ internal sealed class ElectionCaptions(RaftCluster cluster)
     private int CountReachable(RaftServer server) =>
         cluster.Up.Count(other => other == server || cluster.Run.Network.Connects(server.Self, other.Self));
 
-    /// <summary>Five servers reach five each, but a cut link's ends reach four.</summary>
+    /// <summary>
+    /// Without faults, each of the five servers reaches all five, itself included. One cut link
+    /// lowers that sum by two, one for each of its ends.
+    /// </summary>
     private bool HasOneCutLink() => cluster.Up.Sum(CountReachable) == 5 * 5 - 2;
 
     private string? ExplainSecondVote(RaftServer server)

@@ -73,13 +73,15 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     protected internal override Scoreboard Score => new(
         "A majority soon elects a leader, never two in a term.",
         Broken is null && !IsStuck,
-        ($"{Boxes.Winners}", Boxes.Winners == 1 ? $"winner in term {Boxes.Term}" : $"winners in term {Boxes.Term}"));
+        ($"{Boxes.WinnerCount}",
+            Boxes.WinnerCount == 1 ? $"winner in term {Boxes.Term}" : $"winners in term {Boxes.Term}"));
 
     protected internal override StageView Picture =>
         StackView.Row(Servers, Boxes.Draw(IsStuck)) with { TurnsOnPhone = true };
 
     protected internal override string VisibleMachines => "s1 s5 s2 s4 s3";
 
+    /// <summary>Each of these machines has a link to every other.</summary>
     protected internal override string Links => "s1 s2 s3 s4 s5";
 
     protected internal override TimeSpan Pace => 60.Milliseconds();
@@ -164,6 +166,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
         return ReplicationStage.DrawRole(server) with { Hue = Boxes.HueOf(server.Self) };
     }
 
+    /// <summary>An empty label draws a message as a small dot, and null hides it.</summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         RequestVote => "vote for me?",
@@ -174,6 +177,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 
     protected internal override string? Explain(TraceRecord record)
     {
+        // Some records, such as a partition, belong to no machine.
         if (record.Node.Name is null || !Run[record.Node].IsUp) return null;
         Boxes.Observe(Cluster[record.Node]);
         return Captions.Explain(record);

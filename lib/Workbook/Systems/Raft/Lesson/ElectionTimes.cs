@@ -78,6 +78,8 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     public static Comparison Figure16(int trials = 1000)
     {
         var ourRows = MeasureRows(SomeJitter);
+
+        // Each row has the paper's number, and then ours.
         return new Comparison(
             "Raft (extended paper, 2014)", "Figure 16", "time without a leader, by the range of election timeouts")
             .Row("150–150 ms, median", 10_000, ourRows[0], "ms", Bound.MoreThan)
@@ -152,6 +154,8 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
             HeartbeatInterval = min / 2,
             Rules = RaftRules.All.AsInFigure2(),
         };
+
+        // Each log is written as the terms of its entries.
         var cluster = RaftCluster.WithLogs(
             ["1 1 1 1", "1 1 1 1", "1 1 1", "1 1", "1"],
             seed,

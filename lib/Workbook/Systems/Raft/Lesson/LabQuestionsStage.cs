@@ -14,6 +14,8 @@ public sealed class LabQuestionsStage : ReplicationStage
 
     /// <summary>When each election timer last started for a reason that Figure 2 allows.</summary>
     private readonly Dictionary<RaftServer, Instant> _timerStartByServer = [];
+
+    /// <summary>When each server last refused a vote because of the candidate's log.</summary>
     private readonly Dictionary<RaftServer, Instant> _refusedAt = [];
     private readonly HashSet<long> _heldMessageIds = [];
     private LateMessageRow? _lateRow;
@@ -95,7 +97,10 @@ public sealed class LabQuestionsStage : ReplicationStage
         }
     }
 
-    /// <summary>Each row offers the one button that fits its server's role.</summary>
+    /// <summary>
+    /// The usual buttons move into the picture, where each server's row shows the one that fits its
+    /// role.
+    /// </summary>
     protected internal override IEnumerable<ClientOperation> PictureMoves => base.Buttons;
 
     protected internal override IEnumerable<ClientOperation> Buttons => [];
@@ -202,6 +207,7 @@ public sealed class LabQuestionsStage : ReplicationStage
         Cluster.Leader is { Log.LastIndex: > 0 } leader
         && leader.Followers.All(follower => follower.MatchIndex == leader.Log.LastIndex);
 
+    /// <summary>Shows a message in the last row when the reader holds or releases it.</summary>
     private void ObserveHold(PlannedFault move)
     {
         if (move is not HeldMessageFault(_, var from, var to, var number, var isHeld)) return;
@@ -249,6 +255,10 @@ public sealed class LabQuestionsStage : ReplicationStage
     private bool IsTimerResetByRefusal(RaftServer server) =>
         _refusedAt.TryGetValue(server, out var refusalTime) && refusalTime == server.ElectionTimer.Since;
 
+    /// <summary>
+    /// Whether nobody leads, and this server would have timed out by now if its refusals had not
+    /// restarted its timer.
+    /// </summary>
     private bool IsStalled(RaftServer server) => IsTimerResetByRefusal(server) && Cluster.Leader is null
         && Run.Now - _timerStartByServer.GetValueOrDefault(server) > Timing.ElectionTimeoutMax;
 }

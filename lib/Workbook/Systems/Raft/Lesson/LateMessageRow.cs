@@ -5,7 +5,7 @@ namespace Workbook.Raft;
 
 /// <summary>
 /// The last row of a <see cref="LabQuestionsStage"/>: the latest message that is held back or out
-/// of date. It is lined up with the logs, so that one sees how little it knows.
+/// of date. It is lined up with the logs, to show which entries it covers.
 /// </summary>
 /// <param name="From">Its sender.</param>
 /// <param name="To">Its receiver.</param>
@@ -14,7 +14,10 @@ internal sealed record LateMessageRow(NodeId From, NodeId To, Message Message)
     /// <summary>The row while no message has been late.</summary>
     public static RowView Empty { get; } = new(new TextView("no late message"), []) { IsFaded = true };
 
-    /// <summary>Its number on its link while it is held back; null after that.</summary>
+    /// <summary>
+    /// While the message is held back, its position among the messages from its sender to its
+    /// receiver. The release button names it by that number. Null once it is released.
+    /// </summary>
     public int? HeldNumber { get; init; }
 
     public bool HasArrived { get; init; }
@@ -52,6 +55,7 @@ internal sealed record LateMessageRow(NodeId From, NodeId To, Message Message)
                 var isConfirmed = reply.PrevLogIndex < index && index <= reply.MatchIndex;
                 return isConfirmed ? DrawTile("stored", reply.Term) : null;
             default:
+                // Other messages are about no entry, so their label goes into the first column.
                 return index == 1 ? new(label) { Hue = Hue.Gray } : null;
         }
     }

@@ -24,7 +24,13 @@ public sealed class LogStage : ReplicationStage
 
     /// <summary>The entries that have been in a majority of the logs at once.</summary>
     private readonly HashSet<LogEntry> _majorityEntries = [];
+
+    /// <summary>
+    /// Whether a leader has had an uncommitted entry while it reached no majority.
+    /// </summary>
     private bool _isStuck;
+
+    /// <summary>Whether the logs have held three different entries at one index.</summary>
     private bool _hasThreeRivals;
 
     protected internal override string Title => "When is an entry safe?";
@@ -58,7 +64,10 @@ public sealed class LogStage : ReplicationStage
         }
     }
 
-    /// <summary>Each row offers the one button that fits its server's role.</summary>
+    /// <summary>
+    /// The usual buttons move into the picture, where each server's row shows the one that fits its
+    /// role.
+    /// </summary>
     protected internal override IEnumerable<ClientOperation> PictureMoves => base.Buttons;
 
     protected internal override IEnumerable<ClientOperation> Buttons => [];
@@ -170,7 +179,7 @@ public sealed class LogStage : ReplicationStage
         return sentence;
     }
 
-    private protected override string CommandAfter(int earlier) => $"x={earlier + 1}";
+    private protected override string CommandAfter(int earlierCount) => $"x={earlierCount + 1}";
 
     private protected override RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
@@ -202,7 +211,10 @@ public sealed class LogStage : ReplicationStage
         "1 1 1 4 4 4 4", "1 1 1 2 2 2 3 3 3 3 3",
     ];
 
-    /// <summary>Each log is given as its terms. Our commands count up from term to term.</summary>
+    /// <summary>
+    /// Each log is given as the terms of its entries. The entries get the commands x=1, x=2 and so
+    /// on, ordered by term and then by index, which is the order in which leaders made them.
+    /// </summary>
     private IEnumerable<RaftState> CreateDisks(IEnumerable<string> terms, long currentTerm)
     {
         var logs = terms.Select(ParseLog).ToList();

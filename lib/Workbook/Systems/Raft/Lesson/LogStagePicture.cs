@@ -31,7 +31,10 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
     /// <summary>The winner of the latest term that had one, even if it has crashed since.</summary>
     public NodeId? Winner => Safety.Leaders.Count > 0 ? Safety.Leaders[Safety.Leaders.Keys.Max()] : default(NodeId?);
 
-    /// <summary>Notes who has been asked for a vote, and from whose row entries fly in.</summary>
+    /// <summary>
+    /// Notes who has been asked for a vote, and which leader sent each entry. The picture moves a
+    /// new entry from that leader's row to the follower's.
+    /// </summary>
     public void Observe(TraceRecord record)
     {
         if (record.Kind != TraceKind.Delivered) return;
@@ -46,7 +49,9 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
         _voters.Add(record.Node);
     }
 
-    /// <summary>The slots of a further row, from its tile at each index.</summary>
+    /// <summary>
+    /// Lines up an extra row with the logs. A column of several indexes shows its last tile.
+    /// </summary>
     public IReadOnlyList<SlotView?> AlignWithColumns(Func<long, TileView?> tileAt)
     {
         var slots = new List<SlotView?>();
@@ -96,7 +101,9 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
         return [.. missingEntries.Where(entry => isOver || history.ErasedEntries.ContainsValue(entry))];
     }
 
-    /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
+    /// <summary>
+    /// The picture is cached, because most events are heartbeats that don't change it.
+    /// </summary>
     /// <param name="isOver">Whether a broken property has ended the run.</param>
     public RowsView GetPicture(bool isOver)
     {
@@ -171,9 +178,14 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
             else columns.Add((index, index));
         }
 
+        // Entries that differ can't share a column. If far too many remain, the oldest are dropped.
         return [.. columns.TakeLast(2 * (int)_maxColumns)];
     }
 
+    /// <summary>
+    /// Whether an index may share the previous one's column: each server shows both in the same
+    /// style, and the “committed” line does not run between them.
+    /// </summary>
     private bool IsLikePrevious(long index) =>
         index != Safety.Committed + 1
         && _servers.All(server => FinalityAt(server, index) == FinalityAt(server, index - 1));

@@ -23,17 +23,19 @@ public static class RaftExercises
         var network = new NetworkOptions { Delay = Delay.Uniform(40.Milliseconds(), 60.Milliseconds()), Loss = 0.1 };
         for (var seed = 1UL; seed <= 20; seed++)
         {
-            var cluster = new RaftCluster(5, seed, options: options, network: network, trace: TraceLimit.Off);
+            var cluster = new RaftCluster(servers: 5, seed, options: options, network: network, trace: TraceLimit.Off);
             if (!cluster.Run.RunUntil(() => cluster.Leader is not null, 20.Seconds()))
                 return ReportNoLeader("at all", seed, seconds: 20);
             cluster.RunFor(1.Seconds());
             if (cluster.Leader is not { } leader) return ReportNoLeader("for long", seed, seconds: 1);
             var term = leader.CurrentTerm;
             cluster.RunFor(1.Minutes());
-            var later = cluster.Up.Max(server => server.CurrentTerm);
-            if (later != term)
+            var latestTerm = cluster.Up.Max(server => server.CurrentTerm);
+            if (latestTerm != term)
                 return ExerciseResult.NotYet(string.Create(CultureInfo.InvariantCulture,
-                    $"Seed {seed}: nobody crashed, and in a minute the group went from term {term} to term {later}. Followers time out too soon. One lost or late heartbeat must not start an election."));
+                    $"Seed {seed}: nobody crashed, and in a minute the group went "
+                    + $"from term {term} to term {latestTerm}. Followers time out too soon. "
+                    + $"One lost or late heartbeat must not start an election."));
 
             cluster.Crash(cluster.Leader!);
             if (!cluster.Run.RunUntil(() => cluster.Leader is not null, 5.Seconds()))

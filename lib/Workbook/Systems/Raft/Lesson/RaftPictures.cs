@@ -33,7 +33,10 @@ public static class RaftPictures
         }
     }
 
-    /// <summary>Times are shares of the run. A quick election is too short to draw.</summary>
+    /// <summary>
+    /// Draws one role. Its times are fractions of the run's length, so they are NaN if that is 0. A
+    /// candidate whose bar would be too narrow gets none.
+    /// </summary>
     private static StripCell? DrawBar(TraceEvent? change, double from, double to)
     {
         const double minWidthForWords = 0.15;

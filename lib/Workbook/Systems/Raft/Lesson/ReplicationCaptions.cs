@@ -80,6 +80,7 @@ internal sealed class ReplicationCaptions(
                 : null;
         }
 
+        // A follower is catching up if an entry that is new to it is already committed.
         return server.CommitIndex > before.Log.Length
             ? $"{name} catches up: it now has {NameCommands(added)}."
             : sayOnce(
@@ -146,6 +147,7 @@ internal sealed class ReplicationCaptions(
         if (server.Role != Role.Leader || server.CurrentTerm != reply.Term) return null;
         if (index <= cluster.Safety.Committed || !server.Log.Has(index)) return null;
 
+        // The leader's own copy counts, too.
         var copyCount = 1 + server.Followers.Count(follower => follower.MatchIndex >= index);
         if (copyCount < stage.Majority) return null;
         return $"A majority has {server.Log[index].Command}, but that entry is from an earlier term. "

@@ -19,6 +19,7 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
 
     protected internal override string VisibleMachines => "s1 s2 s3";
 
+    /// <summary>Each of these machines has a link to every other.</summary>
     protected internal override string Links => "s1 s2 s3";
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
@@ -59,29 +60,30 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     private protected virtual RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
-        var cluster = new RaftCluster(3, schedule, rules, Timing, network);
+        var cluster = new RaftCluster(servers: 3, schedule, rules, Timing, network);
         return StartsWithLeader ? cluster.StartElection("s1").RunFor(50.Milliseconds()) : cluster;
     }
 
     /// <summary>
-    /// The command that comes after so many others. A2 follows Z, because the sentences tell
-    /// entries apart by their commands.
+    /// The next command, given the number of earlier ones: A to Z, then A2 to Z2, and so on. No
+    /// command may come twice, because the captions tell entries apart by their commands.
     /// </summary>
-    internal static string LetterAfter(int earlier)
+    internal static string LetterAfter(int earlierCount)
     {
         const int alphabetSize = 26;
-        var letter = (char)('A' + earlier % alphabetSize);
-        var pass = earlier / alphabetSize + 1;
+        var letter = (char)('A' + earlierCount % alphabetSize);
+        var pass = earlierCount / alphabetSize + 1;
         return pass == 1 ? $"{letter}" : $"{letter}{pass}";
     }
 
     /// <inheritdoc cref="LetterAfter"/>
-    private protected virtual string CommandAfter(int earlier) => LetterAfter(earlier);
+    private protected virtual string CommandAfter(int earlierCount) => LetterAfter(earlierCount);
 
     protected internal override string NameOfRule(string rule) => RuleNames.Of(rule);
 
     protected internal override MachineAppearance AppearanceOf(Process process) => DrawRole(Cluster[process.Self]);
 
+    /// <summary>An empty label draws a message as a small dot, and null hides it.</summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         RequestVote => "vote for me?",
@@ -98,6 +100,9 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     {
         if (ServerOf(record) is not { } server) return null;
         var sentence = Captions.Explain(server, record);
+
+        // The checker's sentences name entries by index. Ours name their commands, as the picture
+        // does, so we prefer them.
         if (Broken is null || Broken.Property == RaftProperties.MatchIndex) Broken = FindMiscountedCopy() ?? Broken;
         if (Broken is not null) Broken = Broken with { Message = DescribeHarm(server) ?? Broken.Message };
         return sentence;
@@ -120,6 +125,9 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
         };
     }
 
+    /// <summary>
+    /// The record's server; null if it is down, or the record belongs to no machine.
+    /// </summary>
     private protected RaftServer? ServerOf(TraceRecord record) =>
         record.Node.Name is null ? null : FindRunningServer(record.Node);
 
@@ -133,6 +141,8 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     internal RaftServer? FindRefusingVoter(TraceRecord record)
     {
         if (record is not { Kind: TraceKind.Delivered, Message: RequestVote request }) return null;
+
+        // If the vote of the candidate's term is still free, only its log can be the reason.
         if (ServerOf(record) is not { VotedFor: null } voter) return null;
         return voter.CurrentTerm == request.Term ? voter : null;
     }
@@ -172,7 +182,9 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
         return null;
     }
 
-    /// <summary>Says by its command what has happened to a committed entry.</summary>
+    /// <summary>
+    /// Finds the first committed entry that the server lacks, and says what harm that does.
+    /// </summary>
     private string? DescribeHarm(RaftServer server)
     {
         var index = 1L;

@@ -21,7 +21,10 @@ internal sealed class RunDiary
     /// <summary>One event on a server, with words for a wide place and for a narrow one.</summary>
     public sealed record Line(NodeId Server, string Text, string ShortText, Hue Hue, Finality Finality = Finality.Plain)
     {
-        /// <summary>Two lines can contradict each other only if they share this.</summary>
+        /// <summary>
+        /// The line's subject: a term, a log index or a server's log. Two lines can contradict each
+        /// other only if they have the same topic.
+        /// </summary>
         public string? Topic { get; init; }
 
         /// <summary>Whether a reboot has lost a vote or an entry.</summary>
@@ -39,7 +42,9 @@ internal sealed class RunDiary
     /// <summary>A server's color, which the votes for it share: 0 for s1, 1 for s2…</summary>
     public static Hue HueOf(NodeId server) => server.Name[^1] - '1';
 
-    /// <summary>The three colors that the servers leave free go to the terms of entries.</summary>
+    /// <summary>
+    /// The servers have the hues 0 to 2, so the entries' terms cycle through 3 to 5.
+    /// </summary>
     public static Hue HueOf(LogEntry entry) => 3 + (int)((entry.Term - 1) % 3);
 
     private static Memory CaptureMemory(RaftServer server)

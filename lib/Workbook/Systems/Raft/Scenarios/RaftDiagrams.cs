@@ -18,6 +18,9 @@ public static class RaftDiagrams
         Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>>? extraFields = null)
     {
         var logs = new LogViews();
+
+        // A landmark is a moment that the reader can jump to. It has a name, the field that
+        // changes, and optionally the value that the field gets.
         return new ReplayRecorder(run, ListAllFields)
             .Landmark("election", "role", "candidate")
             .Landmark("leader", "role", "leader")
@@ -88,6 +91,7 @@ public static class RaftDiagrams
         Describes = record => record.Message is null ? DescribeChange(record) : DescribeMessage(record),
         ColorBy = TermOf,
         State = record => record.Event is RoleChange(var term) ? ($"term {term}", (int)term) : null,
+        // A server's log is drawn beside its line whenever it changes.
         Lifelines = ["log"],
         Mark = MarkOf,
     };
@@ -141,6 +145,7 @@ public static class RaftDiagrams
         _ => null,
     };
 
+    /// <summary>Everything is drawn except heartbeats and their successful replies.</summary>
     private static bool IsWorthDrawing(Message message) => message switch
     {
         AppendEntries append => append.Entries.Count > 0,

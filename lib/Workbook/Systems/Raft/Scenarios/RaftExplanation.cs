@@ -49,6 +49,7 @@ internal sealed class RaftExplanation(Simulation run)
         bool IsRestartBetweenVotes(TraceRecord record) =>
             record.Event is NodeRestarted && record.Index > firstVote.Index && record.Index < secondVote.Index;
 
+        // A candidate's vote for itself is no message, so its record has no peer.
         static string NameCandidate(TraceRecord vote) => vote.Peer.Name ?? "itself";
 
         // Null if the record is no vote in this term.
@@ -132,6 +133,9 @@ internal sealed class RaftExplanation(Simulation run)
     public IEnumerable<Explanation?> ExplainMissingCopy(NodeId server, long index)
     {
         var arrival = run.Trace.Records.LastOrDefault(record => record.Kind == TraceKind.Delivered);
+
+        // The leader has misread a reply if one has just come from this server, and confirms less
+        // than the leader now counts.
         var isMisreadReply =
             arrival.Time == run.Now && arrival.Peer == server && ConfirmedIndexOf(arrival.Message) < index;
         var explanations = isMisreadReply ? ExplainMisreadReply(arrival, index) : ExplainLostCopy(server, index);

@@ -16,6 +16,9 @@ public static class RaftMistakes
     /// <summary>Keeps two faults apart in a picture.</summary>
     private static readonly TimeSpan Pause = 1.Milliseconds();
 
+    /// <summary>Enough time for a leader's next heartbeat and its reply.</summary>
+    private static readonly TimeSpan HeartbeatWait = 60.Milliseconds();
+
     /// <summary>s2 votes for s1 and reboots. Then s3 asks for its vote in the same term.</summary>
     private static ScenarioRun PlayForgottenVote(RaftRules rules) => Boot(rules).Play(cluster =>
     {
@@ -78,9 +81,9 @@ public static class RaftMistakes
         var run = cluster.Run;
         run.Network.Hold(held => held.Message is InstallSnapshot);
         run.RunUntil(() => run.Network.Held.Count > 0, 1.Seconds());
-        run.Network.Hold(null);
+        run.Network.Hold(null); // Later messages pass freely.
 
-        cluster.DrawFromNow("s1", "s2").RunFor(60.Milliseconds()).Start("C").RunFor(60.Milliseconds());
+        cluster.DrawFromNow("s1", "s2").RunFor(HeartbeatWait).Start("C").RunFor(HeartbeatWait);
         run.Network.ReleaseAll();
         cluster.RunFor(RoundTrip);
     });
@@ -91,6 +94,8 @@ public static class RaftMistakes
         {
             ProposeCommands(cluster, "A");
             cluster.Partition("s2", "s3").Invoke("s1", leader => leader.ChangeServers(cluster.Servers));
+
+            // Entry 1 is A, and entry 2 is the change of the group.
             cluster.Run.RunUntil(() => cluster["s1"].Log.LastIndex == 2, 1.Seconds());
             cluster.DrawFromNow("s4", "s5", "s1", "s2", "s3").RunFor(RoundTrip + Pause);
             cluster.StartElection("s2").RunFor(RoundTrip);
@@ -112,8 +117,8 @@ public static class RaftMistakes
         cluster.StartElection("s2").RunFor(2 * RoundTrip);
         ProposeCommands(cluster, "B");
 
-        cluster.RunFor(20 * RoundTrip).StartElection("s3").RunFor(RoundTrip);
-        cluster.Heal().RunFor(20 * RoundTrip);
+        cluster.RunFor(HeartbeatWait).StartElection("s3").RunFor(RoundTrip);
+        cluster.Heal().RunFor(HeartbeatWait);
     });
 
     /// <summary>Figure 8 with three servers: s1 and s3 are cut off in turn, and s2 votes.</summary>
@@ -129,8 +134,8 @@ public static class RaftMistakes
         ProposeCommands(cluster, "B");
 
         // s1 leads again, and copies A to s2. Then s3 wins without A.
-        cluster.RunFor(20 * RoundTrip).StartElection("s1").RunFor(3 * RoundTrip);
-        cluster.Heal().Partition("s1").RunFor(20 * RoundTrip).StartElection("s3").RunFor(RoundTrip);
+        cluster.RunFor(HeartbeatWait).StartElection("s1").RunFor(3 * RoundTrip);
+        cluster.Heal().Partition("s1").RunFor(HeartbeatWait).StartElection("s3").RunFor(RoundTrip);
     });
 
     /// <summary>In a group of four, s1 begins to add s5. s2 takes over and removes s1.</summary>
@@ -139,7 +144,7 @@ public static class RaftMistakes
         cluster.StartElection("s1").RunFor(2 * RoundTrip).DrawFromNow().Partition("s1", "s5");
         cluster.Invoke("s1", leader => leader.ChangeServers(cluster.Servers)).RunFor(2 * RoundTrip);
         cluster.StartElection("s2").RunFor(2 * RoundTrip).Heal().Partition("s2", "s3");
-        cluster.Invoke("s2", leader => leader.ChangeServers(["s2", "s3", "s4"])).RunFor(20 * RoundTrip);
+        cluster.Invoke("s2", leader => leader.ChangeServers(["s2", "s3", "s4"])).RunFor(HeartbeatWait);
         cluster.StartElection("s1").RunFor(RoundTrip);
     });
 

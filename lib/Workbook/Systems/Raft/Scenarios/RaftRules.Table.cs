@@ -6,7 +6,8 @@ public sealed partial record RaftRules
 {
     /// <summary>
     /// The rules whose absence is visible in Raft alone, each with its scenario. The rules for
-    /// reads, whose effects only clients can see, are in the key/value store's table.
+    /// reads, whose effects only clients can see, are in the key/value store's table. A number at
+    /// the end of a row is the minimum number of seeds to explore.
     /// </summary>
     public static RuleTable<RaftRules> Table { get; } = new("Raft", scripted: RaftMistakes.TellStory)
     {

@@ -10,7 +10,10 @@ namespace Workbook.Raft;
 /// </summary>
 public sealed class RaftSafety
 {
-    /// <summary>A count of rewrites that no log has, so that the whole log gets checked.</summary>
+    /// <summary>
+    /// A log's <c>Rewrites</c> counts its truncations, and a new count makes us check the whole
+    /// log. No log has this count, so it forces that check after a boot.
+    /// </summary>
     private const int LogNotChecked = -1;
 
     private readonly IReadOnlyList<Node> _nodes;
@@ -262,8 +265,10 @@ public sealed class RaftSafety
     }
 
     /// <summary>
-    /// A snapshot may replace an entry in the very step that commits it. The entries seen earlier
-    /// then lead back to it. Null means that a group of one has also written it in that step.
+    /// The entry at an index, even if a snapshot has replaced it in the very step that committed
+    /// it. We then walk back from the snapshot's last entry, through the entries that earlier
+    /// checks have seen. Null means that no check has seen it: a group of one can append, commit
+    /// and discard an entry in a single step.
     /// </summary>
     private LogEntry? EntryAt(RaftLog log, long index)
     {
@@ -298,6 +303,7 @@ public sealed class RaftSafety
     /// <summary>A leader never counts a copy that a follower does not have.</summary>
     private void CheckMatchIndexes(CheckedState leaderState, RaftServer leader)
     {
+        // If the leader's counts are unchanged, the follower is to blame, and the headline says so.
         var hasMatchIndexChanged = leaderState.MatchIndexHash != leader.MatchIndexHash;
         leaderState.MatchIndexHash = leader.MatchIndexHash;
         foreach (var follower in leader.Followers)
@@ -306,7 +312,8 @@ public sealed class RaftSafety
             var server = state?.RunningServer ?? state?.Server;
             if (follower.MatchIndex == 0 || server is null) continue;
 
-            // A later leader may have changed the copy, and a snapshot hides it.
+            // We can't compare a copy that a later leader may have changed, or that a snapshot has
+            // replaced.
             if (server.CurrentTerm > leader.CurrentTerm) continue;
             if (!leader.Log.Has(follower.MatchIndex) || follower.MatchIndex <= server.Log.SnapshotIndex) continue;
 

@@ -4,7 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Scenarios in which a server must do what it is asked for. Under random faults it may refuse.
+/// Scripted scenarios that check the answer to each call. Runs with random faults can't do that,
+/// because there a server may rightly refuse any call.
 /// </summary>
 public static partial class RaftScenarios
 {
@@ -15,7 +16,7 @@ public static partial class RaftScenarios
     public static ScenarioRun EveryCall(Schedule schedule, RaftRules? rules = null)
     {
         var options = DrawOptions(new Rng(schedule.Seed).Fork("scene"));
-        return new RaftCluster(3, schedule, rules, options).Add("s4").Add("s5").Play(cluster =>
+        return new RaftCluster(servers: 3, schedule, rules, options).Add("s4").Add("s5").Play(cluster =>
         {
             cluster.StartElection("s1").RunUntilLeader().Start("x=1");
             cluster.Run.Require(cluster.Leader?.Self == "s1", "s1 has lost the first election.");
@@ -68,7 +69,7 @@ public static partial class RaftScenarios
     /// if it confirms one. Check quorum is off, so that the old leader does not step down first.
     /// </summary>
     public static ScenarioRun ReadAtOldLeader(Schedule schedule, RaftRules? rules = null) =>
-        new RaftCluster(3, schedule, WithoutCheckQuorum(rules)).Play(cluster =>
+        new RaftCluster(servers: 3, schedule, WithoutCheckQuorum(rules)).Play(cluster =>
         {
             cluster.StartElection("s1").RunUntilLeader().RunFor(100.Milliseconds());
             cluster.Partition("s1").RunFor(1.Seconds());

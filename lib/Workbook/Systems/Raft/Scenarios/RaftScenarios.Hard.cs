@@ -9,7 +9,10 @@ namespace Workbook.Raft;
 /// </summary>
 public static partial class RaftScenarios
 {
-    /// <summary>The time scales of a group. Leases allow for clocks that run 10% apart.</summary>
+    /// <summary>
+    /// The typical times from which the hard scenario draws its faults. Each clock may drift by 5%,
+    /// so two clocks run up to 10% apart, which leases allow for.
+    /// </summary>
     internal static Swarm HardSwarm { get; } =
         new(Request: 4.Milliseconds(), Timeout: 300.Milliseconds()) { ClockDrift = 0.05 };
 
@@ -53,12 +56,15 @@ public static partial class RaftScenarios
             () => cluster.Safety.Leaders.Values.Intersect(cluster.Servers.Skip(size)).Any());
         ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback);
         var result = HardScenario.Play(cluster, HardSwarm);
-        return result.Message is null ? cluster.Play(Quiesce) : result;
+        var hasFailed = result.Message is not null;
+        return hasFailed ? result : cluster.Play(Quiesce);
 
         void SubmitCommands(NodeId leader, int count)
         {
             for (var command = 0; command < count; command++)
             {
+                // Some commands are empty or not ASCII, to test the journal. Null picks a usual
+                // one.
                 var unusualText = commandRandom.Chance(0.2) ? commandRandom.Pick(["", "x = “1”"]) : null;
                 cluster.Run.Ask(cluster.TakeCommand(leader, unusualText));
             }
@@ -142,7 +148,7 @@ public static partial class RaftScenarios
         var network = new NetworkOptions { Loss = random.Chance(0.5) ? 0.05 : 0, Duplication = 0.05, Reordering = 0.1 };
         var options = new RaftOptions { PreVote = random.Chance(0.5), Rules = rules ?? RaftRules.All };
         var cluster = new RaftCluster(
-            3, schedule, options: options, network: network, service: _ => new CommandList(snapshotEvery: 5));
+            servers: 3, schedule, options: options, network: network, service: _ => new CommandList(snapshotEvery: 5));
         cluster.Add("s4").Add("s5");
         cluster.Run.Plan(DrawMembershipChaos(schedule.Seed, cluster.Servers));
         ExpectMembershipCoverage(cluster);
@@ -197,8 +203,8 @@ public static partial class RaftScenarios
     }
 
     /// <summary>
-    /// An operation for each server, which passes it to all that believe that they lead. Otherwise
-    /// most operations would find a follower, and test nothing.
+    /// Creates one operation per server. Whichever of them is picked, it acts on every server that
+    /// believes that it leads. Otherwise most operations would hit a follower, and test nothing.
     /// </summary>
     private static IEnumerable<ClientOperation> CreateLeaderOperations(
         RaftCluster cluster, string name, Action<NodeId> act)
@@ -219,8 +225,9 @@ public static partial class RaftScenarios
     }
 
     /// <summary>
-    /// When a candidate gets a vote, the last requests and replies of its time as a leader may
-    /// arrive again.
+    /// Remembers the last message of each type on each link, except for votes. When a candidate
+    /// gets the reply to a vote request, the network may repeat the requests that this server sent
+    /// as an earlier leader, and their replies. So old messages arrive just as it may lead again.
     /// </summary>
     private static void RepeatOldMessages(Simulation run, Rng random)
     {
@@ -243,7 +250,9 @@ public static partial class RaftScenarios
     }
 
     /// <summary>
-    /// A server reboots right after a reply. Its disk refuses the rest of that handler's writes.
+    /// Sometimes reboots a server right after it replies, most often after a vote. The crash must
+    /// wait until the handler returns, so the disk fails meanwhile: nothing that the handler writes
+    /// after the reply survives.
     /// </summary>
     private static void RebootAfterReplies(Simulation run, Rng random) => run.Network.Sending += sent =>
     {

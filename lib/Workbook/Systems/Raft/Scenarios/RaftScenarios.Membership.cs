@@ -15,7 +15,7 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun ChangingGroup(Schedule schedule, RaftRules? rules = null)
     {
-        var cluster = new RaftCluster(3, schedule, WithoutCheckQuorum(rules));
+        var cluster = new RaftCluster(servers: 3, schedule, WithoutCheckQuorum(rules));
         cluster.Add("s4").Add("s5");
         var random = new Rng(schedule.Seed).Fork("scene");
         return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Rollback).Play(_ =>
@@ -47,7 +47,7 @@ public static partial class RaftScenarios
     public static ScenarioRun SingleChanges(Schedule schedule, RaftRules? rules = null)
     {
         var network = new NetworkOptions { Loss = 0.3 };
-        var cluster = new RaftCluster(4, schedule, WithoutCheckQuorum(rules), network: network);
+        var cluster = new RaftCluster(servers: 4, schedule, WithoutCheckQuorum(rules), network: network);
         cluster.Add("s5");
         var random = new Rng(schedule.Seed).Fork("scene");
         return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Rollback).Play(_ =>
@@ -73,7 +73,7 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun RemovedServer(Schedule schedule, RaftRules? rules = null)
     {
-        var cluster = new RaftCluster(5, schedule, rules);
+        var cluster = new RaftCluster(servers: 5, schedule, rules);
         NodeId removedServer = default;
         cluster.Run.Sometimes(
             "the removed server started an election",
@@ -110,7 +110,7 @@ public static partial class RaftScenarios
     /// §9.6).</param>
     public static ScenarioRun ReturningServer(Schedule schedule, bool preVote = true)
     {
-        var cluster = new RaftCluster(5, schedule, options: new RaftOptions { PreVote = preVote });
+        var cluster = new RaftCluster(servers: 5, schedule, options: new RaftOptions { PreVote = preVote });
         NodeId isolatedServer = default;
         cluster.Run.Sometimes(
             "the server that was away lost its leader",
@@ -126,7 +126,10 @@ public static partial class RaftScenarios
         });
     }
 
-    /// <summary>A deposed leader that leads on has more time to do harm.</summary>
+    /// <summary>
+    /// Without CheckQuorum, a leader that is cut off does not step down. That gives a mistake more
+    /// time to do harm.
+    /// </summary>
     internal static RaftRules WithoutCheckQuorum(RaftRules? rules) =>
         (rules ?? RaftRules.All) with { CheckQuorum = false };
 
@@ -140,6 +143,8 @@ public static partial class RaftScenarios
         return new(RaftProperties.StableLeader,
             $"No other server failed, yet {disruptor} has pushed the group from term {term} to term {latestTerm}.")
         {
+            // No data is harmed, so this must not count as a safety violation. Shrinking would then
+            // lose messages, which could depose the leader for a good reason.
             IsLiveness = true,
         };
     }

@@ -50,8 +50,8 @@ public static partial class RaftScenarios
         };
         var snapshotEvery = random.Chance(0.5) ? 10 : 0;
         var cluster = new RaftCluster(
-            5, schedule, rules, network: network, service: _ => new CommandList(snapshotEvery));
-        cluster.Run.Plan(DrawFaults(schedule.Seed, 5));
+            servers: 5, schedule, rules, network: network, service: _ => new CommandList(snapshotEvery));
+        cluster.Run.Plan(DrawFaults(schedule.Seed, servers: 5));
         return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback).Play(_ =>
         {
             for (var command = 0; cluster.Run.Now.SinceStart < FaultsUntil; command++)
@@ -72,8 +72,10 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun Figure8(Schedule schedule, RaftRules? rules = null)
     {
+        // With one entry per message, an old entry can reach a majority before the new leader's
+        // own.
         var options = new RaftOptions { Rules = rules ?? RaftRules.All, MaxEntries = 1 };
-        var cluster = new RaftCluster(5, schedule, options: options);
+        var cluster = new RaftCluster(servers: 5, schedule, options: options);
         var random = new Rng(schedule.Seed).Fork("scene");
         return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Rollback).Play(_ =>
         {
@@ -108,6 +110,7 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun OneCanWin(Schedule schedule, RaftRules? rules = null)
     {
+        // Each log is written as its terms. Of the servers that stay up, only s1 has two entries.
         var cluster = RaftCluster.WithLogs(["1 1", "1", "1", "1", "1", "1 1", "1 1", "1 1", "1 1"], schedule, rules);
         for (var number = 6; number <= 9; number++) cluster.Crash($"s{number}");
         var timerClause = rules?.ResetTimerSparingly == false ? "restarts its own timer" : "lets its own timer run on";
@@ -128,7 +131,7 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun FirstElection(Schedule schedule, RaftRules? rules = null, RaftOptions? options = null)
     {
-        var cluster = new RaftCluster(5, schedule, rules, options).Explain(record => record switch
+        var cluster = new RaftCluster(servers: 5, schedule, rules, options).Explain(record => record switch
         {
             { Node.Name: "s1" or "s2", Event: CandidateOfTerm(1 or 2) } =>
                 $"At {Words.Time(record.Time.SinceStart)}, {RaftDiagrams.View.Describes(record)}.",
@@ -145,7 +148,7 @@ public static partial class RaftScenarios
     /// reach each other. The run fails if they commit nothing within five seconds.
     /// </summary>
     public static ScenarioRun MinorityLeader(Schedule schedule, RaftRules? rules = null) =>
-        ExpectCoverage(new RaftCluster(5, schedule, rules), SecondLeader).Play(cluster =>
+        ExpectCoverage(new RaftCluster(servers: 5, schedule, rules), SecondLeader).Play(cluster =>
         {
             cluster.StartElection("s1").RunFor(20.Milliseconds()).DrawFromNow().Crash("s5");
             var run = cluster.Run;
@@ -168,6 +171,7 @@ public static partial class RaftScenarios
             var lastProposalTerm = 0L;
             run.Eventually(RaftProperties.Availability, ProposeAndCheckProgress, within: 5.Seconds());
 
+            // Gives each new leader one command. Returns null once something is committed.
             string? ProposeAndCheckProgress()
             {
                 if (cluster.Leader is { } leader && lastProposalTerm < leader.CurrentTerm)
@@ -183,12 +187,13 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun VotersCrash(Schedule schedule, RaftRules? rules = null)
     {
-        // Figure 2 alone: a server that denies votes after its boot hides the mistake (§6).
+        // Under §6's rule, a rebooted server refuses all votes for a while. That would hide a
+        // forgotten vote, so the rule is off.
         var figure2Rules = (rules ?? RaftRules.All) with { DenyVotesWhileLeaderIsHeard = false };
         var network =
             new NetworkOptions { Reordering = 0.3, ReorderDelay = Delay.Uniform(TimeSpan.Zero, 60.Milliseconds()) };
         var cluster = new RaftCluster(
-            3,
+            servers: 3,
             schedule,
             options: new RaftOptions { ElectionTimeoutMax = 160.Milliseconds(), Rules = figure2Rules },
             network: network);
@@ -229,7 +234,7 @@ public static partial class RaftScenarios
             HeartbeatInterval = 90.Seconds(),
             Rules = figure2Rules,
         };
-        var cluster = new RaftCluster(3, schedule, options: options);
+        var cluster = new RaftCluster(servers: 3, schedule, options: options);
         cluster.Run["s3"].Disk.CrashLoss = CrashLoss.All;
         cluster.Run.At(TimeSpan.Zero, () => cluster["s1"].StartElection())
             .At(TimeSpan.Zero, () => cluster["s2"].StartElection());
@@ -248,7 +253,7 @@ public static partial class RaftScenarios
     {
         // Figure 2 alone: a no-op entry would make s3's log too short to win.
         var figure2Rules = (rules ?? RaftRules.All).AsInFigure2();
-        var cluster = new RaftCluster(3, schedule, figure2Rules);
+        var cluster = new RaftCluster(servers: 3, schedule, figure2Rules);
         foreach (var server in cluster.Servers) cluster.Run[server].Disk.CrashLoss = CrashLoss.All;
         return ExpectCoverage(cluster, LeaderElected).Play(_ =>
         {
@@ -264,7 +269,7 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun CrashAfterSnapshot(Schedule schedule, RaftRules? rules = null)
     {
-        var cluster = new RaftCluster(3, schedule, rules, service: _ => new CommandList(snapshotEvery: 3));
+        var cluster = new RaftCluster(servers: 3, schedule, rules, service: _ => new CommandList(snapshotEvery: 3));
         var random = new Rng(schedule.Seed).Fork("scene");
         return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback).Play(_ =>
         {
@@ -295,11 +300,12 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun FlippedBit(Schedule schedule, RaftRules? rules = null)
     {
-        var cluster = new RaftCluster(3, schedule, rules);
+        var cluster = new RaftCluster(servers: 3, schedule, rules);
         var bitPosition = new Rng(schedule.Seed).Fork("scene").NextDouble();
         cluster.Run.Sometimes("the follower halted", () => cluster.Run["s2"].HaltEvent is JournalDamaged);
         return cluster.Play(_ =>
         {
+            // The long command fills most of the journal, so the flipped bit is likely to be in it.
             cluster.StartElection("s1").Start(new string('x', 500)).RunFor(100.Milliseconds()).Crash("s2");
             cluster.Run.Plan([new BitFlipFault(cluster.Run.Now.SinceStart, "s2", bitPosition)]);
             cluster.RunFor(1.Milliseconds());
@@ -319,7 +325,7 @@ public static partial class RaftScenarios
             Duplication = 0.1,
         };
         var cluster = new RaftCluster(
-            3, schedule, rules, network: network, service: _ => new CommandList(snapshotEvery: 3));
+            servers: 3, schedule, rules, network: network, service: _ => new CommandList(snapshotEvery: 3));
         var random = new Rng(schedule.Seed).Fork("scene");
         return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback).Play(_ =>
         {
