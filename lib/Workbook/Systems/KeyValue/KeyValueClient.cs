@@ -15,13 +15,14 @@ public sealed class KeyValueClient : StoreClient
     /// <summary>The server to ask next. It changes only after a failed attempt.</summary>
     private int _serverIndex;
 
+    /// <summary>After each round of failures, one per server, the client pauses.</summary>
     private int _failedAttempts;
 
     /// <summary>A client that has not booted yet.</summary>
     /// <param name="servers">The servers that it can ask.</param>
     /// <param name="options">Its timeouts and rules.</param>
     public KeyValueClient(IReadOnlyList<NodeId> servers, KeyValueOptions? options = null)
-        : base((options ?? new KeyValueOptions()).Validate().Client)
+        : base((options ?? new KeyValueOptions()).Validate().ClientOptions)
     {
         if (servers.Count == 0) throw new ArgumentException("A client needs at least one server to ask.");
         _servers = servers;

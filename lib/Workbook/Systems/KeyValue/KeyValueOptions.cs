@@ -51,7 +51,7 @@ public sealed record KeyValueOptions
     /// </summary>
     public TimeSpan? RequestTimeout { get; init; }
 
-    internal StoreClientOptions Client => new()
+    internal StoreClientOptions ClientOptions => new()
     {
         RetryAfter = RetryAfter,
         RequestTimeout = RequestTimeout,

@@ -85,6 +85,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
 
     private KeyValueRules Rules => _options.Rules;
 
+    /// <summary>Assertions hold only with all rules, the store's and Raft's.</summary>
     private bool ChecksAssertions => _hasAllRules && HasSoundLog;
 
     /// <inheritdoc/>
@@ -125,7 +126,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// <inheritdoc/>
     protected override Message NotLeader() => new KeyValueReply(Err.WrongLeader, Leader: OtherLeader);
 
-    /// <summary><c>put x “1”</c></summary>
+    /// <summary>A request in a picture of the log, such as <c>put x “1”</c>.</summary>
     protected override string Label(KeyValueRequest request) => StoreWords.Of(request);
 
     /// <summary>The mistake that <see cref="KeyValueRules.ReplyAfterCommit"/> prevents.</summary>
@@ -144,8 +145,9 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     }
 
     /// <summary>
-    /// The reply to a duplicate request; null for a new request. If the client has sent a later
-    /// request since, nobody waits for the reply.
+    /// The reply to a duplicate request; null for a new request. Only a client's last reply is
+    /// saved. An older request gets “not the leader”, which is harmless because its client no
+    /// longer waits for it.
     /// </summary>
     private Message? FindReplyToDuplicate(KeyValueRequest request)
     {

@@ -21,7 +21,7 @@ internal sealed class AppendedLetters
     /// <summary>Whether a get has missed an append that was done while the get was open.</summary>
     public bool HasOvertakenGet { get; private set; }
 
-    /// <summary>A request with its number, or an answer.</summary>
+    /// <summary>Labels a message. A request's label begins with its sequence number.</summary>
     public static string LabelOf(Message message) => message switch
     {
         Append append => $"#{append.Sequence} append {append.Value}",
@@ -35,7 +35,7 @@ internal sealed class AppendedLetters
         new(client, "get x", process => ReadX((StoreClient)process)) { IsRead = true },
     ];
 
-    /// <summary>The letters that clients know to be done, and that a value lacks.</summary>
+    /// <summary>The letters that a value lacks, although their appends were acknowledged.</summary>
     public string FindMissingLetters(string? value) =>
         string.Concat(_doneLetters.Where(letter => CountLetter(letter, value) == 0));
 
@@ -49,7 +49,10 @@ internal sealed class AppendedLetters
 
     private static int CountLetter(string letter, string? value) => value.AsSpan().Count(letter);
 
-    /// <summary>Z is followed by (27), because the judges need values that never repeat.</summary>
+    /// <summary>
+    /// A to Z, and then “(27)”, “(28)” and so on. The checks tell appends apart by their letters,
+    /// so no letter may come twice.
+    /// </summary>
     private static string LetterAt(int index)
     {
         var letter = 'A' + index;

@@ -27,6 +27,7 @@ internal sealed class KeyValueCaptions(KeyValueCluster cluster, string ruleOff)
             { Kind: TraceKind.State } when IsLeader(name) => $"{name} is now the leader. Nobody tells the clients.",
             { Kind: TraceKind.Delivered, Message: KeyValueRequest request } =>
                 ExplainOnce(request, ExplainArrival(record, request)),
+            // An answer right after a follower's reply means that this reply has caused the commit.
             { Kind: TraceKind.Sent, Message: KeyValueReply { Err: Err.Ok } } when _lastDelivery is AppendEntriesReply =>
                 $"A majority has stored {record.Peer}'s request, so {name} may answer. Now x is “{GetX(name)}”.",
             _ => null,
@@ -55,6 +56,8 @@ internal sealed class KeyValueCaptions(KeyValueCluster cluster, string ruleOff)
     {
         if (record.Kind == TraceKind.Delivered) _openRequestByClient.Remove(record.Node);
         if (record is not { Kind: TraceKind.Sent, Message: KeyValueRequest request }) return null;
+
+        // The client sends again without having had a reply. A reboot would have changed its ID.
         var isRepeated = _openRequestByClient.GetValueOrDefault(record.Node)?.ClientId == request.ClientId;
         _openRequestByClient[record.Node] = request;
         if (!isRepeated) return null;

@@ -32,7 +32,8 @@ public static class KeyValueExamples
             ? $"no answer: {oldLeader} cannot find out whether it still leads"
             : $"{oldLeader} answered “{answer.Value}”";
 
-        // The story is over, so an empty script only runs the final checks.
+        // The story is over, so an empty script only runs the final checks. The result lists the
+        // outcome as a situation that this run has reached.
         return store.Play(_ => { }) with { SometimesReached = [outcome] };
     }
 }

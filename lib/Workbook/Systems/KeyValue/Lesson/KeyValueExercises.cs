@@ -79,6 +79,7 @@ public static class KeyValueExercises
     /// </summary>
     public static ExerciseResult CheckStaleGet(KeyValueCluster store)
     {
+        // Only two rules may be off: ConfirmGets, and CheckQuorum, which the paper's Raft lacks.
         var hasOtherStoreRules = (store.Options.Rules with { ConfirmGets = true }) == KeyValueRules.All;
         var hasPaperRules = (store.Options.Raft.Rules with { CheckQuorum = true }) == RaftRules.All;
         if (!hasOtherStoreRules || !hasPaperRules)

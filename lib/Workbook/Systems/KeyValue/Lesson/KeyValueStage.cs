@@ -46,6 +46,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override string VisibleMachines => "c1 c2 s1 s2 s3";
 
+    /// <summary>Commas separate groups. All machines of a group are linked to each other.</summary>
     protected internal override string Links => "s1 s2 s3, c1 s1, c2 s1";
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
@@ -159,17 +160,20 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
         return appearance with { Countdown = raft.Role == Role.Leader ? null : raft.ElectionTimer };
     }
 
+    /// <summary>An empty label draws a message as a small dot, and null hides it.</summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         KeyValueRequest or KeyValueReply => AppendedLetters.LabelOf(message),
         AppendEntries { Entries: [{ Kind: EntryKind.NoOp }] } => "I lead now",
         AppendEntries { Entries.Count: > 0 } => "copy",
+        // Only a reply that confirms new entries is drawn.
         AppendEntriesReply reply => reply.MatchIndex > reply.PrevLogIndex ? "ok" : null,
         _ => "",
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
+        // Some records, such as a partition, belong to no machine.
         if (record.Node.Name is null) return null;
         _bars.Observe(record);
         if (Run[record.Node].Process is Replica)

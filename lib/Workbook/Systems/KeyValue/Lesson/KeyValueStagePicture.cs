@@ -15,6 +15,7 @@ namespace Workbook.KeyValue;
 internal sealed class KeyValueStagePicture(KeyValueCluster cluster, RequestBars bars, bool hasTable)
 {
     private const int VisibleEntries = 4;
+    private const int ValueHue = 2;
 
     private static readonly StackView Space = StackView.Row() with { Weight = 1 };
 
@@ -43,6 +44,7 @@ internal sealed class KeyValueStagePicture(KeyValueCluster cluster, RequestBars 
     /// <param name="violation">The violation that has ended the run, if any.</param>
     public Scoreboard DrawScore(Violation? violation)
     {
+        // If no letter is doubled, the violation is a stale get.
         if (violation is not null && DoubledLetter is null)
             return new("A get sees every append that was done before it began.", Holds: false);
 
@@ -92,7 +94,7 @@ internal sealed class KeyValueStagePicture(KeyValueCluster cluster, RequestBars 
         var isWrong = doubledLetter is not null && GetX(store).AsSpan().Count(doubledLetter) > 1;
         var x = new TileView(RequestBars.Shorten(GetX(store)), isUp ? Finality.Final : Finality.Lost)
         {
-            Hue = 2,
+            Hue = ValueHue,
             IsRinged = isWrong,
         };
         var ringedLetter = isWrong ? doubledLetter : null;
@@ -121,6 +123,7 @@ internal sealed class KeyValueStagePicture(KeyValueCluster cluster, RequestBars 
         };
         if (IsSkipped(raft, place)) return new(text) { Hue = Hue.Gray, Note = "skipped" };
 
+        // A client's ID begins with its machine's name, c1 or c2.
         var clientName = request.ClientId[..2];
         return new(text, finality)
         {
@@ -136,6 +139,9 @@ internal sealed class KeyValueStagePicture(KeyValueCluster cluster, RequestBars 
     private bool HasDuplicateAppend(RaftServer raft) => Enumerable.Range(0, (int)raft.LastApplied)
         .Any(place => IsSkipped(raft, place) && RequestAt(raft, place) is Append);
 
+    /// <summary>
+    /// Whether the server has skipped this entry as a duplicate of an earlier one.
+    /// </summary>
     private bool IsSkipped(RaftServer raft, int place)
     {
         if (!hasTable || place >= raft.LastApplied) return false;

@@ -6,8 +6,8 @@ namespace Workbook.KeyValue;
 
 /// <summary>
 /// The clients' history on a <see cref="KeyValueStage"/>. A bar lasts from a request's first
-/// attempt to its answer. Time advances only with calls and answers, so their order is true, and
-/// long waits take no room.
+/// attempt to its answer. The picture has its own clock, which advances only at calls and answers.
+/// So the bars show the true order of events, but long waits take no room.
 /// </summary>
 /// <param name="letters">The appends and gets behind the clients' buttons.</param>
 internal sealed class RequestBars(IReadOnlyList<NodeId> clients, AppendedLetters letters)
@@ -19,7 +19,7 @@ internal sealed class RequestBars(IReadOnlyList<NodeId> clients, AppendedLetters
     private readonly List<Bar> _bars = [];
     private double _now;
 
-    /// <summary>The clients' buttons, which also end the bars.</summary>
+    /// <summary>The clients' buttons. Each click adds a bar, which ends with the answer.</summary>
     public IEnumerable<ClientOperation> Buttons => clients.SelectMany(letters.CreateButtons)
         .Select(button => button with { Do = client => RunWithBar(button, client) });
 
@@ -27,7 +27,7 @@ internal sealed class RequestBars(IReadOnlyList<NodeId> clients, AppendedLetters
     public IEnumerable<string> SentLetters =>
         _bars.Select(bar => bar.Request).OfType<Append>().Select(append => append.Value);
 
-    /// <summary>Whether a get has its answer, and no other get waits for one.</summary>
+    /// <summary>Whether the latest get has its answer.</summary>
     public bool AreGetsOver => _bars.FindLast(bar => bar.IsGet) is { Answer: not null };
 
     /// <summary>The end of a long text.</summary>

@@ -14,6 +14,7 @@ internal static class KeyValueDiagrams
     internal static TraceView View { get; } = RaftDiagrams.View with
     {
         Title = "A key/value store",
+        // Unlike Raft's pictures, these show no log beside a server's line.
         Lifelines = [],
         Describes = record => StoreWords.Describe(record) ?? RaftDiagrams.View.Describes(record),
         Label = message => message switch

@@ -39,11 +39,15 @@ internal sealed class KeyValueLitmus : LitmusSystem
         {
             Rules = question.CreateRules<KeyValueRules>(),
             Raft = new() { Rules = question.CreateRules<RaftRules>() },
+            // A limit of one byte forces a snapshot after every command.
             MaxRaftState = TakesSnapshots(question) ? 1 : null,
             Reads = new Rng(schedule.Seed).Fork("reads").Pick(ListReadModes(question)),
         };
-        var store = new KeyValueCluster(3, question.Test.Programs.Count, schedule, options, trace: schedule.Trace);
+        var store = new KeyValueCluster(
+            servers: 3, clients: question.Test.Programs.Count, schedule, options, trace: schedule.Trace);
         store.Raft.StartElection("s1").RunUntilLeader().RunFor(ReplicationTime);
+
+        // This drift leaves a quarter of the true speed.
         if (HasSlowClock(question)) store.Run["s1"].Clock.SetDrift(-0.75);
         return new(store.Run, store.Clients, store.Servers, RunStepOnStore);
     }

@@ -42,6 +42,7 @@ public static class KeyValueMistakes
             nameof(rules.ConfirmGets) => PlayStaleRead(ReadMode.Log, rules, raft),
             nameof(raft.ConfirmBeforeRead) => PlayStaleRead(ReadMode.ReadIndex, rules, raft),
             nameof(raft.DenyVotesWhileLeaderIsHeard) => PlayStaleRead(ReadMode.Lease, rules, raft),
+            // Leases allow for a clock that is 10 % slow. This rule is “off” if it is slower.
             nameof(RaftOptions.ClockDriftBound) => PlayStaleRead(ReadMode.Lease, rules, raft, slowBy: isOn ? 0.1 : 0.4),
             _ => null,
         };
@@ -80,6 +81,7 @@ public static class KeyValueMistakes
     /// <param name="rules">The store's rules.</param>
     /// <param name="reboots">Whether all servers restart from snapshots in between.</param>
     public static ScenarioRun RepeatedAppend(KeyValueRules rules, bool reboots = false) =>
+        // A limit of one byte forces a snapshot after every command.
         Play(CreateOptions(rules) with { MaxRaftState = reboots ? 1 : null }, store =>
         {
             LoseReply(store, client => client.Append("x", "!"));
@@ -102,6 +104,8 @@ public static class KeyValueMistakes
         store.Explain(record => record is { Kind: TraceKind.Delivered, Message: AppendEntries { Entries.Count: 2 } }
             ? "The network has healed. s1's log holds the append twice, and both entries get committed."
             : CaptionAttempt(store, record) ?? CaptionEvent(record));
+
+        // After three timeouts, c1 has tried s1, s2 and s3, and asks s1 again.
         store.Partition("s1", "c1").Do("c1", client => client.Append("x", "!")).RunFor(3.2 * RetryAfter);
         store.Heal().RunFor(RetryAfter).Get("x", "c2");
     });
@@ -162,6 +166,8 @@ public static class KeyValueMistakes
         return new KeyValueCluster(servers: 3, clients: 2, seed: 1, options, network: network).Play(store =>
         {
             store.Raft.StartElection("s1").RunFor(ShortWait);
+
+            // Each client makes a request, so that both know the leader.
             store.Put("x", "old", "c2").Put("x", "old", "c1");
             store.Run.View = store.Run.View with { Shows = message => message is not RaftMessage };
             store.RunFor(ShortWait).DrawFromNow("c1", "s1", "s2", "c2");
@@ -178,6 +184,8 @@ public static class KeyValueMistakes
     private static KeyValueCluster LoseReply(KeyValueCluster store, Func<StoreClient, Task> request)
     {
         store.Explain(record => CaptionAttempt(store, record) ?? CaptionEvent(record)).CutOneWay("s1", "c1");
+
+        // The link heals before c1 retries.
         store.Do("c1", request).RunFor(0.6 * RetryAfter).HealOneWay("s1", "c1");
         return store;
     }
@@ -186,6 +194,7 @@ public static class KeyValueMistakes
     {
         if (record is not { Kind: TraceKind.Delivered, Peer.Name: "c1", Message: KeyValueRequest request }) return null;
 
+        // c1 first sends when the picture begins, and retries no sooner than RetryAfter later.
         var isFirstAttempt = record.Time.SinceStart < store.Run.View.Begins + RetryAfter;
         if (isFirstAttempt) return $"c1 sends a request: {StoreWords.Of(request)}.";
         if (record.Node == "s1") return "c1's retry reaches s1, which does not recognize it and logs the append again.";

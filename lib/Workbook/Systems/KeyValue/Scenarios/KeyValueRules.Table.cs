@@ -7,7 +7,7 @@ public sealed partial record KeyValueRules
 {
     /// <summary>
     /// The store's rules with their scenarios, followed by Raft's rules for reads that bypass the
-    /// log.
+    /// log. A number at the end of a row is the minimum number of seeds to explore.
     /// </summary>
     public static RuleTable<KeyValueRules> Table { get; } = new("Key/value store", scripted: KeyValueMistakes.TellStory)
     {

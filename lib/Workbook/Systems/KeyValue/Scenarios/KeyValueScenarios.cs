@@ -77,7 +77,8 @@ public static class KeyValueScenarios
             RetryAfter = 60.Milliseconds(),
             Backoff = 10.Milliseconds(),
         };
-        return PlayWorkload(schedule, rules, RaftScenarios.WithoutCheckQuorum(raftRules), options, workload, new());
+        return PlayWorkload(
+            schedule, rules, RaftScenarios.WithoutCheckQuorum(raftRules), options, workload, network: new());
     }
 
     /// <summary>
@@ -106,7 +107,7 @@ public static class KeyValueScenarios
 
     /// <summary>
     /// The leader and c1 are cut off while x is “old”, and c2 sets x to “new”. Then c1 sends one
-    /// request, which looks as if it changed nothing at the old leader. The run fails if that
+    /// request, which would change nothing in the old leader's stale data. The run fails if that
     /// server answers from its own data.
     /// </summary>
     /// <inheritdoc cref="BadDisks"/>
@@ -142,7 +143,8 @@ public static class KeyValueScenarios
             MaxRaftState = random.Pick<long?>([null, 300, 2000]),
             RequestTimeout = random.Pick<TimeSpan?>([null, null, 1.5.Seconds()]),
 
-            // A server that looks rarely still has waiting clients when its entries are replaced.
+            // A server that rarely checks whether it still leads keeps its clients waiting. So they
+            // are still there when the next leader overwrites their entries.
             PollInterval = random.Pick([100.Milliseconds(), 5.Seconds(), 5.Seconds()]),
         };
         var servers = random.Pick([1, 2, 3, 3, 3, 4, 5, 5]);
@@ -211,7 +213,8 @@ public static class KeyValueScenarios
     {
         var random = new Rng(seed).Fork("options");
 
-        // Without check quorum, more clients wait at a deposed leader. Hard runs with it.
+        // The paper's rules lack CheckQuorum, so more clients wait at a deposed leader. The Hard
+        // scenario replaces these Raft options, and so tests that rule, too.
         return KeyValueOptions.Paper with
         {
             MaxRaftState = random.Chance(0.5) ? 1000 : null,

@@ -112,7 +112,10 @@ public static class KeyValueStories
         }
     }
 
-    /// <summary>All answers are due now, unless the schedule has longer deadlines.</summary>
+    /// <summary>
+    /// Normally the deadline factor is 1, and all answers are due now. A search raises the factor
+    /// to tell a slow run from a stuck one, and then the clients get extra time.
+    /// </summary>
     private static void RequireAllAnswers(KeyValueCluster store)
     {
         var extraTime = (store.Run.Schedule.DeadlineFactor - 1) * 100.Milliseconds();

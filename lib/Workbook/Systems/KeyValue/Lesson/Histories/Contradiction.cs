@@ -9,10 +9,12 @@ namespace Workbook.KeyValue;
 /// </summary>
 internal abstract record Contradiction
 {
-    /// <param name="verdict">A no about a history of <see cref="SharedX"/>.</param>
+    /// <param name="verdict">Says that a history of <see cref="SharedX"/> has no order.</param>
     public static Contradiction Of(Linearizability verdict)
     {
         var writes = verdict.History.Operations.Where(operation => operation.IsWrite).ToList();
+
+        // The verdict's core is the small set of operations that rules out every order.
         var reads = verdict.Core.Where(operation => !operation.IsWrite).ToList();
 
         var unexplainedRead = reads.Find(read => read.Value != SharedX.InitialValue && FindSources(read) is []);
@@ -29,7 +31,7 @@ internal abstract record Contradiction
             orderby first.Returned, second.Invoked
             select new Gap(first, second)).ToList();
 
-        // By now, a read without a possible write can only have returned the initial value.
+        // Other reads without a source were handled above, so such a read has the initial value.
         var gapBeforeInitialRead = gaps.Find(gap => !gap.Second.IsWrite && FindSources(gap.Second) is []);
         if (gapBeforeInitialRead is not null)
             return new InitialValueReturns(gapBeforeInitialRead.First, gapBeforeInitialRead.Second);
@@ -50,7 +52,7 @@ internal abstract record Contradiction
 
         Operation? FindOnlySource(Operation operation)
         {
-            // A read of 0 may also have its value from the start.
+            // A read of 0 may have seen the initial value, so no write is its only source.
             if (!operation.IsWrite && operation.Value == SharedX.InitialValue) return null;
             return FindSources(operation) is [var write] ? write : null;
         }

@@ -11,6 +11,8 @@ namespace Workbook.KeyValue;
 public sealed class LinearizabilityToy : Toy
 {
     private const string InputName = "history";
+
+    // In a history, “Alice write 1 8-64” is a write of 1 that begins at time 8 and ends at 64.
     private const string AllIsWell = "Alice write 1 8-64, Bob write 2 76-176, Carol read 1 44-108, Dave read 2 128-192";
     private const string BackInTime =
         "Alice write 1 4-60, Bob write 2 28-188, Carol read 2 72-128, Dave read 1 140-196";
@@ -132,6 +134,8 @@ public sealed class LinearizabilityToy : Toy
     protected override void Compute()
     {
         var text = ReadInput(InputName, AllIsWell);
+
+        // The opening history gets two tips, each at a time on a client's lane.
         if (text == AllIsWell) _notes = [new("Alice", 64, "drag an end"), new("Bob", 134, "press to change")];
         _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register);
         _picture = new(_verdict);

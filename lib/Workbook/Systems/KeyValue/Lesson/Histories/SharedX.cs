@@ -28,7 +28,7 @@ internal static class SharedX
         public string Value => operation.Argument ?? operation.Result!;
     }
 
-    /// <summary>The operations come client by client, and each client's in their order.</summary>
+    /// <summary>Reads a history, and sorts its operations by client and then by time.</summary>
     /// <exception cref="FormatException">One sentence says what is wrong with the text.</exception>
     public static History Parse(string text)
     {

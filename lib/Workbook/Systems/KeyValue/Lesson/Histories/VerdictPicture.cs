@@ -22,7 +22,9 @@ internal sealed class VerdictPicture
     public VerdictPicture(Linearizability verdict)
     {
         _verdict = verdict;
-        (Sentence, Caption) = verdict.Verdict == Verdict.Yes ? ShowOrder() : ShowContradiction(Of(verdict));
+        (Sentence, Caption) = verdict.Verdict == Verdict.Yes
+            ? ShowOrder()
+            : ShowContradiction(Contradiction.Of(verdict));
     }
 
     /// <summary>Says yes with the order, or no with the reason.</summary>
@@ -40,7 +42,9 @@ internal sealed class VerdictPicture
 
     private IReadOnlyList<Operation> Operations => _verdict.History.Operations;
 
-    /// <summary>Each value has its own hue. The values 1, 2 and 3 get the first three.</summary>
+    /// <summary>
+    /// The values 1, 2 and 3 get the hues 0, 1 and 2. The initial 0 gets −1, gray.
+    /// </summary>
     private static Hue HueOf(string value) => value[0] - '1';
 
     private static string NameOf(Operation operation) =>
@@ -193,8 +197,10 @@ internal sealed class VerdictPicture
     }
 
     /// <summary>
-    /// x has a value by one time, and still has it at another. So it holds that value all the time
-    /// between them, or, if the second time is the earlier one, at some instant between them.
+    /// Draws a band for a value that x must get no later than <c>setBy</c>, and lose no earlier
+    /// than <c>stillSetAt</c>. With <c>isHeld</c>, x must have the value all the time between the
+    /// two. Otherwise <c>stillSetAt</c> is the earlier time, and one instant between them is
+    /// enough.
     /// </summary>
     private void DrawRequiredValue(string value, double setBy, double stillSetAt, bool isHeld = false)
     {
