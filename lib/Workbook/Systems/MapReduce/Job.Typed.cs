@@ -103,6 +103,8 @@ public sealed class Job<TKey, TValue, TResult> : Job
     private static string NameOf(Type type)
     {
         if (!type.IsGenericType) return type.Name;
+
+        // .NET ends a generic type's name with its number of type arguments: List`1.
         var name = type.Name.Split('`')[0];
         var arguments = string.Join(", ", type.GetGenericArguments().Select(NameOf));
         return $"{name}<{arguments}>";

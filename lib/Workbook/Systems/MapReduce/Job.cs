@@ -102,6 +102,10 @@ public abstract partial class Job
         Func<int, Stream> createSegment,
         CancellationToken cancel);
 
+    /// <summary>
+    /// Runs a reduce task, and writes its lines to <c>output</c>. If <c>pairs</c> is given, it gets
+    /// the same keys and results in binary form.
+    /// </summary>
     internal abstract TaskCounters RunReduce(
         IReadOnlyList<Stream> segments, Stream output, SegmentWriter? pairs, CancellationToken cancel);
 }

@@ -18,6 +18,6 @@ public static partial class Jobs
             {
                 if (regex.IsMatch(line.Text)) emit(line.File, line.Bytes);
             })
-            .Identity();
+            .Identity(); // The reduce function writes each line unchanged.
     }
 }

@@ -22,6 +22,6 @@ public static partial class Jobs
                 emit(key, line.Bytes);
             })
             .PartitionBy((key, reducers) => KeyRanges.RangeOf(key, borders, reducers))
-            .Identity()
+            .Identity() // The reduce function writes each line unchanged.
             .WithoutKeys();
 }

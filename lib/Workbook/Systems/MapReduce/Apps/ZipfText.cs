@@ -59,10 +59,13 @@ public static partial class ZipfText
     /// </summary>
     private static byte[] SpellWord(int rank)
     {
+        // The most common letters of English come first.
         var consonants = "tnsrhldcmfpgwybvkxjz"u8;
         var vowels = "eaoiu"u8;
         var syllableCount = consonants.Length * vowels.Length;
         var letters = new List<byte>();
+
+        // Subtracting 1 counts as spreadsheet columns do (Z, AA, AB), so no spelling is skipped.
         for (var rest = rank; rest >= 0; rest = (rest / syllableCount) - 1)
         {
             var syllable = rest % syllableCount;
@@ -94,6 +97,7 @@ public static partial class ZipfText
     /// </summary>
     private sealed class AliasTable
     {
+        /// <summary>A draw below the height picks this column. Any other picks its alias.</summary>
         private record struct Column(float Height, int Alias);
 
         private readonly Column[] _columns;

@@ -40,8 +40,12 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
 
     private readonly GlobalFiles _files = settings.Files;
     private readonly HashSet<int> _finishedMaps = [];
+
+    /// <summary>Whether any rule is off. The assertions hold only with all rules on.</summary>
     private readonly bool _isRuleOff = settings.Rules != MapReduceRules.All;
     private JobDescription _description = null!;
+
+    /// <summary>Seeds the hash that picks a key's reducer. All workers should use 0.</summary>
     private ulong _partitionSeed;
 
     /// <summary>The input of the current reduce task; null if there is none.</summary>

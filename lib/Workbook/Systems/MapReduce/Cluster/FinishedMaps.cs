@@ -11,7 +11,7 @@ internal sealed class FinishedMaps
 
     public void Add(MapOutput output)
     {
-        // Earlier replies keep the full array, and the list continues in a larger one.
+        // A full array is copied into one of twice the size. Earlier replies keep the old one.
         if (_count == _outputs.Length) _outputs = [.. _outputs, .. new MapOutput[_count]];
         _outputs[_count] = output;
         _count++;

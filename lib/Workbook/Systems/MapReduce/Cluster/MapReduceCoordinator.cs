@@ -44,7 +44,7 @@ public sealed record CoordinatorSettings(JobDescription Description)
 public sealed class MapReduceCoordinator : Process
 {
     private readonly CoordinatorSettings _settings;
-    private readonly bool _isRuleOff;
+    private readonly bool _isRuleOff; // The assertions hold only with all rules on.
     private readonly TaskBoard _maps;
     private readonly TaskBoard _reduces;
     private readonly FinishedMaps _outputs = new();
@@ -152,7 +152,7 @@ public sealed class MapReduceCoordinator : Process
             return;
         }
 
-        // A slot asks only when it is free, so our last order to it was lost.
+        // A slot asks only when it is free. If we think that it is busy, our last order was lost.
         if (worker.LastAttempts[(int)request.Kind] is { Outcome: AttemptOutcome.Running } lostAttempt)
         {
             AbandonAttempt(lostAttempt);

@@ -77,7 +77,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
 
     /// <summary>
     /// Repeats a request until the coordinator answers. Returns null if the worker has left
-    /// meanwhile.
+    /// meanwhile. All attempts share a <see cref="RetriedCall"/>, so a late answer counts, too.
     /// </summary>
     protected async Task<TReply?> CallCoordinator<TReply>(Message request)
         where TReply : Message

@@ -70,6 +70,9 @@ public sealed class TaskAttempt
 
     internal bool HasInput => InputFetchedAt is not null;
 
+    /// <summary>
+    /// Whether the worker has told the coordinator that this attempt is finished.
+    /// </summary>
     internal bool IsReported =>
         Outcome is AttemptOutcome.Completed or AttemptOutcome.TooLate or AttemptOutcome.OutputLost;
 
@@ -85,8 +88,8 @@ internal sealed class TaskBoard
     private readonly bool[] _isIdle;
     private readonly bool[] _isCompleted;
 
-    // A task waits in several queues, and is taken from only one. So a queue may also hold tasks
-    // that are no longer idle.
+    // An idle task waits in the common queue, and in the queue of each worker that holds its input.
+    // It is taken from only one of them, so the others may hold tasks that are no longer idle.
     private readonly Queue<int> _idleTasks = [];
     private readonly Dictionary<NodeId, Queue<int>> _idleByReplica = [];
     private readonly IReadOnlyList<IReadOnlyList<NodeId>> _replicasByTask;
@@ -97,7 +100,7 @@ internal sealed class TaskBoard
         _replicasByTask = replicas;
         _isIdle = new bool[count];
         _isCompleted = new bool[count];
-        RunningAttempts = [.. Enumerable.Range(0, count).Select(_ => new List<TaskAttempt>(1))];
+        RunningAttempts = [.. Enumerable.Range(0, count).Select(_ => new List<TaskAttempt>(capacity: 1))];
         for (var task = 0; task < count; task++) MakeIdle(task);
     }
 
@@ -105,6 +108,7 @@ internal sealed class TaskBoard
 
     public int Count => _isIdle.Length;
 
+    /// <summary>The number of completed tasks.</summary>
     public int Completed { get; private set; }
 
     /// <summary>The number of backups handed out so far.</summary>

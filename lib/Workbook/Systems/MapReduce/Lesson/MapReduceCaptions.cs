@@ -72,7 +72,8 @@ internal sealed class MapReduceCaptions(MapReduceCluster cluster, WordCountFlow 
 
     private string? ExplainCrash(NodeId machine)
     {
-        // A reboot of the coordinator replaces every process at once, which needs no caption.
+        // A machine that is already up again has only rebooted for a new job, which needs no
+        // caption.
         if (Run[machine].IsUp) return null;
 
         var lastReduce = flow.Reduces.LastOrDefault(execution => execution.Worker.Self == machine);

@@ -31,6 +31,10 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     private WordCountFlow _flow = null!;
     private MapReduceCaptions _captions = null!;
     private WordCountPicture? _picture;
+
+    /// <summary>
+    /// The workers that were up and could reach the coordinator when the job ended.
+    /// </summary>
     private int _survivorCount;
 
     protected internal override string Title => "Count every word";
@@ -154,8 +158,9 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     }
 
     /// <summary>
-    /// Maps end just after the reducers poll, which leaves time to act. The workers differ a little
-    /// in speed, so that one thing happens at a time.
+    /// The times are chosen so that maps end just after the reducers poll. The reader can then
+    /// crash a mapper before the next poll. The workers differ a little in speed, so that one thing
+    /// happens at a time.
     /// </summary>
     protected override MapReduceCluster Boot(Schedule schedule, MapReduceRules rules)
     {
@@ -201,10 +206,12 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         _ => new($"{Coordinator.MapsDone + Coordinator.ReducesDone} of 5 done"),
     };
 
+    /// <summary>An empty label draws a message as a small dot, and null hides it.</summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         RunMap order => $"map {order.Map}",
-        // The first reduce tasks travel with the map tasks, whose labels they would cover.
+        // Each worker gets its first task at the same moment. The reduce tasks among these have no
+        // label, because it would cover those of the map tasks.
         RunReduce order => order.Attempt < Cluster.Workers.Count ? "" : $"reduce {order.Reduce}",
         MapFinished report => $"map {report.Map} done",
         ReduceFinished report => $"reduce {report.Reduce} done",
@@ -283,6 +290,8 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     private string? DescribeWrongPile()
     {
         if (CurrentPicture.WrongPile is not { } pile) return null;
+
+        // The text has no such word, so it comes from a garbled line.
         if (pile.ShouldBe == 0) return "An output file has a line that makes no sense.";
 
         var word = Words.Cut(pile.Label, MaxQuotedLetters);

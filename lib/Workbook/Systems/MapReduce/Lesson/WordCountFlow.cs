@@ -108,6 +108,8 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
             case TaskDone when lastReduce is not null:
                 lastReduce.IsDone = true;
                 break;
+
+            // A record without an event is a reducer's poll for map outputs.
             case null when worker.Input is { } input && input != lastReduce?.Input:
                 // A poll with a new input shows that the worker has begun another reduce task.
                 _reduces.Add(new(worker, worker.RunningTasks[TaskKind.Reduce], input));

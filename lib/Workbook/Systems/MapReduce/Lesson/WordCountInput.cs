@@ -15,6 +15,8 @@ internal sealed class WordCountInput
     public WordCountInput(string typedText)
     {
         var text = typedText[..Math.Min(typedText.Length, MaxCharacters)];
+
+        // One word more than the limit reveals whether the text is too long.
         List<Range> wordRanges = [.. Prose.FindWordRanges(text).Take(MaxWords + 1)];
         WordCount = Math.Min(wordRanges.Count, MaxWords);
         IsCutShort = wordRanges.Count > MaxWords || typedText.Length > MaxCharacters;

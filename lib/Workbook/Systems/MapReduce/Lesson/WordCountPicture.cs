@@ -26,10 +26,16 @@ internal sealed class WordCountPicture
         _bytesWhenDrawn = BytesInFiles;
     }
 
-    /// <summary>False once a file has grown, which leaves no record in the trace.</summary>
+    /// <summary>
+    /// Whether the files still have the size that they had when this picture was made. A write to a
+    /// file leaves no record in the trace, so the stage could not notice it otherwise.
+    /// </summary>
     public bool IsCurrent => _bytesWhenDrawn == BytesInFiles;
 
-    /// <summary>The first pile in the job's output whose count is wrong, if any.</summary>
+    /// <summary>
+    /// The first pile in the job's output whose count is wrong, if any. A pile holds the pairs of
+    /// one word, and its <c>ShouldBe</c> is set only if its count is wrong.
+    /// </summary>
     public Pile? WrongPile => Piles.FirstOrDefault(pile => pile.ShouldBe is not null);
 
     /// <summary>The sum of the counts that the reducers have written.</summary>
@@ -38,7 +44,7 @@ internal sealed class WordCountPicture
     public StageView View => field ??= DrawPhases();
 
     /// <summary>The coordinator is in the middle, where its links cross no machine.</summary>
-    private static StageView[] Reducers =>
+    private static StageView[] ReducersAndCoordinator =>
     [
         DrawMachine(MapReduceStage.Reducers[0]),
         DrawMachine(MapReduceCluster.CoordinatorId) with { Weight = 1.4 },
@@ -71,7 +77,7 @@ internal sealed class WordCountPicture
             DrawPhase("Split", "cut the text in three", weight: 15.5, splits),
             DrawPhase("Map", "hash(word) % 2 picks a partition", weight: 31, mappers),
             new PhaseView("Shuffle", "equal words meet", StackView.Row(DrawLinks())) { Weight = 13 },
-            DrawPhase("Reduce", "add up each pile", weight: 12, Reducers),
+            DrawPhase("Reduce", "add up each pile", weight: 12, ReducersAndCoordinator),
             DrawPhase("Output", "one line for each word", weight: 25.5, _outputs.Select(DrawCard)));
         return phases with { TurnsOnPhone = true };
     }
@@ -239,6 +245,8 @@ internal sealed class WordCountPicture
             }
 
             var expectedCount = _flow.ExpectedCountOf(word);
+
+            // A word that the text lacks comes from a garbled line, so even a count of 0 is wrong.
             var isWrong = finality == Finality.Final && (count != expectedCount || expectedCount == 0);
             return new(word, count, finality) { IsCounted = true, ShouldBe = isWrong ? expectedCount : null };
         }

@@ -16,7 +16,9 @@ internal sealed class DiskTasks(
 
     private const int BufferBytes = 64 << 10;
 
-    /// <summary>See <see cref="JobResult.PairsFolder"/>.</summary>
+    /// <summary>
+    /// Holds the results once more in binary form, to be read back as typed pairs.
+    /// </summary>
     public string PairsFolder { get; } = TemporaryOutput.NewFolder();
 
     public TaskCounters RunMap(int map, IReadOnlyList<Split> splits, CancellationToken cancel) => job.RunMap(

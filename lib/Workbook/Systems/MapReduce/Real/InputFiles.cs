@@ -9,7 +9,10 @@ internal static class InputFiles
     private const long MinSplitBytes = 1 << 20;
     private const int TasksPerWorker = 3;
 
-    /// <summary>Above this number, small splits share tasks. Each task costs R files.</summary>
+    /// <summary>
+    /// If there are more splits than this, several small ones share a map task, because each map
+    /// task writes a file for every reducer.
+    /// </summary>
     private const int MaxSingleSplitTasks = 1000;
 
     /// <summary>The splits of each map task.</summary>

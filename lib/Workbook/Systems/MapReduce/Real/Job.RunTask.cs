@@ -13,9 +13,9 @@ public abstract partial class Job
     /// </summary>
     /// <param name="arguments">
     /// <c>plan FOLDER FILE…</c> writes the file <c>plan</c> into the folder: R, and then one line
-    /// per map task. <c>map FOLDER m</c> finds its line in the file <c>splits</c>, and writes
-    /// <c>mr-m-r</c> for each r. <c>reduce FOLDER r</c> finds <c>mr-m-r</c> for each m, and writes
-    /// <c>mr-out-r</c>.
+    /// per map task. <c>map FOLDER m</c> expects task m's line of the plan in the file
+    /// <c>splits</c>, and writes <c>mr-m-r</c> for each r. <c>reduce FOLDER r</c> reads
+    /// <c>mr-m-r</c> for each m, and writes <c>mr-out-r</c>.
     /// </param>
     /// <param name="reducers">The number of reduce tasks and output files, R; at least 1.</param>
     /// <param name="encoding">A name such as <c>windows-1252</c>. The default is UTF-8.</param>

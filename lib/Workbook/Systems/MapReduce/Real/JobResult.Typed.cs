@@ -45,6 +45,8 @@ public sealed record JobResult<TKey, TResult> : JobResult
         {
             using var file = File.OpenRead(Path.Combine(PairsFolder, $"{reduce}"));
             var pairs = new SegmentReader(file);
+
+            // Each result was written with its own copy of the key, so a key has one value here.
             while (pairs.NextKey() && pairs.NextValue(out var result))
                 yield return (pairs.Key.Copy(), _resultCodec.Decode(result.Span));
         }

@@ -41,7 +41,10 @@ internal static class MapReduceDiagrams
         _ => null,
     };
 
-    /// <summary>An arrow already says that a task is done.</summary>
+    /// <summary>
+    /// The words beside an event on its machine's line; null for none. A finished task needs none,
+    /// because the arrow of its report says the same.
+    /// </summary>
     private static string? MarkOf(TraceRecord record) => record.Event switch
     {
         TaskDone or WorkerLeft or OutputBegun { IsTemporary: true } => null,
@@ -67,7 +70,9 @@ internal static class MapReduceDiagrams
         _ => null,
     };
 
-    /// <summary>Follows the tasks of the workers that are down.</summary>
+    /// <summary>
+    /// Captions a worker's crash, and each assignment of a task whose first worker is now down.
+    /// </summary>
     private static string? ExplainCrash(Simulation run, TraceRecord record)
     {
         if (record.Event is NodeCrashed && record.Node != MapReduceCluster.CoordinatorId)

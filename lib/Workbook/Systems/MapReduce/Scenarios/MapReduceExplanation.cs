@@ -8,13 +8,16 @@ namespace Workbook.MapReduce.Cluster;
 internal sealed class MapReduceExplanation(MapReduceCluster cluster)
 {
     private readonly List<TraceRecord> _records = [.. cluster.Run.Trace.Records];
+
+    /// <summary>The first key whose result is wrong in the job's output, if any.</summary>
     private readonly string? _wrongKey = MapReduceProperties.FindWrongKey(cluster);
     private readonly Dictionary<long, string> _captionByIndex = [];
     private TraceView _view = cluster.Run.View;
     private long? _fatalIndex;
 
     /// <summary>
-    /// The job's view with the captions. The last event that got a caption is the fatal one.
+    /// The job's view with the captions. The event that was captioned last is shown as the one that
+    /// broke the run. Without captions, every event matches, as by default.
     /// </summary>
     public TraceView View => _view with
     {
@@ -243,6 +246,9 @@ internal sealed class MapReduceExplanation(MapReduceCluster cluster)
     private IEnumerable<TraceRecord> RecordsAfter(TraceRecord earlier) =>
         _records.Where(record => record.Index > earlier.Index);
 
+    /// <summary>
+    /// In each of these records, <c>Node</c> received the message from <c>Peer</c>.
+    /// </summary>
     private List<TraceRecord> FindArrivals<T>(Func<T, bool> matches) where T : Message =>
         _records.FindAll(record => record is { Kind: TraceKind.Delivered, Message: T message } && matches(message));
 

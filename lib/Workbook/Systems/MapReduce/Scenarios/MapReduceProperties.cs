@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>MapReduce's properties (§3.3), and how an output can break the first.</summary>
+/// <summary>MapReduce's properties (§3.3), and the checks of a job's output.</summary>
 internal static class MapReduceProperties
 {
     public static readonly Property SequentialOutput = new(
@@ -78,6 +78,10 @@ internal static class MapReduceProperties
     private static double ParseNumber(string text) =>
         double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
+    /// <summary>
+    /// Groups the lines, each <c>key result</c>, by key. Text after a file's last line break is
+    /// left out.
+    /// </summary>
     private static ILookup<string, string> ParseResults(IEnumerable<byte[]?> files) => files
         .SelectMany(file => Encoding.UTF8.GetString(file ?? []).Split('\n')[..^1])
         .Select(line => line.Split(' ', 2))

@@ -61,10 +61,12 @@ public sealed partial record MapReduceRules
 
     private static string MeasureRemoteInputCost()
     {
+        // The root switch carries 10 Gbit/s, and the input has 100 GB.
         var cluster = new ClusterModel { Machines = 200, RootRate = 10e9 / 8, StartUpSeconds = 5 };
         var grep = Workloads.Grep with { InputBytes = 1e11, Maps = 1600 };
-        var withRule = cluster.Run(grep).Bytes.Network / 1e9;
-        var withoutRule = cluster.Run(grep, All with { Locality = false }).Bytes.Network / 1e9;
+        const double bytesPerGigabyte = 1e9;
+        var withRule = cluster.Run(grep).Bytes.Network / bytesPerGigabyte;
+        var withoutRule = cluster.Run(grep, All with { Locality = false }).Bytes.Network / bytesPerGigabyte;
         return FormatInvariant(
             $"A grep of 100 GB moves {withoutRule:N1} GB over the network instead of {withRule:N1} GB.");
     }

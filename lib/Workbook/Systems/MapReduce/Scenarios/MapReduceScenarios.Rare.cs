@@ -65,6 +65,8 @@ public static partial class MapReduceScenarios
     {
         var cluster = CreateOneReducerCluster(schedule, rules);
         var network = cluster.Run.Network;
+
+        // Hold back only the first report.
         network.Hold(held => held.Message is MapFinished && network.Held.Count == 0);
         var isReportHeld = cluster.Run.RunUntil(() => network.Held.Count > 0, Deadline);
         if (!isReportHeld) return JudgeCounts(cluster);
@@ -83,11 +85,11 @@ public static partial class MapReduceScenarios
     /// <inheritdoc cref="WordCount" path="/param"/>
     public static ScenarioRun LongJob(Schedule schedule, MapReduceRules? rules = null)
     {
-        var words = Enumerable.Range(0, 70).Select(line => Words[line % Words.Length]);
+        var words = Enumerable.Range(0, 70).Select(line => OneLetterWords[line % OneLetterWords.Length]);
         var input = CreateFile("input", string.Join('\n', words) + "\n");
         var cluster = new MapReduceCluster(Count, [input], schedule, new()
         {
-            SplitSize = 2,
+            SplitSize = 2, // One line: a letter and its line break.
             HasLocalSplits = true,
             Costs = new(Map: 0.1.Seconds(), Reduce: 25.Seconds(), Write: 0.1.Seconds()),
             Rules = rules ?? MapReduceRules.All,

@@ -29,7 +29,7 @@ public static partial class MapReduceScenarios
         ("a finished map's output was lost", attempt => attempt.Outcome == AttemptOutcome.OutputLost),
     ];
 
-    private static readonly string[] Words = ["a", "b", "c", "d", "e", "f", "g", "h"];
+    private static readonly string[] OneLetterWords = ["a", "b", "c", "d", "e", "f", "g", "h"];
 
     /// <summary>
     /// The three inputs from the lecture notes: <c>a b</c>, <c>b</c> and <c>a c</c>.
@@ -190,7 +190,10 @@ public static partial class MapReduceScenarios
         }
     }
 
-    /// <summary>Draws a word count. A word may weigh as much as its line's offset.</summary>
+    /// <summary>
+    /// Picks a random variant of word count. Some variants add up the offsets of a word's lines
+    /// instead of ones, so that a wrong offset shows in the output.
+    /// </summary>
     private static Job DrawJob(Rng random)
     {
         var isWeighted = random.Chance(0.3);
@@ -323,7 +326,7 @@ public static partial class MapReduceScenarios
         var words = new string[wordCount];
         for (var i = 0; i < wordCount; i++)
         {
-            var firstLetter = random.Pick(Words);
+            var firstLetter = random.Pick(OneLetterWords);
             var padding = new string('x', random.Next(maxWordLength));
             words[i] = firstLetter + padding;
         }

@@ -18,6 +18,9 @@ internal sealed class KeyMerge
     /// <summary>The segment number of each reader in the group, in the same order.</summary>
     private readonly List<int> _segmentsOfGroup;
 
+    /// <summary>
+    /// All readers start in the group, so the first step reads each one's first key.
+    /// </summary>
     public KeyMerge(IReadOnlyList<Stream> segments)
     {
         _group = [.. segments.Select(segment => new SegmentReader(segment))];

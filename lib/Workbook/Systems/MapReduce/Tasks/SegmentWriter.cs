@@ -19,7 +19,7 @@ internal sealed class SegmentWriter(Stream stream) : IDisposable
     /// <summary>The number of bytes written so far.</summary>
     public long Length => stream.Position;
 
-    /// <summary>Writes one group. A merge needs its key to be above all earlier keys.</summary>
+    /// <summary>Writes one group. If the segment is to be merged, its keys must ascend.</summary>
     public void Write<TValue>(ByteString key, List<TValue> values, Codec<TValue> codec)
     {
         var block = (MemoryStream)_blockWriter.BaseStream;

@@ -36,7 +36,10 @@ internal sealed class ModelMachines
     private readonly Dictionary<NodeId, ModelMachine> _machinesById = [];
     private readonly Rng _random;
 
-    /// <summary>The machine last seen with each map's output; null until a worker dies.</summary>
+    /// <summary>
+    /// A cache of the machine that holds each map's output. It is null until workers are killed,
+    /// because until then every output exists.
+    /// </summary>
     private ModelMachine?[]? _holderByMap;
 
     public ModelMachines(ClusterModel model, Workload workload, ulong seed)
@@ -116,6 +119,7 @@ internal sealed class ModelMachines
 
     public ModelRun Run(MapReduceRules rules, int killCount, TimeSpan killedAt)
     {
+        // The model reads no bytes, so a split's file name and offset are only placeholders.
         var splits = Enumerable.Range(0, Workload.Maps)
             .Select(map => new Split("input", map, (long)Workload.SplitBytes))
             .ToList();

@@ -20,6 +20,7 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
 
     private static readonly TimeSpan PollInterval = 10.Seconds();
 
+    /// <summary>The worker that holds each segment of the current batch.</summary>
     private readonly NodeId[] _sources = new NodeId[SegmentsPerBatch];
     private ModelMachine? _machine;
 
@@ -81,6 +82,8 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
         var isFetched = new BitArray(Workload.Maps);
         var missingCount = Workload.Maps;
         var listedCount = 0;
+
+        // The coordinator's replies that are not used up yet, and our position in the first one.
         var outputLists = new Queue<ArraySegment<MapOutput>>();
         var nextIndex = 0;
         while (missingCount > 0)

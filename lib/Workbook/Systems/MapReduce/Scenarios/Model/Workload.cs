@@ -33,13 +33,13 @@ public sealed record Workload(string Name, double InputBytes, int Maps, int Redu
 public static class Workloads
 {
     /// <summary>Sorts 10¹⁰ records of 100 bytes each (§5.3): M = 15,000, R = 4,000.</summary>
-    public static readonly Workload Sort = new("sort", 1e12, 15_000, 4_000);
+    public static readonly Workload Sort = new("sort", InputBytes: 1e12, Maps: 15_000, Reducers: 4_000);
 
     /// <summary>
     /// Searches the same data as the sort for a rare pattern (§5.2): M = 15,000, R = 1, hardly any
     /// output.
     /// </summary>
-    public static readonly Workload Grep = new("grep", 1e12, 15_000, 1)
+    public static readonly Workload Grep = new("grep", InputBytes: 1e12, Maps: 15_000, Reducers: 1)
     {
         IntermediateRatio = 1e-5,
         MapSecondsPerMegabyte = 0.02,
