@@ -12,7 +12,7 @@ namespace Workbook.Rpc;
 public sealed record RpcRequest(long SeenUpTo, KeyValueRequest Body) : Message
 {
     /// <inheritdoc/>
-    public override long WireBytes() => 8 + Body.WireBytes();
+    public override long WireBytes() => sizeof(long) + Body.WireBytes();
 }
 
 /// <summary>Asks for a key's value and version.</summary>

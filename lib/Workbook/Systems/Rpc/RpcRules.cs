@@ -2,7 +2,7 @@ namespace Workbook.Rpc;
 
 /// <summary>
 /// The rules that make a repeated call take effect only once. Switch one off to see a call happen
-/// twice.
+/// twice. “L2” refers to the notes of lecture 2.
 /// </summary>
 public sealed partial record RpcRules
 {

@@ -6,14 +6,15 @@ namespace Workbook.Rpc;
 
 /// <summary>
 /// A key/value server that executes each call at most once. It saves its replies, and answers a
-/// duplicate call with the saved reply (L2). Handlers take time, and several run at once. A call
-/// is identified by its client's ID and its number, the XID.
+/// duplicate call with the saved reply (lecture 2). Handlers take time, and several run at once. A
+/// call is identified by its client's ID and its number, the XID.
 /// </summary>
 /// <param name="handling">The time that a handler takes.</param>
 public sealed class RpcServer(RpcRules rules, Delay handling) : Process
 {
     private const string StateFile = "state";
 
+    /// <summary>Whether any rule is off. The assertions hold only with all rules on.</summary>
     private readonly bool _isRuleOff = rules != RpcRules.All;
 
     // This is only in memory. A crash ends all handlers, so a resent call must start again.

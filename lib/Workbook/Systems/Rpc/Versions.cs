@@ -122,12 +122,16 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
     {
         var (reply, attempts) = await CallServer(new PutVersion(Key, value, version));
 
-        // The network may copy a request, too. Then the key has this put's own value.
+        // The network may duplicate even a single attempt. The key then has our value already.
         var isRepeated = attempts > 1 || reply.Value == value;
         var isUnsure = reply.Result == VersionResult.WrongVersion && isRepeated;
         return isUnsure && rules.SayMaybe ? VersionResult.Maybe : reply.Result;
     }
 
+    /// <summary>
+    /// Repeats a request until it is answered. All attempts share a <see cref="RetriedCall"/>, so a
+    /// late answer to an earlier attempt counts, too.
+    /// </summary>
     internal async Task<(VersionReply Reply, int Attempts)> CallServer(Message request)
     {
         var attempts = new RetriedCall();

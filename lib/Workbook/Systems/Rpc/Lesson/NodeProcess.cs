@@ -45,6 +45,8 @@ internal sealed class NodeProcess : IDisposable
         {
             var program = ListProgramPaths().FirstOrDefault(File.Exists) ?? throw new PlatformNotSupportedException(
                 "This starts programs of its own, and finds none: run it on your own machine, in the workbook's folder, after `dotnet build`.");
+
+            // The runtime is in shared/Microsoft.NETCore.App/VERSION, below the dotnet program.
             var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
             return [dotnet, program];
         }
@@ -77,7 +79,10 @@ internal sealed class NodeProcess : IDisposable
 
     public void Dispose() => _process.Dispose();
 
-    /// <summary>The tool has the program beside the library; a clone has it in its build.</summary>
+    /// <summary>
+    /// The places where the program may be. The installed tool has it beside this library. A clone
+    /// of the repository has it in a build folder, which we look for from each parent folder.
+    /// </summary>
     private static IEnumerable<string> ListProgramPaths()
     {
         const string program = "Workbook.Cli.dll";

@@ -21,7 +21,9 @@ internal sealed class RpcCaptions(RpcStage stage)
     private readonly Dictionary<KeyValueRequest, RpcServer> _executorByCall = [];
     private readonly HashSet<KeyValueRequest> _explainedDuplicates = [];
 
-    /// <summary>The last execution that got a caption: its process, and its number there.</summary>
+    /// <summary>
+    /// The last execution that got a caption: the server process, and its count of executions then.
+    /// </summary>
     private (RpcServer? Server, int Number) _lastExecution;
 
     /// <summary>Whether a client has asked a third time for a call that was executed.</summary>
@@ -41,6 +43,7 @@ internal sealed class RpcCaptions(RpcStage stage)
     public string? Explain(TraceRecord record) => record switch
     {
         { Kind: TraceKind.Sent, Message: RpcRequest request } => ExplainSend(record.Node, request.Body),
+        // Any other send is a reply, which may follow a new execution.
         { Kind: TraceKind.Sent } when FindUnexplainedExecution() is { } call => ExplainExecution(call),
         { Kind: TraceKind.Delivered, Message: RpcRequest request } =>
             ExplainDuplicate(request.Body) ?? ExplainLateCall(request.Body),

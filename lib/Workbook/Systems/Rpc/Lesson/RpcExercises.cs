@@ -17,7 +17,7 @@ public static class RpcExercises
     /// <param name="moment">The earliest safe moment, to the millisecond.</param>
     public static ExerciseResult CheckForget(TimeSpan moment)
     {
-        var records = RpcScenarios.ForgottenTooEarly(1).Run.Trace.Records.ToList();
+        var records = RpcScenarios.ForgottenTooEarly(Schedule.FromSeed(1)).Run.Trace.Records.ToList();
         var replySentAt = FindFirstTime(TraceKind.Sent, message => message is KeyValueReply);
         var replyReceivedAt = FindFirstTime(TraceKind.Delivered, message => message is KeyValueReply);
         var acknowledgedAt = FindFirstTime(TraceKind.Delivered, message => message is RpcRequest { SeenUpTo: > 0 });

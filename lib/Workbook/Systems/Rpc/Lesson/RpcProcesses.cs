@@ -41,6 +41,7 @@ public static class RpcProcesses
     /// </summary>
     internal static async Task<IReadOnlyList<string>> KillServer(bool durableTable)
     {
+        // A server prints each action in quotes at the end of a line, and a client each answer.
         const string notePattern = "“(.*)”$";
         const string answerPattern = "^client: ((append|get) .*)$";
         var disk = Directory.CreateTempSubdirectory("workbook-server-");
@@ -50,6 +51,7 @@ public static class RpcProcesses
 
         try
         {
+            // With “--cut c1”, the server's replies to c1 are lost.
             var (firstServer, firstServerLines) = StartNode("server", notePattern, [.. serverArgs, "--cut", "c1"]);
             var address = await firstServer.ReadFirstLine(CancellationToken.None).WaitAsync(Timeout)
                 ?? throw new IOException("The server did not start.");

@@ -177,6 +177,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         RpcClient { IsWaiting: true } when CallCaptions.LatestCalls.TryGetValue(process.Self, out var call) =>
             new("waits", Emphasis.Active, Hue: process.Self == "c1" ? 0 : 1)
             {
+                // The ring runs out when the client retries.
                 Countdown = (call.LastSentAt, 100.Milliseconds()),
             },
         _ => new("client"),
@@ -195,7 +196,10 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         return CallCaptions.Explain(record);
     }
 
-    /// <summary>The property is judged at each execution, before any client could notice.</summary>
+    /// <summary>
+    /// The usual check of the clients' history is off. <see cref="RpcCaptions"/> ends the run as
+    /// soon as a call is executed twice, before any client could notice.
+    /// </summary>
     protected internal override Violation? Judge() => null;
 
     /// <summary>A call with its number: <c>#1: append a</c>.</summary>
@@ -222,7 +226,8 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
     {
         if (!AreAllCallsOver) return null;
 
-        // A late attempt leaves the network a moment before the server executes it.
+        // A late attempt that has arrived is no longer in the network, but the server may be about
+        // to execute it. So the reader has not missed the chance.
         if (CallCaptions.HasLateCallArrived) return null;
         if (Run.Network.ListUndelivered().Any(delivery => delivery.Message is RpcRequest)) return null;
         return "The call is over, and none of its attempts is left in the network.";

@@ -29,11 +29,17 @@ internal sealed class RpcStagePicture(Simulation run, bool savesReplies)
         select new MachineView(name) { Size = 44, IsQuiet = true, WaitsForFreePlay = name == "c2" });
 
     private readonly List<Call> _calls = [];
+
+    /// <summary>Each value that x has had, with the step at which it was set.</summary>
     private readonly List<(int Since, string Text)> _values = [(0, "")];
     private readonly List<(int Step, TimeMark Mark)> _marks = [];
 
     /// <summary>The step at which each message left, and its words.</summary>
     private readonly Dictionary<long, (double Step, string Text)> _departureByMessageId = [];
+
+    /// <summary>
+    /// The last execution that was drawn: the server process, and its count then.
+    /// </summary>
     private (RpcServer? Server, int Number) _lastExecution;
     private HashSet<(string Client, long Xid)> _savedCalls = [];
     private bool _isServerUp = true;
@@ -179,7 +185,8 @@ internal sealed class RpcStagePicture(Simulation run, bool savesReplies)
     {
         var calls = _calls.Where(call => savesReplies && call.Executions.Count > 0).ToList();
 
-        // Saved and repeated calls sort last, so they are kept. The tiles stay in call order.
+        // If there are too many, we prefer saved replies and the repeated call: true sorts last.
+        // Intersect then restores the order of the calls.
         var visibleCalls = calls.OrderBy(call => call == RepeatedCall || IsSaved(call)).TakeLast(MaxReplies);
         List<TileView> tiles = [.. calls.Intersect(visibleCalls).Select(DrawReply)];
         if (tiles.Count == 0) tiles.Add(new(savesReplies ? "none yet" : "no table") { Hue = Hue.Gray });
@@ -188,7 +195,10 @@ internal sealed class RpcStagePicture(Simulation run, bool savesReplies)
         return new("", StackView.Row([title, .. tiles.Select(tile => tile with { Weight = 0 })]));
     }
 
-    /// <summary>A repeated call shows the reply that was missing, and not its second one.</summary>
+    /// <summary>
+    /// A call's saved reply. If the call ran twice, its reply is drawn as lost, because that was
+    /// the cause, even though the second execution may have saved a new one.
+    /// </summary>
     private TileView DrawReply(Call call) => new($"{call.Client} #{call.Request.Sequence}")
     {
         Note = call.Request is Get ? "a text" : "done",

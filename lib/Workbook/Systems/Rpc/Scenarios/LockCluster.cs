@@ -19,6 +19,10 @@ internal sealed class LockCluster : Cluster<LockCluster>
 
     private readonly NodeId[] _clients;
     private readonly Dictionary<(NodeId Client, long Call), Message> _requests = [];
+
+    /// <summary>
+    /// A model of a correct server: for each key, the reply that a get should have.
+    /// </summary>
     private readonly Dictionary<string, VersionReply> _model = [];
 
     public LockCluster(Simulation run, int clients, RpcRules? rules = null)
@@ -38,7 +42,9 @@ internal sealed class LockCluster : Cluster<LockCluster>
         run.Network.Sending += CheckAnswer;
     }
 
-    /// <summary>Each turn waits for the turns of all other clients.</summary>
+    /// <summary>
+    /// This is long, because a client may have to wait until all others have had the lock.
+    /// </summary>
     protected override TimeSpan LivenessTimeout => 5.Minutes();
 
     private IEnumerable<LockClient> Clients => _clients.Select(Run.Process<LockClient>);
@@ -68,7 +74,9 @@ internal sealed class LockCluster : Cluster<LockCluster>
         }
     }
 
-    /// <summary>Gets and puts beside the lock, with old, current and future versions.</summary>
+    /// <summary>
+    /// Gets and puts on other keys than the lock, with old, current and future versions.
+    /// </summary>
     public IEnumerable<ClientOperation> CreateOtherRequests(Rng random) =>
         _clients.Select(name =>
             new ClientOperation(name, "use another key", client => SendRandomRequest(client, random)));
@@ -95,6 +103,7 @@ internal sealed class LockCluster : Cluster<LockCluster>
         var expected = request switch
         {
             GetVersion get => ReadModel(get.Key),
+            // Of a put's reply, only the result is checked.
             PutVersion put => reply with { Result = ApplyToModel(put) },
             _ => reply,
         };

@@ -15,7 +15,7 @@ internal static class RpcDiagrams
         Describes = Describe,
     };
 
-    /// <summary>Follows the writes of a scripted scenario, and their duplicates.</summary>
+    /// <summary>Captions the writes of a scripted scenario, and their duplicates.</summary>
     public static string? ExplainCall(Simulation run, TraceRecord record) => record switch
     {
         { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get } request } => IsRepeated(run, record)
@@ -31,7 +31,10 @@ internal static class RpcDiagrams
         _ => null,
     };
 
-    /// <summary>Follows a put that asks for the lock.</summary>
+    /// <summary>
+    /// Captions a put that asks for the lock. The lock's value is its holder's name, or empty while
+    /// it is free.
+    /// </summary>
     public static string? ExplainLock(Simulation run, TraceRecord record) => record switch
     {
         { Kind: TraceKind.Sent, Message: PutVersion { Value.Length: > 0 } put } => IsRepeated(run, record)

@@ -4,7 +4,10 @@ namespace Workbook.Rpc;
 
 public sealed partial record RpcRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. “L2” is lecture 2. The scenarios are
+    /// short scripts, so their runs need no shrinking.
+    /// </summary>
     public static RuleTable<RpcRules> Table { get; } = new("Remote procedure calls", isShrunk: false)
     {
         { nameof(FilterDuplicates), "L2", "a late copy of an old put overwrites a newer value", RpcScenarios.LatePut },

@@ -55,6 +55,8 @@ public static class RpcScenarios
         {
             var extraDelay = 240.Milliseconds();
             store.SlowOneWay("c1", RpcCluster.Server, extraDelay);
+
+            // Delays add up, so the negative one makes the link fast again before c1 retries.
             store.Run.At(50.Milliseconds(), () => store.SlowOneWay("c1", RpcCluster.Server, -extraDelay));
             store.Put("k", "10").Put("k", "20").RunFor(150.Milliseconds());
         });
@@ -121,6 +123,8 @@ public static class RpcScenarios
     public static ScenarioRun LockWithLostReply(Schedule schedule, RpcRules? rules = null)
     {
         var run = new Simulation(schedule, SteadyNetwork);
+
+        // By then c1 has the reply to its get, so only the reply to its put is lost.
         LoseReplies(run, from: 25.Milliseconds());
         return PlayLockTurns(new LockCluster(run, clients: 1, rules));
     }
@@ -156,6 +160,9 @@ public static class RpcScenarios
     private static ScenarioRun PlayLockTurns(LockCluster locks) =>
         locks.Play(_ => locks.Run.Eventually(Property.Answered, locks.DescribeWaitingClient, 10.Seconds()));
 
+    /// <summary>
+    /// Loses the replies to c1 until 50 ms into the run, which is before c1 retries.
+    /// </summary>
     private static void LoseReplies(Simulation run, TimeSpan from)
     {
         run.At(from, () => run.CutOneWay(RpcCluster.Server, "c1"));
