@@ -11,8 +11,9 @@ public sealed class Channel<T> : SharedObject
 {
     private readonly Queue<Envelope> _queue = new();
 
-    // The send of item n completes once item n - capacity is received. So that receive happens
-    // before the end of the send, and the sender needs the receiver's clock.
+    // The send of item n completes once item (n - capacity) is received. So that receive happens
+    // before the end of the send. The race detector learns this when the sender merges the vector
+    // clock that the receiver had then.
     private readonly Dictionary<int, VectorClock> _receiverClockByItem = [];
     private readonly int _capacity;
     private int _sentCount;

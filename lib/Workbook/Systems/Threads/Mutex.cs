@@ -8,6 +8,7 @@ namespace Workbook.Threads;
 /// </summary>
 public sealed class Mutex : SharedObject
 {
+    /// <summary>Covers all steps before the last unlock, for the race detector.</summary>
     private VectorClock _clock = VectorClock.Empty;
     private GroupThread? _owner;
 
@@ -38,6 +39,7 @@ public sealed class Mutex : SharedObject
         thread.MergeClock(_clock);
     }
 
+    /// <summary>Frees the lock. The action is the verb for the error message.</summary>
     internal void Release(GroupThread thread, string action)
     {
         if (_owner != thread)
@@ -116,6 +118,7 @@ public sealed class Condition : SharedObject
 /// </summary>
 public sealed class WaitGroup : SharedObject
 {
+    /// <summary>Covers all steps before each <c>Done</c>, for the race detector.</summary>
     private VectorClock _clock = VectorClock.Empty;
     private int _count;
 
@@ -124,7 +127,7 @@ public sealed class WaitGroup : SharedObject
     }
 
     /// <summary>
-    /// Adds to the count. Call it before you start a thread, because nobody waits for a count of 0.
+    /// Adds to the count. Call it before you start a thread, or a waiter may find 0 and go on.
     /// </summary>
     public Task Add(int count) => Threads.TakeStep(StepKind.AddToGroup, "adds to", this, _ =>
     {

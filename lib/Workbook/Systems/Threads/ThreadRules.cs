@@ -2,6 +2,7 @@ namespace Workbook.Threads;
 
 /// <summary>
 /// The rules for threads that share memory. Switch one off, and look for an order that goes wrong.
+/// “L2” refers to lecture 2, and “2020” to that year's lecture on Go's threads.
 /// </summary>
 public sealed partial record ThreadRules
 {

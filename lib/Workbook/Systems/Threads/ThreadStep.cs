@@ -9,7 +9,7 @@ internal sealed class GroupThread(ThreadGroup group, string name, int number, Rn
 
     public string Name => name;
 
-    /// <summary>Its key in vector clocks: a number, because two threads may share a name.</summary>
+    /// <summary>The thread's key in vector clocks: its number in the group.</summary>
     public NodeId Id { get; } = $"{number}";
 
     public Rng Random => random;
@@ -61,8 +61,8 @@ internal abstract class ThreadStep(
     public override void Execute() => thread.Group.ExecuteStep(this);
 
     /// <summary>
-    /// Two steps can change places unless they touch one object and one of them changes it, or one
-    /// may end the run.
+    /// Two steps can change places unless they touch one object and one of them changes it. A step
+    /// of the main thread never can, because it may end the run.
     /// </summary>
     public override bool CommutesWith(AtomicStep other) =>
         other is ThreadStep step && !thread.IsMain && !step.Thread.IsMain && !step.ConflictsWith(target, isWrite);

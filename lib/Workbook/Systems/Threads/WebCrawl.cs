@@ -38,6 +38,10 @@ public sealed partial class WebCrawl
     private readonly ThreadRules _rules;
     private readonly TimeSpan _pageTime;
     private readonly List<string> _fetches = [];
+
+    /// <summary>
+    /// The crawler's own set of pages. The list above only records what it really did.
+    /// </summary>
     private readonly Shared<HashSet<string>> _fetched;
     private readonly Mutex _lock;
     private readonly Channel<IReadOnlyList<string>> _linkLists;

@@ -139,6 +139,8 @@ public static class ThreadExercises
         if (steps > 1_000)
             return ExerciseResult.NotYet(
                 $"Right, but it keeps a processor busy: {steps:N0} steps, mostly to check the count.");
+
+        // The extra millisecond allows for the time that the steps themselves take.
         if (time > fifthVoteMs + 1)
             return ExerciseResult.NotYet(
                 $"Right, but late: the fifth vote comes after {fifthVoteMs} ms, "
@@ -158,6 +160,8 @@ public static class ThreadExercises
     /// <param name="crawl">Fetches a page, and every page that can be reached from it.</param>
     public static ExerciseResult CheckLimit(Func<PageTree, string, Task> crawl)
     {
+        // Five rounds of 100 ms: the root, its three children, and three rounds for the nine
+        // leaves.
         const int bestTimeMs = 500;
         var tree = new PageTree();
         var run = tree.Threads.Play(() => crawl(tree, "/"));

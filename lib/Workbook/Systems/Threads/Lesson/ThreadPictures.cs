@@ -60,10 +60,13 @@ public static class ThreadPictures
         var crawl = new WebCrawl(Web.Tutorial);
         crawl.Run();
 
-        // A thread is named after its link, and changes the set only if its page is new.
+        // A thread is named after the link that it follows. It changes the set of fetched pages
+        // only if it goes on to fetch its page.
         var fetchers = crawl.Threads.Simulation.Trace.Records
             .Where(step => step.Event is StepTaken { Kind: StepKind.Change })
             .Select(step => step.Node.Name).ToHashSet();
+
+        // Each box has its page's name, and its x and y in the picture.
         DiagramBox[] pages =
         [
             new("/", 1.5, 0, "start"), new("pkg", 1.5, 1.5), new("cmd", 3.5, 1.5, "missing"),

@@ -9,6 +9,7 @@ internal static class ThreadDiagrams
     /// <summary>One frame of a story: a row per thread, and its steps up to this one.</summary>
     public static StripDiagram DrawStepsUpTo(List<TraceRecord> steps, int currentIndex)
     {
+        // A story's last step is the one that breaks the run.
         var currentAccent = currentIndex == steps.Count - 1 ? Accent.Culprit : Accent.Strong;
         var stepsByThread = steps.Index().GroupBy(step => step.Item.Node.Name);
         var rows = new List<Strip>();
@@ -42,6 +43,7 @@ internal static class ThreadDiagrams
         StepTaken { Kind: StepKind.WaitForGroup } => "returns",
         StepTaken { Kind: StepKind.Send } => "sends",
         StepTaken { Kind: StepKind.Receive } => "receives",
+        // In these stories, a thread sleeps only to simulate a fetch.
         StepTaken { Kind: StepKind.Sleep } => "fetches",
         ThreadStuck => "stuck",
         _ => step.Text!,

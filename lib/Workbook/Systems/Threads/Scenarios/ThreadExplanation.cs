@@ -11,7 +11,7 @@ internal static class ThreadExplanation
 
     /// <summary>
     /// Turns a failed run into a story of the steps that have captions. The last of them is the
-    /// fatal one.
+    /// one that breaks the run.
     /// </summary>
     /// <param name="result">The run.</param>
     /// <param name="caption">A sentence for each step that matters.</param>
@@ -75,6 +75,10 @@ internal static class ThreadExplanation
         _ => null,
     };
 
+    /// <summary>
+    /// P is the producer, and “a” its first item. The loser is the thread that finds the queue
+    /// empty after it wakes up.
+    /// </summary>
     public static string? ExplainEmptyQueue(TraceRecord step, string loser) => step.Event switch
     {
         StepTaken { Kind: StepKind.Wait } when step.Node.Name == loser =>
@@ -106,6 +110,7 @@ internal static class ThreadExplanation
         _ => null,
     };
 
+    /// <summary>A crawler's thread is named after the link that it follows: <c>a→b</c>.</summary>
     private static bool IsThreadForPage(NodeId thread, string page) =>
         thread.Name is not null && thread.Name.EndsWith($"→{page}", StringComparison.Ordinal);
 

@@ -5,8 +5,9 @@ namespace Workbook.Threads;
 public sealed partial record ThreadRules
 {
     /// <summary>
-    /// Each rule, with a scenario that goes wrong without it. “L2” is lecture 2, and a number at
-    /// the end of a row is the minimum number of seeds to explore.
+    /// Each rule, with a scenario that goes wrong without it. “L2” is lecture 2, and “2020” is that
+    /// year's lecture on Go's threads. A number at the end of a row is the minimum number of seeds
+    /// to explore.
     /// </summary>
     public static RuleTable<ThreadRules> Table { get; } = new("Threads")
     {

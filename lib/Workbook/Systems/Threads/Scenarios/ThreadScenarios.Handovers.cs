@@ -7,9 +7,10 @@ namespace Workbook.Threads;
 public static partial class ThreadScenarios
 {
     /// <summary>
-    /// Pairs of threads share a variable each, and synchronize in every way that there is. The
-    /// first thread of a pair uses the variable before it lets the second go on, or too late. The
-    /// race detector must report exactly the late uses in which one of the two threads writes.
+    /// For each way to synchronize, two threads share a variable. The second thread waits for the
+    /// first, and then uses the variable. The first uses it either before it lets the second go on,
+    /// which is safe, or afterwards, which is late. The race detector must report exactly the late
+    /// uses in which one of the two threads writes.
     /// </summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static ScenarioRun Handovers(Schedule schedule)
@@ -19,7 +20,8 @@ public static partial class ThreadScenarios
         var expectedRaces = new List<string>();
         var waitGroup = threads.WaitGroup();
         var result = threads.Play(ThreadProperties.ExactRaces, CheckRaces, RunMainThread);
-        if (result.Message is not null || threads.IsOver || threads.Simulation.IsTruncated) return result;
+        var hasFailed = result.Message is not null;
+        if (hasFailed || threads.IsOver || threads.Simulation.IsTruncated) return result;
         return result.WithViolation(new(Property.NoDeadlock, "The run ends before its main thread does."));
 
         string? CheckRaces()
@@ -32,7 +34,7 @@ public static partial class ThreadScenarios
             return null;
         }
 
-        // Starting a thread and joining it order the main thread's writes.
+        // The main thread writes before it starts a pair, and after it joins it. Neither is a race.
         async Task RunMainThread()
         {
             await waitGroup.Add(1);
@@ -67,7 +69,10 @@ public static partial class ThreadScenarios
         }
     }
 
-    /// <summary>A sleep makes a thread come second, but creates no happens-before order.</summary>
+    /// <summary>
+    /// Lists the ways to synchronize. Where one thread must come second, it sleeps first. A sleep
+    /// creates no happens-before order, so it hides no race.
+    /// </summary>
     private static Handover[] CreateHandovers(ThreadGroup threads, WaitGroup waitGroup)
     {
         var mutex = threads.Mutex();

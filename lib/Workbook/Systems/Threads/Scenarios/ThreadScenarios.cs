@@ -86,8 +86,10 @@ public static partial class ThreadScenarios
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static ScenarioRun TangledCrawl(Schedule schedule)
     {
+        // Each row is a page, followed by its links.
         var web = new Web { { "a", "a", "b", "b", "nowhere" }, { "b", "a", "nowhere" } };
-        var style = (CrawlStyle)(schedule.Seed % 3);
+        const int styleCount = 3;
+        var style = (CrawlStyle)(schedule.Seed % styleCount);
         return new WebCrawl(web, style, schedule, pageTime: TimeSpan.Zero).Play();
     }
 

@@ -13,7 +13,8 @@ public sealed partial class WebCrawl
         var result = Threads.Play(ThreadProperties.EachPageOnce, CheckFetches, RunMainThread);
         var repeatedPage = FindRepeatedPage();
 
-        // The captions describe a missing rule. With all rules on, only a mutant can fail.
+        // With all rules on, a failure comes from a bug planted in the source, so the story must
+        // not blame a missing rule.
         if (_rules == ThreadRules.All)
             return repeatedPage is null ? result : ExplainDoubleFetch(repeatedPage, explanation: null);
 
