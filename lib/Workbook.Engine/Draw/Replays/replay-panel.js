@@ -1,10 +1,18 @@
-import { describeChange, drawValue, element, formatCount, formatSeconds, isEmpty, isSameValue } from "./replay-fields.js";
+import {
+  describeChange, drawValue, element, formatCount, formatSeconds, isEmpty, isSameValue,
+} from "./replay-fields.js";
 import { ReplayNetwork } from "./replay-network.js";
 import { kindOfStep, kindOfView } from "./replay-run.js";
 /** @import { ReplayRun } from "./replay-run.js" */
 
 // Everything that is shown of one run: the drawing, what happened, the messages, the properties, the nodes, the code.
-const mostMessages = 25;
+const maxListedMessages = 25;
+
+function makeFocusableGroup(box, name) {
+  box.tabIndex = 0;
+  box.setAttribute("role", "group");
+  box.setAttribute("aria-label", name);
+}
 
 export class ReplayPanel {
   /** @param {ReplayRun} run */
@@ -12,162 +20,235 @@ export class ReplayPanel {
     this.run = run;
     this.network = new ReplayNetwork(run);
     this.line = element("p", "rp-line");
-    this.also = element("ul", "rp-also");
-    this.flight = element("ul", "rp-flight");
-    this.flightHead = element("p", "rp-small");
+    this.effectList = element("ul", "rp-also");
+    this.inFlightList = element("ul", "rp-flight");
+    this.inFlightTitle = element("p", "rp-small");
     this.verdict = element("summary", "");
-    this.holding = element("ul", "");
-    this.properties = element("details", "rp-properties", this.verdict, this.holding);
-    this.contents = element("code", "");
-    this.opened = element("details", "rp-contents", element("summary", "", "Inside the message"), this.contents);
-    this.rows = run.nodes.map(name => this.row(name));
+    this.propertyList = element("ul", "");
+    this.properties = element("details", "rp-properties", this.verdict, this.propertyList);
+    this.messageContents = element("code", "");
+    this.messageFold = element("details", "rp-contents",
+      element("summary", "", "Inside the message"), this.messageContents);
+    this.rows = run.nodes.map(name => this.createRow(name));
     this.nodes = element("div", "rp-nodes", ...this.rows.map(row => row.root));
     this.code = element("pre", "rp-code");
-    this.codePlace = element("summary", "");
-    this.source = element("details", "rp-source", this.codePlace, this.code);
+    this.sourceTitle = element("summary", "");
+    this.source = element("details", "rp-source", this.sourceTitle, this.code);
     this.source.open = true;
-    const now = element("div", "rp-now", this.line, this.also, this.opened);
-    const messages = this.messages = element("div", "rp-messages", this.flightHead, this.flight);
-    for (const [box, name] of [[now, "what happened"], [messages, "messages in flight"], [this.code, "source code"]]) {
-      box.tabIndex = 0;
-      box.setAttribute("role", "group");
-      box.setAttribute("aria-label", name);
-    }
+
+    const stepBox = element("div", "rp-now", this.line, this.effectList, this.messageFold);
+    this.messages = element("div", "rp-messages", this.inFlightTitle, this.inFlightList);
+    makeFocusableGroup(stepBox, "what happened");
+    makeFocusableGroup(this.messages, "messages in flight");
+    makeFocusableGroup(this.code, "source code");
+
     const head = run.name ? [element("h4", "rp-name", run.name)] : [];
-    const situation = element("div", "rp-situation", run.isSilent ? "" : this.network.picture, element("div", "rp-words", now, messages));
-    const below = run.isSilent ? [this.source, this.nodes] : [this.nodes, this.source];
-    this.root = element("section", run.isSilent ? "rp-panel rp-silent" : "rp-panel", ...head, this.properties, situation, ...below);
+    const picture = run.isSilent ? "" : this.network.picture;
+    const situation = element("div", "rp-situation", picture, element("div", "rp-words", stepBox, this.messages));
+    const lowerParts = run.isSilent ? [this.source, this.nodes] : [this.nodes, this.source];
+    const className = run.isSilent ? "rp-panel rp-silent" : "rp-panel";
+    this.root = element("section", className, ...head, this.properties, situation, ...lowerParts);
     this.root.style.setProperty("--rows", head.length + 3 + this.rows.length);
     this.shownSource = undefined;
   }
 
-  row(name) {
-    const down = element("span", "rp-down", "down"), fields = element("span", "rp-fields"), wide = element("div", "rp-wide");
-    const root = element("div", "rp-row", element("div", "rp-row-head", element("strong", "", name), down, fields), wide);
+  // A node's row has small values in `fields`, and logs and tables in `wide`.
+  createRow(name) {
+    const downLabel = element("span", "rp-down", "down");
+    const fields = element("span", "rp-fields");
+    const wide = element("div", "rp-wide");
+    const head = element("div", "rp-row-head", element("strong", "", name), downLabel, fields);
+    const root = element("div", "rp-row", head, wide);
     wide.dataset.node = name;
     return { root, fields, wide, slots: new Map() };
   }
 
   // Shows the state after the step; values that differ from the other run's, or from a twin's, are marked.
-  show(step, other, windows) {
-    const state = this.run.seek(step), messages = this.run.messagesAt(step);
+  show(step, otherPanel, logRanges) {
+    const state = this.run.seek(step);
+    const messages = this.run.messagesAt(step);
     this.network.show(state, step, messages);
     this.showLine(state, step, messages);
-    this.showFlight(messages, step);
+    this.showMessagesInFlight(messages, step);
     this.showProperties(state, step);
-    const compared = node => other ? other.run.state.fields[other.run.nodes.indexOf(this.run.nodes[node])]
-      : this.run.hasTwins ? state.fields[1 - node] : undefined;
-    this.rows.forEach((row, node) => this.showRow(row, state, node, compared(node), windows));
+    const findCounterpart = node => {
+      if (otherPanel) return otherPanel.run.state.fields[otherPanel.run.nodes.indexOf(this.run.nodes[node])];
+      return this.run.hasTwins ? state.fields[1 - node] : undefined;
+    };
+    this.rows.forEach((row, node) => this.showRow(row, state, node, findCounterpart(node), logRanges));
     this.showSource(this.run.source(step));
   }
 
   showLine(state, step, messages) {
-    this.line.replaceChildren(...(this.run.isTimed ? [element("time", "", formatSeconds(this.run.times[step])), " "] : []), this.run.line(step));
+    const time = this.run.isTimed ? [element("time", "", formatSeconds(this.run.times[step])), " "] : [];
+    this.line.replaceChildren(...time, this.run.line(step));
     this.line.className = `rp-line rp-kind-${this.run.data.kinds[step]}`;
+
+    const endedMessages = messages.filter(message => message.end === step);
+    const sentEarlier = endedMessages.filter(message => message.sent < step);
+    this.messageContents.textContent = sentEarlier.map(message => message.detail).join(" ");
+    this.messageFold.hidden = this.messageContents.textContent === "";
+
     const items = (this.run.remarks.get(step) ?? []).map(remark => element("li", "rp-remark", remark));
-    const ended = messages.filter(message => message.end === step);
-    this.contents.textContent = ended.filter(message => message.sent < step).map(message => message.detail).join(" ");
-    this.opened.hidden = this.contents.textContent === "";
-    for (const { label, to, lost } of ended.filter(message => message.lost && message.sent === step))
+    for (const { label, to, lost } of endedMessages.filter(message => message.lost && message.sent === step))
       items.push(element("li", "", `“${label}” to ${this.run.nodes[to]} is lost (${lost})`));
-    const changes = this.run.isSilent ? [] : this.changes(state, step);
+    const changes = this.run.isSilent ? [] : this.describeChanges(state, step);
     if (changes.length > 0) items.push(element("li", "rp-changed", changes.join("; ")));
-    const sent = new Map();
-    for (const message of messages.filter(message => message.sent === step && message.end !== step))
-      sent.set(message.label, [...sent.get(message.label) ?? [], this.run.nodes[message.to]]);
-    for (const [label, to] of sent) items.push(element("li", "", `sends “${label}” to ${[...new Set(to)].join(", ")}`));
-    this.also.replaceChildren(...items);
+
+    const receiversByLabel = new Map();
+    for (const { label, to } of messages.filter(message => message.sent === step && message.end !== step)) {
+      if (!receiversByLabel.has(label)) receiversByLabel.set(label, new Set());
+      receiversByLabel.get(label).add(this.run.nodes[to]);
+    }
+    for (const [label, receivers] of receiversByLabel)
+      items.push(element("li", "", `sends “${label}” to ${[...receivers].join(", ")}`));
+    this.effectList.replaceChildren(...items);
   }
 
-  changes(state, step) {
+  describeChanges(state, step) {
     if (this.run.data.kinds[step] === kindOfStep.start) return [];
     return this.run.nodes.flatMap((name, node) => {
-      const own = [...state.fields[node]].filter(([, slot]) => slot.since === step).map(([field, slot]) => describeChange(field, slot));
-      return own.length > 0 ? [`${name}: ${own.join(", ")}`] : [];
+      const changes = [...state.fields[node]]
+        .filter(([, slot]) => slot.since === step)
+        .map(([field, slot]) => describeChange(field, slot));
+      return changes.length > 0 ? [`${name}: ${changes.join(", ")}`] : [];
     });
   }
 
-  showFlight(messages, step) {
-    const flying = messages.filter(message => message.end !== step), shown = flying.slice(-mostMessages).reverse();
-    this.messages.hidden = flying.length === 0;
-    this.flightHead.textContent = flying.length === 1 ? "1 message in flight" : `${formatCount(flying.length)} messages in flight`;
-    const items = shown.map(message => {
-      const item = element("li", message.sent === step ? "rp-sent" : "", element("b", "", `${this.run.nodes[message.from]} → ${this.run.nodes[message.to]}`), ` ${message.label}`);
+  showMessagesInFlight(messages, step) {
+    const inFlight = messages.filter(message => message.end !== step);
+    this.messages.hidden = inFlight.length === 0;
+    const noun = inFlight.length === 1 ? "message" : "messages";
+    this.inFlightTitle.textContent = `${formatCount(inFlight.length)} ${noun} in flight`;
+
+    const newestFirst = inFlight.slice(-maxListedMessages).reverse();
+    const items = newestFirst.map(message => {
+      const route = element("b", "", `${this.run.nodes[message.from]} → ${this.run.nodes[message.to]}`);
+      const item = element("li", message.sent === step ? "rp-sent" : "", route, ` ${message.label}`);
       item.title = message.detail;
       return item;
     });
-    if (shown.length < flying.length) items.push(element("li", "rp-small", `and ${formatCount(flying.length - shown.length)} older ones`));
-    this.flight.replaceChildren(...items);
+    const omittedCount = inFlight.length - newestFirst.length;
+    if (omittedCount > 0) items.push(element("li", "rp-small", `and ${formatCount(omittedCount)} older ones`));
+    this.inFlightList.replaceChildren(...items);
   }
 
   // One line names what is broken or about to break. The properties that hold are folded behind it.
   showProperties(state, step) {
-    const names = holds => [...state.verdicts].filter(([, verdict]) => verdict.holds === holds).map(([name]) => name);
-    const [kept, broken] = [names(true), names(false)], next = kept.filter(name => this.run.breaks.get(name) === step + 1);
-    this.properties.hidden = state.verdicts.size === 0;
-    [this.verdict.className, this.verdict.textContent] = broken.length > 0 ? ["rp-broken", `✗ Broken property: ${broken.join(", ")}`]
-      : next.length > 0 ? ["rp-warning", `The next step breaks a property: ${next.join(", ")}`]
-      : ["rp-holds", "✓ No property is broken"];
-    this.holding.replaceChildren(...broken.map(name => element("li", "", `✗ ${name}`)), ...kept.map(name => element("li", "rp-holds", `✓ ${name}`)));
+    const names = [...state.verdicts.keys()];
+    const holdingNames = names.filter(name => state.verdicts.get(name).holds);
+    const brokenNames = names.filter(name => !state.verdicts.get(name).holds);
+    const aboutToBreak = holdingNames.filter(name => this.run.breaks.get(name) === step + 1);
+
+    this.properties.hidden = names.length === 0;
+    if (brokenNames.length > 0)
+      this.showVerdict("rp-broken", `✗ Broken property: ${brokenNames.join(", ")}`);
+    else if (aboutToBreak.length > 0)
+      this.showVerdict("rp-warning", `The next step breaks a property: ${aboutToBreak.join(", ")}`);
+    else
+      this.showVerdict("rp-holds", "✓ No property is broken");
+    this.propertyList.replaceChildren(
+      ...brokenNames.map(name => element("li", "", `✗ ${name}`)),
+      ...holdingNames.map(name => element("li", "rp-holds", `✓ ${name}`)));
   }
 
-  showRow(row, state, node, otherFields, windows) {
-    const isDown = state.down[node] >= 0, fields = state.fields[node];
-    row.root.className = `rp-row${isDown ? " rp-dead" : ""}${this.run.place(state.step) === node ? " rp-acts" : ""}`;
+  showVerdict(className, text) {
+    this.verdict.className = className;
+    this.verdict.textContent = text;
+  }
+
+  showRow(row, state, node, otherFields, logRanges) {
+    const isDown = state.down[node] >= 0;
+    const fields = state.fields[node];
+    row.root.className = "rp-row";
+    if (isDown) row.root.classList.add("rp-dead");
+    if (this.run.place(state.step) === node) row.root.classList.add("rp-acts");
     row.root.hidden = fields.size === 0;
     // A log or a table may have to scroll, so the keyboard must reach it.
-    row.wide.tabIndex = [...fields.values()].some(({ value }) => value.cells?.length || value.rows) ? 0 : -1;
-    for (const [name, shown] of row.slots) {
+    const canScroll = [...fields.values()].some(({ value }) => value.cells?.length || value.rows);
+    row.wide.tabIndex = canScroll ? 0 : -1;
+
+    for (const [name, view] of row.slots) {
       if (fields.has(name)) continue;
-      shown.root.remove();
+      view.root.remove();
       row.slots.delete(name);
     }
     for (const [name, slot] of fields) {
-      let shown = row.slots.get(name);
-      const isWide = slot.value.kind >= kindOfView.table, window = windows.get(name), isNew = slot.since === state.step && this.run.data.kinds[state.step] !== kindOfStep.start;
-      if (shown && shown.isWide !== isWide) {
-        shown.root.remove();
-        shown = undefined;
-      }
-      if (!shown) {
-        shown = { root: element("span", "rp-field"), isWide, look: "" };
-        row.slots.set(name, shown);
-        (isWide ? row.wide : row.fields).append(shown.root);
-      }
-      const other = otherFields?.get(name)?.value, differs = otherFields !== undefined && !isSameValue(other, slot.value);
-      const look = `${slot.since}|${isNew}|${differs && otherFields.get(name)?.since}|${window ? `${window.first} ${window.size}` : ""}`;
-      if (look === shown.look) continue;
-      shown.look = look;
-      shown.root.className = `rp-field${isNew ? " rp-new" : ""}${differs ? " rp-differs" : ""}`;
-      shown.root.title = differs ? "differs from the other side" : "";
-      shown.root.hidden = isEmpty(slot.value) && !differs;
-      shown.root.replaceChildren(element("span", "rp-key", name), drawValue(slot.value, window, isNew, other));
+      const isWide = slot.value.kind >= kindOfView.table;
+      const view = this.getOrAddFieldView(row, name, isWide);
+      const logRange = logRanges.get(name);
+      const isNew = slot.since === state.step && this.run.data.kinds[state.step] !== kindOfStep.start;
+      const otherSlot = otherFields?.get(name);
+      const differs = otherFields !== undefined && !isSameValue(otherSlot?.value, slot.value);
+
+      // A field is drawn again only if one of these has changed.
+      const fingerprint = [slot.since, isNew, differs && otherSlot?.since, logRange?.first, logRange?.size].join("|");
+      if (fingerprint === view.fingerprint) continue;
+
+      view.fingerprint = fingerprint;
+      view.root.className = "rp-field";
+      if (isNew) view.root.classList.add("rp-new");
+      if (differs) view.root.classList.add("rp-differs");
+      view.root.title = differs ? "differs from the other side" : "";
+      view.root.hidden = isEmpty(slot.value) && !differs;
+      const drawing = drawValue(slot.value, logRange, isNew, otherSlot?.value);
+      view.root.replaceChildren(element("span", "rp-key", name), drawing);
     }
   }
 
+  getOrAddFieldView(row, name, isWide) {
+    const oldView = row.slots.get(name);
+    if (oldView?.isWide === isWide) return oldView;
+    oldView?.root.remove();
+
+    const view = { root: element("span", "rp-field"), isWide, fingerprint: "" };
+    row.slots.set(name, view);
+    const container = isWide ? row.wide : row.fields;
+    container.append(view.root);
+    return view;
+  }
+
   showSource(source) {
-    const look = source ? `${source.file}:${source.line}` : "";
-    if (look === this.shownSource) return;
-    this.shownSource = look;
+    const place = source ? `${source.file}:${source.line}` : "";
+    if (place === this.shownSource) return;
+    this.shownSource = place;
     // A page marks the lines of its own cells.
     this.root.dispatchEvent(new CustomEvent("workbook:source", { bubbles: true, detail: source?.file ?? "" }));
-    const name = source ? source.file.lastIndexOf("/") + 1 : 0;
-    this.codePlace.replaceChildren(...(source
-      ? [element("b", "", source.file.slice(name) + (source.line ? `:${source.line}` : "")), " ", element("small", "", source.file.slice(0, name))]
-      : []));
+    if (source) this.showSourceTitle(source);
+    else this.sourceTitle.replaceChildren();
     this.source.hidden = !source;
     const lines = source?.excerpt ? source.excerpt.split("\n") : [];
     this.code.hidden = lines.length === 0;
-    this.code.replaceChildren(...lines.map((line, at) => element("span", "", element("i", "", String(source.line + at)), line, "\n")));
+    const drawLine = (line, index) => element("span", "", element("i", "", String(source.line + index)), line, "\n");
+    this.code.replaceChildren(...lines.map(drawLine));
+  }
+
+  showSourceTitle({ file, line }) {
+    const nameStart = file.lastIndexOf("/") + 1;
+    const folder = file.slice(0, nameStart);
+    const fileName = file.slice(nameStart);
+    const title = line ? `${fileName}:${line}` : fileName;
+    this.sourceTitle.replaceChildren(element("b", "", title), " ", element("small", "", folder));
   }
 }
 
 // Which indexes the logs of one name show: the newest that fit, the same for all nodes of all runs.
-export function visibleLogRanges(runs, space) {
-  const lasts = new Map(), size = Math.max(2, Math.floor((space - 110) / 50));
+export function visibleLogRanges(runs, availableWidth) {
+  const lastIndexesByName = new Map();
   for (const fields of runs.flatMap(run => run.state.fields)) {
-    for (const [name, { value }] of fields)
-      if (value.kind === kindOfView.log) lasts.set(name, Math.max(lasts.get(name) ?? 0, value.first + value.cells.length - 1));
+    for (const [name, { value }] of fields) {
+      if (value.kind !== kindOfView.log) continue;
+      const lastIndex = value.first + value.cells.length - 1;
+      lastIndexesByName.set(name, Math.max(lastIndexesByName.get(name) ?? 0, lastIndex));
+    }
   }
-  return new Map([...lasts].map(([name, last]) => [name, { first: Math.max(1, last - size + 1), size: Math.min(size, Math.max(last, 1)) }]));
+
+  const reservedWidth = 110;
+  const cellWidth = 50;
+  const maxCells = Math.max(2, Math.floor((availableWidth - reservedWidth) / cellWidth));
+  const rangeEndingAt = lastIndex => ({
+    first: Math.max(1, lastIndex - maxCells + 1),
+    size: Math.min(maxCells, Math.max(lastIndex, 1)),
+  });
+  return new Map([...lastIndexesByName].map(([name, lastIndex]) => [name, rangeEndingAt(lastIndex)]));
 }

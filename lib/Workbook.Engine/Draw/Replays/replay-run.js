@@ -1,6 +1,8 @@
-// One run, decoded: the state at any step, the messages in flight, and what is to be found where. Knows nothing of the page.
-// A state is moved forward by applying what each step changes; to go back, one starts from the nearest state that was kept before.
-const keptEvery = 128;
+// One run, decoded: the state at any step, the messages in flight, and the marked steps. It knows
+// nothing of the page. A state moves forward by applying what each step changes. To go back, it
+// starts again from the checkpoint at the beginning of a block of steps.
+const stepsPerBlock = 128;
+const numbersPerMessage = 7;
 export const kindOfStep = { start: 1, delivery: 2, loss: 3, timer: 4, fault: 5 };
 export const kindOfView = { text: 0, number: 1, list: 2, table: 3, log: 4 };
 
@@ -25,7 +27,9 @@ function decodeView(texts, numbers) {
   if (kind === kindOfView.text) return { kind, text: texts[rest[0]], hue: rest[1], isLeader: rest[2] === 1 };
   if (kind === kindOfView.number) return { kind, text: String(rest[0]), hue: -1 };
   if (kind === kindOfView.list) return { kind, items: rest.map(item => texts[item]) };
-  const width = rest[0], columns = rest.slice(1, 1 + width).map(column => texts[column]), rows = [];
+  const width = rest[0];
+  const columns = rest.slice(1, 1 + width).map(column => texts[column]);
+  const rows = [];
   for (let at = 1 + width; at < rest.length; at += 1 + width)
     rows.push({ name: texts[rest[at]], cells: rest.slice(at + 1, at + 1 + width) });
   return { kind, columns, rows };
@@ -39,15 +43,20 @@ export class ReplayRun {
     this.count = data.lines.length;
     this.nodes = data.nodes.map(node => texts[node]);
     this.times = new Float64Array(this.count);
-    for (let at = 0, time = 0; at < this.count; at++) this.times[at] = time += data.times[at];
+    let time = 0;
+    for (let step = 0; step < this.count; step++) {
+      time += data.times[step];
+      this.times[step] = time;
+    }
     this.isTimed = this.times[this.count - 1] > 0;
     this.views = data.views.map(view => decodeView(texts, view));
-    this.kept = [];
+    this.checkpoints = [];
     this.readMessages();
     this.readMarks();
     this.isSilent = this.messages.length === 0;
+    // Twins are two nodes that neither act nor send. The panel compares them with each other.
     this.hasTwins = this.isSilent && this.nodes.length === 2 && data.places.every(place => place < 0);
-    this.state = this.empty();
+    this.state = this.createEmptyState();
     this.seek(0);
   }
 
@@ -62,36 +71,45 @@ export class ReplayRun {
     return { file: this.texts[file], line, excerpt: excerpt < 0 ? "" : this.texts[excerpt] };
   }
 
-  // Messages by number, each with the steps of its sending and of its end; and for every block of steps, which are under way as it begins.
+  // Each message has the steps `sent` and `end` (-1 if it never ends), and `lost` is the reason for
+  // its loss. Each block of steps lists the messages that are in flight as it begins.
   readMessages() {
-    const flat = this.data.messages, texts = this.texts;
+    const numbers = this.data.messages;
+    const texts = this.texts;
     this.messages = [];
-    this.sentIn = new Int32Array(this.count + 1);
-    this.underWay = Array.from({ length: Math.ceil(this.count / keptEvery) }, () => []);
-    for (let at = 0, step = 0; at < flat.length; at += 7) {
-      step += flat[at + 4];
-      const end = flat[at + 5] < 0 ? -1 : step + flat[at + 5];
+    this.sentCountBefore = new Int32Array(this.count + 1);
+    this.inFlightByBlock = Array.from({ length: Math.ceil(this.count / stepsPerBlock) }, () => []);
+
+    let sent = 0;
+    for (let at = 0; at < numbers.length; at += numbersPerMessage) {
+      const [from, to, label, detail, stepsSincePrevious, duration, loss] = numbers.slice(at, at + numbersPerMessage);
+      sent += stepsSincePrevious;
+      const end = duration < 0 ? -1 : sent + duration;
       this.messages.push({
-        from: flat[at], to: flat[at + 1], label: texts[flat[at + 2]], detail: texts[flat[at + 3]],
-        sent: step, end, lost: flat[at + 6] < 0 ? null : texts[flat[at + 6]],
+        from, to, label: texts[label], detail: texts[detail], sent, end, lost: loss < 0 ? null : texts[loss],
       });
-      this.sentIn[step + 1]++;
-      const last = end < 0 ? this.underWay.length - 1 : Math.floor(end / keptEvery);
-      for (let block = Math.floor(step / keptEvery) + 1; block <= last; block++) this.underWay[block].push(this.messages.length - 1);
+      this.sentCountBefore[sent + 1]++;
+
+      const lastBlock = end < 0 ? this.inFlightByBlock.length - 1 : Math.floor(end / stepsPerBlock);
+      for (let block = Math.floor(sent / stepsPerBlock) + 1; block <= lastBlock; block++)
+        this.inFlightByBlock[block].push(this.messages.length - 1);
     }
-    for (let step = 0; step < this.count; step++) this.sentIn[step + 1] += this.sentIn[step];
+    for (let step = 0; step < this.count; step++) this.sentCountBefore[step + 1] += this.sentCountBefore[step];
   }
 
-  // Sent by then, and not ended before: what arrives in the step itself is among them.
+  // The messages in flight at a step, including those that arrive in it.
   messagesAt(step) {
-    const block = Math.floor(step / keptEvery), found = [];
-    const take = message => { if (message.end < 0 || message.end >= step) found.push(message); };
-    for (const number of this.underWay[block]) take(this.messages[number]);
-    for (let at = this.sentIn[block * keptEvery]; at < this.sentIn[step + 1]; at++) take(this.messages[at]);
-    return found;
+    const block = Math.floor(step / stepsPerBlock);
+    const inFlight = [];
+    const addUnlessEnded = message => { if (message.end < 0 || message.end >= step) inFlight.push(message); };
+    for (const number of this.inFlightByBlock[block]) addUnlessEnded(this.messages[number]);
+    for (let number = this.sentCountBefore[block * stepsPerBlock]; number < this.sentCountBefore[step + 1]; number++)
+      addUnlessEnded(this.messages[number]);
+    return inFlight;
   }
 
-  // For each name under which a reader may look for steps, a flag a step; broken properties and the kinds of steps come by themselves.
+  // A mark is a name under which a reader may look for steps, and has one flag per step. `breaks`
+  // has the first step that breaks each property.
   readMarks() {
     this.marks = new Map();
     this.remarks = new Map();
@@ -99,91 +117,122 @@ export class ReplayRun {
     this.properties = [];
     for (let step = 0; step < this.count; step++) {
       const kind = this.data.kinds[step];
-      if (kind === kindOfStep.fault) this.mark("fault", step);
-      if (kind === kindOfStep.loss) this.mark("message lost", step);
-      if (kind === kindOfStep.timer) this.mark("timer", step);
-      if (kind === kindOfStep.delivery) this.mark("message received", step);
-      this.operations(step, (code, a, b) => {
-        if (code === kindOfOperation.verdict && !this.properties.includes(this.texts[a]))
-          this.properties.push(this.texts[a]);
-        if (code === kindOfOperation.verdict && !b) {
-          this.mark("property broken", step);
-          if (!this.breaks.has(this.texts[a])) this.breaks.set(this.texts[a], step);
-        }
-        if (code === kindOfOperation.landmark) this.mark(this.texts[a], step);
-        if (code === kindOfOperation.remark) this.remarks.set(step, [...this.remarks.get(step) ?? [], this.texts[a]]);
-        if (code <= kindOfOperation.putLog && kind !== kindOfStep.start) this.mark("state change", step);
+      if (kind === kindOfStep.fault) this.markStep("fault", step);
+      if (kind === kindOfStep.loss) this.markStep("message lost", step);
+      if (kind === kindOfStep.timer) this.markStep("timer", step);
+      if (kind === kindOfStep.delivery) this.markStep("message received", step);
+      this.forEachOperation(step, (code, numbers, at) => {
+        // Only verdicts, landmarks and remarks begin with a text.
+        const text = this.texts[numbers[at]];
+        if (code === kindOfOperation.verdict) this.noteVerdict(text, Boolean(numbers[at + 1]), step);
+        if (code === kindOfOperation.landmark) this.markStep(text, step);
+        if (code === kindOfOperation.remark) this.remarks.set(step, [...this.remarks.get(step) ?? [], text]);
+        if (code <= kindOfOperation.putLog && kind !== kindOfStep.start) this.markStep("state change", step);
       });
     }
   }
 
-  mark(name, step) {
+  noteVerdict(property, holds, step) {
+    if (!this.properties.includes(property)) this.properties.push(property);
+    if (holds) return;
+    this.markStep("property broken", step);
+    if (!this.breaks.has(property)) this.breaks.set(property, step);
+  }
+
+  markStep(name, step) {
     if (!this.marks.has(name)) this.marks.set(name, new Uint8Array(this.count));
     this.marks.get(name)[step] = 1;
   }
 
-  // Calls back with each operation of a step: its code, its first two arguments, and where the rest of its arguments stand.
-  operations(step, found) {
+  // `visit` gets each operation's code, the step's numbers, and the index of the first argument.
+  forEachOperation(step, visit) {
     const numbers = this.data.steps[step];
-    for (let at = 0; at < numbers.length;) {
-      const code = numbers[at];
-      found(code, numbers[at + 1], numbers[at + 2], numbers, at);
-      at += lengthOfOperation(numbers, at);
-    }
+    for (let at = 0; at < numbers.length; at += lengthOfOperation(numbers, at)) visit(numbers[at], numbers, at + 1);
   }
 
-  empty() { return { step: -1, fields: this.nodes.map(() => new Map()), down: this.nodes.map(() => -1), verdicts: new Map(), cuts: [] }; }
-
-  copy(state) {
-    const slot = ([name, { value, before, since }]) => [name, { value: value.kind === kindOfView.log ? { ...value, cells: value.cells.slice() } : value, before, since }];
+  createEmptyState() {
     return {
-      step: state.step, fields: state.fields.map(own => new Map([...own].map(slot))),
-      down: state.down.slice(), verdicts: new Map(state.verdicts), cuts: state.cuts,
+      step: -1,
+      // For each node, a slot per field: its `value`, the value `before`, and `since` which step.
+      fields: this.nodes.map(() => new Map()),
+      // For each node, the step of its crash, or -1 while it runs.
+      down: this.nodes.map(() => -1),
+      verdicts: new Map(),
+      cuts: [],
     };
   }
 
-  // The state after the step. The same object every time, moved.
+  copyState(state) {
+    // Only logs are changed in place.
+    const copyValue = value => value.kind === kindOfView.log ? { ...value, cells: value.cells.slice() } : value;
+    const copyField = ([name, { value, before, since }]) => [name, { value: copyValue(value), before, since }];
+    return {
+      step: state.step,
+      fields: state.fields.map(fields => new Map([...fields].map(copyField))),
+      down: state.down.slice(),
+      verdicts: new Map(state.verdicts),
+      cuts: state.cuts,
+    };
+  }
+
+  // Returns the state after the step. The next call may change that object.
   seek(step) {
-    const near = step >= this.state.step && step - this.state.step < keptEvery;
-    if (!near) {
-      const block = Math.floor(step / keptEvery);
-      while (this.kept.length <= block) {
-        const next = this.kept.length === 0 ? this.empty() : this.copy(this.kept[this.kept.length - 1]);
-        while (next.step < this.kept.length * keptEvery) this.forward(next);
-        this.kept.push(next);
+    const isJustAhead = step >= this.state.step && step - this.state.step < stepsPerBlock;
+    if (!isJustAhead) {
+      const block = Math.floor(step / stepsPerBlock);
+      while (this.checkpoints.length <= block) {
+        const next = this.checkpoints.length === 0 ? this.createEmptyState() : this.copyState(this.checkpoints.at(-1));
+        while (next.step < this.checkpoints.length * stepsPerBlock) this.applyNextStep(next);
+        this.checkpoints.push(next);
       }
-      this.state = this.copy(this.kept[block]);
+      this.state = this.copyState(this.checkpoints[block]);
     }
-    while (this.state.step < step) this.forward(this.state);
+    while (this.state.step < step) this.applyNextStep(this.state);
     return this.state;
   }
 
-  forward(state) {
-    const step = ++state.step;
-    this.operations(step, (code, a, b, numbers, at) => {
-      if (code === kindOfOperation.remove) state.fields[a].delete(this.texts[b]);
-      else if (code === kindOfOperation.put) this.put(state.fields[a], this.texts[b], this.views[numbers[at + 3]], step);
-      else if (code === kindOfOperation.putLog) this.putLog(state.fields[a], this.texts[b], numbers, at + 3, step);
-      else if (code === kindOfOperation.crash) state.down[a] = step;
-      else if (code === kindOfOperation.restart) state.down[a] = -1;
-      else if (code === kindOfOperation.verdict) state.verdicts.set(this.texts[a], { holds: b === 1, since: step });
-      else if (code === kindOfOperation.cuts)
-        state.cuts = Array.from({ length: a }, (_, cut) => [numbers[at + 2 + 2 * cut], numbers[at + 3 + 2 * cut]]);
-    });
+  applyNextStep(state) {
+    state.step++;
+    this.forEachOperation(state.step, (code, numbers, at) => this.applyOperation(state, code, numbers, at));
   }
 
-  put(fields, name, value, step) { fields.set(name, { value, before: fields.get(name)?.value ?? null, since: step }); }
+  // The operation's arguments begin at `at`.
+  applyOperation(state, code, numbers, at) {
+    const { step } = state;
+    if (code <= kindOfOperation.putLog) {
+      const fields = state.fields[numbers[at]];
+      const name = this.texts[numbers[at + 1]];
+      if (code === kindOfOperation.remove) fields.delete(name);
+      else if (code === kindOfOperation.put) this.putValue(fields, name, this.views[numbers[at + 2]], step);
+      else this.putLog(fields, name, numbers, at + 2, step);
+    } else if (code === kindOfOperation.crash) {
+      state.down[numbers[at]] = step;
+    } else if (code === kindOfOperation.restart) {
+      state.down[numbers[at]] = -1;
+    } else if (code === kindOfOperation.verdict) {
+      const property = this.texts[numbers[at]];
+      state.verdicts.set(property, { holds: numbers[at + 1] === 1, since: step });
+    } else if (code === kindOfOperation.cuts) {
+      const cutCount = numbers[at];
+      state.cuts = Array.from({ length: cutCount }, (_, cut) => [numbers[at + 1 + 2 * cut], numbers[at + 2 + 2 * cut]]);
+    }
+  }
 
-  // A log grows in place; what it was before is told by its length and by the first cell that is new.
+  putValue(fields, name, value, step) {
+    fields.set(name, { value, before: fields.get(name)?.value ?? null, since: step });
+  }
+
+  // A log changes in place. `before` sums up the old log, and `freshFrom` is the first new index.
   putLog(fields, name, numbers, at, step) {
-    const [first, kept, committed, added] = numbers.slice(at, at + 4);
-    const old = fields.get(name)?.value, log = old?.kind === kindOfView.log ? old : { kind: kindOfView.log, cells: [], first, committed: 0 };
+    const [first, keptCount, committed, addedCount] = numbers.slice(at, at + 4);
+    const old = fields.get(name)?.value;
+    const log = old?.kind === kindOfView.log ? old : { kind: kindOfView.log, cells: [], first, committed: 0 };
     const before = { length: log.cells.length, first: log.first, committed: log.committed, isNew: log !== old };
     log.cells.splice(0, Math.max(0, first - log.first));
-    log.cells.length = Math.min(kept, log.cells.length);
-    for (let cell = 0; cell < added; cell++)
+    log.cells.length = Math.min(keptCount, log.cells.length);
+    for (let cell = 0; cell < addedCount; cell++)
       log.cells.push({ term: numbers[at + 4 + 2 * cell], label: this.texts[numbers[at + 5 + 2 * cell]] });
-    Object.assign(log, { first, committed, before, freshFrom: first + kept });
+    Object.assign(log, { first, committed, before, freshFrom: first + keptCount });
     fields.set(name, { value: log, before: null, since: step });
   }
 }

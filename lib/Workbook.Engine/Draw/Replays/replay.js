@@ -4,24 +4,31 @@ import { listenToAddress, listenToKeys, writeAddress } from "./replay-keys.js";
 import { ReplayPanel, visibleLogRanges } from "./replay-panel.js";
 import { ReplayRun } from "./replay-run.js";
 
-// The widget: one run, or two in lock step by time, and what a reader steps through them with.
-function positionsOf(runs, difference) {
+// Returns for each run the step that it shows at each position of the slider. Up to their first
+// difference, two runs step together. From there on, their steps are merged by time.
+function alignSteps(runs, difference) {
   const [left, right] = runs;
-  if (!right) return [Array.from({ length: left.count }, (_, at) => at)];
-  // Up to the first difference the steps of both go together; from there on, those that are at the same time.
-  const common = difference < 0 ? Math.min(left.count, right.count) : difference, at = [[], []];
-  let [one, other] = [-1, -1];
-  while (one + 1 < left.count || other + 1 < right.count) {
-    const [next, nextOther] = [left.times[one + 1] ?? Infinity, right.times[other + 1] ?? Infinity], isCommon = one + 1 < common;
-    const isLeft = isCommon || next <= nextOther, isRight = isCommon || nextOther <= next;
-    if (isLeft) one++;
-    if (isRight) other++;
-    at[0].push(Math.max(one, 0));
-    at[1].push(Math.max(other, 0));
+  if (!right) return [Array.from({ length: left.count }, (_, step) => step)];
+
+  const commonCount = difference < 0 ? Math.min(left.count, right.count) : difference;
+  const leftSteps = [];
+  const rightSteps = [];
+  let leftStep = -1;
+  let rightStep = -1;
+  while (leftStep + 1 < left.count || rightStep + 1 < right.count) {
+    const nextLeftTime = left.times[leftStep + 1] ?? Infinity;
+    const nextRightTime = right.times[rightStep + 1] ?? Infinity;
+    const isCommon = leftStep + 1 < commonCount;
+    if (isCommon || nextLeftTime <= nextRightTime) leftStep++;
+    if (isCommon || nextRightTime <= nextLeftTime) rightStep++;
+    leftSteps.push(Math.max(leftStep, 0));
+    rightSteps.push(Math.max(rightStep, 0));
   }
-  return at;
+  return [leftSteps, rightSteps];
 }
 
+// Lets a reader step through one run, or through two side by side. `count` is the number of
+// positions, and `steps[side][position]` is the step that a run shows there.
 export class ReplayWidget {
   /** @type {((time: number) => void) | null} */
   onMove = null;
@@ -30,25 +37,27 @@ export class ReplayWidget {
     setPalette(data.hues);
     this.root = root;
     this.runs = data.runs.map(run => new ReplayRun(run, data.texts));
-    this.steps = positionsOf(this.runs, data.difference);
+    this.steps = alignSteps(this.runs, data.difference);
     this.count = this.steps[0].length;
-    this.differsAt = data.difference < 0 ? -1 : this.firstPosition(data.difference);
+    this.differsAt = data.difference < 0 ? -1 : this.firstPositionOf(data.difference);
     this.position = this.differsAt < 0 ? data.runs[0].opening : this.differsAt;
     this.panels = this.runs.map(run => new ReplayPanel(run));
     this.controls = new ReplayControls(this, data.title);
-    const panels = element("div", `rp-panels${this.runs.length > 1 ? " rp-two" : ""}`, ...this.panels.map(panel => panel.root));
-    root.replaceChildren(this.controls.root, panels, this.controls.keys());
+
+    const className = this.runs.length > 1 ? "rp-panels rp-two" : "rp-panels";
+    const panels = element("div", className, ...this.panels.map(panel => panel.root));
+    root.replaceChildren(this.controls.root, panels, this.controls.drawKeyHelp());
     root.tabIndex = 0;
     listenToKeys(this);
     this.show();
     listenToAddress(this);
-    new ResizeObserver(() => this.fit()).observe(panels);
+    new ResizeObserver(() => this.fitToWidth()).observe(panels);
   }
 
-  // Where one of the runs has come to the step in which they differ.
-  firstPosition(step) {
-    for (let at = 0; at < this.count; at++)
-      if (this.steps.some((own, run) => own[at] === step && step < this.runs[run].count)) return at;
+  // The first position at which one of the runs shows this step.
+  firstPositionOf(step) {
+    for (let position = 0; position < this.count; position++)
+      if (this.steps.some((steps, side) => steps[position] === step && step < this.runs[side].count)) return position;
     return this.count - 1;
   }
 
@@ -68,51 +77,59 @@ export class ReplayWidget {
 
   goBy(steps) { this.move(this.position + steps); }
 
+  // These five go to the position that they name. replay-keys.js calls them by name.
   first() { this.goBy(-this.count); }
 
   last() { this.goBy(this.count); }
 
   difference() { if (this.differsAt >= 0) this.goBy(this.differsAt - this.position); }
 
-  next() { this.jump(1); }
+  next() { this.jumpToMatch(1); }
 
-  previous() { this.jump(-1); }
+  previous() { this.jumpToMatch(-1); }
 
-  jump(by) {
-    for (let at = this.position + by; at >= 0 && at < this.count; at += by)
-      if (this.isWanted(at)) return this.goBy(at - this.position);
-    this.controls.say(by > 0 ? "There is none after this step." : "There is none before this step.");
+  jumpToMatch(direction) {
+    for (let position = this.position + direction; position >= 0 && position < this.count; position += direction)
+      if (this.matchesFilter(position)) return this.goBy(position - this.position);
+    this.controls.say(direction > 0 ? "There is none after this step." : "There is none before this step.");
   }
 
-  // A position is looked for when one of the runs makes a step there that carries the mark, on the node that was chosen.
-  isWanted(at) {
-    const { mark, node } = this.controls.wanted();
+  // Whether a run still shows the step of the previous position.
+  isWaiting(side, position) {
+    return position > 0 && this.steps[side][position - 1] === this.steps[side][position];
+  }
+
+  // Whether one of the runs makes a step here that has the chosen mark, on the chosen node.
+  matchesFilter(position) {
+    const { mark, node } = this.controls.readFilter();
     return this.runs.some((run, side) => {
-      const step = this.steps[side][at];
-      if (at > 0 && this.steps[side][at - 1] === step) return false;
-      return (mark === "" || run.marks.get(mark)?.[step]) && (node === "" || run.nodes[run.place(step)] === node);
+      if (this.isWaiting(side, position)) return false;
+      const step = this.steps[side][position];
+      const hasMark = mark === "" || run.marks.get(mark)?.[step];
+      const isOnNode = node === "" || run.nodes[run.place(step)] === node;
+      return hasMark && isOnNode;
     });
   }
 
-  fit() {
-    const space = this.panels[0].root.clientWidth;
-    if (space === this.space) return;
-    this.space = space;
-    for (const panel of this.panels) panel.network.arrange(space);
+  fitToWidth() {
+    const width = this.panels[0].root.clientWidth;
+    if (width === this.panelWidth) return;
+    this.panelWidth = width;
+    for (const panel of this.panels) panel.network.arrange(width);
     this.show();
   }
 
   show() {
-    const at = this.position;
-    this.runs.forEach((run, side) => run.seek(this.steps[side][at]));
-    const windows = visibleLogRanges(this.runs, this.space ?? 600);
-    this.panels.forEach((panel, side) => panel.show(this.steps[side][at], this.panels[1 - side], windows));
+    const position = this.position;
+    this.runs.forEach((run, side) => run.seek(this.steps[side][position]));
+    const logRanges = visibleLogRanges(this.runs, this.panelWidth ?? 600);
+    this.panels.forEach((panel, side) => panel.show(this.steps[side][position], this.panels[1 - side], logRanges));
     this.panels.forEach((panel, side) => {
-      const waits = at > 0 && this.steps[side][at - 1] === this.steps[side][at];
-      panel.root.classList.toggle("rp-waits", waits);
-      if (waits) panel.line.append(" (no step here)");
+      const isWaiting = this.isWaiting(side, position);
+      panel.root.classList.toggle("rp-waits", isWaiting);
+      if (isWaiting) panel.line.append(" (no step here)");
     });
-    this.controls.show(at);
+    this.controls.show(position);
   }
 }
 
@@ -121,9 +138,11 @@ export function workbookReplay(hash) {
     place.dataset.drawn = "true";
     // Two replays of one name on a page: the second is told apart by a number.
     const name = place.id;
-    for (let more = 2; document.getElementById(place.id) !== place; more++) place.id = `${name}-${more}`;
-    const began = performance.now(), data = JSON.parse(place.querySelector("script[type='application/json']").textContent);
+    for (let suffix = 2; document.getElementById(place.id) !== place; suffix++) place.id = `${name}-${suffix}`;
+    const startTime = performance.now();
+    const data = JSON.parse(place.querySelector("script[type='application/json']").textContent);
     const replay = new ReplayWidget(place, data);
-    Object.assign(place, { replay: Object.assign(replay, { openedIn: performance.now() - began }) });
+    Object.assign(replay, { openedIn: performance.now() - startTime });
+    Object.assign(place, { replay });
   });
 }

@@ -5,18 +5,18 @@ import { element } from "./element.js";
 // Gives a cell its editor. The published code has links, so it stays until the reader edits, and
 // comes back when nothing is changed. The editor is then only hidden, and so it keeps its undo.
 export const cellEditor = (function cellEditor() {
-  const fields = new Map();
+  const fieldsByCell = new Map();
 
   // Shows the editor, but leaves the focus where it is.
   function open(cell) {
-    if (!fields.has(cell)) fields.set(cell, make(cell));
+    if (!fieldsByCell.has(cell)) fieldsByCell.set(cell, createField(cell));
     cellText.unfold(cell);
     cell.classList.add("editing");
     cell.dispatchEvent(new Event("workbook:editing"));
-    return fields.get(cell);
+    return fieldsByCell.get(cell);
   }
 
-  function make(cell) {
+  function createField(cell) {
     const code = cellText.code(cell);
     const field = codeField({
       cell, text: cellText.text(cell), colors: colorsOf(code), firstLine: 1, label: "Code of this cell",
@@ -24,46 +24,60 @@ export const cellEditor = (function cellEditor() {
       onRun: () => cell.dispatchEvent(new Event("workbook:run", { bubbles: true, cancelable: true })),
     });
     code.parentElement.after(field.box);
-    cell.querySelector(".run-status")?.after(element("span", { class: "leave-hint", "aria-hidden": true }, "To leave the code: Esc, then Tab"));
+    const hint = element("span", { class: "leave-hint", "aria-hidden": true }, "To leave the code: Esc, then Tab");
+    cell.querySelector(".run-status")?.after(hint);
+
+    function closeIfFocusLeft() {
+      if (document.hasFocus() && !cell.contains(document.activeElement)) closeIfUnneeded(cell);
+    }
     // The focus may be on its way to a button that would move.
-    cell.addEventListener("focusout", event => { if (!cell.contains(event.relatedTarget)) setTimeout(leave); });
-    const leave = () => { if (document.hasFocus() && !cell.contains(document.activeElement)) settle(cell); };
+    cell.addEventListener("focusout", event => {
+      if (!cell.contains(event.relatedTarget)) setTimeout(closeIfFocusLeft);
+    });
     return field;
   }
 
   // The start, the end and the class of each colored part of the published code.
   function colorsOf(code) {
     if (code.classList.contains("written")) return null;
-    const walker = document.createTreeWalker(code, NodeFilter.SHOW_TEXT), parts = [];
-    for (let start = 0, node = walker.nextNode(); node instanceof Text; start += node.length, node = walker.nextNode()) {
+    const walker = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
+    const parts = [];
+    let start = 0;
+    for (let node = walker.nextNode(); node instanceof Text; node = walker.nextNode()) {
       const color = node.parentElement.closest("code [class]:not(.imports)")?.classList[0];
       if (color) parts.push([start, start + node.length, color]);
+      start += node.length;
     }
     return parts;
   }
 
   // Shows the published code again, if the editor has nothing more to show.
-  function settle(cell) {
-    const isNeeded = cellText.isChanged(cell) || fields.get(cell)?.hasMarks() || cell.matches(".in-workbench");
+  function closeIfUnneeded(cell) {
+    const isNeeded = cellText.isChanged(cell) || fieldsByCell.get(cell)?.hasMarks() || cell.matches(".in-workbench");
     if (!isNeeded) cell.classList.remove("editing");
   }
 
   // Opens the editor with what the reader has just selected in the published code.
   function openAtSelection(cell) {
-    const code = cellText.code(cell), selection = getSelection(), bottom = () => cell.querySelector(".code-box").getBoundingClientRect().bottom;
-    const offsetOf = (node, within) => {
-      const before = document.createRange();
-      before.setStart(code, 0);
-      before.setEnd(node, within);
-      return before.toString().length;
+    const code = cellText.code(cell);
+    const selection = getSelection();
+    const measureBottom = () => cell.querySelector(".code-box").getBoundingClientRect().bottom;
+    const offsetOf = (node, nodeOffset) => {
+      const prefix = document.createRange();
+      prefix.setStart(code, 0);
+      prefix.setEnd(node, nodeOffset);
+      return prefix.toString().length;
     };
     const range = selection.rangeCount > 0 ? selection.getRangeAt(0) : null;
-    if (!code.contains(range?.commonAncestorContainer) && !selection.isCollapsed) return;
-    const [from, to] = code.contains(range?.commonAncestorContainer)
-      ? [offsetOf(range.startContainer, range.startOffset), offsetOf(range.endContainer, range.endOffset)] : [0, 0];
-    const before = bottom(), field = open(cell);
+    const isInCode = code.contains(range?.commonAncestorContainer);
+    if (!isInCode && !selection.isCollapsed) return;
+
+    const from = isInCode ? offsetOf(range.startContainer, range.startOffset) : 0;
+    const to = isInCode ? offsetOf(range.endContainer, range.endOffset) : 0;
+    const oldBottom = measureBottom();
+    const field = open(cell);
     // The `using` lines appear above, and the clicked line stays under the pointer.
-    scrollBy({ top: bottom() - before, behavior: "instant" });
+    scrollBy({ top: measureBottom() - oldBottom, behavior: "instant" });
     field.select(from, to);
     field.focus();
     // The line numbers have moved the text, so the second half of a double click would miss its word.
@@ -72,20 +86,24 @@ export const cellEditor = (function cellEditor() {
       event.preventDefault();
       event.stopPropagation();
       const text = field.text();
-      field.select(from - text.slice(Math.max(0, from - 100), from).match(/\w*$/)[0].length, from + text.slice(from).match(/^\w*/)[0].length);
+      const [lettersBefore] = text.slice(Math.max(0, from - 100), from).match(/\w*$/);
+      const [lettersAfter] = text.slice(from).match(/^\w*/);
+      field.select(from - lettersBefore.length, from + lettersAfter.length);
     }, { once: true, capture: true });
   }
 
   document.addEventListener("workbook:edited", ({ target: cell, detail }) => {
     if (detail.by === "typing") return;
-    fields.get(cell)?.write(cellText.text(cell));
+    fieldsByCell.get(cell)?.write(cellText.text(cell));
     if (cellText.isChanged(cell)) open(cell);
   });
 
   // The editor draws only the lines in sight, so paper gets the code element.
   addEventListener("beforeprint", () => {
-    for (const [cell, field] of fields) if (cellText.isChanged(cell)) cellText.code(cell).replaceChildren(element("span", {}, ...field.colored()));
+    for (const [cell, field] of fieldsByCell) {
+      if (cellText.isChanged(cell)) cellText.code(cell).replaceChildren(element("span", {}, ...field.colored()));
+    }
   });
 
-  return { open, openAtSelection, settle, fieldOf: cell => fields.get(cell) };
+  return { open, openAtSelection, settle: closeIfUnneeded, fieldOf: cell => fieldsByCell.get(cell) };
 })();

@@ -5,70 +5,85 @@ import { element, openFolds } from "./element.js";
 // Shows a cell's errors: marks on its lines, and messages in its bar, each with a button that leads
 // to its line. An error has a `line`, `words`, and perhaps `isDoubt`.
 export const cellProblems = (function cellProblems() {
-  const most = 3, states = new Map();
+  const maxShownErrors = 3;
+  const statesByCell = new Map();
 
   // `listed` and `marked` come from a run, and an edit clears them. `complaints` come from the
   // compiler's check of the text, and stay until its next check.
   function stateOf(cell) {
-    if (!states.has(cell)) states.set(cell, { listed: [], marked: [], complaints: [], caretLine: 0, painted: "" });
-    return states.get(cell);
+    if (!statesByCell.has(cell))
+      statesByCell.set(cell, { listed: [], marked: [], complaints: [], caretLine: 0, painted: "" });
+    return statesByCell.get(cell);
   }
 
-  function change(cell, changes) {
-    const state = Object.assign(stateOf(cell), changes), { listed, complaints, caretLine } = state;
-    const all = listed.length > 0 ? listed : complaints;
+  function updateErrors(cell, changes) {
+    const state = stateOf(cell);
+    Object.assign(state, changes);
+
+    const { listed, complaints, caretLine } = state;
+    const errors = listed.length > 0 ? listed : complaints;
     // The error in the caret's line is always among those that are shown.
-    const atCaret = all.slice(most).find(({ line }) => line === caretLine);
-    const shown = atCaret ? [...all.slice(0, most - 1), atCaret] : all.slice(0, most);
-    const painted = JSON.stringify([all.length > most, shown.map(({ line, words }) => [line, words])]);
+    const errorAtCaret = errors.slice(maxShownErrors).find(({ line }) => line === caretLine);
+    const shownErrors = errors.slice(0, maxShownErrors);
+    if (errorAtCaret) shownErrors[maxShownErrors - 1] = errorAtCaret;
+    const hasMore = errors.length > maxShownErrors;
+    const fingerprint = JSON.stringify([hasMore, shownErrors.map(({ line, words }) => [line, words])]);
     // A screen reader would read the same list again.
-    if (painted === state.painted) return;
-    state.painted = painted;
-    cell.querySelector(".problems")?.replaceChildren(
-      ...shown.map(({ line, words, isDoubt }) => element("span", isDoubt ? { class: "doubt" } : {}, link(cell, line, `Line ${line}`), ` ${words}`)),
-      ...all.length > most ? ["More errors follow. F8 goes to the next one."] : []);
+    if (fingerprint === state.painted) return;
+
+    state.painted = fingerprint;
+    const hint = hasMore ? ["More errors follow. F8 goes to the next one."] : [];
+    cell.querySelector(".problems")?.replaceChildren(...shownErrors.map(error => drawError(cell, error)), ...hint);
   }
 
-  function link(cell, line, words) {
+  function drawError(cell, { line, words, isDoubt }) {
+    return element("span", isDoubt ? { class: "doubt" } : {}, createLineLink(cell, line, `Line ${line}`), ` ${words}`);
+  }
+
+  function createLineLink(cell, line, words) {
     const button = element("button", { type: "button" }, words);
     button.addEventListener("click", () => {
       cell.dispatchEvent(new Event("workbook:reveal", { bubbles: true }));
-      const field = focus(cell), lines = field.text().split("\n");
-      const start = lines.slice(0, line - 1).reduce((sum, text) => sum + text.length + 1, 0);
-      field.select(Math.min(start + (lines[line - 1] ?? "").search(/\S|$/), field.text().length));
+      const field = focusEditor(cell);
+      const lines = field.text().split("\n");
+      const lineStart = lines.slice(0, line - 1).reduce((sum, text) => sum + text.length + 1, 0);
+      const indentation = (lines[line - 1] ?? "").search(/\S|$/);
+      field.select(Math.min(lineStart + indentation, field.text().length));
       field.showCaret();
       field.ready.then(field.showCaret);
     });
     return button;
   }
 
-  function focus(cell) {
+  function focusEditor(cell) {
     openFolds(cellText.code(cell));
     const field = cellEditor.open(cell);
     field.focus();
     return field;
   }
 
-  function clear(cell) {
+  function clearRunErrors(cell) {
     cellEditor.fieldOf(cell)?.mark("wrong", []);
-    change(cell, { listed: [], marked: [] });
+    updateErrors(cell, { listed: [], marked: [] });
   }
 
   document.addEventListener("workbook:edited", ({ target: cell, detail }) => {
-    clear(cell);
+    clearRunErrors(cell);
     cellEditor.fieldOf(cell)?.mark("shown", []);
-    if (detail.by !== "typing") change(cell, { complaints: [] });
+    if (detail.by !== "typing") updateErrors(cell, { complaints: [] });
   });
 
   return {
-    link, focus, clear,
+    link: createLineLink, focus: focusEditor, clear: clearRunErrors,
 
     // Shows the cell's editor. The promise is fulfilled when it has loaded.
     open: cell => cellEditor.open(cell).ready,
 
-    list: (cell, listed) => change(cell, { listed }),
-    complain: (cell, complaints) => change(cell, { complaints }),
-    moveCaret: (cell, caretLine) => change(cell, { caretLine }),
+    // Lists the errors of a run.
+    list: (cell, listed) => updateErrors(cell, { listed }),
+    // Lists the errors that the compiler's check has found, unless a run has listed some.
+    complain: (cell, complaints) => updateErrors(cell, { complaints }),
+    moveCaret: (cell, caretLine) => updateErrors(cell, { caretLine }),
 
     // Marks one more line as wrong. The words, if any, appear at its end.
     mark(cell, line, words) {
@@ -79,8 +94,9 @@ export const cellProblems = (function cellProblems() {
 
     // Tints these lines, and scrolls the editor to the last one. The page and the focus stay.
     show(cell, lines) {
-      const shown = [lines ?? []].flat().map(line => ({ line }));
-      (shown.length > 0 ? cellEditor.open(cell) : cellEditor.fieldOf(cell))?.mark("shown", shown);
+      const marks = [lines ?? []].flat().map(line => ({ line }));
+      const field = marks.length > 0 ? cellEditor.open(cell) : cellEditor.fieldOf(cell);
+      field?.mark("shown", marks);
     },
   };
 })();

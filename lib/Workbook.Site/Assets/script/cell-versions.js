@@ -6,40 +6,68 @@ import { progress } from "./progress-store.js";
 // The dialogs that compare two texts of a cell.
 export const cellVersions = (function cellVersions() {
   const versionsOf = cell => codeHistory.of(progress.page, cell.id).versions;
-  const count = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
+  const formatCount = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
+  const maxLinePairs = 10_000_000;
 
-  // The lines of both texts in order, each with "del", "ins", or "span" if both have it.
-  function compare(oldText, newText) {
-    const [old, next] = [oldText, newText].map(text => text.split("\n"));
-    if (old.length * next.length > 10_000_000) return [...old.map(line => ["del", line]), ...next.map(line => ["ins", line])];
-    // common[i][j] is the length of the longest common subsequence of old from i, and next from j.
-    const common = Array.from({ length: old.length + 1 }, () => new Uint16Array(next.length + 1)), lines = [];
-    for (let i = old.length - 1; i >= 0; i--)
-      for (let j = next.length - 1; j >= 0; j--)
-        common[i][j] = old[i] === next[j] ? common[i + 1][j + 1] + 1 : Math.max(common[i + 1][j], common[i][j + 1]);
-    for (let i = 0, j = 0; i < old.length || j < next.length;) {
-      if (old[i] === next[j]) {
-        lines.push(["span", old[i++]]);
+  // The lines of both texts in order, each with "del", "ins", or "span" if both have it. It walks
+  // through both texts, and where they differ, skips the line that leaves more lines in common.
+  function diffLines(oldText, newText) {
+    const oldLines = oldText.split("\n");
+    const newLines = newText.split("\n");
+    if (oldLines.length * newLines.length > maxLinePairs)
+      return [...oldLines.map(line => ["del", line]), ...newLines.map(line => ["ins", line])];
+
+    const common = countCommonLines(oldLines, newLines);
+    const lines = [];
+    let i = 0;
+    let j = 0;
+    while (i < oldLines.length || j < newLines.length) {
+      if (oldLines[i] === newLines[j]) {
+        lines.push(["span", oldLines[i]]);
+        i++;
         j++;
-      } else if (j === next.length || (i < old.length && common[i + 1][j] >= common[i][j + 1])) lines.push(["del", old[i++]]);
-      else lines.push(["ins", next[j++]]);
+      } else if (j === newLines.length || (i < oldLines.length && common[i + 1][j] >= common[i][j + 1])) {
+        lines.push(["del", oldLines[i]]);
+        i++;
+      } else {
+        lines.push(["ins", newLines[j]]);
+        j++;
+      }
     }
     return lines;
   }
 
+  // common[i][j] is the length of the longest common subsequence of the old lines from i on, and
+  // the new lines from j on.
+  function countCommonLines(oldLines, newLines) {
+    const common = Array.from({ length: oldLines.length + 1 }, () => new Uint16Array(newLines.length + 1));
+    for (let i = oldLines.length - 1; i >= 0; i--) {
+      for (let j = newLines.length - 1; j >= 0; j--) {
+        if (oldLines[i] === newLines[j]) common[i][j] = common[i + 1][j + 1] + 1;
+        else common[i][j] = Math.max(common[i + 1][j], common[i][j + 1]);
+      }
+    }
+    return common;
+  }
+
   // Opens a dialog with a place for a comparison. `show` fills that place, and counts the changes.
-  function openDialog(title, above, ...buttons) {
-    const close = element("button", { type: "button" }, "Close");
-    const view = element("pre", { class: "comparison", tabindex: 0, role: "group", "aria-label": "The code, with its differences" });
+  function openDialog(title, introduction, ...buttons) {
+    const closeButton = element("button", { type: "button" }, "Close");
+    const head = element("div", { class: "dialog-head" }, element("h2", {}, title), closeButton);
+    const view = element("pre", {
+      class: "comparison", tabindex: 0, role: "group", "aria-label": "The code, with its differences",
+    });
+    const tools = element("div", { class: "dialog-tools" }, ...buttons);
     const dialog = element("dialog", { class: "progress-dialog versions", "aria-label": title },
-      element("div", { class: "dialog-head" }, element("h2", {}, title), close), ...above, view, element("div", { class: "dialog-tools" }, ...buttons));
-    close.onclick = () => dialog.close();
+      head, ...introduction, view, tools);
+
+    closeButton.onclick = () => dialog.close();
     dialog.onclick = event => { if (event.target === dialog) dialog.close(); };
     dialog.onclose = () => dialog.remove();
     document.body.append(dialog);
     dialog.showModal();
-    function show(old, text) {
-      view.replaceChildren(...compare(old, text).map(([name, line]) => element(name, {}, `${line}\n`)));
+    function show(oldText, text) {
+      view.replaceChildren(...diffLines(oldText, text).map(([name, line]) => element(name, {}, `${line}\n`)));
       view.scrollTop = (view.querySelector("ins, del")?.offsetTop ?? 0) - view.clientHeight / 3;
       return { added: view.querySelectorAll("ins").length, removed: view.querySelectorAll("del").length };
     }
@@ -47,8 +75,10 @@ export const cellVersions = (function cellVersions() {
   }
 
   function nameOf({ at, why, text }) {
-    const time = new Date(at).toLocaleString("en-GB", { day: "numeric", month: "short", hour: "2-digit", minute: "2-digit" });
-    return `${time}, ${why} (${count(text.split("\n").length, "line")})`;
+    const time = new Date(at).toLocaleString("en-GB", {
+      day: "numeric", month: "short", hour: "2-digit", minute: "2-digit",
+    });
+    return `${time}, ${why} (${formatCount(text.split("\n").length, "line")})`;
   }
 
   return {
@@ -56,21 +86,29 @@ export const cellVersions = (function cellVersions() {
 
     // Lets the reader look at the earlier versions, and bring one back.
     open(cell) {
-      const now = cellText.text(cell), earlier = versionsOf(cell).filter(({ text }) => text !== now);
-      const versions = [...earlier.map(version => [nameOf(version), version.text]), ["The original code", cellText.published(cell)]];
+      const currentText = cellText.text(cell);
+      const earlierVersions = versionsOf(cell).filter(({ text }) => text !== currentText);
+      const versions = earlierVersions.map(version => [nameOf(version), version.text]);
+      versions.push(["The original code", cellText.published(cell)]);
+
       const list = element("select", { size: Math.max(2, Math.min(versions.length, 5)), "aria-label": "Version" },
         ...versions.map(([name]) => element("option", {}, name)));
-      const summary = element("p", { role: "status" }), take = element("button", { type: "button", class: "save" }, "Bring this version back");
-      const { dialog, show } = openDialog("Earlier versions", [list, summary], take, element("span", {}, "Your current code then becomes an earlier version."));
-      const chosen = () => versions[list.selectedIndex][1];
+      const summary = element("p", { role: "status" });
+      const restoreButton = element("button", { type: "button", class: "save" }, "Bring this version back");
+      const hint = element("span", {}, "Your current code then becomes an earlier version.");
+      const { dialog, show } = openDialog("Earlier versions", [list, summary], restoreButton, hint);
+
+      const getChosenText = () => versions[list.selectedIndex][1];
       list.onchange = () => {
-        const { added, removed } = show(now, chosen());
-        summary.textContent = added + removed === 0 ? "This version is the same as your current code."
-          : `Compared with your current code, this version adds ${count(added, "line")} (+) and removes ${removed} (−).`;
+        const { added, removed } = show(currentText, getChosenText());
+        const addedLines = formatCount(added, "line");
+        summary.textContent = added + removed === 0
+          ? "This version is the same as your current code."
+          : `Compared with your current code, this version adds ${addedLines} (+) and removes ${removed} (−).`;
       };
-      take.onclick = () => {
+      restoreButton.onclick = () => {
         dialog.close();
-        cellText.write(cell, chosen(), "before you brought a version back");
+        cellText.write(cell, getChosenText(), "before you brought a version back");
       };
       list.selectedIndex = 0;
       list.dispatchEvent(new Event("change"));
@@ -79,9 +117,10 @@ export const cellVersions = (function cellVersions() {
 
     // Shows code that has lost its cell (stray-code.js), and lets the reader put it into this one.
     openOffer(cell, { text, take }) {
-      const words = "You wrote this code for a cell that the page no longer has. This cell would gain the lines with +, and lose those with −.";
+      const explanation = "You wrote this code for a cell that the page no longer has. "
+        + "This cell would gain the lines with +, and lose those with −.";
       const button = element("button", { type: "button", class: "save" }, "Put it into this cell");
-      const { dialog, show } = openDialog("Your earlier code", [element("p", {}, words)], button);
+      const { dialog, show } = openDialog("Your earlier code", [element("p", {}, explanation)], button);
       show(cellText.text(cell), text);
       button.onclick = () => {
         dialog.close();
@@ -91,8 +130,10 @@ export const cellVersions = (function cellVersions() {
 
     // Shows how the published code has changed since the reader began with `starter`.
     openStarter(cell, starter) {
-      const words = "The original code has gained the lines with +, and lost those with −. Your own code is untouched. Copy what you need into it.";
-      openDialog("The original code has changed", [element("p", {}, words)]).show(starter, cellText.published(cell));
+      const explanation = "The original code has gained the lines with +, and lost those with −. "
+        + "Your own code is untouched. Copy what you need into it.";
+      const { show } = openDialog("The original code has changed", [element("p", {}, explanation)]);
+      show(starter, cellText.published(cell));
     },
   };
 })();

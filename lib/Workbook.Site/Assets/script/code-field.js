@@ -12,35 +12,42 @@ import { runner } from "./runner.js";
 //   onChange(text), onRun() hear of the reader's edits, and of Ctrl+Enter.
 //   cell, colors           only for a cell: the compiler helps, and has already given these colors.
 export const codeField = (function codeField() {
-  const library = runner.partsOf("codemirror");
-  const lacking = "This site was made without its editor, so this is a plain text field. Render the site again to get the editor.";
-  let loading = null, isLoaded = false;
+  const libraryAddresses = runner.partsOf("codemirror");
+  const noEditorMessage = "This site was made without its editor, so this is a plain text field. "
+    + "Render the site again to get the editor.";
+  let loading = null;
+  let isLoaded = false;
 
-  function load() {
+  function loadEditor() {
     downloadNotices.retry();
-    return loading ??= downloadNotices.insist("the editor", async tell => {
-      await downloads.load(library, tell);
+    loading ??= downloadNotices.insist("the editor", async onProgress => {
+      await downloads.load(libraryAddresses, onProgress);
       await downloads.load([scriptAddresses.editor]);
       isLoaded = true;
     });
+    return loading;
   }
 
   // A reader who has run a cell may want to edit one later, without a network.
-  document.addEventListener("workbook:ran", () => library.forEach(address => offline.store(address)), { once: true });
+  document.addEventListener("workbook:ran", () => {
+    for (const address of libraryAddresses) offline.store(address);
+  }, { once: true });
 
   // It has the same methods as the editor, but shows no marks.
-  function plainField(box, { text, label, onChange, onRun }) {
+  function createPlainField(box, { text, label, onChange, onRun }) {
     const area = element("textarea", {
-      "aria-label": label, wrap: "off", spellcheck: "false", autocapitalize: "off", autocomplete: "off", autocorrect: "off",
+      "aria-label": label, wrap: "off", spellcheck: "false",
+      autocapitalize: "off", autocomplete: "off", autocorrect: "off",
     });
-    const fit = () => { area.rows = area.value.split("\n").length; };
+    const fitHeight = () => { area.rows = area.value.split("\n").length; };
+    // While an input method composes a word, this promise waits for its end.
     let composing = null;
     area.addEventListener("compositionstart", () => {
       composing = new Promise(done => area.addEventListener("compositionend", () => setTimeout(done), { once: true }))
         .then(() => { composing = null; });
     });
     area.addEventListener("input", () => {
-      fit();
+      fitHeight();
       onChange(area.value);
     });
     area.addEventListener("keydown", event => {
@@ -51,15 +58,15 @@ export const codeField = (function codeField() {
     });
     area.value = text;
     area.setSelectionRange(0, 0);
-    fit();
+    fitHeight();
     box.append(area);
     return {
       area,
       composing: () => composing,
       text: () => area.value,
-      write(next) {
-        if (next !== area.value) area.value = next;
-        fit();
+      write(newText) {
+        if (newText !== area.value) area.value = newText;
+        fitHeight();
       },
       select: (from, to) => area.setSelectionRange(from, to),
       focus: () => area.focus({ preventScroll: true }),
@@ -67,20 +74,22 @@ export const codeField = (function codeField() {
   }
 
   return options => {
-    const box = element("div", { class: "code-field" }), marks = { wrong: [], shown: [] };
-    const plain = isLoaded ? null : plainField(box, options);
+    const box = element("div", { class: "code-field" });
+    const marks = { wrong: [], shown: [] };
+    const plainField = isLoaded ? null : createPlainField(box, options);
     let editor = isLoaded ? newEditor(box, options) : null;
-    const field = () => editor ?? plain;
+    const getField = () => editor ?? plainField;
     // The editor scrolls the page after the caret, and can't wait for a smooth scroll.
-    for (const name of ["focusin", "focusout"])
-      box.addEventListener(name, () => { document.documentElement.style.scrollBehavior = name === "focusin" ? "auto" : ""; });
+    box.addEventListener("focusin", () => { document.documentElement.style.scrollBehavior = "auto"; });
+    box.addEventListener("focusout", () => { document.documentElement.style.scrollBehavior = ""; });
 
-    async function replacePlain() {
-      if (library.length === 0) return box.append(element("p", {}, lacking));
-      await load();
+    async function replacePlainField() {
+      if (libraryAddresses.length === 0) return box.append(element("p", {}, noEditorMessage));
+      await loadEditor();
       // An input method would lose its half-made word.
-      while (plain.composing()) await plain.composing();
-      const { area } = plain, hadFocus = document.activeElement === area;
+      while (plainField.composing()) await plainField.composing();
+      const { area } = plainField;
+      const hadFocus = document.activeElement === area;
       // The editor begins with the first text, so that the reader can undo what they have typed since.
       editor = newEditor(box, options);
       editor.write(area.value, true);
@@ -93,17 +102,17 @@ export const codeField = (function codeField() {
     return {
       box,
       // Fulfilled when the field has its final form.
-      ready: editor ? Promise.resolve() : replacePlain(),
-      text: () => field().text(),
+      ready: editor ? Promise.resolve() : replacePlainField(),
+      text: () => getField().text(),
       // Replaces the text, without a call of `onChange`. The reader can undo that.
-      write: text => field().write(text),
-      select: (from, to = from) => field().select(from, to),
-      focus: () => field().focus(),
+      write: text => getField().write(text),
+      select: (from, to = from) => getField().select(from, to),
+      focus: () => getField().focus(),
       undo: () => editor?.undo(),
       // Scrolls the caret into the middle of the window.
       showCaret: () => editor ? editor.showCaret() : box.scrollIntoView({ block: "nearest" }),
       // The text as colored nodes, for paper.
-      colored: () => editor?.colored() ?? [plain.text()],
+      colored: () => editor?.colored() ?? [plainField.text()],
 
       // Marks lines as "wrong" or "shown", in place of the earlier marks of that kind. Each has a
       // `line`, counted from 1, and may have `words`.

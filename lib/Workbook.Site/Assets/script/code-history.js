@@ -11,84 +11,113 @@ import { courseKey, saveInBrowser } from "./shared-storage.js";
 // The page hears "workbook:history" after each change.
 export const codeHistory = (function codeHistory() {
   const key = courseKey("workbook.history.v1");
+  const maxVersions = 20;
+  // So many of the newest versions are the last to be dropped.
+  const protectedVersions = 3;
   // The budget counts characters. The smallest storage, Safari's, holds about 2.5 million.
-  const mostVersions = 20, safeVersions = 3, budget = 800_000;
-  const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
-  const textOr = value => typeof value === "string" ? value : null;
+  const budget = 800_000;
+  const maxReasonLength = 60;
+
+  const entriesOf = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
+  const textOrNull = value => typeof value === "string" ? value : null;
   // A time in the future would outrank all that the reader writes from now on.
   const timeOf = (value, now = Date.now()) => Number.isFinite(value?.at) ? Math.max(0, Math.min(value.at, now)) : 0;
-  const recordsOf = all => Object.values(all).flatMap(cells => Object.values(cells));
-  const fresh = () => ({ at: 0, starter: null, filed: null, versions: [] });
-  const weigh = texts => texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
-  const ofVersions = record => weigh(record.versions.map(version => version.text));
-  const size = record => ofVersions(record) + weigh([record.starter, record.filed]);
-  const recordIn = (all, page, cell) => (all[page] ??= Object.create(null))[cell] ??= fresh();
+  const recordsOf = history => Object.values(history).flatMap(cells => Object.values(cells));
+  const createRecord = () => ({ at: 0, starter: null, filed: null, versions: [] });
+  const sumLengths = texts => texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
+  const sizeOfVersions = record => sumLengths(record.versions.map(version => version.text));
+  const sizeOf = record => sizeOfVersions(record) + sumLengths([record.starter, record.filed]);
+
+  function getOrAddRecord(history, page, cell) {
+    history[page] ??= Object.create(null);
+    history[page][cell] ??= createRecord();
+    return history[page][cell];
+  }
 
   // Where storage is forbidden or full, `unstored` holds the rest as long as the page lasts.
-  let unstored = null, known = null;
+  let unstored = null;
+  let cachedHistory = null;
 
   // Adds the valid part of the data from the storage or a file.
-  function merge(all, raw) {
-    for (const [page, cells] of entries(raw)) {
-      for (const [cell, from] of entries(cells)) {
-        const to = recordIn(all, currentLectureName(page), cell), isLater = timeOf(from) > to.at;
-        for (const name of ["starter", "filed"]) if (isLater || to[name] === null) to[name] = textOr(from?.[name]) ?? to[name];
-        to.at = Math.max(to.at, timeOf(from));
-        addVersions(to, entries(from?.versions).map(([, version]) => version));
+  function mergeInto(history, raw) {
+    for (const [page, cells] of entriesOf(raw)) {
+      for (const [cell, rawRecord] of entriesOf(cells)) {
+        const record = getOrAddRecord(history, currentLectureName(page), cell);
+        const isLater = timeOf(rawRecord) > record.at;
+        for (const name of ["starter", "filed"]) {
+          if (isLater || record[name] === null) record[name] = textOrNull(rawRecord?.[name]) ?? record[name];
+        }
+        record.at = Math.max(record.at, timeOf(rawRecord));
+        addVersions(record, entriesOf(rawRecord?.versions).map(([, version]) => version));
       }
     }
-    return all;
+    return history;
   }
 
   function addVersions(record, versions) {
-    const now = Date.now(), valid = versions.filter(version => textOr(version?.text)?.trim())
-      .map(version => ({ at: timeOf(version, now), text: version.text, why: textOr(version.why)?.slice(0, 60) ?? "" }));
-    const all = [...valid, ...record.versions].sort((one, other) => other.at - one.at), seen = new Set();
-    record.versions = all.filter(({ text }) => !seen.has(text) && seen.add(text)).slice(0, 3 * mostVersions);
-    while (record.versions.length > mostVersions) thin(record);
+    const now = Date.now();
+    const validVersions = versions.filter(version => textOrNull(version?.text)?.trim()).map(version => ({
+      at: timeOf(version, now),
+      text: version.text,
+      why: textOrNull(version.why)?.slice(0, maxReasonLength) ?? "",
+    }));
+
+    const newestFirst = [...validVersions, ...record.versions].sort((a, b) => b.at - a.at);
+    const versionsByText = new Map();
+    for (const version of newestFirst) {
+      if (!versionsByText.has(version.text)) versionsByText.set(version.text, version);
+    }
+
+    record.versions = [...versionsByText.values()].slice(0, 3 * maxVersions);
+    while (record.versions.length > maxVersions) dropVersion(record);
   }
 
   // Drops the version that would be missed least: it has few lines that the next one lacks, and its
   // neighbors are close for its age. So the versions of last week don't all yield to today's.
-  function thin({ versions }) {
-    const worth = versions.map(({ at, text }, place) => {
-      if (place < safeVersions) return Infinity;
-      const [newer, older] = [versions[place - 1], versions[place + 1]], age = versions[0].at - at + 1;
-      return (1 + countExtraLines(text, newer.text)) * (older ? (newer.at - older.at + 1) / age : 2);
+  function dropVersion({ versions }) {
+    const worth = versions.map(({ at, text }, index) => {
+      if (index < protectedVersions) return Infinity;
+      const newer = versions[index - 1];
+      const older = versions[index + 1];
+      const age = versions[0].at - at + 1;
+      const relativeGap = older ? (newer.at - older.at + 1) / age : 2;
+      return (1 + countExtraLines(text, newer.text)) * relativeGap;
     });
     versions.splice(worth.lastIndexOf(Math.min(...worth)), 1);
   }
 
   // Shrinks the largest records first. Versions go before the other texts.
-  function trim(all, room) {
-    const records = recordsOf(all), total = () => records.reduce((sum, record) => sum + size(record), 0);
-    const largest = measure => records.reduce((best, record) => measure(record) > measure(best) ? record : best);
+  function shrinkToFit(history, room) {
+    const records = recordsOf(history);
+    const sumSizes = () => records.reduce((sum, record) => sum + sizeOf(record), 0);
+    const largestBy = measure => records.reduce((best, record) => measure(record) > measure(best) ? record : best);
     // A huge text, such as a pasted book, would otherwise push out all that came before it.
-    const huge = budget / 8, isHuge = ({ text }) => text.length > huge;
-    while (total() > room) {
-      const crowded = records.find(record => record.versions.some(isHuge));
-      const copied = records.find(record => record.filed?.length > huge);
-      if (copied) copied.filed = null;
-      else if (crowded) crowded.versions.splice(crowded.versions.findLastIndex(isHuge), 1);
-      else if (largest(ofVersions).versions.length > 0) thin(largest(ofVersions));
-      else Object.assign(largest(size), { starter: null, filed: null });
+    const hugeLength = budget / 8;
+    const isHuge = ({ text }) => text.length > hugeLength;
+    while (sumSizes() > room) {
+      const withHugeVersion = records.find(record => record.versions.some(isHuge));
+      const withHugeFiledText = records.find(record => record.filed?.length > hugeLength);
+      if (withHugeFiledText) withHugeFiledText.filed = null;
+      else if (withHugeVersion) withHugeVersion.versions.splice(withHugeVersion.versions.findLastIndex(isHuge), 1);
+      else if (largestBy(sizeOfVersions).versions.length > 0) dropVersion(largestBy(sizeOfVersions));
+      else Object.assign(largestBy(sizeOf), { starter: null, filed: null });
     }
-    for (const cells of Object.values(all))
-      for (const [cell, record] of Object.entries(cells)) if (size(record) === 0) delete cells[cell];
-    return total();
+    for (const cells of Object.values(history))
+      for (const [cell, record] of Object.entries(cells)) if (sizeOf(record) === 0) delete cells[cell];
+    return sumSizes();
   }
 
-  function load() {
+  function loadHistory() {
     let stored = null;
     try {
       stored = JSON.parse(localStorage.getItem(key));
     } catch {
       // Forbidden or damaged storage holds nothing.
     }
-    return merge(merge(Object.create(null), stored), unstored);
+    return mergeInto(mergeInto(Object.create(null), stored), unstored);
   }
 
-  function isStored(text) {
+  function tryStore(text) {
     try {
       saveInBrowser(key, text);
       return true;
@@ -98,19 +127,19 @@ export const codeHistory = (function codeHistory() {
   }
 
   // Stores as much as fits.
-  function store(all) {
-    let used = trim(all, budget);
+  function storeHistory(history) {
+    let usedSize = shrinkToFit(history, budget);
     unstored = null;
-    while (!isStored(JSON.stringify(all))) {
-      unstored ??= structuredClone(all);
-      if (used === 0) break;
-      used = trim(all, 0.8 * used);
+    while (!tryStore(JSON.stringify(history))) {
+      unstored ??= structuredClone(history);
+      if (usedSize === 0) break;
+      usedSize = shrinkToFit(history, 0.8 * usedSize);
     }
-    changed();
+    announceChange();
   }
 
-  function changed() {
-    known = null;
+  function announceChange() {
+    cachedHistory = null;
     dispatchEvent(new Event("workbook:history"));
   }
 
@@ -118,65 +147,82 @@ export const codeHistory = (function codeHistory() {
   // `starter` or `filed`.
   function update(changes) {
     if (changes.length === 0) return;
-    const all = load(), at = Date.now();
+    const history = loadHistory();
+    const at = Date.now();
     for (const [page, cell, { versions = [], ...texts }] of changes) {
-      const record = Object.assign(recordIn(all, page, cell), texts, { at });
+      const record = getOrAddRecord(history, page, cell);
+      Object.assign(record, texts, { at });
       // The clock may have been set back.
-      const newest = record.versions[0]?.at ?? 0;
-      addVersions(record, versions.map(version => ({ ...version, at: Math.max(version.at ?? at, newest) })).reverse());
+      const newestTime = record.versions[0]?.at ?? 0;
+      const datedVersions = versions.map(version => ({ ...version, at: Math.max(version.at ?? at, newestTime) }));
+      addVersions(record, datedVersions.reverse());
     }
-    store(all);
+    storeHistory(history);
   }
 
   // Adds the history from a file, into half of the free room. So it pushes out none of the reader's own.
   function add(raw) {
-    const all = load(), leastSize = 100;
-    let room = recordsOf(all).reduce((left, record) => left - Math.max(size(record), leastSize), budget) / 2;
-    for (const [page, cells] of entries(merge(Object.create(null), raw))) {
-      for (const [cell, record] of entries(cells)) {
-        const own = (all[page]?.[cell] ?? fresh()).versions.map(({ text }) => text);
-        record.versions = record.versions.filter(({ text }) => !own.includes(text)).slice(0, mostVersions - own.length);
-        const needed = Math.max(size(record) + weigh([page, cell]), leastSize);
-        if (needed > room) continue;
-        room -= needed;
-        merge(all, { [page]: { [cell]: record } });
+    const history = loadHistory();
+    const minRecordSize = 100;
+    const usedSize = recordsOf(history).reduce((sum, record) => sum + Math.max(sizeOf(record), minRecordSize), 0);
+    let room = (budget - usedSize) / 2;
+
+    const fileHistory = mergeInto(Object.create(null), raw);
+    for (const [page, cells] of entriesOf(fileHistory)) {
+      for (const [cell, record] of entriesOf(cells)) {
+        const ownTexts = (history[page]?.[cell] ?? createRecord()).versions.map(({ text }) => text);
+        const newVersions = record.versions.filter(({ text }) => !ownTexts.includes(text));
+        record.versions = newVersions.slice(0, maxVersions - ownTexts.length);
+        const neededSize = Math.max(sizeOf(record) + sumLengths([page, cell]), minRecordSize);
+        if (neededSize > room) continue;
+        room -= neededSize;
+        mergeInto(history, { [page]: { [cell]: record } });
       }
     }
-    store(all);
+    storeHistory(history);
   }
 
-  addEventListener("storage", event => { if (event.key === key || event.key === null) changed(); });
-  addEventListener("pageshow", event => { if (event.persisted) changed(); });
-  const read = () => known ??= load();
+  addEventListener("storage", event => { if (event.key === key || event.key === null) announceChange(); });
+  addEventListener("pageshow", event => { if (event.persisted) announceChange(); });
+
+  function read() {
+    cachedHistory ??= loadHistory();
+    return cachedHistory;
+  }
+
   return {
     read, update, add,
-    of: (page, cell) => read()[page]?.[cell] ?? fresh(),
+    of: (page, cell) => read()[page]?.[cell] ?? createRecord(),
 
     // Gives the versions of one cell to another.
     move(page, from, to) {
-      const all = load(), { versions } = recordIn(all, page, from);
-      addVersions(Object.assign(recordIn(all, page, to), { at: Date.now() }), versions);
-      delete all[page][from];
-      store(all);
+      const history = loadHistory();
+      const { versions } = getOrAddRecord(history, page, from);
+      const target = getOrAddRecord(history, page, to);
+      target.at = Date.now();
+      addVersions(target, versions);
+      delete history[page][from];
+      storeHistory(history);
     },
 
     // Current code matters more than old code. So `attempt` gets all the room that the history
     // takes, and the history gets what is left. Returns what `attempt` returns.
     makeRoomFor(attempt) {
-      const all = load();
-      if (recordsOf(all).length === 0) return false;
-      isStored("{}");
+      const history = loadHistory();
+      if (recordsOf(history).length === 0) return false;
+      tryStore("{}");
       const result = attempt();
-      store(all);
+      storeHistory(history);
       return result;
     },
 
-    forget: () => store(Object.create(null)),
+    forget: () => storeHistory(Object.create(null)),
   };
 })();
 
 // The number of lines in a text that another text lacks. Blank lines and lone brackets don't count.
 export function countExtraLines(text, other) {
-  const linesOf = code => code.split("\n").map(line => line.trim()), known = new Set(linesOf(other));
-  return linesOf(text).filter(line => line.length > 2 && !known.has(line)).length;
+  const linesOf = code => code.split("\n").map(line => line.trim());
+  const otherLines = new Set(linesOf(other));
+  return linesOf(text).filter(line => line.length > 2 && !otherLines.has(line)).length;
 }

@@ -10,29 +10,35 @@ export function beforeLeaving(store) {
   for (const name of ["visibilitychange", "focusout"]) document.addEventListener(name, store);
 }
 
-// The code that the reader has changed, by lecture and cell. The page hears "workbook:code" when a file or another tab changes it.
+// The code that the reader has changed, by lecture and cell. The page hears "workbook:code" when a
+// file or another tab changes it.
 export const savedCode = (function codeStore() {
   const key = courseKey("workbook.cells.v1");
-  const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
-  const cellsOf = code => entries(code).flatMap(([page, cells]) => entries(cells).map(([cell, text]) => [currentLectureName(page), cell, text]));
-  const tell = () => dispatchEvent(new Event("workbook:code"));
+  const entriesOf = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
+  const cellsOf = code => entriesOf(code).flatMap(([page, cells]) =>
+    entriesOf(cells).map(([cell, text]) => [currentLectureName(page), cell, text]));
+  const announceChange = () => dispatchEvent(new Event("workbook:code"));
 
   // Where storage is forbidden or full, these changes last as long as the page.
-  let unstored = [];
-  const waiting = new Map();
+  let unstoredCells = [];
+  const pendingCells = new Map();
 
   // Builds the code from a list of lecture, cell and text. A later entry wins, and null removes.
-  function assemble(cells) {
+  function assembleCode(cells) {
     const code = Object.create(null);
     for (const [page, cell, text] of cells) {
-      if (typeof text === "string") (code[page] ??= Object.create(null))[cell] = text.replace(/\r\n?/g, "\n");
-      else delete code[page]?.[cell];
+      if (typeof text === "string") {
+        code[page] ??= Object.create(null);
+        code[page][cell] = text.replace(/\r\n?/g, "\n");
+      } else {
+        delete code[page]?.[cell];
+      }
     }
     return code;
   }
 
   // Keeps the valid part of the data from the storage or a file.
-  const clean = raw => assemble(cellsOf(raw));
+  const clean = raw => assembleCode(cellsOf(raw));
 
   function read() {
     let stored = null;
@@ -41,14 +47,17 @@ export const savedCode = (function codeStore() {
     } catch {
       // Forbidden or damaged storage holds nothing.
     }
-    return assemble([...cellsOf(stored), ...unstored, ...waiting.values()]);
+    return assembleCode([...cellsOf(stored), ...unstoredCells, ...pendingCells.values()]);
   }
 
   // Takes a list of lecture, cell and text; null forgets a cell. Says whether the storage took it.
+  // `isShown` means that the page already shows this code, and needs no event.
   function put(cells, isShown = false) {
-    unstored = [...unstored.filter(([page, cell]) => !cells.some(other => other[0] === page && other[1] === cell)), ...cells];
+    const isReplaced = (page, cell) => cells.some(([newPage, newCell]) => newPage === page && newCell === cell);
+    unstoredCells = [...unstoredCells.filter(([page, cell]) => !isReplaced(page, cell)), ...cells];
+
     const text = JSON.stringify(clean(read()));
-    function isStored() {
+    function tryStore() {
       try {
         saveInBrowser(key, text);
         return true;
@@ -56,32 +65,35 @@ export const savedCode = (function codeStore() {
         return false;
       }
     }
-    const isKept = isStored() || codeHistory.makeRoomFor(isStored);
-    if (isKept) unstored = [];
-    if (!isShown) tell();
+    const isKept = tryStore() || codeHistory.makeRoomFor(tryStore);
+    if (isKept) unstoredCells = [];
+    if (!isShown) announceChange();
     return isKept;
   }
 
   // The same for code that changes with each key.
   function putSoon(page, cell, text) {
-    if (waiting.size === 0) setTimeout(flush, saveDelay);
-    waiting.set(`${page} ${cell}`, [page, cell, text]);
+    if (pendingCells.size === 0) setTimeout(storePendingCells, saveDelay);
+    pendingCells.set(`${page} ${cell}`, [page, cell, text]);
   }
 
-  function flush() {
-    const cells = [...waiting.values()];
-    waiting.clear();
+  function storePendingCells() {
+    const cells = [...pendingCells.values()];
+    pendingCells.clear();
     if (cells.length > 0) put(cells, true);
   }
 
   // Adds a file's code, but overwrites nothing. Returns the cells for which the reader has other
   // code. Both texts of such a cell become earlier versions, so no choice loses one.
-  function add(theirs) {
-    const mine = read(), cells = cellsOf(theirs);
-    put(cells.filter(([page, cell]) => mine[page]?.[cell] === undefined));
-    const clashes = cells.filter(([page, cell, text]) => (mine[page]?.[cell] ?? text) !== text);
-    codeHistory.update(clashes.map(([page, cell, text]) =>
-      [page, cell, { versions: [{ text, why: "from a file" }, { text: mine[page][cell], why: "before a file was added" }] }]));
+  function add(fileCode) {
+    const ownCode = read();
+    const cells = cellsOf(fileCode);
+    put(cells.filter(([page, cell]) => ownCode[page]?.[cell] === undefined));
+    const clashes = cells.filter(([page, cell, text]) => (ownCode[page]?.[cell] ?? text) !== text);
+    codeHistory.update(clashes.map(([page, cell, text]) => {
+      const versions = [{ text, why: "from a file" }, { text: ownCode[page][cell], why: "before a file was added" }];
+      return [page, cell, { versions }];
+    }));
     return clashes;
   }
 
@@ -90,16 +102,16 @@ export const savedCode = (function codeStore() {
     put(cellsOf(read()).map(([page, cell]) => [page, cell, null]));
   }
 
-  addEventListener("storage", event => { if (event.key === key) tell(); });
+  addEventListener("storage", event => { if (event.key === key) announceChange(); });
   // A page that comes back from the browser's history has missed those events.
-  addEventListener("pageshow", event => { if (event.persisted) tell(); });
-  beforeLeaving(flush);
+  addEventListener("pageshow", event => { if (event.persisted) announceChange(); });
+  beforeLeaving(storePendingCells);
   return {
     read, clean, put, putSoon, add, forget,
-    isKept: () => unstored.length === 0,
+    isKept: () => unstoredCells.length === 0,
 
     // True if some code would go with the page.
-    isAtRisk: () => unstored.some(([, , text]) => text !== null),
+    isAtRisk: () => unstoredCells.some(([, , text]) => text !== null),
 
     // Notes that a file now has this code, which is given by lecture and cell.
     noteFiled: code => codeHistory.update(cellsOf(code).map(([page, cell, filed]) => [page, cell, { filed }])),

@@ -10,19 +10,25 @@ import { fragmentId, isRendered } from "./element.js";
   const close = () => { fold.open = false; };
   closeOnDismiss({ button: fold.querySelector("summary"), list, isOpen: () => fold.open, close });
   list.addEventListener("click", close);
-  let marked = null;
-  let waiting = false;
-  fold.addEventListener("toggle", () => { list.scrollTop = marked.offsetTop - list.clientHeight / 2; });
-  const mark = () => {
-    waiting = false;
+  let markedLink = null;
+  let isFrameRequested = false;
+  fold.addEventListener("toggle", () => { list.scrollTop = markedLink.offsetTop - list.clientHeight / 2; });
+  const markCurrentSection = () => {
+    isFrameRequested = false;
     let current = headings[0];
-    for (const heading of headings) if (isRendered(heading) && heading.getBoundingClientRect().top < innerHeight * 0.25) current = heading;
+    for (const heading of headings) {
+      if (isRendered(heading) && heading.getBoundingClientRect().top < innerHeight * 0.25) current = heading;
+    }
     const link = links.get(encodeURIComponent(current.id)) ?? links.get(current.id);
-    if (link === marked) return;
-    marked?.removeAttribute("aria-current");
+    if (link === markedLink) return;
+    markedLink?.removeAttribute("aria-current");
     link?.setAttribute("aria-current", "location");
-    marked = link;
+    markedLink = link;
   };
-  addEventListener("scroll", () => { if (!waiting) { waiting = true; requestAnimationFrame(mark); } }, { passive: true });
-  mark();
+  addEventListener("scroll", () => {
+    if (isFrameRequested) return;
+    isFrameRequested = true;
+    requestAnimationFrame(markCurrentSection);
+  }, { passive: true });
+  markCurrentSection();
 })();

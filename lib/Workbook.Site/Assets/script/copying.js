@@ -6,13 +6,19 @@ import { cellText } from "./cell-text.js";
     button.hidden = false;
     button.addEventListener("click", async () => {
       const code = button.closest(".code-box").querySelector("code");
-      button.textContent = (await copy(code)) ? "Copied" : "Press Ctrl+C";
+      const isCopied = await tryCopy(code);
+      button.textContent = isCopied ? "Copied" : "Press Ctrl+C";
       button.classList.add("done");
-      setTimeout(() => { button.textContent = "Copy"; button.classList.remove("done"); }, 1600);
+      setTimeout(() => {
+        button.textContent = "Copy";
+        button.classList.remove("done");
+      }, 1600);
     });
   }
-  // Pages opened from a file have no clipboard interface in some browsers; then the code is selected for the reader.
-  async function copy(code) {
+
+  // Some browsers deny the clipboard to a page that was opened from a file. The code is then
+  // selected for the reader.
+  async function tryCopy(code) {
     try {
       await navigator.clipboard.writeText(code.textContent);
       return true;

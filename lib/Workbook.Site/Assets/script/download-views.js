@@ -4,12 +4,13 @@ import { element } from "./element.js";
 
 // A bar, and the bytes beside it. `show` takes what `downloads.load` tells.
 export function downloadMeter() {
-  const bar = element("progress", { "aria-label": "Download" }), words = element("span", {});
-  return Object.assign(element("span", { class: "download-meter" }, bar, words), {
+  const bar = element("progress", { "aria-label": "Download" });
+  const amountLabel = element("span", {});
+  return Object.assign(element("span", { class: "download-meter" }, bar, amountLabel), {
     show({ share, amount }) {
       if (share === null) bar.removeAttribute("value");
       else bar.value = share;
-      words.textContent = amount;
+      amountLabel.textContent = amount;
     },
   });
 }
@@ -22,10 +23,12 @@ export function downloadButton(error, retry) {
 
 // Downloads that have no place of their own in the page are shown at the bottom of the window.
 export const downloadNotices = (function downloadNotices() {
-  const box = element("div", { class: "download-notices", role: "region", "aria-label": "Downloads" }), rows = new Map(), waiting = new Set();
+  const box = element("div", { class: "download-notices", role: "region", "aria-label": "Downloads" });
+  const rows = new Map();
+  const waitingRetries = new Set();
 
   // Several pictures may load at once. They share one row for progress, and one for a failure.
-  function show(what, kind, ...content) {
+  function showRow(what, kind, ...content) {
     const row = element("p", { class: `download-${kind}` }, ...content);
     rows.get(`${kind} ${what}`)?.remove();
     rows.set(`${kind} ${what}`, row);
@@ -36,18 +39,22 @@ export const downloadNotices = (function downloadNotices() {
 
   // Hides a row while no element of this selector is in the window.
   function showOnlyWith(row, selector) {
-    const seen = new Set(), watcher = new IntersectionObserver(entries => {
+    const visiblePlaces = new Set();
+    const watcher = new IntersectionObserver(entries => {
       if (!row.isConnected) return watcher.disconnect();
-      for (const { target, isIntersecting } of entries) seen[isIntersecting ? "add" : "delete"](target);
-      row.hidden = seen.size === 0;
+      for (const { target, isIntersecting } of entries) {
+        if (isIntersecting) visiblePlaces.add(target);
+        else visiblePlaces.delete(target);
+      }
+      row.hidden = visiblePlaces.size === 0;
     });
     row.hidden = true;
     for (const place of document.querySelectorAll(selector)) watcher.observe(place);
   }
 
   function retry() {
-    for (const resume of waiting) resume();
-    waiting.clear();
+    for (const resume of waitingRetries) resume();
+    waitingRetries.clear();
   }
   addEventListener("online", retry);
 
@@ -72,7 +79,8 @@ export const downloadNotices = (function downloadNotices() {
               return;
             }
             if (!meter) {
-              row = show(what, "going", `Loading ${what}…`, meter = downloadMeter());
+              meter = downloadMeter();
+              row = showRow(what, "going", `Loading ${what}…`, meter);
               if (places) showOnlyWith(row, places);
             }
             meter.show(progress);
@@ -84,10 +92,10 @@ export const downloadNotices = (function downloadNotices() {
           if (!error.offer) throw error;
           onFailure();
           const sentence = element("span", { role: "alert" }, `Loading ${what} failed. ${error.message}`);
-          const hide = element("button", { type: "button" }, "Hide");
-          const failure = show(what, "failed", sentence, downloadButton(error, retry), hide);
-          hide.onclick = () => failure.remove();
-          await new Promise(resume => waiting.add(resume));
+          const hideButton = element("button", { type: "button" }, "Hide");
+          const failure = showRow(what, "failed", sentence, downloadButton(error, retry), hideButton);
+          hideButton.onclick = () => failure.remove();
+          await new Promise(resume => waitingRetries.add(resume));
           failure.remove();
         }
       }

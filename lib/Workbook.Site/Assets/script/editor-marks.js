@@ -5,40 +5,44 @@
 export const editorMarks = (function editorMarks() {
   const { StateEffect, StateField } = codeMirror("@codemirror/state");
   const { Decoration, EditorView } = codeMirror("@codemirror/view");
-  const replace = StateEffect.define();
+  const replaceEffect = StateEffect.define();
 
-  function decorate(kind, lines, doc) {
-    const valid = lines.filter(({ line }, place) => line >= 1 && line <= doc.lines && lines.findIndex(other => other.line === line) === place);
-    return Decoration.set(valid.map(({ line, words }) =>
-      Decoration.line({ class: `${kind}-line`, attributes: words ? { "data-words": words } : {} }).range(doc.line(line).from)), true);
+  function decorateLines(kind, marks, doc) {
+    const isFirstOfItsLine = ({ line }, index) => marks.findIndex(other => other.line === line) === index;
+    const isInText = ({ line }) => line >= 1 && line <= doc.lines;
+    const ranges = marks.filter(isFirstOfItsLine).filter(isInText).map(({ line, words }) => {
+      const attributes = words ? { "data-words": words } : {};
+      return Decoration.line({ class: `${kind}-line`, attributes }).range(doc.line(line).from);
+    });
+    return Decoration.set(ranges, /* sort */ true);
   }
 
-  const fieldOf = kind => StateField.define({
+  const defineField = kind => StateField.define({
     create: () => Decoration.none,
-    update(known, { changes, effects, newDoc }) {
-      const news = effects.find(effect => effect.is(replace) && effect.value.kind === kind);
-      if (news) return decorate(kind, news.value.lines, newDoc);
+    update(oldMarks, { changes, effects, newDoc }) {
+      const replacement = effects.find(effect => effect.is(replaceEffect) && effect.value.kind === kind);
+      if (replacement) return decorateLines(kind, replacement.value.lines, newDoc);
       // The words about a line that the reader is changing are out of date.
-      let kept = known.map(changes);
+      let keptMarks = oldMarks.map(changes);
       changes.iterChangedRanges((_from, _to, from, filterTo) => {
-        kept = kept.update({ filterFrom: newDoc.lineAt(from).from, filterTo, filter: () => false });
+        keptMarks = keptMarks.update({ filterFrom: newDoc.lineAt(from).from, filterTo, filter: () => false });
       });
-      return kept;
+      return keptMarks;
     },
     provide: field => EditorView.decorations.from(field),
   });
 
   // A protocol's key line keeps the mark that it has in the published code.
   const keyLineMark = EditorView.decorations.compute(["doc"], ({ doc }) => {
-    const at = doc.toString().search(/\/\/ the key line$/m);
-    return decorate("key", at < 0 ? [] : [{ line: doc.lineAt(at).number }], doc);
+    const offset = doc.toString().search(/\/\/ the key line$/m);
+    return decorateLines("key", offset < 0 ? [] : [{ line: doc.lineAt(offset).number }], doc);
   });
 
   return {
     // "wrong" and "shown" come from a run, "faulty" and "doubtful" from the compiler's check.
-    extension: [keyLineMark, ...["shown", "doubtful", "faulty", "wrong"].map(fieldOf)],
+    extension: [keyLineMark, ...["shown", "doubtful", "faulty", "wrong"].map(defineField)],
 
     // The effect that replaces the marks of one kind.
-    replace: (kind, lines) => replace.of({ kind, lines }),
+    replace: (kind, lines) => replaceEffect.of({ kind, lines }),
   };
 })();

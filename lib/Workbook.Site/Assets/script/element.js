@@ -3,17 +3,17 @@
  * @param {Name} name
  */
 export function element(name, attributes, ...content) {
-  const made = document.createElement(name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
-  made.append(...content);
-  return made;
+  const node = document.createElement(name);
+  for (const [key, value] of Object.entries(attributes)) node.setAttribute(key, value);
+  node.append(...content);
+  return node;
 }
 
 const writtenTexts = new WeakMap();
 
 // Writes only a new text, so that a browser's translation of the old one stays.
-export function writeText(place, text, ...more) {
-  if (writtenTexts.get(place) !== text) place.replaceChildren(text, ...more);
+export function writeText(place, text, ...moreContent) {
+  if (writtenTexts.get(place) !== text) place.replaceChildren(text, ...moreContent);
   writtenTexts.set(place, text);
 }
 
@@ -25,7 +25,8 @@ export const scriptAddresses = pageScript.dataset;
 
 // Some hosts answer with a page when a script or a picture is missing.
 export function isMissing(response) {
-  return [404, 410].includes(response.status) || response.ok && /text\/html/.test(response.headers.get("content-type"));
+  if ([404, 410].includes(response.status)) return true;
+  return response.ok && /text\/html/.test(response.headers.get("content-type"));
 }
 
 // The id in an address's fragment. A % that starts no valid escape is taken literally.
@@ -39,7 +40,8 @@ export function fragmentId(hash) {
 
 // Whether a key is pressed with Ctrl, or with ⌘ on a Mac. There, Ctrl and a letter edit the text.
 export function isShortcut({ key, ctrlKey, metaKey, altKey, shiftKey }, letter) {
-  return (/^(Mac|iP)/.test(navigator.platform) ? metaKey : ctrlKey) && !altKey && !shiftKey && key.toLowerCase() === letter;
+  const hasModifier = /^(Mac|iP)/.test(navigator.platform) ? metaKey : ctrlKey;
+  return hasModifier && !altKey && !shiftKey && key.toLowerCase() === letter;
 }
 
 // Whether the page shows an element. Safari has checkVisibility only from 17.4 on.
@@ -47,10 +49,16 @@ export const isRendered = part => part.checkVisibility?.() ?? part.getClientRect
 
 // Puts a tip below a rectangle of the window, or above it if there is no room.
 export function placeTip(tip, box) {
-  const edge = 8;
-  tip.style.left = Math.max(edge, Math.min(box.left, document.documentElement.clientWidth - tip.offsetWidth - edge)) + scrollX + "px";
-  const fits = box.bottom + tip.offsetHeight + edge < innerHeight || box.top < tip.offsetHeight + edge;
-  tip.style.top = (fits ? box.bottom + 4 : box.top - tip.offsetHeight - 4) + scrollY + "px";
+  const margin = 8;
+  const gap = 4;
+  const maxLeft = document.documentElement.clientWidth - tip.offsetWidth - margin;
+  const left = Math.max(margin, Math.min(box.left, maxLeft));
+  tip.style.left = `${left + scrollX}px`;
+
+  const fitsBelow = box.bottom + tip.offsetHeight + margin < innerHeight;
+  const fitsAbove = box.top >= tip.offsetHeight + margin;
+  const top = fitsBelow || !fitsAbove ? box.bottom + gap : box.top - tip.offsetHeight - gap;
+  tip.style.top = `${top + scrollY}px`;
 }
 
 export function saveFile(name, text, type) {
@@ -66,9 +74,10 @@ export function openFolds(inner) {
 
 // The one replacement that turns a text into another, without their common start and end.
 export function differingPart(old, text) {
-  const most = Math.min(old.length, text.length);
-  let start = 0, end = 0;
-  while (start < most && old[start] === text[start]) start++;
-  while (end < most - start && old[old.length - 1 - end] === text[text.length - 1 - end]) end++;
+  const maxLength = Math.min(old.length, text.length);
+  let start = 0;
+  let end = 0;
+  while (start < maxLength && old[start] === text[start]) start++;
+  while (end < maxLength - start && old[old.length - 1 - end] === text[text.length - 1 - end]) end++;
   return { from: start, to: old.length - end, insert: text.slice(start, text.length - end) };
 }

@@ -11,16 +11,18 @@ export function finishExercise(exercise) {
   // An exercise is done once the reader has run its cell and its check has passed.
   addEventListener("workbook:output", ({ detail: outputs }) => {
     for (const output of outputs) {
-      const cell = output.closest(".cell[data-checks]"), passed = output.querySelector("[data-passed=true]");
+      const cell = output.closest(".cell[data-checks]");
+      const passed = output.querySelector("[data-passed=true]");
       if (cell && passed && passed.dataset.check === cell.dataset.checkName) finishExercise(cell.dataset.checks);
     }
   });
 
-  function paint() {
+  function paintDoneMarks() {
     const done = progress.read().lectures[progress.page]?.exercises ?? [];
-    for (const mark of document.querySelectorAll("[data-exercise]")) mark.hidden = !done.includes(mark.dataset.exercise);
+    for (const mark of document.querySelectorAll("[data-exercise]"))
+      mark.hidden = !done.includes(mark.dataset.exercise);
   }
 
-  addEventListener("workbook:progress", paint);
-  paint();
+  addEventListener("workbook:progress", paintDoneMarks);
+  paintDoneMarks();
 })();

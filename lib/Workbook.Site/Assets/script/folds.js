@@ -2,21 +2,27 @@ import { fragmentId, isRendered, openFolds } from "./element.js";
 
 (function folded() {
   // A link into something folded opens it.
-  const open = () => {
+  const revealTarget = () => {
     const target = document.getElementById(fragmentId(location.hash));
     if (!target) return;
     openFolds(target);
     target.scrollIntoView();
   };
-  addEventListener("hashchange", open);
-  if (location.hash) open();
+  addEventListener("hashchange", revealTarget);
+  if (location.hash) revealTarget();
   // A link to the address that the page already has causes no "hashchange".
-  document.addEventListener("click", event => { if (location.hash && event.target.closest("a")?.href === location.href) open(); });
+  document.addEventListener("click", event => {
+    if (location.hash && event.target.closest("a")?.href === location.href) revealTarget();
+  });
+
   // The window may have changed while a figure was folded away. A figure with a width is being printed.
   document.addEventListener("toggle", ({ target: fold }) => {
     if (!fold.open) return;
-    for (const plot of fold.querySelectorAll(".js-plotly-plot")) if (isRendered(plot) && !plot.layout.width) window.Plotly.Plots.resize(plot);
-  }, true);
+    for (const plot of fold.querySelectorAll(".js-plotly-plot")) {
+      if (isRendered(plot) && !plot.layout.width) window.Plotly.Plots.resize(plot);
+    }
+  }, { capture: true });
+
   // A long table stays in a box until the reader asks for all of it.
   document.addEventListener("click", event => {
     const button = event.target.closest(".all-rows");
@@ -26,6 +32,7 @@ import { fragmentId, isRendered, openFolds } from "./element.js";
     box.focus();
     button.remove();
   });
+
   addEventListener("beforeprint", () => {
     if (location.protocol !== "file:") return;
     // In a PDF, a link to another file would reveal the author's folders, and no student could follow it.

@@ -7,21 +7,28 @@ import { progress } from "./progress-store.js";
   const sections = [...document.querySelectorAll("main article :is(h2, h3)[id]")]
     .filter(heading => !heading.closest(".output, .solution"))
     .map(heading => ({ heading, title: heading.firstChild?.textContent.trim() }));
-  const isReached = ({ heading }) =>
-    isRendered(heading) && !heading.closest(".deeper:not([open])") && heading.getBoundingClientRect().top < innerHeight * 0.4;
+  const isReached = ({ heading }) => isRendered(heading)
+    && !heading.closest(".deeper:not([open])")
+    && heading.getBoundingClientRect().top < innerHeight * 0.4;
 
-  let here = null, waiting = 0;
-  function look() {
+  let notedSection = null;
+  let scrollTimer = 0;
+  function noteSection() {
     const current = sections.findLast(isReached);
-    if (document.visibilityState !== "visible" || current === here) return;
-    here = current;
-    const last = { lecture: progress.page, section: here?.heading.id ?? null, title: here?.title || null, at: Date.now() };
+    if (document.visibilityState !== "visible" || current === notedSection) return;
+    notedSection = current;
+    const last = {
+      lecture: progress.page,
+      section: current?.heading.id ?? null,
+      title: current?.title || null,
+      at: Date.now(),
+    };
     progress.update(state => { state.last = last; });
   }
 
-  document.querySelector("main").addEventListener("click", look);
+  document.querySelector("main").addEventListener("click", noteSection);
   addEventListener("scroll", () => {
-    clearTimeout(waiting);
-    waiting = setTimeout(look, 250);
+    clearTimeout(scrollTimer);
+    scrollTimer = setTimeout(noteSection, 250);
   }, { passive: true });
 })();
