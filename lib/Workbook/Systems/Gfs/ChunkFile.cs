@@ -94,20 +94,27 @@ internal sealed class ChunkFile
     }
 
     /// <summary>
-    /// Writes at an offset, and fills any gap before it with zeros. Returns false if the write
-    /// would hide damaged bytes.
+    /// Writes at an offset, and fills any gap before it with zeros. If it touches a damaged block,
+    /// it changes nothing and returns false, because a new checksum would hide the damage.
     /// </summary>
     public bool TryWrite(int offset, ReadOnlySpan<byte> bytes)
     {
         var firstBlock = Math.Min(offset, Length) / _blockSize;
         var end = offset + bytes.Length;
         var file = _disk.Read(_name)!;
+
+        // Check all old blocks first. AddBlock updates the index at once, so a write that gave up
+        // halfway would leave the index pointing at blocks that never reached the disk.
+        for (var number = firstBlock; number < _blocks.Count && number * _blockSize < end; number++)
+        {
+            if (!IsIntact(BytesOf(file, _blocks[number]), _blocks[number])) return false;
+        }
+
         using var blocks = new MemoryStream();
         for (var number = firstBlock; number * _blockSize < end; number++)
         {
             var blockExists = number < _blocks.Count;
             var oldBytes = blockExists ? BytesOf(file, _blocks[number]) : default;
-            if (blockExists && !IsIntact(oldBytes, _blocks[number])) return false;
 
             var blockStart = number * _blockSize;
             var neededLength = Math.Min(_blockSize, end - blockStart);
