@@ -82,6 +82,13 @@ public sealed class CpuTests
         Assert.StartsWith(
             sentence, Assert.Throws<FormatException>(() => GuestProgram.Parse(text)).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("word 7\nmain: jump main", 0, "word 0")]
+    [InlineData("word 7\nvalue: word 8\nmain: jump main", 0, "word 0")]
+    [InlineData("word 7\nvalue: word 8\nmain: jump main", 1, "value")]
+    public void Only_data_before_the_first_label_is_named_by_its_address(string text, int address, string name) =>
+        Assert.Equal(name, GuestProgram.Parse(text).NameOf(address));
+
     [Fact]
     public void A_recording_has_the_machine_at_any_instruction()
     {

@@ -123,7 +123,9 @@ public sealed record GuestProgram : IDisplay
             return $"register {letter}";
         }
 
-        var isInVariable = address < _dataSize;
+        // Data words before the first label belong to no variable.
+        var firstNamedAddress = _nameByAddress.Keys[0];
+        var isInVariable = address >= firstNamedAddress && address < _dataSize;
         var isInIoBuffer = address >= Cpu.PacketIn && address < Cpu.DiskBlock + Cpu.PacketSize;
         if (!isInVariable && !isInIoBuffer) return $"word {address}";
 
