@@ -87,6 +87,8 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
         // The tail commits each update at once, so it has no dirty version.
         Assert(_isAnyRuleOff || !IsTail || IsClean(newest));
         var dirtyCount = versions.Count(version => !IsClean(version));
+
+        // A consistency says how many dirty versions an answer may be ahead: none, if it is strong.
         if (!rules.HideDirtyVersions || dirtyCount <= consistency.Versions)
         {
             Reply(client, ToReply(newest));
@@ -104,6 +106,8 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
             if (FindCommittedVersion(key, committed.Value) is { } version) Reply(client, ToReply(version));
         }
 
+        // Now - LeaseUntil is negative while the lease lasts. A strong read has an Age of zero, so
+        // it needs the lease. A weaker read accepts a lease that ended less than Age ago.
         bool MayAnswer() => IsMember && (!rules.LeaseForEveryServer || Now - LeaseUntil < consistency.Age);
     }
 
@@ -126,8 +130,9 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
         var namedVersion = versions.LastOrDefault(version => version.Number <= committed);
         if (namedVersion is not null) return namedVersion;
 
-        // A version drops older ones only when it is committed. It may look dirty again later,
-        // after this server has handed the tail's role to a new one.
+        // Older versions are dropped only in favor of a committed one, so the oldest that is left
+        // is committed. IsClean may deny that, if this server committed it as the tail and has
+        // since handed that role to a new server.
         var isOldestCommitted = rules.KeepOldVersions || IsClean(versions[0]);
         if (rules.TakeNewerIfGone && isOldestCommitted) return versions[0];
 

@@ -27,8 +27,8 @@ public static class CraqFigures
                 "The cost of a query is rounded: 50 µs are 20,000 a second, and the paper's plain chain has 20,552.",
         };
         return figure
-            .Curve("CRAQ", servers, craqRates, [59_882, 99_466, 138_833])
-            .Curve("plain chain", servers, plainRates, [20_552, 20_552, 20_552]);
+            .Curve("CRAQ", servers, craqRates, paper: [59_882, 99_466, 138_833])
+            .Curve("plain chain", servers, plainRates, paper: [20_552, 20_552, 20_552]);
     }
 
     /// <summary>
@@ -51,9 +51,9 @@ public static class CraqFigures
                 "The paper's are read off its plot. Ours come at random times; evenly spaced ones would keep the object dirty for longer, and the plot lies between.",
         };
         return figure
-            .Curve("all", writeRates, queryRates, [59_900, 53_000, 48_000, 45_000, 40_000])
+            .Curve("all", writeRates, queryRates, paper: [59_900, 53_000, 48_000, 45_000, 40_000])
             .Curve("with a question to the tail", writeRates, versionQueryRates,
-                [null, 12_000, 20_000, 24_000, 25_000]);
+                paper: [null, 12_000, 20_000, 24_000, 25_000]);
     }
 
     /// <summary>
@@ -75,8 +75,8 @@ public static class CraqFigures
                 "The paper's are read off its plot, whose datacenters are a little further apart. Ours are written to at even intervals.",
         };
         return figure
-            .Curve("CRAQ, the server nearby", writeRates, nearbyLatencies, [null, null, null, 82, 82])
-            .Curve("plain chain, the tail", writeRates, tailLatencies, [86, 86, 86, 86, 86]);
+            .Curve("CRAQ, the server nearby", writeRates, nearbyLatencies, paper: [null, null, null, 82, 82])
+            .Curve("plain chain, the tail", writeRates, tailLatencies, paper: [86, 86, 86, 86, 86]);
     }
 
     /// <summary>

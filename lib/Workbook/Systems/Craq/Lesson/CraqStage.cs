@@ -67,6 +67,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 """,
             Missed = () => _x.IsLatestPutDone ? "c1 has already heard “done”." : null,
         },
+        // A server's Sent list holds the updates that the tail has not acknowledged yet.
         new("give one server two dirty versions", () => Cluster.RunningServers.Any(server => server.Sent.Count > 1))
         {
             Hint = "A client starts no put while it waits for another one. What would make it forget?",
@@ -132,7 +133,10 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
             ? ChainCaptions.AppearanceWithLeaseOf(server)
             : ChainCaptions.AppearanceOf(process);
 
-    /// <summary>Update 1 has put 0, so a version's number would be mistaken for a value.</summary>
+    /// <summary>
+    /// The tail's reply is labeled without its number. Version 1 holds x = 0, so a reader would
+    /// mistake version numbers for values.
+    /// </summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         VersionQuery => "which version?",
@@ -166,7 +170,10 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
     private static bool HasJustSent(CraqServer server, Put put) =>
         server.Sent is [.., var lastChange] && lastChange.Value == put.Value;
 
-    /// <summary>A server's versions, below the last one that it has dropped.</summary>
+    /// <summary>
+    /// Draws the version that a server has dropped last, if there is room, and then those that it
+    /// still has.
+    /// </summary>
     private static IEnumerable<TileView> DrawVersions(CraqServer server)
     {
         var versions = server.PeekVersions("x");

@@ -30,6 +30,7 @@ internal static class CraqCosts
     /// <summary>
     /// Measures the queries per second, and how many of them had to ask the tail.
     /// </summary>
+    /// <param name="isPlain">Whether the tail answers all queries, as in a plain chain.</param>
     public static (double Rate, double VersionQueryRate) MeasureThroughput(
         int servers, double writesPerSecond = 0, bool isPlain = false)
     {
@@ -52,6 +53,7 @@ internal static class CraqCosts
             return new Route("writer").Wait(pause).Ask([writeRoute], answers: 0);
         }
 
+        // Then runs its function when a request gets there, and null means no further step.
         Route BuildQueryRoute(NodeId server, int index) => new Route("query")
             .To(isPlain ? chain[tailIndex] : server, QueryCost)
             .Then(_ => dirtyVersionsByServer[index] > 0 ? AskTail() : null);
@@ -59,6 +61,9 @@ internal static class CraqCosts
         Route AskTail()
         {
             versionQueries++;
+
+            // ToAll makes a round trip, so the query goes on at its own server. To would move the
+            // query to the tail.
             return new Route("question").ToAll([chain[tailIndex]], VersionQueryCost);
         }
 

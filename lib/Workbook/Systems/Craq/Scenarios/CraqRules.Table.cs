@@ -5,7 +5,11 @@ namespace Workbook.Craq;
 
 public sealed partial record CraqRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its section in the paper ("ours" if it has none), the harm that it prevents,
+    /// and a scenario that goes wrong without it. A number at the end is the minimum number of
+    /// seeds to explore.
+    /// </summary>
     public static RuleTable<CraqRules> Table { get; } = new("CRAQ", scripted: CraqStories.Of)
     {
         { nameof(HideDirtyVersions), "§2.3", "a client reads a value, and later an older one",

@@ -47,8 +47,9 @@ public static class CraqScenarios
     }
 
     /// <summary>
-    /// One tail after another loses all but one server, and that server hears of the change
-    /// late. Clients read one key all the time, and c1 also writes it.
+    /// Again and again, the current tail is cut off from the master and from all servers but one.
+    /// That server hears late that the tail was replaced. Clients read one key all the time, and c1
+    /// also writes it.
     /// </summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun ChangingTails(Schedule schedule, CraqRules? rules = null)
