@@ -29,8 +29,11 @@ internal sealed class ChunkFile
 
     /// <summary>The newest copy of each block, by number. All but the last one are full.</summary>
     private readonly List<Block> _blocks = [];
+
+    /// <summary>The end of the last whole block in the file, where the next one goes.</summary>
     private int _fileLength;
 
+    /// <summary>A block's data. Its position counts from the start of the file on disk.</summary>
     private readonly record struct Block(int Position, int Length, uint Checksum);
 
     private ChunkFile(IDisk disk, long handle, int blockSize, bool verifiesChecksums)
@@ -196,6 +199,8 @@ internal sealed class ChunkFile
         }
 
         if (_fileLength < bytes.Length) CutTornEnd(bytes);
+
+        // Versions start at 1, so 0 means that the version never reached the disk.
         return Version > 0;
     }
 
@@ -227,6 +232,9 @@ internal sealed class ChunkFile
         Version = version;
     }
 
+    /// <summary>
+    /// Adds a block to the index and to a buffer, which the caller must append to the file.
+    /// </summary>
     private void AddBlock(MemoryStream blocks, int number, ReadOnlySpan<byte> bytes)
     {
         Span<byte> header = stackalloc byte[HeaderSize];

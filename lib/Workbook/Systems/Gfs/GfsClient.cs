@@ -18,6 +18,10 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     private int _recordCount;
     private int _pushCount;
     private int _orderCount;
+
+    /// <summary>
+    /// Counts calls of <see cref="Open"/>, so that a lookup notices one meanwhile.
+    /// </summary>
     private int _openCount;
 
     private readonly record struct CacheEntry(ChunkLocation Location, Instant ExpiresAt);
@@ -113,6 +117,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// <summary>Reads a part of a file, as far as the file goes: <see cref="ChunkData"/>.</summary>
     public Task<Message> Read(string file, long offset, int length)
     {
+        // A cached location may lead to a stale replica. GFS allows that, so the observer does not
+        // judge such a read.
         var hasCachedLocations = _locationCache.Keys.Any(chunk => chunk.File == file);
         var onOutcome = hasCachedLocations ? null : Observer?.BeginRead(file, offset, length);
         return ReportOutcome(onOutcome, ReadParts(file, offset, length));
@@ -131,13 +137,15 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             bytes.AddRange(data.Bytes);
             if (data.Bytes.Length == wantedLength) continue;
 
-            // A short chunk that has a successor only lacks padding.
+            // The chunk is short. Either the file ends here, or another chunk follows and the
+            // missing bytes are padding.
             var nextChunkReply = await LocateChunk(file, index + 1);
             if (nextChunkReply is Refused { Error: GfsError.EndOfFile }) break;
             if (nextChunkReply is Refused) return nextChunkReply;
             bytes.AddRange(new byte[wantedLength - data.Bytes.Length]);
         }
 
+        // The bytes may come from several chunks, so they have no one version.
         return new ChunkData([.. bytes], Version: 0);
     }
 
@@ -151,6 +159,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         string file, bool filter = true, bool open = true)
     {
         if (open) Open(file);
+
+        // GFS's promise holds only for a reader that opens the file and drops duplicates.
         var onOutcome = filter && open ? Observer?.BeginRead(Self, file) : null;
         var records = new List<GfsRecord>();
         var seenIds = new HashSet<string>();
@@ -234,7 +244,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             if (lookupReply is not ChunkLocation location) return lookupReply;
             _primaryByFile[file] = location;
 
-            // Replies about another chunk do not apply to this one.
+            // Attempts that share a RetriedCall accept each other's late replies. A reply about the
+            // previous chunk must not count for this one, so each chunk gets a new RetriedCall.
             if (location.Handle != lastHandle)
             {
                 lastHandle = location.Handle;

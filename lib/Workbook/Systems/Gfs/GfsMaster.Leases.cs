@@ -29,6 +29,8 @@ public sealed partial class GfsMaster
 
         var handle = file.Chunks[index];
         if (_busyChunks.Contains(handle)) return RefuseBusyFile(request.File);
+
+        // A snapshot shares this chunk, so it is copied before the first write (§3.4).
         if (_log.CountReferences(handle) > 1) return await AllocateChunk(request.File, file, index, copyOf: handle);
 
         var chunk = _chunks[handle];
@@ -135,6 +137,8 @@ public sealed partial class GfsMaster
         long handle, IReadOnlyList<NodeId> servers, Func<long, Message> createOrder)
     {
         Assert(_isRuleOff || _busyChunks.Contains(handle));
+
+        // newVersion counts on from the highest number that any server may have heard of.
         var (version, newVersion) = _log.Versions[handle];
         while (servers.Count > 0)
         {
@@ -154,6 +158,8 @@ public sealed partial class GfsMaster
                 return confirmedServers;
             }
 
+            // The servers that answered have the chunk now, even if the first order was to create
+            // it.
             servers = confirmedServers;
             createOrder = nextVersion => new RaiseVersion(handle, nextVersion);
         }
@@ -184,8 +190,8 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// Extends a busy primary's lease without a new version. The primary counts from its request,
-    /// so its lease ends first.
+    /// Extends a busy primary's lease without a new version. The primary counts the new lease from
+    /// when it sent its heartbeat, so it stops before the master believes the lease over.
     /// </summary>
     private bool TryExtendLease(HeldChunk lease, NodeId server)
     {

@@ -14,6 +14,10 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     private readonly SortedDictionary<string, Instant> _lastHeartbeatByServer = new(StringComparer.Ordinal);
     private readonly Dictionary<long, ChunkState> _chunks = [];
     private readonly HashSet<string> _busyFiles = [];
+
+    /// <summary>
+    /// The chunks that are locked, because a task is changing their lease or replicas.
+    /// </summary>
     private readonly HashSet<long> _busyChunks = [];
     private readonly bool _isRuleOff = rules != GfsRules.All;
     private MasterLog _log = null!;
@@ -148,6 +152,7 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
 
     private Message RestoreFile(FileOrder order)
     {
+        // Valid paths have no spaces, so only the hidden names from HideFile match.
         var newestHiddenPath = _log.Files.Keys
             .Where(path => path.StartsWith($"{order.File} ", StringComparison.Ordinal))
             .OrderBy(path => _log.Files[path].DeletedAt?.Ticks)

@@ -64,6 +64,7 @@ public sealed record GfsOptions
     /// <summary>Rejects options that cannot work.</summary>
     internal GfsOptions Validate()
     {
+        // A record may fill a quarter of a chunk, which must be at least one byte.
         RequireAtLeast(4, ChunkSize, nameof(ChunkSize));
         RequireAtLeast(1, BlockSize, nameof(BlockSize));
         RequireAtLeast(1, Replicas, nameof(Replicas));

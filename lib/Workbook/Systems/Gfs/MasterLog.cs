@@ -22,7 +22,9 @@ internal sealed class MasterLog
     private readonly SortedDictionary<string, GfsFile> _files = new(StringComparer.Ordinal);
     private readonly SortedDictionary<long, (long Version, long Promised)> _versions = [];
 
-    /// <summary>The orders of clients, each with its refusal; empty if it was executed.</summary>
+    /// <summary>
+    /// Why each order of a client was refused; the empty text if it was executed.
+    /// </summary>
     private readonly Dictionary<DataId, string> _refusalByOrder = [];
 
     /// <summary>Replays the log on the disk, and replaces it with a checkpoint.</summary>
@@ -81,7 +83,10 @@ internal sealed class MasterLog
     /// <summary>Forgets a file.</summary>
     public void Remove(string path) => Write($"remove\t{path}\n");
 
-    /// <summary>Notes a chunk's versions.</summary>
+    /// <summary>
+    /// Logs a chunk's current version, and the highest one that any server may have heard of
+    /// (<paramref name="promised"/>).
+    /// </summary>
     public void SetVersions(long handle, long version, long promised) => Write(FormatLine(handle, (version, promised)));
 
     private void Write(string lines)

@@ -112,6 +112,8 @@ internal sealed class GfsCaptions(GfsCluster cluster, GfsRules rules, Func<strin
         var oldState = hasRebooted ? new(Master, Replicas: [], LeasesOutwaited: 0) : _lastMasterState;
         var newState = new MasterState(Master, Master.CurrentReplicasOf(ChunkHandle), Master.LeasesOutwaited);
         _lastMasterState = newState;
+
+        // The count rises when the master begins to wait for a lease to expire.
         if (newState.LeasesOutwaited > oldState.LeasesOutwaited)
             return "An old primary may still be at work, so the master waits until that lease has run out.";
 

@@ -76,6 +76,7 @@ public static class GfsExercises
     /// <param name="rate">The rate of each clone in MB/s, above 0.</param>
     public static ExerciseResult CheckRepair(int clones, double rate)
     {
+        const int survivingServers = 226;
         if (clones < 1 || rate <= 0) return ExerciseResult.NotYet("Then nothing is ever repaired.");
         var minutes = GfsFigures.EstimateRepairTime(chunks: 15_000, clones, rate).TotalMinutes;
         var time = string.Create(CultureInfo.InvariantCulture, $"That takes {minutes:0.0} minutes");
@@ -83,7 +84,7 @@ public static class GfsExercises
         if (rate > GfsFigures.NicBandwidth / 2)
             return ExerciseResult.NotYet(
                 $"{time}, but a server that copies a chunk has less than half of its link left for clients.");
-        if (clones > 226)
+        if (clones > survivingServers)
             return ExerciseResult.NotYet("There are 226 servers left, and each makes one clone at a time.");
         return minutes > 15
             ? ExerciseResult.NotYet($"{time}.")

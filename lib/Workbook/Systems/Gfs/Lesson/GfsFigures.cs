@@ -17,8 +17,8 @@ public static class GfsFigures
     private const string Paper = "GFS (SOSP 2003)";
     private const int MachinesPerSwitch = 16;
 
-    // Links have numbers. The one between the switches comes first, and then two per machine. The
-    // servers are machines 0 to 15, and the clients follow.
+    // Links have numbers. The one between the two switches comes first, and then an uplink and a
+    // downlink per machine. The servers are machines 0 to 15, and the clients follow.
     private const int SwitchLink = 0;
     private const int LinkCount = 1 + (2 * 2 * MachinesPerSwitch);
     private const double SwitchLinkBandwidth = 10 * NicBandwidth;
@@ -84,6 +84,8 @@ public static class GfsFigures
 
         // Each of a server's 16,000 chunks has 2 more replicas, among the 226 other servers.
         const double chunksOnBothServers = 16_000 * 2 / 226.0;
+
+        // Each row has the paper's number first, and then ours.
         return new Comparison(Paper, "§6.2.5", "lost copies are made again") { Decimals = 0 }
             .Row("copying 15,000 chunks, 600 GB", 23.2, fullRepair.TotalMinutes, "min")
             .Row("copying the 266 most urgent", 120, urgentRepair.TotalSeconds, "s", Bound.LessThan)

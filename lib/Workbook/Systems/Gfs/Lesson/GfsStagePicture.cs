@@ -22,7 +22,7 @@ internal sealed class GfsStagePicture
 
     private static readonly TileView LostOrder = new("lost") { Note = "order", Hue = Hue.Bad, IsHatched = true };
 
-    private static readonly StackView Space = StackView.Row();
+    private static readonly StackView Spacer = StackView.Row();
 
     private static readonly StackView FileRow = StackView.Row(
     [
@@ -34,7 +34,7 @@ internal sealed class GfsStagePicture
     private readonly GfsCluster _cluster;
 
     /// <summary>A crashed server keeps its disk, so its copy stays here.</summary>
-    private readonly Dictionary<NodeId, Copy> _copies;
+    private readonly Dictionary<NodeId, Copy> _copyByServer;
     private readonly Dictionary<long, string> _savedPhotoByOffset = new() { [0] = Photos[0] };
     private readonly HashSet<(NodeId Server, long Offset)> _lostOrders = [];
     private Copy? _receivedCopy;
@@ -45,7 +45,7 @@ internal sealed class GfsStagePicture
     public GfsStagePicture(GfsCluster cluster)
     {
         _cluster = cluster;
-        _copies = cluster.Servers.ToDictionary(
+        _copyByServer = cluster.Servers.ToDictionary(
             server => server,
             server => new Copy(cluster.Run.Process<GfsChunkserver>(server).ReadContent(ChunkHandle)!));
     }
@@ -60,9 +60,9 @@ internal sealed class GfsStagePicture
 
         if (record.Node.Name is null || _cluster.Run[record.Node].Process is not GfsChunkserver server) return;
         var bytes = server.ReadContent(ChunkHandle) ?? [];
-        if (bytes.SequenceEqual(_copies[record.Node].Bytes)) return;
+        if (bytes.SequenceEqual(_copyByServer[record.Node].Bytes)) return;
 
-        _copies[record.Node] = new(bytes);
+        _copyByServer[record.Node] = new(bytes);
         _cachedPicture = null;
     }
 
@@ -102,7 +102,10 @@ internal sealed class GfsStagePicture
         return new(violation.Property.Definition, Holds: false);
     }
 
-    /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
+    /// <summary>
+    /// Returns the picture. It is cached, because most events are heartbeats, which don't change
+    /// it.
+    /// </summary>
     /// <param name="isBroken">Whether a property is broken.</param>
     public StageView GetPicture(bool isBroken)
     {
@@ -131,7 +134,7 @@ internal sealed class GfsStagePicture
     {
         List<TileView> tiles = [.. photos.OfType<TileView>().Select(tile => tile with { IsSmall = true })];
         var freeSlots = slotCount - tiles.Count;
-        if (freeSlots >= 0) return StackView.Row([.. tiles, .. Enumerable.Repeat(Space, freeSlots)]);
+        if (freeSlots >= 0) return StackView.Row([.. tiles, .. Enumerable.Repeat(Spacer, freeSlots)]);
 
         var plainTiles = tiles.Select(tile => tile with { Icon = null, Note = null });
         return StackView.Row(plainTiles) with { Wraps = true };
@@ -140,12 +143,12 @@ internal sealed class GfsStagePicture
     private StackView Draw(bool isBroken)
     {
         var offsets = ChooseVisibleOffsets(isBroken);
-        var disks = StackView.Row(_copies.Keys.Select(server => DrawDisk(server, offsets)));
+        var disks = StackView.Row(_copyByServer.Keys.Select(server => DrawDisk(server, offsets)));
         return StackView.Column(
             FileRow with { Weight = 0 },
             new LinkView("last chunk", "copies", LinkStyle.Band) { Width = 60, Hue = ChunkHue, IsDirect = true },
             new PanelView("The three copies of chunk 4", disks) { Key = "copies", IsZone = true, Weight = 0 },
-            StackView.Row(_copies.Keys.Select(DrawServer)) with { Weight = 1 },
+            StackView.Row(_copyByServer.Keys.Select(DrawServer)) with { Weight = 1 },
             new GapView(),
             DrawClientsAndMaster(offsets, isBroken) with { Weight = 0 });
     }
@@ -184,10 +187,10 @@ internal sealed class GfsStagePicture
     private long[] ChooseVisibleOffsets(bool isBroken)
     {
         var offsets = new SortedSet<long>(_savedPhotoByOffset.Keys);
-        foreach (var copy in _copies.Values) offsets.UnionWith(copy.Records.Keys);
+        foreach (var copy in _copyByServer.Values) offsets.UnionWith(copy.Records.Keys);
         if (_lastRead is not null) offsets.UnionWith(_lastRead.Copy.Records.Keys);
 
-        // The evidence stays in sight, however old it is.
+        // A photo that the reader missed or counted twice stays in sight, however old it is.
         var evidence = offsets.Where(offset => IsMissed(offset) || (isBroken && IsCountedTwice(offset)));
         var newestFirst = offsets.Reverse();
         var mostImportantFirst = evidence.Take(MaxEvidenceTiles).Union(newestFirst);
@@ -207,12 +210,15 @@ internal sealed class GfsStagePicture
         return DrawPhoto(record, Finality.Final) with { IsRinged = isBroken && IsMissed(offset) };
     }
 
-    /// <summary>A record is solid only at the place that its writer was told.</summary>
+    /// <summary>
+    /// Draws what a server has at an offset. A photo is drawn solid only at the offset that its
+    /// writer heard with “done”; the leftovers of failed attempts stay pale.
+    /// </summary>
     private TileView? DrawStoredPhoto(NodeId server, long offset)
     {
-        if (!_copies[server].Records.TryGetValue(offset, out var record))
+        if (!_copyByServer[server].Records.TryGetValue(offset, out var record))
         {
-            if (offset < _copies[server].Bytes.Length) return Hole;
+            if (offset < _copyByServer[server].Bytes.Length) return Hole;
             return _lostOrders.Contains((server, offset)) ? LostOrder : null;
         }
 

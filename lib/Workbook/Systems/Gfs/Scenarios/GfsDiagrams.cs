@@ -10,7 +10,7 @@ internal sealed class GfsDiagrams(Simulation run)
     private const int MaxNameLength = 14;
     private const int MaxContentsLength = 16;
 
-    private readonly Dictionary<DataId, string> _names = [];
+    private readonly Dictionary<DataId, string> _nameByDataId = [];
 
     /// <summary>Words and colors for messages. Heartbeats are left out.</summary>
     public TraceView View => new()
@@ -32,15 +32,15 @@ internal sealed class GfsDiagrams(Simulation run)
     public string NameOf(DataId? data)
     {
         if (data is not { } id) return "padding";
-        if (_names.TryGetValue(id, out var name)) return name;
+        if (_nameByDataId.TryGetValue(id, out var name)) return name;
 
         var pushes = run.Trace.Records.Select(record => record.Message).OfType<PushData>();
         var bytes = pushes.FirstOrDefault(push => push.Id == id)?.Bytes;
         if (bytes is null) return $"{id.Client}'s data";
 
         var text = GfsRecord.FindAll(bytes).FirstOrDefault()?.Text ?? Encoding.UTF8.GetString(bytes);
-        _names[id] = $"“{Words.Cut(text, MaxNameLength)}”";
-        return _names[id];
+        _nameByDataId[id] = $"“{Words.Cut(text, MaxNameLength)}”";
+        return _nameByDataId[id];
     }
 
     private static string DescribeContents(ChunkData data)

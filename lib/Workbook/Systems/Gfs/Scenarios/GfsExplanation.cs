@@ -3,13 +3,16 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// Follows one record through the trace, to explain why a reader got it wrong. A search that finds
-/// no step returns the default step, which gets no caption.
+/// Follows one record through the trace, to explain why a reader got it wrong. A step is a <see
+/// cref="TraceRecord"/>. That is a struct, so a search that finds nothing returns <c>default</c>,
+/// which <see cref="SetCaption"/> ignores.
 /// </summary>
 internal sealed class GfsExplanation
 {
     private readonly GfsDiagrams _diagrams;
     private readonly List<TraceRecord> _trace;
+
+    /// <summary>The id under which each attempt to append the record pushed its data.</summary>
     private readonly HashSet<DataId?> _attemptIds;
     private readonly string _recordName;
     private readonly Dictionary<long, string> _captionByStep = [];

@@ -55,6 +55,9 @@ internal sealed class GfsLitmus : LitmusSystem
         var gfs =
             new GfsCluster(chunkservers: 3, test.Programs.Count, schedule, question.CreateRules<GfsRules>(), Options);
         var appendKeys = test.Steps.Where(step => step.Verb == LitmusVerb.Append).Select(step => step.Key).ToHashSet();
+
+        // Values are padded to one length, so that each put overwrites all of the last one. A
+        // formula's result may be longer than a word.
         var valueLength = test.HasFormulas ? Options.MaxWriteSize : LitmusParser.MaxWordLength;
         foreach (var key in test.Keys)
         {
@@ -130,8 +133,8 @@ internal sealed class GfsLitmus : LitmusSystem
         }
 
         /// <summary>
-        /// Whether a get sees a record that looks like copies of its other records. Such a result
-        /// says nothing about their order.
+        /// Whether a get sees a record that could also be duplicates of its other records, such as
+        /// “ab” beside “a” and “b”. Such a result says nothing about the records' order.
         /// </summary>
         private static bool IsAmbiguous(Execution execution, LitmusStep get)
         {

@@ -72,6 +72,7 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
     // Each check applies its operation to the model, and returns whether GFS's reply was right.
     private bool CheckWrite(string file, long offset, byte[] bytes, Message reply)
     {
+        // GFS may refuse a write only if a whole chunk is missing before the one that it goes to.
         var chunkStart = offset - (offset % options.ChunkSize);
         var leavesOutAChunk = chunkStart >= BytesOf(file).Count + options.ChunkSize;
         if (reply is not Written written) return leavesOutAChunk;
@@ -82,6 +83,7 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
     /// <summary>GFS may choose any offset at which the record overwrites nothing (§3.3).</summary>
     private bool CheckAppend(string file, byte[] bytes, Message reply)
     {
+        // A refusal is right only for a record that is too large.
         if (reply is not Written written || written.Offset < 0) return bytes.Length > options.MaxRecordSize;
 
         var offset = (int)written.Offset;
@@ -116,7 +118,9 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
     private bool CheckDelete(string file, Message reply)
     {
         if (!_files.Remove(file, out var bytes)) return IsNoSuchFile(reply);
-        // The master has deleted the file at this time or later.
+
+        // The operation took less than one timeout, so this is the earliest time at which the
+        // master can have deleted the file.
         _deletedFiles.Add(new(file, bytes, run.Now - options.RpcTimeout));
         return reply is Done;
     }
@@ -125,6 +129,8 @@ internal sealed class GfsModel(Simulation run, GfsOptions options)
     {
         var newestIndex = _deletedFiles.FindLastIndex(deleted => deleted.File == file);
         if (newestIndex < 0 || _files.ContainsKey(file)) return reply is Refused;
+
+        // A refusal is right only if the master may have forgotten the file by now.
         if (reply is not Done) return run.Now - _deletedFiles[newestIndex].DeletedAt >= options.KeepDeleted;
         _files[file] = _deletedFiles[newestIndex].Bytes;
         _deletedFiles.RemoveAt(newestIndex);

@@ -57,8 +57,9 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
     public Violation? Violation { get; private set; }
 
     /// <summary>
-    /// The acknowledged records of a file. An operation keeps the list that the file had when it
-    /// began. If the file was deleted meanwhile, that list no longer counts.
+    /// The acknowledged records of a file. Deleting the file discards this list. So an operation
+    /// keeps the list from its start, and compares references at its end to notice a deletion. A
+    /// file that is being deleted or was overwritten gets a new, empty list each time.
     /// </summary>
     public List<GfsRecord> AcknowledgedRecordsOf(string file)
     {
@@ -80,8 +81,8 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
     public Action<IReadOnlyList<GfsRecord>> BeginRead(NodeId reader, string file)
     {
         var acknowledged = AcknowledgedRecordsOf(file);
-        var count = acknowledged.Count;
-        return records => CheckRecords(reader, file, acknowledged, count, records);
+        var acknowledgedCount = acknowledged.Count;
+        return records => CheckRecords(reader, file, acknowledged, acknowledgedCount, records);
     }
 
     public Action<Message> BeginMutation(string file, long? offset, byte[] bytes)
@@ -120,28 +121,33 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
     {
         var original = AcknowledgedRecordsOf(from);
         var copy = AcknowledgedRecordsOf(to);
-        var count = original.Count;
+        var acknowledgedCount = original.Count;
         return reply =>
         {
             if (reply is not Done) return;
             _snapshotTimeByFile[to] = run.Now;
             var isSameFile = ReferenceEquals(AcknowledgedRecordsOf(from), original);
-            if (isSameFile) copy.AddRange(original[..count]);
+            if (isSameFile) copy.AddRange(original[..acknowledgedCount]);
         };
     }
 
     /// <summary>Checks the records that a client found when it read a whole file.</summary>
     /// <param name="reader">The client.</param>
     /// <param name="acknowledged">The file's list when the client opened it.</param>
-    /// <param name="count">The number of records on the list at that time.</param>
+    /// <param name="acknowledgedCount">The number of records on the list at that time.</param>
     /// <param name="records">The records that the client found.</param>
     private void CheckRecords(
-        NodeId reader, string file, List<GfsRecord> acknowledged, int count, IReadOnlyList<GfsRecord> records)
+        NodeId reader,
+        string file,
+        List<GfsRecord> acknowledged,
+        int acknowledgedCount,
+        IReadOnlyList<GfsRecord> records)
     {
         if (Violation is not null) return;
         var distinctRecords = records.ToHashSet();
         var isSameFile = ReferenceEquals(AcknowledgedRecordsOf(file), acknowledged);
-        var lostRecord = acknowledged.Take(count).FirstOrDefault(record => !distinctRecords.Contains(record));
+        var lostRecord = acknowledged.Take(acknowledgedCount)
+            .FirstOrDefault(record => !distinctRecords.Contains(record));
         if (isSameFile && lostRecord is not null)
         {
             ReportViolation(

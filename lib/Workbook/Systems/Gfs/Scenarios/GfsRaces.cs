@@ -21,7 +21,7 @@ public static class GfsRaces
         gfs.Append(LogPath, "a");
         var disk = gfs.Run["s1"].Disk;
         var lastByte = disk.Read("chunk-1")!.Length - 1;
-        disk.FlipBit("chunk-1", 8 * lastByte);
+        disk.FlipBit("chunk-1", bit: 8 * lastByte);
         gfs.Append(LogPath, "b");
         gfs.Quiesce();
     });
@@ -95,6 +95,8 @@ public static class GfsRaces
     {
         var network = gfs.Run.Network;
         gfs.Append(LogPath, "a");
+
+        // Only the first Delete is held, so the client's retry gets through.
         network.Hold(held => held.Message is Delete && network.Held.Count == 0);
         gfs.Delete(LogPath).Append(LogPath, "b");
         gfs.Crash(GfsCluster.Master).Restart(GfsCluster.Master).RunFor(2.Seconds());
@@ -110,6 +112,8 @@ public static class GfsRaces
     public static ScenarioRun LateLocation(Schedule schedule) => PlayStory(schedule, SmallChunks, gfs =>
     {
         var network = gfs.Run.Network;
+
+        // Five records are more than one small chunk can hold.
         foreach (var letter in "abcde") gfs.Append(LogPath, $"{letter}", "c2");
         network.Hold(held => held is { To.Name: "c1", Message: ChunkLocation { Index: 1 } });
         gfs.Do("c1", client => client.ReadRecords(LogPath)).RunFor(10.Milliseconds());

@@ -5,7 +5,11 @@ namespace Workbook.Gfs;
 
 public sealed partial record GfsRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source (a section of the paper, "L3" for lecture 3, or "ours"), the harm
+    /// that it prevents, and a scenario that goes wrong without it. A number at the end is the
+    /// minimum number of seeds to explore.
+    /// </summary>
     public static RuleTable<GfsRules> Table { get; } = new("GFS", scripted: GfsStories.Of)
     {
         { nameof(WaitForAllReplicas), "§3.1",

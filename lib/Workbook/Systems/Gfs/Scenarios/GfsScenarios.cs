@@ -27,7 +27,8 @@ public static class GfsScenarios
     };
 
     /// <summary>
-    /// A client's operation and its time. It appends a text, or reads the whole file.
+    /// A client's operation and its time. It appends the text, or reads the whole file if the text
+    /// is null.
     /// </summary>
     private sealed record TimedOperation(TimeSpan At, NodeId Client, string? Text);
 
@@ -102,6 +103,7 @@ public static class GfsScenarios
         var cuts = new List<OneWayCutFault>();
         foreach (var (index, server) in Servers.Index())
         {
+            // There are fewer than 8 servers, so each server of each run gets a seed of its own.
             var serverSeed = (schedule.Seed * 8) + (ulong)index;
             foreach (var partition in profile.Draw(serverSeed, [server, GfsCluster.Master]).Cast<LastingFault>())
             {

@@ -5,7 +5,7 @@ namespace Workbook.Gfs;
 
 /// <summary>
 /// The operations that clients can be asked to do. <see cref="GfsProperties"/> judges their
-/// answers. Only the write to a region of its own checks itself.
+/// answers, except that <see cref="WriteAndReadBack"/> checks its own.
 /// </summary>
 internal sealed class GfsWorkload(GfsCluster gfs)
 {
@@ -15,9 +15,9 @@ internal sealed class GfsWorkload(GfsCluster gfs)
     private const int TurnCount = 300;
     private const int RegionSize = 24;
 
-    // Most changes go to one file, so that it grows, and most orders to the other. One name begins
-    // with the other, and the master must keep them apart. An item that a list repeats is picked
-    // more often.
+    // Most writes and appends go to /ab, so that it grows. Most deletions and snapshots go to /a.
+    // One name is a prefix of the other, to test that the master keeps them apart. An item that a
+    // list repeats is picked more often.
     private static readonly string[] Files = ["/a", "/ab"];
     private static readonly string[] MutationTargets = ["/ab", "/ab", "/ab", "/a"];
     private static readonly string[] OrderTargets = ["/a", "/a", "/a", "/a", "/ab"];
@@ -60,7 +60,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
             .SelectMany(name => ListRecordOperations(name).Concat(ListByteOperations(name, options)))
             .ToList();
 
-        // A new master waits for more servers to report.
+        // For this long after its boot, a master refuses to create a chunk on too few servers.
         gfs.RunFor(options.FailureTimeout);
 
         var turns = Enumerable.Range(0, TurnCount).Select(_ => random.Pick(operations));
