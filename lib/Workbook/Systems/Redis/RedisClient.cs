@@ -32,7 +32,7 @@ internal sealed class RedisClient(HistoryRecorder history) : Process
         return reply?.Orders;
     }
 
-    /// <summary>Only answers come, and they go to their calls.</summary>
+    /// <summary>Does nothing: a client gets only replies, and <c>Call</c> returns those.</summary>
     protected override void Receive(Message message, Sender from)
     {
     }

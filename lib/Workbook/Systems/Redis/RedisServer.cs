@@ -6,15 +6,20 @@ namespace Workbook.Redis;
 /// <summary>A primary, which serves clients, or a replica, which copies its orders.</summary>
 /// <param name="isPrimary">The role in which it boots.</param>
 /// <param name="replica">The server that copies this one, if any.</param>
-/// <param name="waitsForReplica">Whether an order waits for its copy: <c>WAIT 1 0</c>.</param>
+/// <param name="waitsForReplica">
+/// Whether an order is confirmed only once the replica has it, like Redis's <c>WAIT 1 0</c> (wait
+/// for one replica, without a timeout).
+/// </param>
 internal sealed class RedisServer(bool isPrimary, NodeId? replica, bool waitsForReplica) : Process
 {
     private static readonly TimeSpan ResendInterval = 1200.Milliseconds();
 
     private readonly List<string> _orders = [];
 
-    /// <summary>Each client waits until the replica has that many orders.</summary>
+    /// <summary>Each client waits until the replica has at least OrderCount orders.</summary>
     private readonly Queue<(Caller Client, int OrderCount)> _waitingClients = [];
+
+    /// <summary>The number of orders that the replica has acknowledged.</summary>
     private int _copiedCount;
     private TimerHandle? _resendTimer;
 

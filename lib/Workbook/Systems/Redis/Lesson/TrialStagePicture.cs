@@ -14,7 +14,7 @@ namespace Workbook.Redis;
 internal sealed class TrialStagePicture(RedisTrial trial)
 {
     private const int MaxTiles = 4;
-    private const int MaxCalls = 12;
+    private const int RecentItemCount = 12;
 
     // Widths on the time line, in which a quick order takes 1.
     private const double Gap = 0.18;
@@ -47,6 +47,7 @@ internal sealed class TrialStagePicture(RedisTrial trial)
     {
         foreach (var name in new[] { R1, R2 })
         {
+            // A server never drops an order, so a shorter list never replaces a longer one.
             if (trial.Run[name].Process is RedisServer server && server.Orders.Count >= _ordersByServer[name].Count)
                 _ordersByServer[name] = server.Orders;
         }
@@ -80,6 +81,7 @@ internal sealed class TrialStagePicture(RedisTrial trial)
     /// </summary>
     private SortedList<long, double> LayOutTimes(List<Operation> calls, List<RecordedFault> faults)
     {
+        // The line begins at 0. A time that has not come yet also counts as 0, and so adds nothing.
         List<long> times = [0, trial.FailoverTime?.Ticks ?? 0];
         foreach (var call in calls) times.AddRange([call.Invoked, call.Returned]);
         foreach (var fault in faults) times.AddRange([fault.From.Ticks, fault.To?.Ticks ?? 0]);
@@ -129,6 +131,7 @@ internal sealed class TrialStagePicture(RedisTrial trial)
 
     private TimelineView DrawTimeline()
     {
+        // The checker's core holds the few calls that are enough to prove the contradiction.
         var clashingCalls = IsBroken ? trial.LastCheck!.Core : [];
         var calls = SelectVisible(
             trial.History.Operations, call => call.Returned == Operation.Never || clashingCalls.Contains(call));
@@ -177,7 +180,7 @@ internal sealed class TrialStagePicture(RedisTrial trial)
 
     /// <summary>Selects the latest items, and those older ones that must stay in view.</summary>
     private static List<T> SelectVisible<T>(IReadOnlyList<T> items, Func<T, bool> mustStay) =>
-        [.. items.Where((item, index) => index >= items.Count - MaxCalls || mustStay(item))];
+        [.. items.Where((item, index) => index >= items.Count - RecentItemCount || mustStay(item))];
 
     /// <summary>The link has the first row, and each server that has crashed has another.</summary>
     private int RowOf(RecordedFault fault)
@@ -189,8 +192,11 @@ internal sealed class TrialStagePicture(RedisTrial trial)
     /// <summary>A call without an answer is dashed, and a lost order is struck out.</summary>
     private TimeBand DrawCall(Operation call, double start, double end)
     {
+        // “…” marks a call that still waits, and “?” one whose client has given up.
         var openMark = call.Returned == Operation.Never ? "…" : "?";
         var isAnswered = call.Outcome == Outcome.Ok;
+
+        // Only an add has an argument; the other calls are reads.
         if (call.Argument is { } order)
         {
             var label = isAnswered ? order : order + openMark;

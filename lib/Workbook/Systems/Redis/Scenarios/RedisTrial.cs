@@ -55,10 +55,12 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
     /// <summary>The checker's verdict after the latest read; null before the first.</summary>
     public Linearizability? LastCheck { get; private set; }
 
-    /// <summary>The answered read with which that verdict ends.</summary>
+    /// <summary>The latest read that got an answer.</summary>
     public Operation? LastRead { get; private set; }
 
-    /// <summary>The orders that were confirmed before that read began, and that it lacks.</summary>
+    /// <summary>
+    /// The orders that were confirmed before <see cref="LastRead"/> began, and that it lacks.
+    /// </summary>
     public IReadOnlyList<string> LostOrders { get; private set; } = [];
 
     /// <summary>The orders that a read has returned.</summary>
@@ -81,7 +83,10 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
         Run.Process<RedisServer>(R2).BecomePrimary();
     }
 
-    /// <summary>Judges the history after a read's answer. No other event can break it.</summary>
+    /// <summary>
+    /// Checks the history. Call it after each answered read, because only a read can show a
+    /// contradiction.
+    /// </summary>
     public void CheckHistory()
     {
         var history = History;
@@ -89,11 +94,13 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
         LastCheck = history.IsLinearizable(Model.Set);
         LastRead = read;
 
+        // Only an add has an argument, which is its order.
         var earlierCalls = history.Operations.Where(call => call.Precedes(read));
         var confirmedOrders = earlierCalls.Select(call => call.Argument).OfType<string>();
         LostOrders = [.. confirmedOrders.Except(OrdersOf(read))];
     }
 
+    /// <summary>Reports a contradiction, unless the run already has a failure's message.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
         played.Message is null ? played.WithViolation(FindContradiction()) : played;
 
