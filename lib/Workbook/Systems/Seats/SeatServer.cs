@@ -83,7 +83,7 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
                 Send(from, new Vote(Term, Sale));
                 break;
             case Vote vote when vote.Term == Term && Role == SeatRole.Candidate:
-                // A sale that had enough votes is known to one of the voters, and is the newest.
+                // If a sale ever had enough votes, the voters' newest sale names the same buyer.
                 var isNewerSale = vote.Sale?.Term > (Sale?.Term ?? 0);
                 if (rules.LearnFromVoters && isNewerSale) SavePromise(Term, vote.Sale);
                 CountVote(from);
@@ -163,6 +163,8 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
     {
         if (_votes.Contains(voter)) return;
         _votes.Add(voter);
+
+        // Act only once, on the vote that completes the number.
         if (_votes.Count != votesNeeded) return;
 
         if (Role == SeatRole.Candidate)

@@ -135,6 +135,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
 
     protected override SeatCluster Boot(Schedule schedule, SeatRules rules)
     {
+        // After an input's name come its default, its minimum and its maximum.
         var servers = ReadInput("servers", 5, 1, MaxServers);
         var votes = ReadInput("votes", 3, 1, MaxServers);
         var shop = new SeatCluster(servers, Math.Min(votes, servers), schedule, rules);
@@ -229,7 +230,9 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     {
         IReadOnlyList<ResidentView> residents = [DrawCustomer(customer), .. servers.Select(DrawServer)];
         var showsBallots = ServerCount > 2 || NeedsOtherVotes;
-        var newestProposer = Cluster.Up
+
+        // A proposer is a server that collects votes: a candidate, or a leader with a sale.
+        var newestProposer = Cluster.RunningServers
             .Where(server => servers.Contains(server.Self) && server.Votes.Count > 0)
             .MaxBy(server => server.Term);
         if (!showsBallots || newestProposer is null) return new(residents);
@@ -266,6 +269,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
         return !Cluster.TicketHolders.Contains(sale.Buyer) && !IsStuck(leader);
     }
 
+    /// <summary>Draws the ticket, which shows the seat's number.</summary>
     private static TicketView DrawTicket(NodeId holder) => new("14 A") { Key = $"ticket of {holder}" };
 
     private BallotView DrawBallot(SeatServer proposer)
@@ -285,10 +289,13 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
         return (" so far", Hue.Gray);
     }
 
-    /// <summary>The stage sees what no server can: that too few others are within reach.</summary>
+    /// <summary>
+    /// Whether a server can reach too few others to get its votes. The stage sees this, but the
+    /// server itself cannot.
+    /// </summary>
     private bool IsStuck(SeatServer proposer)
     {
-        var reachableServers = Cluster.Up
+        var reachableServers = Cluster.RunningServers
             .Select(server => server.Self)
             .Where(server => server == proposer.Self || Run.Network.Connects(proposer.Self, server));
         var possibleVoters = proposer.Votes.Union(reachableServers);
@@ -301,7 +308,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     private bool IsShutWithFourServers()
     {
         if (Cluster.VotesNeeded != 3 || Cluster.TicketHolders.Count > 0) return false;
-        if (Cluster.Up.Count() < 4 || !Cluster.Up.All(IsStuck)) return false;
+        if (Cluster.RunningServers.Count() < 4 || !Cluster.RunningServers.All(IsStuck)) return false;
         return SeatCluster.Customers.Any(customer => Run[customer].Process is Customer { IsKeptWaiting: true });
     }
 
@@ -323,6 +330,9 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
         });
     }
 
-    /// <summary>Every move needs a machine that makes it.</summary>
+    /// <summary>
+    /// A process that does nothing. Every move must belong to a machine, so the anchor's moves
+    /// belong to this one.
+    /// </summary>
     private sealed class Ship : ScriptedProcess<Ship>;
 }

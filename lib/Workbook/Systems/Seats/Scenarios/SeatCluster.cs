@@ -75,7 +75,7 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     public IReadOnlyList<NodeId> TicketHolders => _ticketHolders;
 
     /// <summary>The servers that run, and believe that they lead.</summary>
-    public IEnumerable<SeatServer> Leaders => Up.Where(server => server.Role == SeatRole.Leader);
+    public IEnumerable<SeatServer> Leaders => RunningServers.Where(server => server.Role == SeatRole.Leader);
 
     internal static NodeId Alice => "Alice";
 
@@ -87,7 +87,8 @@ public sealed class SeatCluster : Cluster<SeatCluster>
 
     internal IReadOnlyList<NodeId> East { get; }
 
-    internal IEnumerable<SeatServer> Up => Servers.Select(server => Run[server].Process).OfType<SeatServer>();
+    internal IEnumerable<SeatServer> RunningServers =>
+        Servers.Select(server => Run[server].Process).OfType<SeatServer>();
 
     internal bool AreShoresPartitioned => SeaLinks.All(link => !Run.Network.Connects(link.From, link.To));
 
@@ -138,7 +139,7 @@ public sealed class SeatCluster : Cluster<SeatCluster>
         ? new(SoldOnce, $"{first} and {second} both have a ticket for the same seat.")
         : null;
 
-    /// <inheritdoc/>
+    /// <summary>Checks the sales, unless the run already has a failure's message.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
         played.Message is null ? played.WithViolation(FindDoubleSale() ?? FindWrongBuyer()) : played;
 

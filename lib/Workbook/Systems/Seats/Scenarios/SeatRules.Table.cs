@@ -5,8 +5,9 @@ namespace Workbook.Seats;
 public sealed partial record SeatRules
 {
     /// <summary>
-    /// Each rule, with a scenario that goes wrong without it. The majority is not a flag, but the
-    /// cluster's number of votes.
+    /// Each rule, with a scenario that goes wrong without it. The shop has no paper, so each rule's
+    /// source is empty. "Majority" is no property of this record: its scenario changes the number
+    /// of votes that the cluster needs.
     /// </summary>
     public static RuleTable<SeatRules> Table { get; } = new("The last seat", isShrunk: false)
     {
