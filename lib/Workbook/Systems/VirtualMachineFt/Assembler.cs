@@ -56,6 +56,7 @@ internal sealed class Assembler(string text)
         CheckEnding();
         Instruction[] code = [.. _instructions.Select(source => ReadInstruction(source.Words, source.Line))];
 
+        // The machine keeps its memory, its registers and the constants in one array.
         var words = new int[Cpu.MemorySize + Cpu.RegisterCount + _constants.Count];
         _dataWords.CopyTo(words);
         _constants.CopyTo(words, Cpu.MemorySize + Cpu.RegisterCount);
@@ -150,6 +151,8 @@ internal sealed class Assembler(string text)
         var (op, operands) = InstructionSet[words[0]];
         var register = 0;
         var operand = 0;
+
+        // An instruction without an index register adds the constant 0 to its address.
         var index = InternConstant(0);
         foreach (var (kind, word) in operands.Zip(words.Skip(1)))
         {
@@ -220,6 +223,9 @@ internal sealed class Assembler(string text)
         return Cpu.MemorySize + Cpu.RegisterCount + _constants.IndexOf(value);
     }
 
+    /// <summary>
+    /// A register's index among the machine's words; null if the word names none.
+    /// </summary>
     private static int? ParseRegister(string word)
     {
         var isRegister = word.Length == 1 && char.IsBetween(word[0], 'a', 'h');

@@ -151,6 +151,8 @@ public sealed class Cpu
                 case Op.JumpIfNegative:
                     if (words[instruction.A] < 0) nextAddress = instruction.B;
                     break;
+
+                // In a handler, wait waits for the disk. In the main program, for an interrupt.
                 case Op.Wait when InHandler:
                     if (Busy is not null) return CpuStop.Waits;
                     break;
@@ -234,11 +236,11 @@ public sealed class Cpu
         {
             case EntryKind.Timer:
                 Ticks++;
-                EnterHandler(Program.Timer);
+                EnterHandler(Program.TimerHandler);
                 break;
             case EntryKind.Packet:
                 WriteBuffer(PacketIn, entry.Data);
-                EnterHandler(Program.Packet);
+                EnterHandler(Program.PacketHandler);
                 break;
             case EntryKind.Disk:
                 WriteBuffer(DiskBlock, entry.Data);

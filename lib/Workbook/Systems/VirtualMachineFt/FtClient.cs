@@ -89,6 +89,8 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     protected override void Receive(Message message, Sender from)
     {
         if (message is Advertise) _server = from;
+
+        // A packet holds the client's number, the request's number, and then the answer or data.
         if (message is not Packet { Words: [_, var request, var answer, ..] }) return;
 
         var isForLastRequest = Requests > 0 && request == _packet[1];

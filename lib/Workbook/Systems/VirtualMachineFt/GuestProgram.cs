@@ -60,8 +60,8 @@ public sealed record GuestProgram : IDisplay
         Words = words;
         _nameByAddress = nameByAddress;
         _dataSize = dataSize;
-        Timer = timerHandler;
-        Packet = packetHandler;
+        TimerHandler = timerHandler;
+        PacketHandler = packetHandler;
     }
 
     /// <summary>The program as it was written.</summary>
@@ -80,15 +80,15 @@ public sealed record GuestProgram : IDisplay
     internal int[] Words { get; }
 
     /// <summary>The timer interrupt's handler; null when the program ignores ticks.</summary>
-    internal int? Timer { get; }
+    internal int? TimerHandler { get; }
 
     /// <summary>The packet interrupt's handler; null when the program ignores packets.</summary>
-    internal int? Packet { get; }
+    internal int? PacketHandler { get; }
 
     /// <summary>
     /// The program's variables, each with its name, its address and its number of words.
     /// </summary>
-    internal IEnumerable<GuestVariable> Own
+    internal IEnumerable<GuestVariable> Variables
     {
         get
         {

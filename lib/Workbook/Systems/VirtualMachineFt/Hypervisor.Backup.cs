@@ -8,6 +8,8 @@ public sealed partial class Hypervisor
     private const int MaxInstructionsPerSlice = 1000;
 
     private readonly Queue<LogEntry> _log = [];
+
+    /// <summary>The number of the last entry that has arrived without a gap before it.</summary>
     private long _lastReceived;
     private bool _isTakingOver;
 
@@ -48,6 +50,10 @@ public sealed partial class Hypervisor
         RunGuest();
     }
 
+    /// <summary>
+    /// Queues an entry for replay. Without <see cref="FtRules.ReplayAtInstruction"/>, the backup
+    /// keeps only the data, and gives it to the guest whenever it can, as a primary does.
+    /// </summary>
     private void EnqueueEntry(LogEntry entry)
     {
         if (rules.ReplayAtInstruction) _log.Enqueue(entry);
@@ -91,6 +97,7 @@ public sealed partial class Hypervisor
             if (entry.Kind == EntryKind.Output) return guest.Executed + 1;
         }
 
+        // Nothing is left to replay. A limit of 0 pauses the guest until more entries come.
         if (!_isTakingOver) return rules.StayBehindLog ? 0 : guest.Executed + MaxInstructionsPerSlice;
         GoLive();
         return DeliverInput(guest);

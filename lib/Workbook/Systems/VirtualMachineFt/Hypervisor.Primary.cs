@@ -19,6 +19,8 @@ public sealed partial class Hypervisor
     private TimerHandle? _resendTimer;
     private TimeSpan _resendTimeout;
     private Clone? _unackedClone;
+
+    /// <summary>The guest's speed, as a fraction of its full speed.</summary>
     private double _speed = 1;
 
     /// <summary>
@@ -44,6 +46,7 @@ public sealed partial class Hypervisor
     /// </summary>
     private long DeliverInput(Cpu guest)
     {
+        // The log buffer is full, so a limit of 0 pauses the guest (§3.2).
         if (_unackedEntries.Count >= options.LogBuffer) return 0;
         if (NeedsIo(guest)) EmulateIo(guest);
         if (TakeDueInput(guest) is { } entry)
@@ -121,7 +124,7 @@ public sealed partial class Hypervisor
     /// </summary>
     private bool IsTickDue(Cpu guest)
     {
-        if (program.Timer is null) return false;
+        if (program.TimerHandler is null) return false;
         var elapsedTimerPeriods = Now.Ticks / options.Tick.Ticks;
         return guest.Ticks < elapsedTimerPeriods;
     }

@@ -50,8 +50,13 @@ public sealed partial class Hypervisor(
     private bool _isExecuting;
     private bool _isAskingToGoLive;
 
-    /// <summary>The instruction count up to which the guest has been charged its time.</summary>
+    /// <summary>
+    /// The guest's instruction count after its last run. Each later instruction has yet to be paid
+    /// for with virtual time.
+    /// </summary>
     private long _chargedInstructions;
+
+    /// <summary>A random number that identifies this boot when a spare offers itself.</summary>
     private int _offerId;
 
     /// <summary>The current role.</summary>
@@ -89,7 +94,7 @@ public sealed partial class Hypervisor(
 
         After(TimeSpan.Zero, RunGuest);
         After(options.HeartbeatInterval, OnHeartbeatTimer);
-        if (program.Timer is not null) ScheduleTick();
+        if (program.TimerHandler is not null) ScheduleTick();
     }
 
     /// <inheritdoc/>
@@ -141,6 +146,7 @@ public sealed partial class Hypervisor(
         });
     }
 
+    /// <summary>The guest's instructions per microsecond.</summary>
     private double Speed => Role == FtRole.Backup ? options.BackupSpeed : _speed;
 
     /// <summary>Gives the guest an entry's input at its current instruction.</summary>
@@ -153,7 +159,7 @@ public sealed partial class Hypervisor(
 
     private void OnPacket(Packet packet)
     {
-        if (program.Packet is null) return;
+        if (program.PacketHandler is null) return;
         if (rules.UseBounceBuffer) EnqueuePacket();
         else Spawn(CopyWordByWord);
 
@@ -163,6 +169,7 @@ public sealed partial class Hypervisor(
             RunGuest();
         }
 
+        // Each entry holds an address and a value. DeliverToGuest fills in the instruction count.
         async Task CopyWordByWord()
         {
             for (var word = 0; word < packet.Words.Count; word++)
@@ -223,8 +230,9 @@ public sealed partial class Hypervisor(
         {
             Send(_peer, new Heartbeat(Pair));
 
-            // A backup that has won must not ask again while it replays its log. The late reply
-            // could arrive when it is the primary of a new pair, and cause split brain.
+            // A backup that has won the test-and-set must not ask again while it replays its log.
+            // The late reply could arrive when it is the primary of a new pair, and cause split
+            // brain.
             var hasTimedOut = Now - _lastHeardAt >= options.FailureTimeout || IsAckOverdue;
             if (hasTimedOut && !_isAskingToGoLive && !_isTakingOver) Spawn(AskToGoLive);
         }

@@ -25,10 +25,10 @@ public sealed class InputRecording(int pair, NodeId node, Cpu machine)
     public IReadOnlyList<LogEntry> Entries => _entries;
 
     /// <summary>The instruction count at which the recording begins.</summary>
-    public long First => _initialState.Executed;
+    public long FirstInstruction => _initialState.Executed;
 
     /// <summary>The machine's instruction count now, or when it left the pair.</summary>
-    public long Last => _finalInstruction ?? machine.Executed;
+    public long LastInstruction => _finalInstruction ?? machine.Executed;
 
     /// <summary>Replays the recording from the beginning.</summary>
     internal Player CreatePlayer() => new(this);

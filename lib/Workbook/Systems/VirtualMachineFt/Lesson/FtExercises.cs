@@ -71,10 +71,10 @@ public static class FtExercises
             return ExerciseResult.NotYet(error.Message);
         }
 
-        var book = program.Own.FirstOrDefault(variable => variable is { Name: "book", Length: >= 5 });
+        var book = program.Variables.FirstOrDefault(variable => variable is { Name: "book", Length: >= 5 });
         if (book is null) return ExerciseResult.NotYet("The book is missing: book: word 0 0 0 0 0.");
 
-        if (program.Packet is null)
+        if (program.PacketHandler is null)
             return ExerciseResult.NotYet("Nobody takes the clients' packets: give an instruction the label “packet”.");
         for (var seed = 0UL; seed < 20; seed++)
         {
@@ -105,6 +105,8 @@ public static class FtExercises
                 + "that is more than a second.");
 
         var lossesInARow = (int)(silence / heartbeat);
+
+        // Both sides send heartbeats, and each heartbeat may begin a series of losses.
         var heartbeatsPerHour = 2 * (1.Hours() / heartbeat);
         var alarmsPerHour = heartbeatsPerHour * Math.Pow(LossRate, lossesInARow);
         if (alarmsPerHour <= MaxFalseAlarmsPerHour)
@@ -118,6 +120,7 @@ public static class FtExercises
     /// <summary>Lets one client draw a ticket. Returns the mistake, or null.</summary>
     private static string? CheckTicket(GuestProgram program, int bookAddress, int client, Rng random)
     {
+        // The program gets 100 instructions to start up, and then the client's request number 1.
         var cpu = new Cpu(program);
         cpu.Run(until: 100);
         cpu.Take(new LogEntry(EntryKind.Packet, cpu.Executed, [client, 1]));

@@ -133,6 +133,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
 
     protected internal override string? LabelOf(Message message) => message switch
     {
+        // Only an answer has a third word. The first two number the client and its request.
         Packet { Words: [_, _, var answer, ..] } => $"{answer}",
         Packet => "add 1",
         LogEntries { Entries: [{ Kind: EntryKind.Output }] } => null,

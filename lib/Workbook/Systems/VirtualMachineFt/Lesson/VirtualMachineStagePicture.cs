@@ -20,7 +20,7 @@ internal sealed class VirtualMachineStagePicture(FtCluster cluster)
     /// <summary>The address of the counter's table of replies, with a word per client.</summary>
     private const int ReplyTableAddress = 6;
 
-    private static readonly StackView Space = StackView.Row() with { Weight = 1 };
+    private static readonly StackView Spacer = StackView.Row() with { Weight = 1 };
 
     /// <summary>Each computer's latest process. After a crash, it shows what was lost.</summary>
     private readonly Dictionary<NodeId, Hypervisor> _servers =
@@ -46,7 +46,9 @@ internal sealed class VirtualMachineStagePicture(FtCluster cluster)
         }
     }
 
-    /// <summary>The counter in a computer's virtual machine.</summary>
+    /// <summary>
+    /// The counter in a computer's virtual machine: the first word of its memory.
+    /// </summary>
     public static int CounterOf(Hypervisor server) => server.Guest!.Words[0];
 
     /// <summary>Notes a computer's new process, and the steps of its counter.</summary>
@@ -87,7 +89,7 @@ internal sealed class VirtualMachineStagePicture(FtCluster cluster)
         var firstNumber = Math.Max(FirstTicket, highestNumber - StepsShown + 1);
         int[] numbers = [.. Enumerable.Range(firstNumber, StepsShown)];
 
-        var computers = StackView.Row(DrawMachine("s1"), Space with { Weight = 0.5 }, DrawMachine("s2"));
+        var computers = StackView.Row(DrawMachine("s1"), Spacer with { Weight = 0.5 }, DrawMachine("s2"));
         var guests = StackView.Row(DrawGuest(left, numbers), DrawComparison(left, right), DrawGuest(right, numbers));
         var arrows = numbers.Select(number => DrawLogArrow(left, right, number) ?? DrawLogArrow(right, left, number));
         return StackView.Column(
@@ -111,7 +113,10 @@ internal sealed class VirtualMachineStagePicture(FtCluster cluster)
 
     private static string KeyOf(Hypervisor server, int number) => $"{number} on {server.Self}";
 
-    /// <summary>The counter itself remembers only the last number of each client.</summary>
+    /// <summary>
+    /// Reads each client's latest ticket from the guest's memory. The guest keeps no older ones, so
+    /// <see cref="ObserveServer"/> collects them.
+    /// </summary>
     private static IEnumerable<(int Number, Step Step)> ReadLatestSteps(Hypervisor server)
     {
         if (server.Guest is not { } guest) yield break;
@@ -136,7 +141,7 @@ internal sealed class VirtualMachineStagePicture(FtCluster cluster)
         // A ringed ticket comes last, so that it stays in sight.
         var visibleTickets = tickets.OrderBy(ticket => ticket.IsRinged).TakeLast(MaxTickets);
         var pile = StackView.Row(visibleTickets) with { Wraps = true, TurnsOnPhone = true, Weight = 0 };
-        return client == "c1" ? StackView.Row(Space, pile) : StackView.Row(pile, Space);
+        return client == "c1" ? StackView.Row(Spacer, pile) : StackView.Row(pile, Spacer);
     }
 
     private PanelView DrawGuest(Hypervisor server, int[] numbers)
@@ -162,6 +167,7 @@ internal sealed class VirtualMachineStagePicture(FtCluster cluster)
     {
         if (StepOf(server, number) is not { } step)
         {
+            // The counter has passed this number, so the step came with a clone of the machine.
             var isCopied = server.Guest is not null && number < CounterOf(server);
             return new(isCopied ? $"{number}" : "") { Key = KeyOf(server, number), Hue = Hue.Gray, IsHatched = true };
         }
@@ -203,6 +209,8 @@ internal sealed class VirtualMachineStagePicture(FtCluster cluster)
         return arrow with { Style = LinkStyle.Dashed, Hue = canArrive ? Hue.Gray : Hue.Bad };
     }
 
-    /// <summary>The client for which a computer has counted, and its role then.</summary>
+    /// <summary>
+    /// One increment of a counter: the client that asked for it, and the computer's role then.
+    /// </summary>
     private sealed record Step(int Client, FtRole Role);
 }

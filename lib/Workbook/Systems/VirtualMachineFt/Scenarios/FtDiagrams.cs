@@ -22,7 +22,7 @@ public static class FtDiagrams
     public static Story DrawLockStep(this FtCluster pair, long first = 0)
     {
         var sides = FindSides(pair);
-        var end = sides.Min(side => side.Last);
+        var end = sides.Min(side => side.LastInstruction);
         if (first > end)
             throw new ArgumentException($"Both machines have executed {end:N0} instructions; begin before that.");
 
@@ -38,7 +38,7 @@ public static class FtDiagrams
         var secondInput = inputInstructions.Count > 1 ? inputInstructions[1] : firstInput + 1;
         long[] wantedInstructions = [firstInput - 1, firstInput, secondInput, end - 1];
         var frames = wantedInstructions
-            .Select(instruction => Math.Clamp(instruction, sides[0].First, end))
+            .Select(instruction => Math.Clamp(instruction, sides[0].FirstInstruction, end))
             .Distinct()
             .Order()
             .Select(DrawFrame);
@@ -81,10 +81,12 @@ public static class FtDiagrams
     internal static IReadOnlyList<StoryFrame> DrawDivergence(FtCluster pair)
     {
         var inputs = FindSides(pair).SelectMany(side => side.Entries).Where(entry => entry.Kind != EntryKind.Output);
+
+        // An input that both machines took at the same instruction occurs twice, with equal texts.
         var unsharedInputs = inputs.GroupBy(entry => entry.ToString())
             .Where(group => group.Count() == 1)
             .Select(group => group.Single());
-        var end = FindSides(pair).Min(side => side.Last);
+        var end = FindSides(pair).Min(side => side.LastInstruction);
         var firstInstruction = unsharedInputs.Select(entry => entry.At).Append(end).Min();
         return pair.DrawLockStep(firstInstruction).Frames;
     }
@@ -143,7 +145,7 @@ public static class FtDiagrams
     ];
 
     private static IEnumerable<(string Name, string Value)> FormatVariables(Cpu cpu) =>
-        cpu.Program.Own.Select(variable => (variable.Name, FormatWords(cpu, variable.Address, variable.Length)));
+        cpu.Program.Variables.Select(variable => (variable.Name, FormatWords(cpu, variable.Address, variable.Length)));
 
     private static string FormatWords(Cpu cpu, int start, int length) =>
         string.Join(' ', cpu.Words.Slice(start, length).ToArray());

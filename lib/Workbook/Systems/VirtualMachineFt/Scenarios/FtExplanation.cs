@@ -20,6 +20,7 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
             ("who goes live", message => message is TestAndSet or TestAndSetReply or Advertise),
             ("from and to clients", message => message is Packet),
         ],
+        // Each role has a name and a hue.
         State = record => record.Event switch
         {
             PairJoined { Role: FtRole.Primary } => ("primary", 1),
@@ -69,7 +70,7 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
         var server = arrival.Peer;
         var client = arrival.Node;
         var caption = $"{server} answers {client}'s request {RequestNumberOf(packet)} with “{answer}”.";
-        if (IsAnswered(arrival, packet)) caption += $" {client} already has an answer, and ignores this one.";
+        if (IsDuplicateAnswer(arrival, packet)) caption += $" {client} already has an answer, and ignores this one.";
         if (IsOutputUnlogged(arrival)) caption += $" But {server} logs no “Output” entry, so its backup still waits.";
         return caption;
     }
@@ -79,11 +80,13 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
 
     private static int RequestNumberOf(Packet packet) => packet.Words[1];
 
-    private bool IsAnswered(TraceRecord arrival, Packet answer) => FindEarlierArrivals(arrival)
+    private bool IsDuplicateAnswer(TraceRecord arrival, Packet answer) => FindEarlierArrivals(arrival)
         .OfType<Packet>()
         .Any(packet => RequestNumberOf(packet) == RequestNumberOf(answer));
 
-    /// <summary>The grade comes from a primary that has logged inputs, but no output.</summary>
+    /// <summary>
+    /// Whether an answer is a grade from a primary that has logged inputs, but no output.
+    /// </summary>
     private bool IsOutputUnlogged(TraceRecord answer)
     {
         if (program != Programs.Homework) return false;
@@ -97,7 +100,9 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
         return loggedEntries.Count > 0 && loggedEntries.TrueForAll(entry => entry.Kind != EntryKind.Output);
     }
 
-    /// <summary>Midnight has passed, and the node's log still ends with the homework.</summary>
+    /// <summary>
+    /// Whether midnight has passed while the node's log still ends with the homework.
+    /// </summary>
     private bool IsUngraded(TraceRecord record)
     {
         var midnight = 50.Milliseconds();
@@ -112,7 +117,10 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
         .Where(record => record.Kind == TraceKind.Delivered && record.Node == before.Node)
         .Select(record => record.Message);
 
-    /// <summary>Programs send all 8 words of a packet, and clients send fewer.</summary>
+    /// <summary>
+    /// The answer in a packet, as text; null for a request or another message. The length tells
+    /// them apart: programs send all 8 words of a packet, and the stories' clients send fewer.
+    /// </summary>
     private string? ReadAnswer(Message? message)
     {
         if (message is not Packet packet || packet.Words.Count != Cpu.PacketSize) return null;

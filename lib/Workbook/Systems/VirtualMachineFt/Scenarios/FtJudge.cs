@@ -92,7 +92,7 @@ public static class FtJudge
     /// </summary>
     private static string? DescribeDivergence(InputRecording left, InputRecording right)
     {
-        var commonEnd = Math.Min(left.Last, right.Last);
+        var commonEnd = Math.Min(left.LastInstruction, right.LastInstruction);
         var leftPlayer = left.CreatePlayer();
         var rightPlayer = right.CreatePlayer();
 
@@ -127,5 +127,5 @@ public static class FtJudge
 
     /// <summary>Whether a word belongs to one of the program's variables.</summary>
     private static bool IsInVariable(GuestProgram program, int? word) =>
-        program.Own.Any(variable => word >= variable.Address && word < variable.Address + variable.Length);
+        program.Variables.Any(variable => word >= variable.Address && word < variable.Address + variable.Length);
 }

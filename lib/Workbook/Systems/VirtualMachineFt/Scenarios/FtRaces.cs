@@ -10,8 +10,8 @@ namespace Workbook.VirtualMachineFt;
 public static class FtRaces
 {
     /// <summary>
-    /// One log entry is lost after a quiet time. That must not cost the primary its backup, because
-    /// the primary crashes next.
+    /// One log entry is lost after a quiet time. The primary must not give up on its backup for
+    /// that, because the primary crashes next.
     /// </summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     public static ScenarioRun LostEntryThenCrash(Schedule schedule) => new FtCluster(seed: schedule).Play(pair =>
@@ -19,14 +19,16 @@ public static class FtRaces
         var network = pair.Run.Network;
         pair.Request("c1");
         pair.RunFor(50.Milliseconds());
+
+        // The first entry is held for good, which is the same as losing it.
         network.Hold(held => held.Message is LogEntries && network.Held.Count == 0);
         pair.Request("c2");
         pair.Crash("s1").Ask("c1", "ask").FinishWithoutRestarts();
     });
 
     /// <summary>
-    /// The network is slow for a moment after a quiet time. That must not cost the primary its
-    /// backup either.
+    /// Acknowledgments are late for a moment after a quiet time. The primary must not give up on
+    /// its backup for that, because the primary crashes next.
     /// </summary>
     /// <inheritdoc cref="LostEntryThenCrash"/>
     public static ScenarioRun SlowAck(Schedule schedule) => new FtCluster(Programs.Ledger, schedule).Play(pair =>

@@ -5,7 +5,10 @@ namespace Workbook.VirtualMachineFt;
 
 public sealed partial record FtRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source (a section of the paper, "L4" for lecture 4, or "ours"), the harm
+    /// that it prevents, and a scenario that goes wrong without it.
+    /// </summary>
     public static RuleTable<FtRules> Table { get; } = new("Fault-tolerant virtual machines", isShrunk: false)
     {
         { nameof(HoldOutput), "§2.2",

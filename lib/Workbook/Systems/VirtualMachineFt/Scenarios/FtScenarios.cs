@@ -18,7 +18,10 @@ public static class FtScenarios
         RetryAfter = 60.Milliseconds(),
     };
 
-    /// <summary>This ledger keeps each client's reply at the end of that client's block.</summary>
+    /// <summary>
+    /// A variant of <see cref="Programs.Ledger"/> that keeps its reply to client n in the last word
+    /// of disk block n, instead of in memory.
+    /// </summary>
     private static readonly GuestProgram LedgerWithRepliesOnDisk = Programs.ParseCounter(Programs.Ledger.Text
         .Replace("store g reply+e", "store h block\nstore g block+7\nwrite e\nwait", StringComparison.Ordinal)
         .Replace("load g reply+e", "read e\nwait\nload g block+7", StringComparison.Ordinal));
@@ -32,7 +35,7 @@ public static class FtScenarios
         PlayPlan(Programs.Counter, schedule, rules,
             new OneWayCutFault(4.9.Milliseconds(), 20.Milliseconds(), "s1", "s2"),
             new PlannedPacket(5.Milliseconds(), "c1"),
-            new CrashFault(PickTime(schedule, 5.2, 8), "s1"),
+            new CrashFault(PickTime(schedule, minMs: 5.2, maxMs: 8), "s1"),
             new PlannedPacket(200.Milliseconds(), "c2"));
 
     /// <summary>
@@ -44,7 +47,7 @@ public static class FtScenarios
         var pair = CreatePair(Programs.Homework, schedule, rules, QuickOptions,
         [
             new PlannedPacket(45.Milliseconds(), "c1"),
-            new CrashFault(PickTime(schedule, 45.5, 47.5), "s1"),
+            new CrashFault(PickTime(schedule, minMs: 45.5, maxMs: 47.5), "s1"),
             new PlannedPacket(300.Milliseconds(), "c1"),
         ]);
         return pair.Play(cluster =>
@@ -59,12 +62,12 @@ public static class FtScenarios
     /// <inheritdoc cref="ElevenTwice"/>
     public static ScenarioRun Midnight(Schedule schedule, FtRules? rules = null) =>
         PlayPlan(Programs.Homework, schedule, rules,
-            new PlannedPacket(PickTime(schedule, 49, 49.5), "c1"));
+            new PlannedPacket(PickTime(schedule, minMs: 49, maxMs: 49.5), "c1"));
 
     /// <summary>A client asks what time it is. Nothing fails.</summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static ScenarioRun Stamp(Schedule schedule, FtRules? rules = null) =>
-        PlayPlan(Programs.Stamp, schedule, rules, new PlannedPacket(PickTime(schedule, 1, 9), "c1"));
+        PlayPlan(Programs.Stamp, schedule, rules, new PlannedPacket(PickTime(schedule, minMs: 1, maxMs: 9), "c1"));
 
     /// <summary>
     /// A packet arrives while the program is reading the packet buffer. Nothing fails.
@@ -72,7 +75,7 @@ public static class FtScenarios
     /// <inheritdoc cref="ElevenTwice"/>
     public static ScenarioRun HalfAPacket(Schedule schedule, FtRules? rules = null)
     {
-        var packet = new PlannedPacket(PickTime(schedule, 1, 3), "c1", Data: [42]);
+        var packet = new PlannedPacket(PickTime(schedule, minMs: 1, maxMs: 3), "c1", Data: [42]);
         var pair = CreatePair(Programs.Peek, schedule, rules, QuickOptions, [packet]);
         return pair.Play(cluster => cluster.RunFor(6.Milliseconds()));
     }
@@ -100,7 +103,7 @@ public static class FtScenarios
             RetryAfter = 10.Milliseconds(),
         },
         new PlannedPacket(10.Milliseconds(), "c1"),
-        new CrashFault(PickTime(schedule, 10.6, 13), "s1"),
+        new CrashFault(PickTime(schedule, minMs: 10.6, maxMs: 13), "s1"),
         new PlannedPacket(40.Milliseconds(), "c2"));
 
     /// <summary>The primary dies during a disk operation.</summary>
@@ -108,7 +111,7 @@ public static class FtScenarios
     public static ScenarioRun LostCompletion(Schedule schedule, FtRules? rules = null) =>
         PlayPlan(Programs.Ledger, schedule, rules,
             new PlannedPacket(5.Milliseconds(), "c1"),
-            new CrashFault(PickTime(schedule, 5, 11), "s1"),
+            new CrashFault(PickTime(schedule, minMs: 5, maxMs: 11), "s1"),
             new PlannedPacket(250.Milliseconds(), "c2"));
 
     /// <summary>
@@ -118,7 +121,7 @@ public static class FtScenarios
     /// <inheritdoc cref="ElevenTwice"/>
     public static ScenarioRun Partition(Schedule schedule, FtRules? rules = null)
     {
-        var cutTime = PickTime(schedule, 1, 30);
+        var cutTime = PickTime(schedule, minMs: 1, maxMs: 30);
         (NodeId From, NodeId To)[] cuts = [("s1", "s2"), ("s2", "s1"), ("c1", "s2"), ("c2", "s1")];
         return PlayPlan(Programs.Counter, schedule, rules,
         [
@@ -139,7 +142,7 @@ public static class FtScenarios
         rules,
         new PlannedPacket(5.Milliseconds(), "c1"),
         new SlowLinkFault(7.Milliseconds(), 3.Milliseconds(), "s1", SharedDisk.Id, 400.Milliseconds()),
-        new CrashFault(PickTime(schedule, 7.6, 9), "s1"),
+        new CrashFault(PickTime(schedule, minMs: 7.6, maxMs: 9), "s1"),
         new PlannedPacket(250.Milliseconds(), "c2"),
         new PlannedPacket(500.Milliseconds(), "c1"));
 
@@ -150,7 +153,7 @@ public static class FtScenarios
     public static ScenarioRun Failover(Schedule schedule, FtRules? rules = null) =>
         PlayPlan(Programs.Counter, schedule, rules,
             new PlannedPacket(5.Milliseconds(), "c1"),
-            new CrashFault(PickTime(schedule, 5, 8), "s1"),
+            new CrashFault(PickTime(schedule, minMs: 5, maxMs: 8), "s1"),
             new PlannedPacket(200.Milliseconds(), "c2"));
 
     /// <summary>
@@ -182,6 +185,8 @@ public static class FtScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var program = random.Pick<GuestProgram>([Programs.Counter, Programs.Ledger]);
+
+        // One run in eight uses the variant.
         var keepsRepliesOnDisk = schedule.Seed % 8 == 2;
         if (keepsRepliesOnDisk) program = LedgerWithRepliesOnDisk;
 
