@@ -55,7 +55,9 @@ internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = t
     {
         if (!IsOpen || packet.Connection != id) return null;
 
-        // A late copy of the first packet may have opened the connection again after a reboot.
+        // A late copy of the first packet may open the same connection again at a server that has
+        // rebooted. The two ends then disagree about the server's incarnation, and must close. An
+        // incarnation of 0 means that it is not known yet.
         if (_serverIncarnation == 0) _serverIncarnation = packet.Incarnation;
         if (packet.Incarnation != 0 && packet.Incarnation != _serverIncarnation) Close();
         if (!IsOpen) return null;
@@ -128,7 +130,7 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
 
     /// <summary>
     /// The next request for the leader; null if there is none. Requests wait behind an open sync.
-    /// Otherwise a write could be applied before the reads that came between the two.
+    /// Otherwise, after “sync, read, write”, the write could be applied while the read still waits.
     /// </summary>
     public Request? TakeRequestForLeader()
     {

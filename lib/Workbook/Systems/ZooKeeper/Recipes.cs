@@ -177,7 +177,8 @@ public static class Recipes
     }
 
     /// <summary>
-    /// Waits at a barrier until that many are there (§2.4, double barrier; they begin together).
+    /// Waits until <paramref name="count"/> clients have entered the barrier, so that they begin
+    /// together (§2.4, double barrier).
     /// </summary>
     public static async Task EnterBarrier(this ZooKeeperClient client, string barrier, int count)
     {
@@ -258,7 +259,8 @@ public static class Recipes
             await client.Create($"{root}/{marker}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential);
         var ownName = createReply.Path?[(root.Length + 1)..];
 
-        // If only the reply was lost, the next server may not have the znode yet.
+        // Without a name, the create may still have succeeded, with only its reply lost. The
+        // client's new server must then catch up, so that the listing shows the znode.
         if (ownName is null) await Retry(() => client.Sync());
         while (true)
         {
@@ -281,11 +283,13 @@ public static class Recipes
         }
     }
 
+    /// <summary>A random prefix by which a client recognizes its own znode.</summary>
     private static string CreateMarker(ZooKeeperClient client) =>
         client.ScriptRandom.Next(1 << 30).ToString("x8", CultureInfo.InvariantCulture) + "-";
 
     /// <summary>
-    /// The number at the end of a sequential name. It alone orders a queue, whatever the prefix is.
+    /// The number at the end of a sequential name; −1 if there is none. It alone orders a queue,
+    /// whatever the prefix is.
     /// </summary>
     internal static int SequenceOf(string name)
     {

@@ -40,6 +40,8 @@ internal static class RequestProcessor
                 ? create.Path + parent.NextSequence.ToString("0000000000", CultureInfo.InvariantCulture)
                 : create.Path;
             if (tree[path] is not null) return FailWith(ErrorCode.NodeExists);
+
+            // Only an ephemeral znode has an owner.
             if (parent.Owner != 0) return FailWith(ErrorCode.NoChildrenForEphemerals);
 
             var owner = create.Flags.HasFlag(CreateFlags.Ephemeral) ? session : 0;

@@ -154,6 +154,10 @@ public sealed class ZnodeTree
         UpdateParent(zxid, path, sequence: 0);
     }
 
+    /// <summary>
+    /// Notes in a znode's parent that its children have changed. The parent's sequence number never
+    /// falls, so a <paramref name="sequence"/> of 0 leaves it as it is.
+    /// </summary>
     private void UpdateParent(long zxid, string path, int sequence)
     {
         var parent = ParentOf(path);

@@ -60,6 +60,8 @@ public sealed class ZooKeeperClient(
     private readonly Dictionary<(WatchKind Kind, string Path), List<Watch>> _watches = [];
     private ConnectionNumbers _connectionNumbers = null!;
     private Channel? _channel;
+
+    /// <summary>The index of its current server; −1 before the first connection.</summary>
     private int _serverIndex = -1;
     private long _password;
     private long _lastXid;
@@ -287,6 +289,8 @@ public sealed class ZooKeeperClient(
         _channel = channel;
         _lastHeardAt = Now;
         SendToServer(new Connect(Session, _password, options.SessionTimeout, LastZxidSeen));
+
+        // Give up on this server if it has not accepted the session by then.
         After(options.SessionTimeout / 3, () =>
         {
             if (_channel == channel && State == SessionState.Disconnected) Disconnect();
@@ -367,6 +371,7 @@ public sealed class ZooKeeperClient(
             else if (Now - _lastSentAt >= timeout / 3) SendToServer(new Ping(TakeNextXid()));
         }
 
+        // Check four times per ping interval.
         After(timeout / 12, KeepAlive);
     }
 }

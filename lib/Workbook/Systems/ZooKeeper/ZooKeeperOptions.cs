@@ -36,7 +36,10 @@ public sealed record ZooKeeperOptions
     /// </summary>
     public RaftOptions Raft { get; init; } = new() { TellCommitsAtOnce = true };
 
-    /// <summary>A leader that is cut off leads on, so there is time to ask it for a sync.</summary>
+    /// <summary>
+    /// Options with which a leader that is cut off from the majority does not step down. A scenario
+    /// then has time to ask that old leader for a sync.
+    /// </summary>
     internal static ZooKeeperOptions WithoutCheckQuorum { get; } =
         new() { Raft = new() { TellCommitsAtOnce = true, Rules = RaftRules.Paper } };
 

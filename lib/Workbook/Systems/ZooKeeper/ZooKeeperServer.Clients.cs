@@ -22,10 +22,10 @@ public sealed partial class ZooKeeperServer
     private Instant _leaderKnownAt;
 
     /// <summary>The number of clients that this server serves.</summary>
-    public int Clients => _connectionBySession.Count;
+    public int ClientCount => _connectionBySession.Count;
 
     /// <summary>The number of notifications that this server has sent since it booted.</summary>
-    public int Notifications { get; private set; }
+    public int NotificationCount { get; private set; }
 
     /// <inheritdoc/>
     protected override void Start()
@@ -120,7 +120,8 @@ public sealed partial class ZooKeeperServer
             _channelByPeer[from] = channel;
         }
 
-        // The first reset may be lost, and a follower would then talk to nobody for the whole term.
+        // Repeat the Reset for each packet on a closed channel. If the first one was lost, a
+        // follower would otherwise keep using this channel for the whole term.
         if (!channel.IsOpen) Send(from, new Reset(packet.Connection));
 
         var id = new ConnectionId(from, channel.Id);
@@ -153,7 +154,8 @@ public sealed partial class ZooKeeperServer
     {
         if (connection.IsClosed || connection.Session != 0) return;
 
-        // A session's number is the zxid at which it began.
+        // A session's number is the zxid at which it began. If this server has applied that zxid
+        // and lacks the session, then the session has ended.
         if (Rules.RefuseClosedSessions && LastApplied >= session && !Tree.Sessions.ContainsKey(session))
         {
             connection.Send(new Expired());
@@ -312,7 +314,7 @@ public sealed partial class ZooKeeperServer
     /// </summary>
     private void SendNotifications(IReadOnlyList<(Connection Connection, Notification Event)> events)
     {
-        Notifications += events.Count;
+        NotificationCount += events.Count;
         if (!Rules.NotifyFirst)
         {
             _lateNotifications.AddRange(events);

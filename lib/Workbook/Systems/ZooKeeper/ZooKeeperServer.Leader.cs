@@ -77,7 +77,10 @@ public sealed partial class ZooKeeperServer
             LocalRaft.Read(ReadMode.ReadIndex, isLeader => Send(server, isLeader ? answer() : new Refused(connection)));
     }
 
-    /// <summary>A client hears that its session is over only once that is committed.</summary>
+    /// <summary>
+    /// Answers a client whose session is over or ending. While the committed tree still has the
+    /// session, the leader only refuses the connection, because the end may never be committed.
+    /// </summary>
     private Message RejectGreeting(ConnectionId connection, Connect greeting) =>
         HasSession(Tree, greeting) ? new Refused(connection) : new Revalidated(connection, IsAlive: false);
 
@@ -87,6 +90,7 @@ public sealed partial class ZooKeeperServer
 
     private void BeginSession(ConnectionId connection, Connect greeting)
     {
+        // The shift clears the sign bit.
         var password = (long)(Random.NextUInt64() >> 1);
         var transaction = new CreateSessionTxn(Session: 0, Xid: 0, connection, password, greeting.Timeout);
         var zxid = LogTransaction(result: transaction, entry: transaction);
@@ -96,8 +100,9 @@ public sealed partial class ZooKeeperServer
     }
 
     /// <summary>
-    /// Moves a session to another connection. If several are opening, the client waits for the one
-    /// with the highest number. Among connections without numbers, the last to arrive wins.
+    /// Moves a session to another connection; false if the session is over. Greetings may arrive
+    /// out of order, so the connection with the highest number wins: it is the client's newest.
+    /// Real TCP connections all have the number 0, and among them the last to arrive wins.
     /// </summary>
     private bool TryMoveSession(ConnectionId connection, Connect greeting)
     {
@@ -127,12 +132,16 @@ public sealed partial class ZooKeeperServer
         var entry = Rules.LogResults ? result : new RequestTxn(session, request.Xid, request);
         var zxid = LogTransaction(result, entry);
 
-        // A leader that is handing over logs nothing. The client's later writes must then fail too.
+        // Raft refuses entries while it hands over its leadership. The client's later writes must
+        // not overtake this one, so the leader forgets the connection, and refuses them all.
         if (zxid is null) _leaseBySession[session] = _leaseBySession[session] with { Connection = null };
         else if (request is CloseSession) _leaseBySession.Remove(session);
     }
 
-    /// <summary>Returns the zxid of the new entry; null if Raft refuses it.</summary>
+    /// <summary>
+    /// Logs the entry, and applies the result to the future tree. The two differ only without <see
+    /// cref="ZooKeeperRules.LogResults"/>. Returns the entry's zxid; null if Raft refuses it.
+    /// </summary>
     private long? LogTransaction(Transaction result, Transaction entry)
     {
         var (zxid, _, isLeader) = Propose(entry);

@@ -26,6 +26,10 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
     private readonly List<(long Zxid, Action Action)> _deferredActions = [];
     private readonly bool _hasAllRules = options.Rules == ZooKeeperRules.All;
     private FuzzySnapshot? _snapshot;
+
+    /// <summary>
+    /// The last zxid that the restored snapshot may include; 0 without a restore.
+    /// </summary>
     private long _consistentFromZxid;
 
     private sealed record FuzzySnapshot(long StartZxid, Stack<string> RemainingPaths, Dictionary<string, Znode> Znodes);
@@ -99,8 +103,8 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
     }
 
     /// <summary>
-    /// Never sent, because clients wait at their own server and not at an index of the leader's
-    /// log.
+    /// The base class needs this reply for clients that wait for their entry at the leader. It is
+    /// never sent, because ZooKeeper's clients wait at their own server.
     /// </summary>
     protected override Message NotLeader() => new Expired();
 

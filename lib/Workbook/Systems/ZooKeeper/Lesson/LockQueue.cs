@@ -43,7 +43,10 @@ internal sealed class LockQueue(ZooKeeperCluster cluster)
         if (!_busyClients.Contains(client) || hasWatchFired) _watchedPathByClient.Remove(client);
     }
 
-    /// <summary>Finds two holders whose znodes both exist. No session's end excuses that.</summary>
+    /// <summary>
+    /// Finds two holders whose znodes both exist. A holder whose znode is gone does not count: its
+    /// session has ended without its knowledge, which ZooKeeper allows.
+    /// </summary>
     public Violation? FindTwoHolders(ZnodeTree tree)
     {
         var holders = Holders.Where(client => tree[_grantByClient[client].Path] is not null).ToList();
@@ -52,8 +55,8 @@ internal sealed class LockQueue(ZooKeeperCluster cluster)
     }
 
     /// <summary>
-    /// The click is over when the client has the lock, or waits for another client that has it.
-    /// Only the reader can end that wait.
+    /// Takes or releases the lock for a click. It returns when that is done, or as soon as some
+    /// client holds the lock, because only another click can free it. The answer has no text.
     /// </summary>
     public async Task<string> LockOrUnlock(ZooKeeperClient client)
     {

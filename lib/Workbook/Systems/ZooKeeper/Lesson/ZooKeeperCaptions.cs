@@ -26,6 +26,7 @@ internal sealed class ZooKeeperCaptions(ZooKeeperCluster cluster, LockQueue queu
         return packet.Content switch
         {
             ZooKeeperReply { Data: not null } => $"{name} answers the read from its own copy, without asking anybody.",
+            // Only the queue's znodes have an owner, so this reply confirms a watch on one.
             ZooKeeperReply { Stat.Owner: > 0 } =>
                 $"{record.Peer} need not keep asking: {name} will say when the znode ahead is gone.",
             Notification { Kind: EventKind.Deleted } deletion =>
@@ -54,8 +55,9 @@ internal sealed class ZooKeeperCaptions(ZooKeeperCluster cluster, LockQueue queu
     {
         if (record is not { Kind: TraceKind.Delivered, Message: Packet { Content: GetData } }) return false;
 
+        // A reply would have added a later record to the trace.
         var isLatestRecord = record.Index == cluster.Run.Trace.Total - 1;
-        if (!isLatestRecord || cluster.Server(record.Node).Clients == 0) return false;
+        if (!isLatestRecord || cluster.Server(record.Node).ClientCount == 0) return false;
         return cluster.Run[record.Peer].Process is ZooKeeperClient { OpenRequests: > 1, State: SessionState.Connected };
     }
 

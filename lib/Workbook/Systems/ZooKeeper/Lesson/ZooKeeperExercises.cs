@@ -44,17 +44,17 @@ public static class ZooKeeperExercises
             var owner = cluster["c2"].Session;
             cluster.RunFor(50.Milliseconds());
             var tree = cluster.Server("s1").Tree;
-            var queue = tree.ChildrenOf("/lock")
+            var queuedNames = tree.ChildrenOf("/lock")
                 .OrderBy(SequenceSuffixOf, StringComparer.Ordinal)
                 .ToList();
-            var ownName = queue.Find(name => tree[$"/lock/{name}"]!.Owner == owner);
+            var ownName = queuedNames.Find(name => tree[$"/lock/{name}"]!.Owner == owner);
             var mistake = (hasLock, ownName) switch
             {
                 (false, not null) =>
                     "It gave up, and its znode stays in the line: everybody behind it waits. Delete it.",
                 (true, null) =>
                     "It says that it has the lock, and has no znode any more: the lock came in the instant in which it gave up. Look again before you answer.",
-                (true, _) when ownName != queue[0] => "It says that it has the lock, and somebody is before it.",
+                (true, _) when ownName != queuedNames[0] => "It says that it has the lock, and somebody is before it.",
                 (false, _) when holdTime < 1.5.Seconds() => "The lock was free after 1 s, and it did not notice.",
                 _ => null,
             };
@@ -111,7 +111,7 @@ public static class ZooKeeperExercises
                     $"Seed {seed}: two took item {duplicate}. "
                     + "Delete it first, and use it only when the delete says ok.");
 
-            // The last ones may be on their way to others.
+            // When one client finds no item, the other two may each still be deleting one.
             if (maxItemsLeft > 2 || takenItems.Count < 10)
                 return ExerciseResult.NotYet(
                     $"Seed {seed}: it said that there is none, and {maxItemsLeft} were left. "
@@ -134,6 +134,8 @@ public static class ZooKeeperExercises
             var random = new Rng(seed);
             var tree = new ZnodeTree();
             var log = new List<Transaction>();
+
+            // A session's number is the zxid at which it began, so sessions 1 and 2 come before.
             for (var zxid = 3; zxid < 15; zxid++)
             {
                 var session = random.Next(1, 3);

@@ -75,8 +75,8 @@ public static class ZooKeeperFigures
     /// </summary>
     public static Figure Figure8()
     {
-        var fiveServers = new RouteTable(5);
-        var fourServers = new RouteTable(4);
+        var fiveServers = new RouteTable(servers: 5);
+        var fourServers = new RouteTable(servers: 4);
         var followerFailsAt = 1.Seconds();
         var followerReturnsAt = 2.Seconds();
         var leaderFailsAt = 3.Seconds();
@@ -97,6 +97,7 @@ public static class ZooKeeperFigures
             return isFollowerDown || time >= leaderFailsAt ? fourServers : fiveServers;
         }
 
+        // The wait is negative once the election is over, which counts as no wait.
         TimeSpan GetElectionWait(LoadClient client) =>
             client.Now >= leaderFailsAt ? leaderFailsAt + ElectionDuration - client.Now : TimeSpan.Zero;
     }
@@ -144,10 +145,12 @@ public static class ZooKeeperFigures
         {
             if (isRead) return new Route("read").Wait(wait).To(_servers[client % _servers.Length], ReadCost);
             var cost = (WriteMicroseconds + (WriteMicrosecondsPerServer * _servers.Length)) * 1.Microseconds();
+
+            // The first server leads. With its own copy, this many answers make a majority.
             return new Route("write")
                 .Wait(wait)
                 .To(_servers[0], cost)
-                .ToAll(_servers.Skip(1), cost, _servers.Length / 2);
+                .ToAll(_servers.Skip(1), cost, answers: _servers.Length / 2);
         }
     }
 }

@@ -186,8 +186,10 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
         ZooKeeperReply { Data: { } value } => $"x = {value}",
         ZooKeeperReply { Path: { } path } => $"znode {Recipes.SequenceOf(path)}",
         ZooKeeperReply { Children: not null } => "the queue",
+        // Unlike the queue's znodes, x has no owner. So this answers a write of x.
         ZooKeeperReply { Stat.Owner: 0 } => "done",
         AppendEntries { Entries: [_, ..] } => "copy",
+        // A reply that confirms new entries is drawn without words, and any other is hidden.
         AppendEntriesReply reply => reply.MatchIndex > reply.PrevLogIndex ? "" : null,
         ActiveSessions => null,
         _ => "",
@@ -248,7 +250,10 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
         ? new(ZooKeeperProperties.LinearizableWrites, $"Two clients have the number {number}.")
         : _queue.FindTwoHolders(_picture.Tree);
 
-    /// <summary>The checker speaks of zxids, which the stage does not show.</summary>
+    /// <summary>
+    /// Words the violation anew, because the checker's message names zxids, which the stage does
+    /// not show. Null keeps the message.
+    /// </summary>
     private string? DescribeHarm() => Without switch
     {
         nameof(ZooKeeperRules.ReadsWaitForOwnWrites) =>

@@ -19,7 +19,9 @@ internal sealed class ZooKeeperStagePicture(ZooKeeperCluster cluster, LockQueue 
 
     private static readonly StackView Spacer = StackView.Row() with { Weight = 1 };
 
-    /// <summary>Each server faces the client that starts with it.</summary>
+    /// <summary>
+    /// In this order, each server is drawn below the client that connects to it first.
+    /// </summary>
     private static readonly NodeId[] Servers = ["s2", "s3", "s1"];
 
     /// <summary>The colors of the people's shirts.</summary>
@@ -49,6 +51,7 @@ internal sealed class ZooKeeperStagePicture(ZooKeeperCluster cluster, LockQueue 
 
     private bool IsXUsed => _writeTiles.Count + _readTiles.Count > 0;
 
+    /// <summary>Whether clients have used x, and nobody has asked for the lock yet.</summary>
     private bool IsOnlyAboutX => IsXUsed && _clientByPath.Count == 0;
 
     /// <summary>The client of a session.</summary>
@@ -83,7 +86,10 @@ internal sealed class ZooKeeperStagePicture(ZooKeeperCluster cluster, LockQueue 
             ("1", "lock"), ($"{holders}", holders == 1 ? "holder" : "holders"));
     }
 
-    /// <summary>Most events are pings and heartbeats, after which the last picture holds.</summary>
+    /// <summary>
+    /// Returns the picture. It is cached, because most events are pings and heartbeats, which don't
+    /// change it.
+    /// </summary>
     /// <param name="violation">The violation that has ended the run, if any.</param>
     public StageView Draw(Violation? violation)
     {

@@ -15,6 +15,7 @@ namespace Workbook.ZooKeeper.Real;
 /// <param name="spawn">Runs code beside the server's.</param>
 internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> spawn)
 {
+    /// <summary>A znode's 1 MB of data, and room for the rest of a request.</summary>
     private const int MaxRequestBytes = (1 << 20) + 1024;
     private const int MaxQueuedBytes = 64 << 20;
     private const int InitialBufferBytes = 16 << 10;
@@ -107,6 +108,8 @@ internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> 
             ClientProtocol.Write(_frameContent, pending.Type, pending.Request, reply);
 
         _queuedFrames.WriteFrame(_frameContent);
+
+        // Drop a client that does not read its replies, before they fill the memory.
         if (_queuedFrames.Length > MaxQueuedBytes) socket.Dispose();
         StartSending();
     }

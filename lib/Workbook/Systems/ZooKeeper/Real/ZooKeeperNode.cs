@@ -46,7 +46,7 @@ public sealed class ZooKeeperNode : IDisposable
 {
     private static readonly ZooKeeperOptions GroupOptions = new()
     {
-        MaxRaftState = 16 << 20,
+        MaxRaftState = 16 << 20, // 16 MB
         SnapshotStep = 1000,
         SessionTimeout = 10.Seconds(),
         Raft = new RaftOptions
@@ -171,7 +171,8 @@ public sealed class ZooKeeperNode : IDisposable
             _clientCount++;
             var name = $"client {_clientCount}";
 
-            // The name goes into the log, where all servers read it, even after a restart.
+            // The name goes into the replicated log, so it must be unique among all servers and all
+            // their restarts.
             var client = new WireClient(socket, $"{name} of {UniqueName}", Spawn);
             var greetingTimer = After(GreetingTimeout, () =>
             {
@@ -188,7 +189,7 @@ public sealed class ZooKeeperNode : IDisposable
             }
             catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
             {
-                // It is gone; its session waits for it.
+                // The client is gone. It may resume its session until that times out.
             }
 
             greetingTimer.Cancel();

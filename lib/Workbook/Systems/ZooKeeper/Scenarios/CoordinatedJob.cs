@@ -96,6 +96,7 @@ public static class CoordinatedJob
     /// </summary>
     public static async Task RunCoordinator(ZooKeeperClient client)
     {
+        // The client that creates /mr/c is the coordinator.
         var epoch = await client.WinElection("/mr/c");
         while (client.State != SessionState.Expired)
         {
@@ -111,6 +112,8 @@ public static class CoordinatedJob
 
             // A reduce task needs the output of every map task.
             if (openTasks.Exists(IsMap)) openTasks.RemoveAll(task => !IsMap(task));
+
+            // An idle worker's znode is empty.
             var idleWorkers = taskByWorker.Keys.Where(worker => taskByWorker[worker] == "");
             var unassignedTasks = openTasks.Except(taskByWorker.Values);
             var assignments = new List<Task<ZooKeeperReply>>();

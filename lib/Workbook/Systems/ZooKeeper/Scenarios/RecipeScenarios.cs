@@ -13,7 +13,7 @@ public static class RecipeScenarios
 
     /// <summary>
     /// Three clients meet at a barrier, take locks and win an election in turn. Meanwhile they keep
-    /// moving to other servers, so many replies are lost. So is the first request for a lock.
+    /// moving to other servers, so many replies are lost. The first lock request is lost, too.
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
     public static ScenarioRun LostReplies(Schedule schedule, ZooKeeperRules? rules = null)
@@ -45,7 +45,7 @@ public static class RecipeScenarios
         {
             await client.Sleep(client.ScriptRandom.Next(TimeSpan.Zero, 30.Milliseconds()));
             arrivedCount++;
-            await client.EnterBarrier("/barrier", 3);
+            await client.EnterBarrier("/barrier", count: 3);
             Expect(cluster, arrivedCount == 3, $"{client.Self} passes the barrier before all have arrived");
 
             for (var turn = 0; turn < 3; turn++) await HoldLock(client, isWriter: client.ScriptRandom.Chance(0.5));

@@ -39,6 +39,9 @@ internal sealed class ZnodeHistory
     public bool HasHappened(Notification notification, long sinceZxid)
     {
         if (!_statesByPath.TryGetValue(notification.Path, out var states)) return false;
+
+        // A znode has the zxids of its creation (Czxid), of the last change of its data (Mzxid),
+        // and of the last change among its children (Pzxid).
         return states.Exists(state => notification.Kind switch
         {
             EventKind.Created => state.Znode?.Czxid > sinceZxid,
@@ -63,6 +66,8 @@ internal sealed class ZnodeHistory
     public bool IsCorrectReply(long session, Request request, ZooKeeperReply reply)
     {
         var path = ZooKeeperClient.PathOf(request);
+
+        // A write's reply has the zxid of that write, and a read's the zxid of the state it saw.
         var zxidBefore = request is WriteRequest ? reply.Zxid - 1 : reply.Zxid;
         var errors = FindErrors(request, path, zxidBefore);
         if (!reply.IsOk) return errors.Contains(reply.Error);
@@ -133,6 +138,7 @@ internal sealed class ZnodeHistory
         if (ZnodeAt(ParentOf(path), zxid - 1) is not { } before) return false;
         if (ZnodeAt(ParentOf(path), zxid) is not { } after) return false;
 
+        // The parent's sequence number may stay or grow, but must not fall.
         var nextSequence = Math.Max(before.NextSequence, after.NextSequence);
         var expectedParent = before with { Pzxid = zxid, NextSequence = nextSequence };
         return after == expectedParent;

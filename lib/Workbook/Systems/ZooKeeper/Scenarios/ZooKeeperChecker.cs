@@ -61,7 +61,10 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     /// </summary>
     public int LateEvents { get; private set; }
 
-    /// <summary>Whether replies are checked in full. A missing rule has its own harm.</summary>
+    /// <summary>
+    /// Whether all rules are on. Only then are replies checked against the whole specification, so
+    /// that a run without a rule reports the harm that this rule prevents.
+    /// </summary>
     internal bool HasAllRules { get; set; }
 
     /// <summary>Whether some server has applied the end of the session.</summary>
@@ -126,6 +129,8 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
 
         state.HasJustConnected = false;
         CheckWatches(client, state, reply.Zxid);
+
+        // A failed read sets no watch, except for Exists, which then waits for the creation.
         if (watch is { FiredEvent: null } && (reply.IsOk || request is Exists))
             state.Watches.Add(new(watch, request, reply.Zxid));
     }
@@ -210,6 +215,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
             ReportViolation(ZooKeeperProperties.SessionEnd,
                 $"Session {session} has ended, yet its write to {ChangedPathsOf(transaction)[0]} takes effect");
 
+        // The start and the expiry of a session have xid 0: they are no numbered requests.
         if (xid > 0 && xid <= _lastXidBySession.GetValueOrDefault(session))
             ReportViolation(ZooKeeperProperties.ClientOrder,
                 $"The client's request {xid} takes effect after its request {_lastXidBySession[session]}");
@@ -241,6 +247,8 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     private string? FindMistake(Transaction transaction)
     {
         var path = ChangedPathsOf(transaction).FirstOrDefault() ?? "/";
+
+        // The history does not have this transaction yet, so its newest state is the one before.
         var before = ZnodeAt(path, long.MaxValue);
         return transaction switch
         {

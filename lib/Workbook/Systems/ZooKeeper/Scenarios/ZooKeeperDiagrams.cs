@@ -7,7 +7,7 @@ namespace Workbook.ZooKeeper;
 /// <summary>The labels and colors of messages.</summary>
 internal static class ZooKeeperDiagrams
 {
-    /// <summary>Terms start at gray, because the first colors belong to the messages.</summary>
+    /// <summary>Shifts the colors of Raft's terms past those that the messages use.</summary>
     private const int TermHueOffset = 5;
 
     /// <summary>
@@ -42,7 +42,8 @@ internal static class ZooKeeperDiagrams
             ("a watch fires", message => message is Packet { Content: Notification }),
         ],
         ColorBy = _ => null,
-        State = text => RaftDiagrams.View.State(text) is { } term ? term with { Hue = term.Hue + TermHueOffset } : null,
+        State = record =>
+            RaftDiagrams.View.State(record) is { } term ? term with { Hue = term.Hue + TermHueOffset } : null,
         Describes = ZooKeeperExplanation.Describe,
         IsFatal = _ => true,
     };
@@ -73,6 +74,7 @@ internal static class ZooKeeperDiagrams
         _ => message.GetType().Name,
     };
 
+    /// <summary>Whether a reply says nothing but “ok”, as the reply to a ping does.</summary>
     private static bool IsBareOk(ZooKeeperReply reply) =>
         reply is { IsOk: true, Path: null, Data: null, Stat: null, Children: null };
 

@@ -54,6 +54,7 @@ internal static class ZooKeeperExplanation
         return lastRead is null ? ExplainRead(record) : $"{record.Node} reads “{data}” in {lastRead.Path}.";
     }
 
+    /// <summary>The captions of <see cref="ZooKeeperStories.Ready"/>.</summary>
     public static string? ExplainReady(TraceRecord record, bool keepsOrder) => (record.Kind, ContentOf(record)) switch
     {
         (_, Forward { Request: SetData { Path: "/f2" } }) =>
@@ -76,7 +77,10 @@ internal static class ZooKeeperExplanation
         ? $"{record.Peer} moves to {record.Node}, which lacks a write that {record.Peer} has seen. {record.Node} waits."
         : null;
 
-    /// <summary>The message that tells a follower that the next write is committed.</summary>
+    /// <summary>
+    /// Returns a function that captions the messages from which these followers learn of a new
+    /// commit. <paramref name="write"/> describes the write, and ends the sentence.
+    /// </summary>
     public static Func<TraceRecord, string?> CreateCommitExplainer(
         ZooKeeperCluster cluster, string write, params NodeId[] followers)
     {
@@ -89,6 +93,7 @@ internal static class ZooKeeperExplanation
         };
     }
 
+    /// <summary>The captions of <see cref="ZooKeeperStories.TwoCreates"/>.</summary>
     public static string? ExplainRace(TraceRecord record) =>
         record.Kind == TraceKind.Sent && LastTransactionOf(record) is CreateTxn create
             ? $"{record.Node} finds no {create.Path} in its tree, and logs that {create.Data} creates it."
@@ -102,6 +107,7 @@ internal static class ZooKeeperExplanation
 
     public static string? ExplainSyncAtOldLeader(TraceRecord record) => record switch
     {
+        // The partition is the fault that belongs to no single node.
         { Kind: TraceKind.Fault, Node.Name: null } =>
             "s1, s2 and c1 are cut off. s1 still believes that it leads, while the others elect a leader.",
         { Node.Name: "c2", Message: Packet { Content: ZooKeeperReply { Stat: not null } } } =>
@@ -116,6 +122,7 @@ internal static class ZooKeeperExplanation
         return ExplainWrite(record) ?? ExplainRead(record);
     }
 
+    /// <summary>The captions of <see cref="ZooKeeperStories.FuzzySnapshot"/>.</summary>
     public static string? ExplainSnapshot(TraceRecord record) => record.Event switch
     {
         NodeCrashed => "s3 crashes. It wrote its snapshot during those writes, so the snapshot holds some of them.",
@@ -123,6 +130,7 @@ internal static class ZooKeeperExplanation
         _ => ExplainWrite(record),
     };
 
+    /// <summary>The captions of <see cref="ZooKeeperStories.Deposed"/>.</summary>
     public static string? ExplainDeposed(TraceRecord record, bool showsFiles) => DeliveredContentOf(record) switch
     {
         ZooKeeperReply { Path: "/mr/c" } => $"{record.Node} creates /mr/c, and so becomes the coordinator.",
@@ -133,6 +141,7 @@ internal static class ZooKeeperExplanation
         _ => null,
     };
 
+    /// <summary>The captions of <see cref="ZooKeeperStories.WaiterDies"/>.</summary>
     public static string? ExplainWaiter(TraceRecord record, bool looksAgain) => DeliveredContentOf(record) switch
     {
         Exists when record.Peer == "c3" => "c1 holds the lock. c3 waits, and watches the znode just ahead of its own.",

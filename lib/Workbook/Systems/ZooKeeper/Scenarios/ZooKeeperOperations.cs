@@ -39,8 +39,8 @@ internal sealed class ZooKeeperOperations(Simulation run)
     }
 
     /// <summary>
-    /// Creates an ephemeral znode. Its owner then shows whether the create was refused, or only its
-    /// reply was lost.
+    /// Tries to create the lock's ephemeral znode. The reply may be lost, so the client reads the
+    /// znode's owner to learn who has the lock.
     /// </summary>
     private static async Task<string> TryTakeLock(ZooKeeperClient client)
     {

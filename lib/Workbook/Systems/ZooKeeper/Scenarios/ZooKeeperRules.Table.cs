@@ -6,7 +6,10 @@ namespace Workbook.ZooKeeper;
 
 public sealed partial record ZooKeeperRules
 {
-    /// <summary>Each rule, with a story that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source (a section of the paper, "L9" for lecture 9, or a release), the
+    /// harm that it prevents, and a story that goes wrong without it.
+    /// </summary>
     public static RuleTable<ZooKeeperRules> Table { get; } = new("ZooKeeper", isShrunk: false)
     {
         { nameof(CheckAgainstPending), "§4.1",

@@ -15,7 +15,10 @@ public static class ZooKeeperScenarios
     private static readonly TimeSpan Duration = 3.Seconds();
     private static readonly string[] Paths = ["/a", "/a/b", "/a/c", "/d"];
 
-    /// <summary>A kind that is listed twice is drawn twice as often.</summary>
+    /// <summary>
+    /// The kinds that <see cref="TimedOperation.RunOn"/> turns into requests. A kind that is listed
+    /// twice is drawn twice as often.
+    /// </summary>
     private static readonly string[] OperationKinds =
     [
         "create", "create", "ephemeral", "sequential", "delete", "set", "set", "change", "read", "read", "watch",

@@ -46,6 +46,9 @@ public static class ZooKeeperStories
                 .SetData("/goo", "g1")
                 .RunFor(50.Milliseconds())
                 .DrawFromNow();
+
+            // The snapshot copies one znode per 50 ms, from the last path backwards. So it has just
+            // copied /goo when the writes begin.
             cluster.Invoke<Replica>("s3", server => ((ZooKeeperServer)server.Service).BeginSnapshot())
                 .RunFor(55.Milliseconds());
             cluster.Do("c1", session => Task.WhenAll(
@@ -187,7 +190,7 @@ public static class ZooKeeperStories
             cluster.Do("c2", TakeOverAndWrite).RunFor(50.Milliseconds());
 
             HideReplication(cluster.DrawFromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
-                .Explain(record => ExplainDeposed(record, cluster.Options.Rules.RefuseClosedSessions));
+                .Explain(record => ExplainDeposed(record, showsFiles: cluster.Options.Rules.RefuseClosedSessions));
             foreach (var server in cluster.Servers) cluster.CutOneWay("c1", server);
             cluster.RunFor(1.5.Seconds()).Do("c1", session => WriteState(session, epoch))
                 .RunFor(500.Milliseconds()).Heal().RunFor(500.Milliseconds());
@@ -287,7 +290,7 @@ public static class ZooKeeperStories
 
         cluster.RunFor(200.Milliseconds()).Do("c1", session => session.Leave(firstLockPath!));
         cluster.Run.RunUntil(() => doneCount == waiting, 30.Seconds());
-        return cluster.Up.Sum(server => server.Notifications);
+        return cluster.Up.Sum(server => server.NotificationCount);
     }
 
     internal static ZooKeeperCluster CreateCluster(
