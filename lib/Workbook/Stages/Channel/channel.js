@@ -23,37 +23,42 @@ export function openChannel(output, needsCells) {
   const frame = output.closest("[data-kernel]");
   frame?.querySelector(".wb-no-scripts")?.remove();
   if (frame) return new KernelChannel(frame.dataset.kernel);
-  const page = window.workbookPage, check = output.closest(".wb-check") && page?.openCheck?.(output);
-  return { ...pageChannel(page, needsCells && !check && !output.closest("[data-ran]")), ...check };
+  const page = window.workbookPage;
+  const checkChannel = output.closest(".wb-check") && page?.openCheck?.(output);
+  const waitsForCell = needsCells && !checkChannel && !output.closest("[data-ran]");
+  return { ...openPageChannel(page, waitsForCell), ...checkChannel };
 }
 
 // Calls `show` with the reader's kept choice, now and whenever another tab or a file changes it.
 export function followChoice(channel, question, show) {
-  let shown = null;
-  const look = () => {
+  let shownJson = null;
+  const showIfChanged = () => {
     const choice = channel.choiceFor?.(question);
-    if (JSON.stringify(choice) !== shown) show(choice);
-    shown = JSON.stringify(choice);
+    if (JSON.stringify(choice) !== shownJson) show(choice);
+    shownJson = JSON.stringify(choice);
   };
-  channel.watch?.(look);
-  look();
+  channel.watch?.(showIfChanged);
+  showIfChanged();
 }
 
 // A page has the library. It has the class of a cell only after the reader has run that cell.
-function pageChannel(page, needsCells) {
-  const whyNot = needsCells ? "its class is declared in a cell. Run that cell to make it live."
-    : page?.ask ? "" : "this page can't run .NET. The finished site can.";
+function openPageChannel(page, needsCells) {
+  let whyNot = "";
+  if (needsCells) whyNot = "its class is declared in a cell. Run that cell to make it live.";
+  else if (!page?.ask) whyNot = "this page can't run .NET. The finished site can.";
+
   const starting = "The real system is loading into this page…";
   return { ...page, whyNot, reach: async () => {}, starting, hasLinks: true, searchTimeout: 30_000 };
 }
 
 // The other side is EditorChannel.cs, which explains the signatures.
 class KernelChannel {
-  static longWait = 1000;
-  // Bytes. The kernel takes 64 KB, and the signature needs some of them.
-  static longestQuestion = 65_000;
-  static gone = "its kernel has ended, or runs on another computer. Run the notebook on this computer to make it live.";
-  static away = "this page comes from another computer. Run the notebook on this computer to make it live.";
+  static longWaitMs = 1000;
+  // The kernel takes 64 KB, and the signature needs some of them.
+  static maxQuestionBytes = 65_000;
+  static goneReason =
+    "its kernel has ended, or runs on another computer. Run the notebook on this computer to make it live.";
+  static awayReason = "this page comes from another computer. Run the notebook on this computer to make it live.";
 
   whyNot = "its kernel has not answered yet. If it stays so, run the notebook again.";
   starting = "The kernel is starting the real system…";
@@ -65,19 +70,22 @@ class KernelChannel {
     this.secret = secret;
     this.publicKey = publicKey;
     // A page from elsewhere does not even try: the browser would ask its reader for permission.
-    this.isAway = /^https?:$/.test(location.protocol)
-      && !/^(127\.[\d.]+|\[::1\]|(.+\.)?localhost)$/.test(location.hostname);
-    if (this.isAway) this.whyNot = KernelChannel.away;
+    const isOnWeb = /^https?:$/.test(location.protocol);
+    const isLoopback = /^(127\.[\d.]+|\[::1\]|(.+\.)?localhost)$/.test(location.hostname);
+    this.isAway = isOnWeb && !isLoopback;
+    if (this.isAway) this.whyNot = KernelChannel.awayReason;
   }
 
   async reach() {
-    if (!this.isAway) this.whyNot = await this.post("hello", "").then(() => "", () => KernelChannel.gone);
+    if (!this.isAway) this.whyNot = await this.post("hello", "").then(() => "", () => KernelChannel.goneReason);
   }
 
   async ask(topic, question, tell) {
-    if (new Blob([question]).size > KernelChannel.longestQuestion) throw new Error("This is too long for the kernel: shorten it.");
+    if (new Blob([question]).size > KernelChannel.maxQuestionBytes)
+      throw new Error("This is too long for the kernel: shorten it.");
+
     const stopper = new AbortController();
-    const timer = setTimeout(() => tell({ stop: () => stopper.abort() }), KernelChannel.longWait);
+    const timer = setTimeout(() => tell({ stop: () => stopper.abort() }), KernelChannel.longWaitMs);
     const [outcome, text] = await this.post(topic, question, stopper.signal).catch(() => []);
     clearTimeout(timer);
     if (outcome) this.whyNot = "";
@@ -85,26 +93,29 @@ class KernelChannel {
     if (outcome) throw new Error(text);
     if (stopper.signal.aborted)
       throw new Error("You stopped it: if it has an endless loop, fix its code and run its cell again.");
-    this.whyNot = KernelChannel.gone;
+    this.whyNot = KernelChannel.goneReason;
     throw new Error("The kernel does not answer: run the notebook again.");
   }
 
   // Gives [outcome, text], and throws unless the kernel has signed them for this very request.
   async post(topic, question, signal) {
-    const { subtle } = crypto, utf8 = text => new TextEncoder().encode(text);
-    const decode = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0));
-    const encode = bytes => btoa(String.fromCharCode(...new Uint8Array(bytes)));
-    const [hmac, ecdsa] = [{ name: "HMAC", hash: "SHA-256" }, { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" }];
-    const secret = await subtle.importKey("raw", utf8(this.secret), hmac, false, ["sign"]);
-    const publicKey = await subtle.importKey("spki", decode(this.publicKey), ecdsa, false, ["verify"]);
+    const { subtle } = crypto;
+    const toUtf8 = text => new TextEncoder().encode(text);
+    const fromBase64 = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0));
+    const toBase64 = bytes => btoa(String.fromCharCode(...new Uint8Array(bytes)));
+    const hmac = { name: "HMAC", hash: "SHA-256" };
+    const ecdsa = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
+    const secret = await subtle.importKey("raw", toUtf8(this.secret), hmac, false, ["sign"]);
+    const publicKey = await subtle.importKey("spki", fromBase64(this.publicKey), ecdsa, false, ["verify"]);
 
-    const request = `${encode(crypto.getRandomValues(new Uint8Array(16)))}\n${topic}\n${question}`;
-    const proof = encode(await subtle.sign(hmac, secret, utf8(request)));
+    const nonce = toBase64(crypto.getRandomValues(new Uint8Array(16)));
+    const request = `${nonce}\n${topic}\n${question}`;
+    const proof = toBase64(await subtle.sign(hmac, secret, toUtf8(request)));
     // Plain text needs no preflight.
     const response = await fetch(this.url,
       { method: "POST", body: `${proof}\n${request}`, signal, redirect: "error", referrerPolicy: "no-referrer" });
     const [, signature, outcome, text] = /^(.*)\n(.*)\n([^]*)$/.exec(await response.text());
-    if (await subtle.verify(ecdsa, publicKey, decode(signature), utf8(`${proof}\n${outcome}\n${text}`)))
+    if (await subtle.verify(ecdsa, publicKey, fromBase64(signature), toUtf8(`${proof}\n${outcome}\n${text}`)))
       return [outcome, text];
     throw new Error("Another program has answered.");
   }

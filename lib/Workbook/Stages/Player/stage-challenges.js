@@ -26,7 +26,10 @@ export class Challenges {
     this.help = tag("span", { class: "sg-help" });
     this.heading = tag("p", { class: "sg-invitation" }, this.task, this.help);
     // A win from another page or tab may arrive later.
-    stage.channel.watch?.(() => { if (this.all.some(other => !other.isDone && this.isDone(other))) this.draw(); });
+    stage.channel.watch?.(() => {
+      const hasNewWin = this.all.some(challenge => !challenge.isDone && this.isDone(challenge));
+      if (hasNewWin) this.draw();
+    });
   }
 
   // Beside a guess, challenges would look like its answers.
@@ -76,51 +79,82 @@ export class Challenges {
 
   // The solution's first moves set up the scenario. At its first cue, the reader takes over.
   attempt(without) {
-    const { solution, start } = this.current, { firstChance } = this;
+    const { solution, start } = this.current;
+    const { firstChance } = this;
     if (start) return this.stage.begin({ ...start, without });
-    const moves = solution.moves.slice(0, solution.moves.findIndex(([, , cue]) => cue));
+
+    const firstCueIndex = solution.moves.findIndex(([, , cue]) => cue);
+    const moves = solution.moves.slice(0, firstCueIndex);
     this.stage.begin({ ...solution, without, until: firstChance + 1, moves }, firstChance);
   }
 
   // The moments at which the stage stops to say something, as [time, what to say].
   /** @returns {[Ticks, () => object][]} */
   news() {
-    const { stage } = this, { met, stopped, missed } = stage.recording;
-    if (!stage.isLive) return [];
-    /** @type {[Ticks, () => object][]} */
-    const successes = met.map(([at, place]) => ({ at, challenge: this.all[place] }))
-      .filter(({ challenge }) => this.current ? challenge === this.current
-        : stage.script.isOwn && (challenge === this.won || !this.isDone(challenge)))
-      .map(({ at, challenge }) => [at, () => stage.script.isOwn ? this.succeed(challenge) : this.explain(challenge)]);
+    if (!this.stage.isLive) return [];
+
+    const successes = this.findSuccesses();
     if (!successes.length) this.won = null;
+    return [...successes, ...this.findRefusals(), ...this.findMisses()];
+  }
+
+  /** @returns {[Ticks, () => object][]} */
+  findSuccesses() {
+    const { stage } = this;
+    const isNews = challenge => {
+      if (this.current) return challenge === this.current;
+      return stage.script.isOwn && (challenge === this.won || !this.isDone(challenge));
+    };
+    return stage.recording.met
+      .map(([at, index]) => ({ at, challenge: this.all[index] }))
+      .filter(({ challenge }) => isNews(challenge))
+      .map(({ at, challenge }) => [at, () => stage.script.isOwn ? this.succeed(challenge) : this.explain(challenge)]);
+  }
+
+  /** @returns {[Ticks, () => object][]} */
+  findRefusals() {
+    const { stage } = this;
     const rule = this.current?.solution.without;
-    /** @type {[Ticks, () => object][]} */
-    const refusals = stopped.filter(([, place]) => this.all[place] === this.current && stage.script.without !== rule)
+    return stage.recording.stopped
+      .filter(([, index]) => this.all[index] === this.current && stage.script.without !== rule)
       .map(([at, , sentence]) => [at, () => ({
-        small: `The rule “${stage.data.rules.find(([name]) => name === rule)[1]}” has stopped you.`,
+        small: `The rule “${this.findRule(rule).words}” has stopped you.`,
         sentence,
         offers: [["Switch it off and repeat my moves", () => stage.switchOff(rule)], stage.goOn],
         isEnding: true,
       })]);
-    /** @type {[Ticks, () => object][]} */
-    const misses = missed.filter(([at, place]) => this.all[place] === this.current && at > this.firstChance)
+  }
+
+  /** @returns {[Ticks, () => object][]} */
+  findMisses() {
+    const { stage } = this;
+    return stage.recording.missed
+      .filter(([at, index]) => this.all[index] === this.current && at > this.firstChance)
       .map(([at, , sentence]) => [at, () => ({
         mood: "step", small: "Too late.", sentence, offers: [["Go back", () => this.goBack(at)], stage.goOn],
       })]);
-    return [...successes, ...refusals, ...misses];
+  }
+
+  findRule(rule) {
+    const [, words, , nameInAtlas] = this.stage.data.rules.find(([name]) => name === rule);
+    return { words, nameInAtlas };
   }
 
   // The time at which the scenario is set up, and the reader takes over.
   get firstChance() {
     const { solution, start } = this.current;
-    return start ? 0 : solution.moves.find(([, , cue]) => cue)[0] - 1;
+    if (start) return 0;
+
+    const [firstCueTime] = solution.moves.find(([, , cue]) => cue);
+    return firstCueTime - 1;
   }
 
   // Takes back the reader's last move before this time, and pauses there.
   /** @param {Ticks} missed */
   goBack(missed) {
-    const { stage } = this, times = stage.script.moves.map(([at]) => at - 1).filter(at => at < missed);
-    const time = Math.max(this.firstChance, ...times);
+    const { stage } = this;
+    const timesBeforeMoves = stage.script.moves.map(([at]) => at - 1).filter(at => at < missed);
+    const time = Math.max(this.firstChance, ...timesBeforeMoves);
     stage.seek(time);
     stage.ask(stage.scriptUntil(time), time + 1, time);
   }
@@ -134,69 +168,94 @@ export class Challenges {
   }
 
   succeed(challenge) {
-    const { stage } = this, next = this.all.find(other => other !== challenge && !this.isDone(other));
+    const { stage } = this;
+    const next = this.all.find(other => other !== challenge && !this.isDone(other));
     challenge.isDone = true;
     if (stage.isToy) this.won = challenge;
     stage.channel.remember(this.keyOf(challenge));
     this.noteFailure(challenge.solution.without);
     this.draw();
+
+    const nextOffers = next ? [["New challenge", () => this.choose(next)]] : [];
     return {
       mood: "success",
       isEnding: true,
       small: stage.broken ? `✓ You did it. ${stage.broken[0]}` : `✓ You managed to ${challenge.goal}.`,
       sentence: challenge.lesson,
-      offers: [...next ? [["New challenge", () => this.choose(next)]] : [], stage.broken ? stage.again : stage.goOn],
+      offers: [...nextOffers, stage.broken ? stage.again : stage.goOn],
     };
   }
 
   // A broken property counts like a win, if the same moves break nothing with all rules on.
   async countFailure() {
-    const { stage } = this, { broken, script, channel, now } = stage;
+    const { stage } = this;
+    const { broken, script, channel, now } = stage;
     if (!broken || !script.isOwn || !script.without || !channel.noteFailure || script === this.counted) return;
     this.counted = script;
-    const guarded = stage.question({ ...script, without: "", until: now }, now);
-    const answer = await channel.ask("segment", guarded, () => {}).catch(() => null);
+    const questionWithAllRules = stage.question({ ...script, without: "", until: now }, now);
+    const answer = await channel.ask("segment", questionWithAllRules, () => {}).catch(() => null);
     if (answer && !JSON.parse(answer).broken) this.noteFailure(script.without);
   }
 
   // Lights the dot of a rule in the site's atlas of failures.
   noteFailure(rule) {
-    if (rule) this.stage.channel.noteFailure?.(this.stage.data.rules.find(([name]) => name === rule)[3]);
+    if (rule) this.stage.channel.noteFailure?.(this.findRule(rule).nameInAtlas);
   }
 
   keyOf(challenge) { return `${this.stage.name}: ${challenge.goal}`; }
 
-  isDone(challenge) { return challenge.isDone ||= Boolean(this.stage.channel.remembers?.(this.keyOf(challenge))); }
+  isDone(challenge) {
+    challenge.isDone ||= Boolean(this.stage.channel.remembers?.(this.keyOf(challenge)));
+    return challenge.isDone;
+  }
 
   draw() {
-    const { stage, current } = this, { guide, people } = stage;
     this.skipsStory ||= this.all.some(challenge => this.isDone(challenge));
     this.wereHeldBack = this.areHeldBack;
-    this.root.hidden = this.wereHeldBack && guide.all.length < 2;
+    this.root.hidden = this.wereHeldBack && this.stage.guide.all.length < 2;
+    this.drawLists();
+    this.drawHeading();
+  }
+
+  drawLists() {
+    const { stage, current } = this;
+    const { guide, people } = stage;
     const challenges = stage.canLive && !this.wereHeldBack ? this.all : [];
     const list = challenges.length ? this.list : "scenarios";
-    const item = (text, isChosen, onclick, isDone = false) => h("button", {
+    const drawItem = (text, isChosen, onclick, isDone = false) => h("button", {
       type: "button", class: isDone ? "sg-done" : null, "aria-pressed": String(isChosen), onclick,
     }, isDone && h("span", { class: "sg-unseen" }, "✓ "), people.inText(text));
     const tabs = [
-      guide.all.length > 1 && item("Scenarios", list === "scenarios", () => this.showList("scenarios")),
-      challenges.length > 0 && item("Can you…", list === "challenges", () => this.showList("challenges")),
+      guide.all.length > 1 && drawItem("Scenarios", list === "scenarios", () => this.showList("scenarios")),
+      challenges.length > 0 && drawItem("Can you…", list === "challenges", () => this.showList("challenges")),
     ];
-    patch(this.root, h("div", {},
-      h("div", { class: "sg-tabs" }, tabs,
-        guide.all.length === 1 && h("button", { type: "button", class: "sg-again", onclick: () => this.returnToStory() },
-          stage.isSmall ? "Back to the run in the text" : "Tell the story again")),
-      list === "challenges" && h("div", { class: "sg-challenges" }, challenges.map(challenge =>
-        item(`${challenge.goal}?`, challenge === current, () => this.choose(challenge), this.isDone(challenge)))),
-      list === "scenarios" && guide.all.length > 1 && h("div", { class: "sg-scenarios" }, guide.all.map(scenario =>
-        item(scenario.title, scenario === guide.latest, () => guide.go(scenario, 0))))).children);
+    const storyButton = guide.all.length === 1 && h("button",
+      { type: "button", class: "sg-again", onclick: () => this.returnToStory() },
+      stage.isSmall ? "Back to the run in the text" : "Tell the story again");
 
+    const drawChallenge = challenge =>
+      drawItem(`${challenge.goal}?`, challenge === current, () => this.choose(challenge), this.isDone(challenge));
+    const drawScenario = scenario => drawItem(scenario.title, scenario === guide.latest, () => guide.go(scenario, 0));
+    const content = h("div", {},
+      h("div", { class: "sg-tabs" }, tabs, storyButton),
+      list === "challenges" && h("div", { class: "sg-challenges" }, challenges.map(drawChallenge)),
+      list === "scenarios" && guide.all.length > 1 && h("div", { class: "sg-scenarios" }, guide.all.map(drawScenario)));
+    patch(this.root, content.children);
+  }
+
+  drawHeading() {
+    const { stage, current } = this;
+    const { guide, people } = stage;
     this.heading.classList.toggle("sg-chosen", Boolean(current));
     // A stage with scenarios invites its reader when free play begins.
     this.heading.hidden = stage.canLive && !current && guide.all.length > 0;
     const invitation = stage.canLive ? stage.invitation : `This is a recording, because ${stage.channel.whyNot}`;
-    this.task.replaceChildren(...!current ? [invitation]
-      : [tag("b", {}, `Can you ${people.inText(current.goal)}?`), ` ${this.hasHint ? people.inText(current.hint) : ""} `]);
+    if (current) {
+      const hint = this.hasHint ? people.inText(current.hint) : "";
+      this.task.replaceChildren(tag("b", {}, `Can you ${people.inText(current.goal)}?`), ` ${hint} `);
+    } else {
+      this.task.replaceChildren(invitation);
+    }
     // The goal comes alone. The hint comes on request, and only then the solution.
     const help = this.hasHint ? ["Show me", () => stage.begin(current.solution)] : ["Hint", () => this.showHint()];
     showButtons(this.help, current ? [help] : [], stage.controls.say);

@@ -3,7 +3,8 @@ import { ticksPerMs, writeScript } from "./stage-recording.js";
 /** @import { Stage } from "./stage.js" */
 
 // The sentences with their offers, the switch of a rule, and the bar of controls under the picture.
-function clockText(ticks) {
+
+function writeClockTime(ticks) {
   const ms = ticks / ticksPerMs;
   if (ms > 0 && ms < 0.9995) return `${(1000 * ms).toFixed(0)} µs`;
   if (ms < 1000) return `${ms.toFixed(ms > 0 && ms < 100 ? 1 : 0)} ms`;
@@ -12,20 +13,32 @@ function clockText(ticks) {
 
 // Shows buttons for [text, action] pairs. It keeps them while the texts stay the same, and it
 // never drops the keyboard's focus.
-export function showButtons(place, offers, fallback) {
-  const texts = offers.map(([text]) => text).join("\n"), focused = document.activeElement;
-  place.offers = offers;
-  if (place.texts === texts) return;
-  const hadFocus = place.contains(focused), focusedText = place.texts?.split("\n")[[...place.children].indexOf(focused)];
-  place.texts = texts;
-  place.replaceChildren(...offers.map(([text], at) => button(text, event => place.offers[at][1](event))));
-  const same = place.children[offers.findIndex(([text]) => text === focusedText)];
-  if (hadFocus) (same ?? place.firstChild ?? fallback).focus({ preventScroll: true });
+export function showButtons(container, offers, fallback) {
+  const texts = offers.map(([text]) => text).join("\n");
+  const focusedElement = document.activeElement;
+  container.offers = offers;
+  if (container.texts === texts) return;
+
+  const hadFocus = container.contains(focusedElement);
+  const focusedIndex = [...container.children].indexOf(focusedElement);
+  const focusedText = container.texts?.split("\n")[focusedIndex];
+  const takeOffer = (index, event) => {
+    const [, action] = container.offers[index];
+    action(event);
+  };
+  container.texts = texts;
+  container.replaceChildren(...offers.map(([text], index) => button(text, event => takeOffer(index, event))));
+  if (!hadFocus) return;
+
+  const sameButton = container.children[offers.findIndex(([text]) => text === focusedText)];
+  const nextFocus = sameButton ?? container.firstChild ?? fallback;
+  nextFocus.focus({ preventScroll: true });
 }
 
 // A bar with the bytes of a download beside it. It is hidden while there is none.
-function meter() {
-  const bar = tag("progress", { "aria-label": "Download" }), amount = tag("span", {});
+function createDownloadMeter() {
+  const bar = tag("progress", { "aria-label": "Download" });
+  const amount = tag("span", {});
   const root = tag("p", { class: "sg-small sg-download", hidden: "" }, bar, amount);
   root.show = download => {
     root.hidden = !download || download.share === 1;
@@ -44,37 +57,42 @@ export class Controls {
   constructor(stage) {
     this.stage = stage;
     // A toy has no time, and hides these.
-    const timed = { class: "sg-timed" };
+    const timedOnly = { class: "sg-timed" };
     this.outcome = tag("p", { class: "sg-outcome" });
+    // The line above the sentence: a headline, or the sentence before.
     this.small = tag("p", { class: "sg-small sg-before" });
     this.sentence = tag("p", { class: "sg-sentence", "aria-live": "off" });
-    this.meter = meter();
+    this.meter = createDownloadMeter();
     this.say = tag("div", { class: "sg-say", tabindex: -1 }, this.outcome, this.small, this.sentence, this.meter);
     this.offers = tag("div", { class: "sg-offers", role: "group" });
+
     this.play = button("", () => this.togglePlay(), { class: "sg-play sg-timed" });
     this.slider = tag("input", {
       type: "range", min: 0, step: "any", "aria-label": "Time",
-      oninput: () => stage.seek(stage.recording.toRun(+this.slider.value)),
+      oninput: () => stage.seek(stage.recording.toRun(Number(this.slider.value))),
     });
     this.marks = tag("span", { class: "sg-marks" });
     this.clock = tag("span", { class: "sg-clock sg-timed", ...literal });
+
     this.rules = tag("select", { "aria-label": "Rules", onchange: () => stage.switchOff(this.rules.value) },
       tag("option", { value: "" }, "All rules on"),
       ...stage.data.rules.map(([name, words]) => tag("option", { value: name }, `Off: ${words}`)));
     this.rule = tag("div", { class: "sg-rule" });
+
     this.moves = tag("div", { class: "sg-moves", role: "group", "aria-label": "Links and messages" });
     this.drawer = tag("div", { class: "sg-drawer" });
-    this.more = tag("div", { class: "sg-more", hidden: "" }, tag("div", { class: "sg-tools" },
-      button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}` }), timed),
+    const tools = tag("div", { class: "sg-tools" },
+      button("Another seed", () => this.tryNextSeed(), timedOnly),
       button("Share this run", () => this.share()),
-      button("Replay step by step", () => this.showReplay(), timed)), this.drawer, this.moves);
-    this.opener = button("More", () => {
-      if (this.more.toggleAttribute("hidden")) return stage.draw();
-      stage.play(false);
-      this.more.firstElementChild.scrollIntoView({ block: "nearest" });
-    });
-    this.bar = tag("div", { class: "sg-controls" }, this.play, button("Step", () => stage.step(1), timed),
-      tag("span", { class: "sg-time sg-timed" }, this.marks, this.slider), this.clock,
+      button("Replay step by step", () => this.showReplay(), timedOnly));
+    this.more = tag("div", { class: "sg-more", hidden: "" }, tools, this.drawer, this.moves);
+    this.opener = button("More", () => this.toggleMore());
+
+    this.bar = tag("div", { class: "sg-controls" },
+      this.play,
+      button("Step", () => stage.step(1), timedOnly),
+      tag("span", { class: "sg-time sg-timed" }, this.marks, this.slider),
+      this.clock,
       tag("span", { class: "sg-tools" }, button("Start over", () => stage.startOver()), this.rules, this.opener));
   }
 
@@ -83,6 +101,19 @@ export class Controls {
   togglePlay() {
     if (this.isAtEnding) this.stage.seek(0);
     this.stage.play(!this.stage.isRunning);
+  }
+
+  toggleMore() {
+    const isHidden = this.more.toggleAttribute("hidden");
+    if (isHidden) return this.stage.draw();
+
+    this.stage.play(false);
+    this.more.firstElementChild.scrollIntoView({ block: "nearest" });
+  }
+
+  tryNextSeed() {
+    const { script } = this.stage;
+    this.stage.begin({ ...script, seed: String(BigInt(script.seed) + 1n) });
   }
 
   // The recording or the script has changed.
@@ -98,43 +129,62 @@ export class Controls {
 
   // One rule has a switch of its own: the one that is off, or was off last.
   showRule() {
-    const { stage } = this, { without } = stage.newest;
+    const { stage } = this;
+    const { without } = stage.newest;
     this.rules.value = without;
     this.switched = stage.data.rules.find(([name]) => name === without) ?? this.switched;
     const [name, words, harm] = this.switched ?? [];
-    patch(this.rule, name ? [h("label", {}, h("input", {
-      type: "checkbox", role: "switch", checked: !without,
-      onchange: () => stage.canLive ? stage.switchOff(without ? "" : name) : this.showRule(),
-    }), h("span", {}, h("b", {}, without ? "Rule off: " : "Rule on: "), words,
-      without && h("small", {}, ` Now this can happen: ${stage.people.inText(harm)}.`))),
-    ...without ? [h("p", { class: "sg-attempt" }, "A first attempt: one rule is missing.")] : []] : []);
+    if (!name) return patch(this.rule, []);
+
+    const toggleRule = () => {
+      if (stage.canLive) stage.switchOff(without ? "" : name);
+      else this.showRule();
+    };
+    const warning = without && h("small", {}, ` Now this can happen: ${stage.people.inText(harm)}.`);
+    const ruleSwitch = h("label", {},
+      h("input", { type: "checkbox", role: "switch", checked: !without, onchange: toggleRule }),
+      h("span", {}, h("b", {}, without ? "Rule off: " : "Rule on: "), words, warning));
+    const attemptNote = h("p", { class: "sg-attempt" }, "A first attempt: one rule is missing.");
+    patch(this.rule, without ? [ruleSwitch, attemptNote] : [ruleSwitch]);
   }
 
   draw({ small = "", sentence, offers = [], mood = "", download, outcome }) {
-    const { stage } = this, { people } = stage;
-    const write = (place, text) => patch(place, h("p", {}, withBold(people.inText(text))).children);
-    const named = offer => [people.inText(offer[0]), offer[1]];
+    const { stage } = this;
+    const { people } = stage;
+    const showText = (container, text) => patch(container, h("p", {}, withBold(people.inText(text))).children);
+    const nameOffer = ([text, action]) => [people.inText(text), action];
     if (stage.root.dataset.mood !== mood) stage.root.dataset.mood = mood;
     // In a verdict or a step, the first line is the headline. Otherwise it has been read out before.
-    this.outcome.ariaLive = this.small.ariaLive = mood ? this.sentence.ariaLive : "off";
+    const ariaLive = mood ? this.sentence.ariaLive : "off";
+    this.small.ariaLive = ariaLive;
+    this.outcome.ariaLive = ariaLive;
     setText(this.outcome, people.inText(outcome?.text ?? ""));
     this.outcome.classList.toggle("sg-correct", Boolean(outcome?.isRight));
-    if (small !== this.said?.small) write(this.small, small);
-    if (sentence !== this.said?.sentence) write(this.sentence, sentence);
+    if (small !== this.said?.small) showText(this.small, small);
+    if (sentence !== this.said?.sentence) showText(this.sentence, sentence);
     this.said = { small, sentence };
     this.meter.show(download);
     this.offers.ariaLabel = mood === "guess" ? this.sentence.textContent : null;
-    showButtons(this.offers, offers.map(named), this.say);
-    setText(this.play, this.isAtEnding ? "Again" : stage.isRunning ? "Pause" : "Play");
-    setText(this.clock, this.slider.ariaValueText = clockText(stage.now));
+    showButtons(this.offers, offers.map(nameOffer), this.say);
+
+    const playText = stage.isRunning ? "Pause" : "Play";
+    setText(this.play, this.isAtEnding ? "Again" : playText);
+    const timeText = writeClockTime(stage.now);
+    this.slider.ariaValueText = timeText;
+    setText(this.clock, timeText);
     this.slider.value = stage.recording.toShown(stage.now);
+
     if (!stage.canLive || stage.guide.step) this.more.hidden = true;
     this.opener.hidden = !stage.canLive;
     this.rules.hidden = !stage.canLive || !stage.data.rules.length;
     this.opener.ariaExpanded = !this.more.hidden;
-    if (!this.more.hidden) showButtons(this.moves, this.allMoves().map(stage.offer, stage).map(named), this.play);
+    if (this.more.hidden) return;
+
+    const moveOffers = this.allMoves().map(move => stage.offer(move));
+    showButtons(this.moves, moveOffers.map(nameOffer), this.play);
   }
 
+  // The arrow keys step through the run.
   key(event) {
     const direction = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
     if (!direction || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey) return;
@@ -146,23 +196,29 @@ export class Controls {
 
   // Links and messages are hard to hit with a finger, and a keyboard can't reach them at all.
   allMoves() {
-    const { stage } = this, flights = stage.isPlaying ? [] : stage.recording.underWay(stage.now);
+    const { stage } = this;
+    const flights = stage.isPlaying ? [] : stage.recording.underWay(stage.now);
     const links = [...stage.picture.network.links.values()];
-    return [...flights.flatMap(stage.movesFor, stage), ...links.map(({ move }) => move())]
-      .filter(move => stage.allows(move));
+    const messageMoves = flights.flatMap(flight => stage.movesFor(flight));
+    const linkMoves = links.map(link => link.move());
+    return [...messageMoves, ...linkMoves].filter(move => stage.allows(move));
   }
 
   // The run so far as a replay. The picture follows its steps.
   async showReplay() {
-    const { stage, drawer } = this, waiting = tag("p", {}, "The run is being repeated, event by event…");
+    const { stage, drawer } = this;
+    const statusLine = tag("p", {}, "The run is being repeated, event by event…");
     stage.play(false);
-    const download = meter();
-    const hear = wait => wait?.stop ? waiting.append(" ", button("Stop", wait.stop)) : download.show(wait);
-    drawer.replaceChildren(waiting, download);
+    const download = createDownloadMeter();
+    const onWait = wait => {
+      if (wait?.stop) statusLine.append(" ", button("Stop", wait.stop));
+      else download.show(wait);
+    };
+    drawer.replaceChildren(statusLine, download);
     try {
       const question = stage.question(stage.script, Math.floor(stage.now));
-      const [html, start] = JSON.parse(await stage.channel.ask("replay", question, hear));
-      if (!waiting.isConnected) return;
+      const [html, start] = JSON.parse(await stage.channel.ask("replay", question, onWait));
+      if (!statusLine.isConnected) return;
       drawer.replaceChildren(document.createRange().createContextualFragment(html));
       const { replay } = drawer.querySelector(".wb-replay");
       replay.go(replay.count - 1);
@@ -170,22 +226,29 @@ export class Controls {
     } catch (error) {
       if (!stage.canLive) return stage.fallBack();
       download.remove();
-      setText(waiting, `The replay could not be made. ${error.message} `);
-      if (error.offer) waiting.append(button(...error.offer(() => this.showReplay())));
+      setText(statusLine, `The replay could not be made. ${error.message} `);
+      if (error.offer) statusLine.append(button(...error.offer(() => this.showReplay())));
     }
   }
 
   async share() {
-    const { stage } = this, text = writeScript(stage.scriptUntil(stage.now), stage.now);
-    const hash = `${stage.address}${encodeURIComponent(text)}`, hasCode = stage.isOwn && stage.channel.hasLinks;
+    const { stage } = this;
+    const text = writeScript(stage.scriptUntil(stage.now), stage.now);
+    const hash = `${stage.address}${encodeURIComponent(text)}`;
+    const hasCode = stage.isOwn && stage.channel.hasLinks;
     const link = hasCode ? await stage.channel.linkWithCode(stage.root, hash) : location.href.split(/[?#]/)[0] + hash;
-    const field = (name, value) =>
+    const createField = (name, value) =>
       tag("label", {}, name, tag("input", { readonly: "", value, onfocus: ({ target }) => target.select() }));
-    this.drawer.replaceChildren(
-      ...stage.channel.hasLinks ? [field(`A link to this run${hasCode ? " and your code" : ""}`, link)] : [],
-      stage.root.closest(".wb-check")
-        ? field("The same run, at the end of the check", `.Play("${text.replace(/ until [^;]*/, "")}")`)
-        : field("The same run in a cell", `new ${stage.type} { Script = "${text}" }`));
+
+    const fields = [];
+    if (stage.channel.hasLinks) fields.push(createField(`A link to this run${hasCode ? " and your code" : ""}`, link));
+    if (stage.root.closest(".wb-check")) {
+      const textWithoutEnd = text.replace(/ until [^;]*/, "");
+      fields.push(createField("The same run, at the end of the check", `.Play("${textWithoutEnd}")`));
+    } else {
+      fields.push(createField("The same run in a cell", `new ${stage.type} { Script = "${text}" }`));
+    }
+    this.drawer.replaceChildren(...fields);
     this.drawer.querySelector("input").focus();
   }
 }

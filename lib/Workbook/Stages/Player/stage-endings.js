@@ -5,8 +5,8 @@ import { writeScript } from "./stage-recording.js";
 /** @import { Script, Ticks } from "./stage-data.js" */
 
 // The reader's milliseconds for repeating what they have seen, and for the run to settle after that.
-const repeatTime = 4000;
-const settleTime = 2500;
+const repeatMs = 4000;
+const settleMs = 2500;
 
 /** @param {Script} script */
 const movesOf = script => writeScript({ ...script, without: "" });
@@ -26,9 +26,10 @@ export class Endings {
 
   // The two runs differ only in their rule.
   get areComparable() {
-    const { before, stage: { script, guide, isToy } } = this;
-    return Boolean(before) && !guide.step && !isToy && script.moves.length > 0
-      && before.script.without !== script.without && movesOf(before.script) === movesOf(script);
+    const { before } = this;
+    const { script, guide, isToy } = this.stage;
+    if (!before || guide.step || isToy || script.moves.length === 0) return false;
+    return before.script.without !== script.without && movesOf(before.script) === movesOf(script);
   }
 
   get areShown() {
@@ -38,23 +39,26 @@ export class Endings {
 
   get speed() {
     const { now, recording } = this.stage;
-    return this.areComparable && now < this.before.now
-      ? Math.max(1, recording.toShown(this.before.now) / repeatTime) : 1;
+    const isRepeating = this.areComparable && now < this.before.now;
+    return isRepeating ? Math.max(1, recording.toShown(this.before.now) / repeatMs) : 1;
   }
 
   // Keeps the stage's run as it stands now.
   keep() {
-    const { stage } = this, { script, now } = stage;
+    const { stage } = this;
+    const { script, now } = stage;
     this.wasDecided = Boolean(stage.broken) || stage.notice?.mood === "success";
-    this.before ??= this.standIn();
+    this.before ??= this.createStandIn();
     Object.assign(this.before, { script, now, recording: stage.recording.upTo(stage.recording.end) });
     this.before.picture.load();
   }
 
-  standIn() {
+  // The stand-in inherits from the stage, but has a picture of its own.
+  createStandIn() {
     const standIn = Object.create(this.stage);
     Object.assign(standIn, { pending: null, wanted: null, chosen: null, isStill: true });
-    const picture = standIn.picture = new Picture(standIn);
+    const picture = new Picture(standIn);
+    standIn.picture = picture;
     standIn.draw = () => { if (!this.root.hidden) picture.draw(""); };
     picture.root.inert = true;
     this.root.append(tag("p", { class: "sg-ending" }), picture.score.root, picture.root);
@@ -62,27 +66,40 @@ export class Endings {
     return standIn;
   }
 
+  // The moment at which the stage stops to compare the endings, as [time, what to say].
   /** @returns {[Ticks, () => object][]} */
   news() {
-    const { stage, before } = this, { recording } = stage;
+    const { stage, before } = this;
+    const { recording } = stage;
     if (!this.wasDecided || !this.areComparable || recording.broken || recording.end < before.now) return [];
-    return [[recording.toRun(recording.toShown(before.now) + settleTime), () => ({
-      small: "These are the same moves.", sentence: recording.linesAt(stage.now)[1],
-      mood: "step", isEnding: true, offers: [stage.goOn],
-    })]];
+
+    const settledAt = recording.toRun(recording.toShown(before.now) + settleMs);
+    const createNotice = () => {
+      const [, sentence] = recording.linesAt(stage.now);
+      return { small: "These are the same moves.", sentence, mood: "step", isEnding: true, offers: [stage.goOn] };
+    };
+    return [[settledAt, createNotice]];
   }
 
   /** @param {Script} script */
   nameOf({ without }) {
-    return without ? `Without “${this.stage.data.rules.find(([name]) => name === without)[1]}”` : "With all rules on";
+    if (!without) return "With all rules on";
+
+    const [, words] = this.stage.data.rules.find(([name]) => name === without);
+    return `Without “${words}”`;
   }
 
   draw() {
     const { stage, before, root, label } = this;
-    root.hidden = label.hidden = !this.areShown;
-    if (root.hidden) return;
+    const isHidden = !this.areShown;
+    label.hidden = isHidden;
+    root.hidden = isHidden;
+    if (isHidden) return;
+
     setText(label, this.nameOf(stage.script));
-    setText(root.firstChild, root.ariaLabel = this.nameOf(before.script));
+    const nameBefore = this.nameOf(before.script);
+    root.ariaLabel = nameBefore;
+    setText(root.firstChild, nameBefore);
     // The first run has gone on, so both pictures show the same moment if they can.
     if (!this.wasDecided) before.now = Math.max(before.now, Math.min(stage.now, before.recording.end));
     before.draw();

@@ -2,7 +2,7 @@ import { h, patch, tag } from "./markup.js";
 /** @import { Stage } from "./stage.js" */
 /** @import { Scenario, Step } from "./stage-data.js" */
 
-const guessQuestion = ({ guess }) => ({ id: guess.question, version: guess.answer });
+const questionOfGuess = ({ guess }) => ({ id: guess.question, version: guess.answer });
 
 // Leads the reader through a scenario, step by step. All its runs have come with the page.
 export class Guide {
@@ -11,7 +11,9 @@ export class Guide {
   // The scenario that was chosen last, also during free play.
   /** @type {Scenario | null} */
   latest = null;
+  // The index of the current step.
   place = 0;
+  // Each step is noted in the channel, so that the reader can come back to it.
   keepsPlace = false;
   // The site listens here, to keep the stage's address up to date.
   onStep = () => {};
@@ -47,19 +49,34 @@ export class Guide {
   get isTelling() { return Boolean(this.step) && (Boolean(this.next) || !this.isWaiting); }
 
   // The move in the picture that leads to the next step; empty for none.
-  get wanted() { return this.isWaiting && this.next?.move || ""; }
+  get wanted() { return (this.isWaiting && this.next?.move) || ""; }
 
   // The name of a rule gives the story away. So it waits until the harm without it has been shown.
   get hidesRule() {
     if (!this.step || this.stage.isSmall) return false;
-    const rules = this.scenario.steps.map(({ run }) => this.stage.data.runs[run][0].without), off = rules[this.place];
-    return off ? !this.isWaiting || rules[this.place + 1] === off : !rules.slice(0, this.place).some(Boolean);
+
+    const missingRules = this.scenario.steps.map(step => this.missingRuleOf(step));
+    const missingRule = missingRules[this.place];
+    if (missingRule) return !this.isWaiting || missingRules[this.place + 1] === missingRule;
+
+    const hasShownHarm = missingRules.slice(0, this.place).some(Boolean);
+    return !hasShownHarm;
   }
 
   // The factor by which the step plays faster than free play would.
   get speed() {
-    const { step, stage: { recording } } = this;
-    return step ? Math.max(1, (recording.toShown(this.until) - recording.toShown(step.since)) / 1000 / step.seconds) : 1;
+    const { step } = this;
+    if (!step) return 1;
+
+    const { recording } = this.stage;
+    const freePlaySeconds = (recording.toShown(this.until) - recording.toShown(step.since)) / 1000;
+    return Math.max(1, freePlaySeconds / step.seconds);
+  }
+
+  /** @param {Step} step */
+  missingRuleOf(step) {
+    const [script] = this.stage.data.runs[step.run];
+    return script.without;
   }
 
   /** @param {Scenario} scenario */
@@ -78,11 +95,12 @@ export class Guide {
   // Goes back to the step at which the reader left the page, if the stage still has it.
   resume() {
     const { channel, name, isSmall } = this.stage;
-    const [, number, title] = /^(\d+) (.*)/.exec(channel.placeIn?.(name)) ?? [], place = Number(number);
-    const scenario = this.all.find(each => each.title === title);
+    const [, number, title] = /^(\d+) (.*)/.exec(channel.placeIn?.(name)) ?? [];
+    const place = Number(number);
+    const scenario = this.all.find(candidate => candidate.title === title);
     if (!isSmall && scenario?.steps[place]) {
       for (const step of scenario.steps.slice(0, place + 1)) {
-        const choice = step.guess && channel.choiceFor(guessQuestion(step));
+        const choice = step.guess && channel.choiceFor(questionOfGuess(step));
         if (choice) this.guesses.set(step, choice[0]);
       }
       this.go(scenario, place);
@@ -107,7 +125,7 @@ export class Guide {
 
   goOn() {
     const { stage, next } = this;
-    if (!next.guess || this.guesses.has(next)) return this.turnTo(this.scenario, this.place + 1, true);
+    if (!next.guess || this.guesses.has(next)) return this.turnTo(this.scenario, this.place + 1, /* isMoving */ true);
     this.isAsking = true;
     stage.play(true);
     stage.picture.clearOfWords();
@@ -116,27 +134,29 @@ export class Guide {
   }
 
   ask() {
-    const { next } = this, { question, choices } = next.guess;
-    const choose = choice => event => {
+    const { next } = this;
+    const { question, choices } = next.guess;
+    const createChooser = choice => event => {
       // The second half of a double click was meant for the button that stood here before.
       if (event.detail > 1) return;
       this.guesses.set(next, choice);
-      this.stage.channel.noteAnswer?.(guessQuestion(next), [choice], choice === next.guess.answer);
+      this.stage.channel.noteAnswer?.(questionOfGuess(next), [choice], choice === next.guess.answer);
       this.goOn();
     };
     // A reader who knows the real system must not answer for that one.
-    const [{ without }] = this.stage.data.runs[next.run];
-    this.told = { headline: without ? "What does this first attempt do?" : "What do you think?", text: question };
+    const headline = this.missingRuleOf(next) ? "What does this first attempt do?" : "What do you think?";
+    this.told = { headline, text: question };
     return {
       mood: "guess", small: this.told.headline, sentence: question,
-      offers: choices.map(choice => [choice, choose(choice)]),
+      offers: choices.map(choice => [choice, createChooser(choice)]),
     };
   }
 
   // How the reader's guess about the told step has turned out.
   get outcome() {
     if (!this.guesses.has(this.told)) return null;
-    const { answer } = this.told.guess, isRight = this.guesses.get(this.told) === answer;
+    const { answer } = this.told.guess;
+    const isRight = this.guesses.get(this.told) === answer;
     return { isRight, text: isRight ? "✓ You guessed right." : `Not quite. The answer: ${answer}` };
   }
 
@@ -146,7 +166,8 @@ export class Guide {
     const { stage } = this;
     this.scenario = null;
     this.isAsking = false;
-    stage.now = stage.freeSince = Math.floor(stage.now);
+    stage.now = Math.floor(stage.now);
+    stage.freeSince = stage.now;
     stage.script = stage.scriptUntil(stage.now);
     stage.recording = stage.recording.upTo(stage.now);
     stage.isPlaying = !stage.isStill;
@@ -165,35 +186,44 @@ export class Guide {
     if (this.isWaiting) this.told = this.step;
     if (this.stage.isSmall) return { mood: "step", sentence: this.step.text, offers: this.smallOffers() };
     const { scenario, place } = this;
-    const [main, other] = this.waysOn();
-    const back = place > 0 && ["Back", () => this.turnTo(scenario, place - 1)];
+    const [mainOffer, secondOffer] = this.waysOn();
+    const backOffer = place > 0 && ["Back", () => this.turnTo(scenario, place - 1)];
     return {
       mood: this.isWaiting ? "step" : "moving", small: this.told.headline, sentence: this.told.text,
-      outcome: this.outcome, offers: [main, back, other].filter(Boolean),
+      outcome: this.outcome, offers: [mainOffer, backOffer, secondOffer].filter(Boolean),
     };
   }
 
   // The offers that lead on from this step, the best one first. A row has room for two of them.
   waysOn() {
     const { stage, scenario, place, next, readOn } = this;
-    const free = stage.canLive && ["Free play", () => this.playFreely()];
-    if (!this.isWaiting) return [["Skip ahead", () => this.turnTo(scenario, place)], free];
-    if (next) return [[next.button, () => this.goOn()], free];
-    const following = this.all[this.all.indexOf(scenario) + 1];
-    const ways = [following && ["Next scenario", () => this.turnTo(following, 0)], readOn && ["Read on", readOn], free]
-      .filter(Boolean);
-    return ways.length ? ways : [["Tell the story again", () => this.turnTo(this.all[0], 0)]];
+    const freePlayOffer = stage.canLive && ["Free play", () => this.playFreely()];
+    if (!this.isWaiting) return [["Skip ahead", () => this.turnTo(scenario, place)], freePlayOffer];
+    if (next) return [[next.button, () => this.goOn()], freePlayOffer];
+    const nextScenario = this.all[this.all.indexOf(scenario) + 1];
+    const offers = [
+      nextScenario && ["Next scenario", () => this.turnTo(nextScenario, 0)],
+      readOn && ["Read on", readOn],
+      freePlayOffer,
+    ].filter(Boolean);
+    return offers.length ? offers : [["Tell the story again", () => this.turnTo(this.all[0], 0)]];
   }
 
+  // The offers of a small stage, which stands inside a text.
   smallOffers() {
     const { stage, scenario } = this;
-    const play = this.isWaiting ? ["Play this run", () => this.go(scenario, 0, true)] : ["Skip ahead", () => this.go(scenario, 0)];
-    return [...stage.isToy || stage.isStill ? [] : [play],
-      ...stage.canLive ? [["Free play", () => this.playFreely()]] : []];
+    const offers = [];
+    if (!stage.isToy && !stage.isStill) {
+      if (this.isWaiting) offers.push(["Play this run", () => this.go(scenario, 0, /* isMoving */ true)]);
+      else offers.push(["Skip ahead", () => this.go(scenario, 0)]);
+    }
+    if (stage.canLive) offers.push(["Free play", () => this.playFreely()]);
+    return offers;
   }
 
   draw() {
-    const steps = this.scenario?.steps ?? [], label = `Step ${this.place + 1} of ${steps.length}`;
+    const steps = this.scenario?.steps ?? [];
+    const label = `Step ${this.place + 1} of ${steps.length}`;
     this.stage.challenges.followStory();
     this.stage.controls.rule.classList.toggle("sg-untold", this.hidesRule);
     this.progress.hidden = steps.length < 2;

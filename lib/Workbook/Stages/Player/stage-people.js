@@ -14,10 +14,12 @@ export class People {
     if (!this.names.size) return descriptions;
     return descriptions.map(({ name, attributes, children, text }) => {
       if (name === "#text") return { name, text: this.inText(text) };
-      const spoken = spokenAttributes.filter(key => attributes?.[key]).map(key => [key, this.inText(`${attributes[key]}`)]);
-      return {
-        name, attributes: { ...attributes, ...Object.fromEntries(spoken) }, children: children && this.inMarkup(children),
-      };
+
+      const newAttributes = { ...attributes };
+      for (const key of spokenAttributes) {
+        if (newAttributes[key]) newAttributes[key] = this.inText(`${newAttributes[key]}`);
+      }
+      return { name, attributes: newAttributes, children: children && this.inMarkup(children) };
     });
   }
 }

@@ -7,7 +7,7 @@ import "../Views/views.js";
 
 // A board that is narrower than this, in pixels, gets the layout for a phone. So does one
 // in an editor's column, where the words of the wide layout would not fit their tiles.
-const narrowBoard = 620;
+const narrowBoardWidth = 620;
 
 // One moment of a recording: the scoreboard, the picture, and the stage's own controls.
 export class Picture {
@@ -32,12 +32,12 @@ export class Picture {
     new ResizeObserver(() => requestAnimationFrame(() => this.measure())).observe(this.root);
     document.fonts.addEventListener("loadingdone", () => this.measure());
     // No observer runs while a page is printed, so the picture gets a width that fits the paper.
-    const fit = width => () => {
+    const createResizer = width => () => {
       stage.root.style.width = width;
       this.measure();
     };
-    addEventListener("beforeprint", fit("640px"));
-    addEventListener("afterprint", fit(""));
+    addEventListener("beforeprint", createResizer("640px"));
+    addEventListener("afterprint", createResizer(""));
   }
 
   // Another run has begun, which may have other machines.
@@ -50,7 +50,8 @@ export class Picture {
   }
 
   stateOf(place) {
-    const { stage } = this, cuts = stage.valueOf(place, "cuts");
+    const { stage } = this;
+    const cuts = stage.valueOf(place, "cuts");
     return {
       look: stage.valueOf(place, "look"), requests: stage.valueOf(place, "requests"), room: this.rooms[place],
       isAlone: cuts.length > 1 && cuts.every((isCut, other) => isCut || other === place),
@@ -72,50 +73,62 @@ export class Picture {
   // Draws each machine once with the longest state in the recording, to find the room for it.
   rehearse(picture) {
     const { recording } = this.stage;
-    const longest = values => values.reduce((most, next) => `${next}`.length > `${most}`.length ? next : most);
+    const findLongest = values =>
+      values.reduce((longest, next) => `${next}`.length > `${longest}`.length ? next : longest);
     this.rooms = [];
     this.rehearsal = recording.machines.map((_, place) => ({
-      look: longest(recording.track(place, "look").map(([, look]) => look)),
-      requests: [[], longest(recording.track(place, "requests").map(([, [, answer]]) => answer))],
+      look: findLongest(recording.track(place, "look").map(([, look]) => look)),
+      requests: [[], findLongest(recording.track(place, "requests").map(([, [, answer]]) => answer))],
     }));
-    this.pen.show(picture, false);
+    this.pen.show(picture, /* isMoving */ false);
     this.rehearsal = null;
     this.findMachines();
   }
 
   findMachines() {
-    const drawn = [...this.pen.root.querySelectorAll(".sg-machine")];
-    const machines = this.stage.recording.machines.map(name => drawn.find(({ dataset }) => dataset.key === name));
+    const machineElements = [...this.pen.root.querySelectorAll(".sg-machine")];
+    const machines = this.stage.recording.machines
+      .map(name => machineElements.find(({ dataset }) => dataset.key === name));
     this.rooms = machines.map((machine, place) =>
       machine?.querySelector(".sg-state").offsetHeight ?? this.rooms[place]);
     this.discs = machines.map(machine => machine?.querySelector(".sg-disc"));
   }
 
-  draw(wanted) {
-    const { stage } = this, { recording, now } = stage;
-    this.wanted = wanted;
-    const frame = recording.frameAt(now), machines = recording.machines.map((_, place) => this.stateOf(place));
-    const shown = [frame, wanted, stage.newest.inputs, stage.isStale, stage.root.dataset.mode,
+  draw(wantedMove) {
+    const { stage } = this;
+    const { recording, now } = stage;
+    this.wanted = wantedMove;
+    const frame = recording.frameAt(now);
+    const machines = recording.machines.map((_, place) => this.stateOf(place));
+    const dependencies = [frame, wantedMove, stage.newest.inputs, stage.isStale, stage.root.dataset.mode,
       ...machines.flatMap(({ look, requests, isAlone }) => [look, requests, isAlone])];
-    if (shown.some((part, place) => part !== this.shown[place]) && this.show(frame)) this.shown = shown;
+    const hasChanged = dependencies.some((part, place) => part !== this.shown[place]);
+    if (hasChanged) {
+      const wasDrawn = this.show(frame);
+      if (wasDrawn) this.shown = dependencies;
+    }
     if (!this.width) return;
     this.discs.forEach((disc, place) => {
       const [since, length] = stage.valueOf(place, "countdown") ?? [0, 0];
-      disc?.style.setProperty("--left", String(length && Math.max(0, 1 - (now - since) / length).toFixed(3)));
+      const shareLeft = length && Math.max(0, 1 - (now - since) / length).toFixed(3);
+      disc?.style.setProperty("--left", String(shareLeft));
     });
-    this.network.draw(wanted);
+    this.network.draw(wantedMove);
   }
 
   // Says whether the picture is on the page, and so could be drawn.
   show({ score, picture, controls }) {
     this.stage.root.dataset.picture = picture.kind;
-    const { pen, stage } = this, width = this.root.clientWidth;
+    const { pen, stage } = this;
+    const width = this.root.clientWidth;
     if (!width) return false;
     const isMoving = !stage.isStill && !this.isResized && width === this.width;
-    pen.isNarrow = width < narrowBoard;
+    pen.isNarrow = width < narrowBoardWidth;
     this.root.classList.toggle("sg-narrow", pen.isNarrow);
-    this.score.show(stage.data.showsScore || !stage.guide.step ? score : null, false);
-    this.controls.show(controls, false);
+
+    const showsScore = stage.data.showsScore || !stage.guide.step;
+    this.score.show(showsScore ? score : null, /* isMoving */ false);
+    this.controls.show(controls, /* isMoving */ false);
     if (width !== this.width) this.rehearse(picture);
     Object.assign(this, { width, isResized: false });
     pen.show(picture, isMoving);
@@ -123,8 +136,10 @@ export class Picture {
     // A link to a machine ends at its shape, and not at its words.
     const centers = this.discs.map(disc => disc && pen.boxOf(disc));
     const boxOf = key => centers[stage.recording.machines.indexOf(key)] ?? pen.boxes.get(key);
-    patch(this.links, pen.links.filter(({ start, end }) => boxOf(start) && boxOf(end))
-      .map(link => linkBetween(link, boxOf(link.start), boxOf(link.end), pen.isNarrow)));
+    const linkPaths = pen.links
+      .filter(({ start, end }) => boxOf(start) && boxOf(end))
+      .map(link => linkBetween(link, boxOf(link.start), boxOf(link.end), pen.isNarrow));
+    patch(this.links, linkPaths);
     this.network.wire(centers, width);
     this.network.things = [...pen.root.querySelectorAll(".sg-disc, .sg-state > *, .sg-asks > *, .sg-tile, .sg-memory")]
       .map(thing => pen.boxOf(thing));
@@ -134,7 +149,8 @@ export class Picture {
   // The words of a step must not lie over what they describe. The page scrolls no further than
   // that needs, so the button stays under the finger.
   clearOfWords() {
-    const board = this.root.parentElement, words = this.stage.controls.say.parentElement;
+    const board = this.root.parentElement;
+    const words = this.stage.controls.say.parentElement;
     const { top, height } = words.getBoundingClientRect();
     if (getComputedStyle(words).position !== "sticky" || top >= board.getBoundingClientRect().bottom) return;
     board.style.scrollMarginBottom = `${height + 2}px`;
@@ -152,8 +168,9 @@ export class Picture {
     // A button may still be gliding to its place.
     this.finishMotions();
     const bottomOf = control => control.getBoundingClientRect().bottom;
-    [...this.root.querySelectorAll("button:not(.sg-disc, .sg-plug), input, [role=button], [role=slider]")]
-      .filter(control => control.getClientRects().length).sort((one, other) => bottomOf(other) - bottomOf(one))[0]
-      ?.scrollIntoView({ block: "nearest", behavior: "instant" });
+    const controls = this.root.querySelectorAll("button:not(.sg-disc, .sg-plug), input, [role=button], [role=slider]");
+    const visibleControls = [...controls].filter(control => control.getClientRects().length);
+    const [lowestControl] = visibleControls.sort((first, second) => bottomOf(second) - bottomOf(first));
+    lowestControl?.scrollIntoView({ block: "nearest", behavior: "instant" });
   }
 }

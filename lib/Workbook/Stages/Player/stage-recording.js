@@ -5,25 +5,27 @@
 export const ticksPerMs = 10000;
 
 // StageRecording.cs has the same numbers.
-const tracks = { look: 0, countdown: 1, requests: 2, cuts: 3 };
-const tracksPerMachine = Object.keys(tracks).length;
+const trackOffsets = { look: 0, countdown: 1, requests: 2, cuts: 3 };
+const tracksPerMachine = Object.keys(trackOffsets).length;
 const fates = { arrives: 0, lost: 1, held: 2 };
 
 // The reader's milliseconds for a labeled message, for a routine one, and for reading a sentence.
 const flightTime = 1100;
 export const routineFlightTime = 350;
 /** @param {string} text */
-const readingTime = text => Math.min(4000, 32 * text.length);
+const readingTimeOf = text => Math.min(4000, 32 * text.length);
 
 // A check's run has no pace of its own. These are the most milliseconds for a lull, and for all of it.
-const longestLull = 900;
-const longestCheck = 27000;
+const maxLullMs = 900;
+const maxCheckMs = 27000;
 // A shorter run plays slower, down to half the speed.
-const shortCheck = 10000;
+const shortCheckMs = 10000;
 
+// A binary search in sorted rows. It gives an index, or -1 if all rows come later.
 /** @param {any[][]} rows @param {number} value */
 function lastAtOrBefore(rows, value, column = 0) {
-  let low = -1, high = rows.length;
+  let low = -1;
+  let high = rows.length;
   while (high - low > 1) {
     const middle = (low + high) >> 1;
     if (rows[middle][column] <= value) low = middle;
@@ -35,7 +37,9 @@ function lastAtOrBefore(rows, value, column = 0) {
 // Follows straight lines between points, from one of their columns to the other.
 /** @param {number[][]} points @param {number} value @param {number} from @param {number} to */
 export function interpolate(points, value, from, to) {
-  const at = Math.max(0, lastAtOrBefore(points, value, from)), left = points[at], right = points[at + 1];
+  const index = Math.max(0, lastAtOrBefore(points, value, from));
+  const left = points[index];
+  const right = points[index + 1];
   if (!right || value <= left[from]) return left[to];
   return left[to] + (right[to] - left[to]) * (value - left[from]) / (right[from] - left[from]);
 }
@@ -44,20 +48,26 @@ export function interpolate(points, value, from, to) {
 /** @param {Segment} segment @returns {[Ticks, Frame][]} */
 function framesOf({ views, frames }) {
   /** @type {object[]} */
-  const whole = [];
+  const resolvedViews = [];
   /** @param {any} value @returns {any} */
-  const resolve = value => Array.isArray(value) ? value.map(resolve) : whole[value?.["#"]] ?? value;
-  for (const view of views)
-    whole.push(Object.fromEntries(Object.entries(view).map(([name, value]) => [name, resolve(value)])));
+  const resolve = value => Array.isArray(value) ? value.map(resolve) : resolvedViews[value?.["#"]] ?? value;
+  for (const view of views) {
+    const properties = Object.entries(view).map(([name, value]) => [name, resolve(value)]);
+    resolvedViews.push(Object.fromEntries(properties));
+  }
   return frames.map(([at, [score, picture, controls]]) =>
-    [at, { score: whole[score], picture: whole[picture], controls: whole[controls] }]);
+    [at, { score: resolvedViews[score], picture: resolvedViews[picture], controls: resolvedViews[controls] }]);
 }
 
 /** @param {number[]} spans @param {number} first @param {number} last */
+const sumSpans = (spans, first, last) => spans.slice(first, last).reduce((sum, span) => sum + span, 0);
+
+// Scales a part of a check's run, so that it plays neither too long nor too briefly.
+/** @param {number[]} spans @param {number} first @param {number} last */
 function fitSpans(spans, first, last) {
-  const length = spans.slice(first, last).reduce((sum, span) => sum + span, 0);
-  const factor = Math.min(longestCheck / length, Math.max(1, shortCheck / length), 2);
-  for (let place = first; place < last; place++) spans[place] *= factor;
+  const length = sumSpans(spans, first, last);
+  const factor = Math.min(maxCheckMs / length, Math.max(1, shortCheckMs / length), 2);
+  for (let index = first; index < last; index++) spans[index] *= factor;
 }
 
 export class Recording {
@@ -104,14 +114,23 @@ export class Recording {
     this.met = segment.met;
     this.stopped = segment.stopped;
     this.missed = segment.missed;
+
     this.lines = [...this.lines.filter(isPast), ...segment.lines];
     this.frames = [...this.frames.filter(isPast), ...framesOf(segment)];
     this.tracks = this.tracks.map(track => track.filter(isPast));
-    for (const [at, track, value] of segment.changes) (this.tracks[track] ??= []).push([at, segment.values[value]]);
-    for (const [key, flight] of this.flights) if (flight.sent >= from) this.flights.delete(key);
+    for (const [at, track, value] of segment.changes) {
+      this.tracks[track] ??= [];
+      this.tracks[track].push([at, segment.values[value]]);
+    }
+
+    for (const [key, flight] of this.flights) {
+      if (flight.sent >= from) this.flights.delete(key);
+    }
     for (const [sender, receiver, number, label, hue, fate, ...points] of segment.flights) {
       /** @type {Flight["path"]} */
-      const path = points.flatMap((at, place) => place % 2 ? [] : [[at, points[place + 1] / 100]]);
+      const path = [];
+      // Times and percents of the way take turns.
+      for (let index = 0; index < points.length; index += 2) path.push([points[index], points[index + 1] / 100]);
       const key = `${sender} ${receiver} ${number}`;
       const ended = fate === fates.held ? Infinity : path[path.length - 1][0];
       this.flights.set(key, {
@@ -127,49 +146,66 @@ export class Recording {
   upTo(time) {
     const copy = Object.assign(Object.create(Recording.prototype), this, { flights: new Map(this.flights) });
     const ending = time < this.end ? { isOver: 0, broken: null } : {};
-    const nothing = { lines: [], views: [], frames: [], changes: [], flights: [] };
-    copy.splice({ ...this, ...ending, ...nothing, from: time + 1, end: time });
+    const emptyContent = { lines: [], views: [], frames: [], changes: [], flights: [] };
+    copy.splice({ ...this, ...ending, ...emptyContent, from: time + 1, end: time });
     return copy;
   }
 
   // Messages take a millisecond and timeouts take hundreds. So the run slows down while a labeled
   // message travels, and while a sentence needs time to be read.
+  // The moments at which something happens cut the run into spans. Each span gets the reader's
+  // milliseconds from the pace, and then grows to what its messages and its sentence need.
   stretch() {
-    const legs = [...this.flights.values()].filter(flight => flight.label).flatMap(({ path }) =>
-      path.slice(1).map(([until, far], leg) => [path[leg][0], until, flightTime * (far - path[leg][1])]));
-    const said = this.lines.map(([at]) => at);
-    const changed = this.ending ? this.tracks.flat().map(([at]) => at) : [];
-    const times = [...new Set([0, this.end, ...said, ...changed, ...legs.flatMap(leg => leg.slice(0, 2))])]
-      .filter(at => at <= this.end).sort((one, other) => one - other);
-    const places = new Map(times.map((at, place) => [at, place]));
+    // A leg is a straight part of a message's path: [since, until, the reader's milliseconds].
+    const labeledFlights = [...this.flights.values()].filter(flight => flight.label);
+    const legs = labeledFlights.flatMap(({ path }) => path.slice(1).map(([until, endShare], index) => {
+      const [since, startShare] = path[index];
+      return [since, until, flightTime * (endShare - startShare)];
+    }));
+    const legTimes = legs.flatMap(([since, until]) => [since, until]);
+    const lineTimes = this.lines.map(([at]) => at);
+    const changeTimes = this.ending ? this.tracks.flat().map(([at]) => at) : [];
+    const times = [...new Set([0, this.end, ...lineTimes, ...changeTimes, ...legTimes])]
+      .filter(at => at <= this.end).sort((left, right) => left - right);
+    const indexByTime = new Map(times.map((at, index) => [at, index]));
     /** @param {Ticks} at */
-    const placeOf = at => places.get(at) ?? times.length - 1;
-    const spans = times.slice(1)
-      .map((at, place) => Math.min(this.ending ? longestLull : Infinity, 1000 * (at - times[place]) / this.pace));
+    const indexOfTime = at => indexByTime.get(at) ?? times.length - 1;
+
+    const maxSpan = this.ending ? maxLullMs : Infinity;
+    const spans = times.slice(1).map((at, index) => Math.min(maxSpan, 1000 * (at - times[index]) / this.pace));
     for (const [since, until, length] of legs) {
-      for (let place = placeOf(since); place < spans.length && times[place] < until; place++)
-        spans[place] = Math.max(spans[place], length * (times[place + 1] - times[place]) / (until - since));
+      for (let index = indexOfTime(since); index < spans.length && times[index] < until; index++)
+        spans[index] = Math.max(spans[index], length * (times[index + 1] - times[index]) / (until - since));
     }
     this.lines.slice(0, -1).forEach(([at, text], line) => {
       // Moves that were made in one pause are a tick apart, and the reader knows them.
-      if (said[line + 1] - at <= 1) return;
-      const [first, last] = [placeOf(at), placeOf(said[line + 1])];
+      if (lineTimes[line + 1] - at <= 1) return;
+      const first = indexOfTime(at);
+      const last = indexOfTime(lineTimes[line + 1]);
       // The introduction stays on the screen under the next sentence, so it holds nothing up.
-      const factor = (line ? readingTime(text) : flightTime)
-        / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
-      for (let place = first; place < last && factor > 1; place++) spans[place] *= factor;
+      const neededTime = line === 0 ? flightTime : readingTimeOf(text);
+      const factor = neededTime / sumSpans(spans, first, last);
+      if (factor > 1) {
+        for (let index = first; index < last; index++) spans[index] *= factor;
+      }
     });
     if (this.ending) {
       // The reaction to a move gets its own time, however long the run before it was.
-      const move = times.filter(at => at <= this.lastMove).length - 1;
-      fitSpans(spans, 0, move);
-      fitSpans(spans, move, spans.length);
+      const moveIndex = times.filter(at => at <= this.lastMove).length - 1;
+      fitSpans(spans, 0, moveIndex);
+      fitSpans(spans, moveIndex, spans.length);
     }
+
     let shown = 0;
-    this.scale = times.map((at, place) => [at, shown += spans[place - 1] ?? 0]);
+    this.scale = [];
+    for (const [index, at] of times.entries()) {
+      shown += spans[index - 1] ?? 0;
+      this.scale.push([at, shown]);
+    }
     this.length = shown;
   }
 
+  // From the run's clock to the reader's. `toRun` goes the other way.
   /** @param {Ticks} time */
   toShown(time) { return interpolate(this.scale, time, 0, 1); }
 
@@ -181,7 +217,7 @@ export class Recording {
    * @param {Machine} machine @param {Kind} kind
    * @returns {[at: Ticks, value: TrackValues[Kind]][]}
    */
-  track(machine, kind) { return this.tracks[tracksPerMachine * machine + tracks[kind]] ?? []; }
+  track(machine, kind) { return this.tracks[tracksPerMachine * machine + trackOffsets[kind]] ?? []; }
 
   /**
    * @template {keyof TrackValues} Kind
@@ -198,9 +234,9 @@ export class Recording {
   // The sentence before the latest, and the latest. A check has its newest detail in place of the first.
   /** @param {Ticks} time */
   linesAt(time) {
-    const at = lastAtOrBefore(this.lines, time);
-    if (this.ending) return [this.details[lastAtOrBefore(this.details, time)]?.[1] ?? "", this.lines[at][1]];
-    return [this.lines[at - 1]?.[1] ?? "", this.lines[at]?.[1] ?? ""];
+    const index = lastAtOrBefore(this.lines, time);
+    if (this.ending) return [this.details[lastAtOrBefore(this.details, time)]?.[1] ?? "", this.lines[index][1]];
+    return [this.lines[index - 1]?.[1] ?? "", this.lines[index]?.[1] ?? ""];
   }
 
   /** @param {Ticks} time */
@@ -216,22 +252,45 @@ export class Recording {
   steps() {
     const flights = [...this.flights.values()].filter(flight => flight.label && flight.ended < Infinity);
     return [0, ...this.lines.map(([at]) => at), ...flights.flatMap(({ sent, ended }) => [sent, ended])]
-      .filter(at => at <= this.end).sort((one, other) => one - other);
+      .filter(at => at <= this.end).sort((left, right) => left - right);
   }
+}
+
+/** @param {Ticks} ticks */
+function writeTicksAsSeconds(ticks) {
+  const seconds = Math.ceil(ticks) / ticksPerMs / 1000;
+  return seconds.toFixed(7).replace(/\.?0+$/, "");
 }
 
 // A script as text, as Stages/StageScript.cs reads it.
 /** @param {Script} script @param {Ticks} [until] */
 export function writeScript({ seed, without, inputs, moves }, until) {
-  const end = until === undefined ? ""
-    : ` until ${(Math.ceil(until) / ticksPerMs / 1000).toFixed(7).replace(/\.?0+$/, "")}s`;
+  const end = until === undefined ? "" : ` until ${writeTicksAsSeconds(until)}s`;
   const rule = without ? [`without ${without}`] : [];
   /** @param {string} value */
-  const escaped = value => value.replace(/[^ -\uffff]|[%;"\\]|^ | $/g, encodeURIComponent);
+  const escapeValue = value => value.replace(/[^ -\uffff]|[%;"\\]|^ | $/g, encodeURIComponent);
   return [
-    `seed ${seed}${end}`, ...rule, ...Object.entries(inputs).map(([name, value]) => `set ${name} ${escaped(value)}`),
+    `seed ${seed}${end}`,
+    ...rule,
+    ...Object.entries(inputs).map(([name, value]) => `set ${name} ${escapeValue(value)}`),
     ...moves.map(([at, move]) => `${at / ticksPerMs}ms ${move}`),
   ].join("; ");
+}
+
+// The moves that every stage knows. Each group is the name of a machine.
+const faultMovePatterns = [
+  /^(?:crash|restart|isolate|reconnect) (\S+)$/,
+  /^(?:cut|heal) (\S+) (\S+)$/,
+  /^(?:lose|hold|release) message \d{1,9} from (\S+) to (\S+)$/,
+];
+
+/** @param {string} move @param {string[]} machines */
+function isFaultAmong(move, machines) {
+  for (const pattern of faultMovePatterns) {
+    const match = pattern.exec(move);
+    if (match) return match.slice(1).every(name => machines.includes(name));
+  }
+  return false;
 }
 
 // The script in a link; null unless the stage knows its rule and each of its moves.
@@ -240,13 +299,11 @@ export function writeScript({ seed, without, inputs, moves }, until) {
  * @returns {Script | null}
  */
 export function readScript(text, { machines, operations, rules }) {
-  const [head, ...parts] = text.split("; "), seed = /^seed (\d{1,18})( until [\d.]+s)?$/.exec(head)?.[1];
+  const [head, ...parts] = text.split("; ");
+  const seed = /^seed (\d{1,18})( until [\d.]+s)?$/.exec(head)?.[1];
   const without = rules.find(name => parts[0] === `without ${name}`) ?? "";
-  const fault =
-    /^(?:(?:crash|restart|isolate|reconnect) (\S+)|(?:cut|heal) (\S+) (\S+)|(?:lose|hold|release) message \d{1,9} from (\S+) to (\S+))$/;
   /** @param {string} move */
-  const isKnown = move => operations.includes(move)
-    || fault.exec(move)?.slice(1).every(name => !name || machines.includes(name));
+  const isKnown = move => operations.includes(move) || isFaultAmong(move, machines);
   if (!seed) return null;
   /** @type {Move[]} */
   const moves = [];
@@ -262,5 +319,5 @@ export function readScript(text, { machines, operations, rules }) {
     if (!move || !isKnown(move)) return null;
     moves.push([Math.round(Number(at) * ticksPerMs), move]);
   }
-  return { seed, without, inputs, moves: moves.sort((one, other) => one[0] - other[0]) };
+  return { seed, without, inputs, moves: moves.sort((left, right) => left[0] - right[0]) };
 }

@@ -11,25 +11,27 @@ import { openChannel } from "../Channel/channel.js";
 /** @import { Flight, Machine, Move, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
 
 // The player. It plays a recording, and turns each move of its reader into a new script, which
-// it sends through its channel (../channel.js). While nobody answers, only the published runs play.
-const prefetchTime = 3000;
-const restAfter = 12000;
-const overdueAfter = 200;
+// it sends through its channel (channel.js). While nobody answers, only the published runs play.
+const prefetchMs = 3000;
+const restAfterMs = 12000;
+const overdueAfterMs = 200;
 
 const howToPlay =
   "Click a machine to crash it, its scissors to cut it off, a link to cut it, or a message to catch it.";
 const howToDelay = "Here you may only delay messages. Click one to hold it, and later to release it.";
-const isHarm = move => /^(crash|isolate|cut|lose) /.test(move);
+const isHarmfulMove = move => /^(crash|isolate|cut|lose) /.test(move);
 const moodsOfEndings = { finished: "success", stuck: "broken", broken: "broken", lesson: "lesson" };
-const badLink = "This link does not describe a run on this stage, so here is the published run.";
+const badLinkSentence = "This link does not describe a run on this stage, so here is the published run.";
 
 // A finger taps, and does not click.
-const forPointer = text => matchMedia("(pointer: coarse)").matches
+const adaptToPointer = text => matchMedia("(pointer: coarse)").matches
   ? text.replace(/\bClick\b/g, "Tap").replace(/\bclick\b/g, "tap") : text;
 
 export class Stage {
+  // Two common offers. An offer is the text of a button and its action.
   goOn = ["Go on", () => this.play(true)];
   again = ["Try again", () => this.startOver()];
+  // The number of the newest question. An answer to an older one is ignored.
   turn = 0;
   /** @type {Script} */
   script;
@@ -76,8 +78,8 @@ export class Stage {
     this.guide.resume();
     // .NET loads from the first touch on, while the published runs play.
     // A cell's code also needs the compiler, which is too much for a finger that only scrolls.
-    const touches = this.isOwn ? ["click"] : ["pointerdown", "input", "click"];
-    for (const touch of touches) root.addEventListener(touch, () => this.warmUp());
+    const touchEvents = this.isOwn ? ["click"] : ["pointerdown", "input", "click"];
+    for (const touch of touchEvents) root.addEventListener(touch, () => this.warmUp());
     root.addEventListener("keydown", event => this.controls.key(event));
     // A screen reader hears the sentences only while its user is at the stage.
     root.addEventListener("focusin", () => { this.controls.sentence.ariaLive = "polite"; });
@@ -93,21 +95,23 @@ export class Stage {
   assemble() {
     const { root, data, guide, picture, controls, challenges, endings } = this;
     root.classList.toggle("sg-toy", this.isToy);
-    root.replaceChildren(tag("div", { class: "sg-frame" },
-      tag("div", { class: "sg-words" },
-        tag("p", { class: "sg-title" }, data.title), guide.progress, challenges.heading,
-        tag("div", { class: "sg-talk" }, controls.say, controls.offers), picture.controls.root, controls.rule, challenges.root),
-      tag("div", { class: "sg-show" },
-        tag("div", { class: "sg-board" }, endings.label, picture.score.root, picture.root), controls.bar)), controls.more);
+    const talk = tag("div", { class: "sg-talk" }, controls.say, controls.offers);
+    const wordsColumn = tag("div", { class: "sg-words" },
+      tag("p", { class: "sg-title" }, data.title), guide.progress, challenges.heading,
+      talk, picture.controls.root, controls.rule, challenges.root);
+    const board = tag("div", { class: "sg-board" }, endings.label, picture.score.root, picture.root);
+    const pictureColumn = tag("div", { class: "sg-show" }, board, controls.bar);
+    root.replaceChildren(tag("div", { class: "sg-frame" }, wordsColumn, pictureColumn), controls.more);
   }
 
-  get invitation() { return forPointer(this.people.inText(this.data.invitation)); }
+  get invitation() { return adaptToPointer(this.people.inText(this.data.invitation)); }
 
   get canLive() { return !this.channel.whyNot; }
 
+  // [sentence, property], once the run has come to a broken property.
   get broken() { return this.now >= this.recording.end ? this.recording.broken : null; }
 
-  // The next move that the script leaves to the reader.
+  // The next move that the script leaves to the reader, as [time, move, sentence].
   get cue() { return this.script.moves.find(([at, , cue]) => cue && at > this.now && at > this.allowed); }
 
   // The script with all that the reader has asked for, answered or not.
@@ -117,12 +121,20 @@ export class Stage {
 
   get hasFocus() { return this.root.contains(document.activeElement); }
 
+  get hasNothingLeftToPlay() { return this.now >= this.recording.end && (this.recording.isOver || !this.isLive); }
+
   get isRunning() { return this.isPlaying && !this.notice; }
 
   // The factor by which the run plays faster than in free play.
   get speed() { return this.guide.step ? this.guide.speed : this.endings.speed; }
 
-  get waitsForCue() { return this.now >= this.cue?.[0] - 1; }
+  get waitsForCue() {
+    const { cue } = this;
+    if (!cue) return false;
+
+    const [cueTime] = cue;
+    return this.now >= cueTime - 1;
+  }
 
   /**
    * @template {keyof TrackValues} Kind
@@ -136,6 +148,7 @@ export class Stage {
     return { ...script, moves: script.moves.filter(([at]) => at <= time).map(([at, move]) => [at, move]) };
   }
 
+  // Looks for the other side of the channel.
   async reach() {
     if (this.canLive) return;
     await this.channel.reach();
@@ -155,7 +168,8 @@ export class Stage {
   nextTurn() {
     this.stop?.();
     this.stop = null;
-    return ++this.turn;
+    this.turn++;
+    return this.turn;
   }
 
   // Goes back to what the page came with.
@@ -221,28 +235,40 @@ export class Stage {
   async goLive() {
     const { now, recording } = this;
     if (this.isToy || recording.isOver) return this.play(this.isPlaying);
-    if (await this.ask(this.script, now + 1, now)) this.play(this.isPlaying);
+
+    const hasAnswer = await this.ask(this.script, now + 1, now);
+    if (hasAnswer) this.play(this.isPlaying);
   }
 
-  allows(move) { return !(this.data.onlyDelays && isHarm(move)); }
+  allows(move) { return !(this.data.onlyDelays && isHarmfulMove(move)); }
 
   move(move) {
     const { cue, guide } = this;
-    if (!this.allows(move)) return this.tell({ sentence: forPointer(howToDelay) });
+    if (!this.allows(move)) return this.tell({ sentence: adaptToPointer(howToDelay) });
     if (move === guide.wanted) return guide.goOn();
-    if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
+
+    const isCuedMove = cue && !this.pending && isSameMove(move, cue[1]);
+    if (isCuedMove && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive) return this.refuse(move);
     if (guide.step && this.broken)
       return this.tell({ sentence: "This run has ended, because its property is broken. The story goes on." });
     guide.close();
-    if (this.pending?.from === 0) return void this.waiting.push(move);
+    if (this.pending?.from === 0) {
+      this.waiting.push(move);
+      return;
+    }
+
     // A hasty move must not spoil the scenario that a challenge is still setting up.
     if (this.handOver) this.seek(this.handOver);
-    const { ending, isOver, end } = this.recording, isFinal = ending ? ending[3] : isOver;
-    if (ending && isFinal && this.now >= end)
+    const { ending, isOver, end } = this.recording;
+    const isFinal = ending ? ending[3] : isOver;
+    const hasEnded = isFinal && this.now >= end;
+    if (ending && hasEnded)
       return this.tell({ sentence: "This run has ended. Go back to an earlier moment, and make your move there." });
-    if (this.handOver || (isFinal && this.now >= end)) return this.draw();
-    const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
+    if (this.handOver || hasEnded) return this.draw();
+
+    const at = (this.pending?.at ?? Math.floor(this.now)) + 1;
+    const script = this.scriptUntil(at - 1);
     script.moves.push([at, move]);
     script.isOwn = true;
     this.freeSince = Math.min(this.freeSince, at - 1);
@@ -268,28 +294,34 @@ export class Stage {
     });
   }
 
+  // The reader has made the move that a cue asks for, so the recording goes on.
   /** @param {Move} cue */
   obey([at]) {
     this.allowed = at;
     if (!this.isStill) return this.play(true);
-    this.notice = this.chosen = null;
+    this.chosen = null;
+    this.notice = null;
     this.advance(at);
   }
 
+  // The text that asks the channel about a script's run.
   question(script, time) { return `${this.data.type}\n${time}\n${writeScript(script, script.until)}`; }
 
   // Replaces the run from the time `from` on, and goes to the time `at`. Says whether that worked.
   /** @param {Script} script @param {Ticks} from @param {Ticks} at */
   async ask(script, from, at, move = "") {
-    const pending = this.pending = { script, from, at, move, download: null }, before = this.now;
-    this.notice = this.chosen = null;
+    const pending = { script, from, at, move, download: null };
+    const timeAtQuestion = this.now;
+    this.pending = pending;
+    this.chosen = null;
+    this.notice = null;
     this.draw();
     const segment = await this.fetch(script, from, progress => {
       pending.download = progress;
       this.draw();
     });
     if (!segment) return false;
-    Object.assign(this, { script, pending: null, isLive: true, allowed: 0, now: from && before });
+    Object.assign(this, { script, pending: null, isLive: true, allowed: 0, now: from === 0 ? 0 : timeAtQuestion });
     this.recording.splice(segment);
     this.load();
     // A toy has no time, so its challenges are met at the very start.
@@ -299,16 +331,16 @@ export class Stage {
   }
 
   // A segment; nothing when there is none, or when the reader has done something else meanwhile.
-  async fetch(script, from, tell) {
+  async fetch(script, from, onProgress) {
     const turn = this.nextTurn();
-    const hear = wait => {
-      if (!wait?.stop) return tell(wait);
+    const onWait = wait => {
+      if (!wait?.stop) return onProgress(wait);
       if (turn !== this.turn) return wait.stop();
       this.stop = wait.stop;
       this.draw();
     };
     try {
-      const segment = JSON.parse(await this.channel.ask("segment", this.question(script, from), hear));
+      const segment = JSON.parse(await this.channel.ask("segment", this.question(script, from), onWait));
       if (turn !== this.turn) return null;
       this.stop = null;
       return segment;
@@ -326,10 +358,11 @@ export class Stage {
       await new Promise(retry => this.tell({ sentence, offers: [error.offer(retry), this.goOn] }));
       Object.assign(this, { pending, wanted, waiting, notice: null });
       this.draw();
-      return this.fetch(script, from, tell);
+      return this.fetch(script, from, onProgress);
     }
   }
 
+  // Fetches the next segment of a live run.
   async extend() {
     if (this.isExtending || this.pending || !this.isLive || this.recording.isOver) return;
     this.isExtending = true;
@@ -360,15 +393,14 @@ export class Stage {
   }
 
   animate() {
-    const isOver = this.guide.isWaiting || this.isToy
-      || this.now >= this.recording.end && (this.recording.isOver || !this.isLive);
+    const isOver = this.guide.isWaiting || this.isToy || this.hasNothingLeftToPlay;
     if (this.frame || !this.isRunning || !this.isSeen || this.pending || this.waitsForCue || isOver) return;
-    const before = Number(document.timeline.currentTime);
+    const previousFrameTime = Number(document.timeline.currentTime);
     this.frame = requestAnimationFrame(time => {
       this.frame = 0;
       if (!this.isRunning || this.pending) return;
-      const passed = Math.min(100, time - before) * this.speed;
-      this.advance(this.recording.toRun(this.recording.toShown(this.now) + passed));
+      const elapsedMs = Math.min(100, time - previousFrameTime) * this.speed;
+      this.advance(this.recording.toRun(this.recording.toShown(this.now) + elapsedMs));
       this.restIfQuiet();
       this.animate();
     });
@@ -377,23 +409,28 @@ export class Stage {
   // Goes forward to a time, or to the first thing before it that needs the reader.
   advance(time, since = this.now) {
     const { recording } = this;
-    const limit = Math.max(this.now,
-      Math.min(time, recording.end, (this.cue?.[0] ?? Infinity) - 1, this.handOver ?? Infinity, this.guide.until));
-    const [at, news] = [...this.challenges.news(), ...this.endings.news()]
-      .filter(([at]) => at > since && at <= limit).sort((one, other) => one[0] - other[0])[0] ?? [limit];
+    const cueTime = this.cue?.[0] ?? Infinity;
+    const nextStop = Math.min(time, recording.end, cueTime - 1, this.handOver ?? Infinity, this.guide.until);
+    const limit = Math.max(this.now, nextStop);
+    const [firstNews] = [...this.challenges.news(), ...this.endings.news()]
+      .filter(([at]) => at > since && at <= limit)
+      .sort(([firstTime], [secondTime]) => firstTime - secondTime);
+    const [at, createNotice] = firstNews ?? [limit];
+
     this.now = at;
-    if (news) this.notice = news();
+    if (createNotice) this.notice = createNotice();
     else if (at === this.handOver) Object.assign(this, { handOver: null, isPlaying: false });
     this.challenges.countFailure();
-    if (!this.isToy && recording.length - recording.toShown(at) < prefetchTime) this.extend();
+    if (!this.isToy && recording.length - recording.toShown(at) < prefetchMs) this.extend();
     this.draw();
   }
 
   restIfQuiet() {
-    const { recording, now, script } = this, lastMove = script.moves.at(-1)?.[0] ?? 0;
-    const last = Math.max(this.steps.findLast(at => at <= now), lastMove, this.resumed);
+    const { recording, now, script } = this;
+    const lastMove = script.moves.at(-1)?.[0] ?? 0;
+    const quietSince = Math.max(this.steps.findLast(at => at <= now), lastMove, this.resumed);
     if (recording.ending) return;
-    if (!this.isLive || this.notice || recording.toShown(now) - recording.toShown(last) < restAfter) return;
+    if (!this.isLive || this.notice || recording.toShown(now) - recording.toShown(quietSince) < restAfterMs) return;
     this.tell({ small: recording.linesAt(now)[1], sentence: "Nothing new has happened for a while. It's your move." });
   }
 
@@ -421,37 +458,51 @@ export class Stage {
   }
 
   movesFor(flight) {
-    return (this.recording.isHeld(flight, this.now) ? ["release"] : ["hold", "lose"])
-      .map(verb => `${verb} ${this.nameOf(flight)}`);
+    const verbs = this.recording.isHeld(flight, this.now) ? ["release"] : ["hold", "lose"];
+    return verbs.map(verb => `${verb} ${this.nameOf(flight)}`);
   }
 
   /** @param {Flight} flight */
   choose(flight) {
     if (this.pending || this.broken || flight.ended <= this.now) return;
     this.chosen = flight;
-    const offers = this.movesFor(flight).filter(move => this.allows(move))
-      .map(move => [`${this.describe(move).split(" ")[0]} it`, () => this.move(move)]);
+    const offers = this.movesFor(flight).filter(move => this.allows(move)).map(move => {
+      const [verb] = this.describe(move).split(" ");
+      return [`${verb} it`, () => this.move(move)];
+    });
     const sentence = this.describe(`you have caught ${this.nameOf(flight)}`) + ".";
     this.tell({ sentence, offers: [...offers, ["Leave it", () => this.play(this.isPlaying)]] });
   }
 
+  /** @returns {[text: string, action: () => void]} */
   offer(move) { return [this.describe(move), () => this.move(move)]; }
 
   // A move in the words of a button.
   describe(move) {
     const { machines } = this.recording;
     if (machines.includes(move.split(" ")[0])) return move.replace(" ", ": ");
-    const words = move.replace(/^(cut|heal) (\S+) /, "$1 the link $2 – ").replace(/^isolate/, "cut off")
-      .replace(/message (\d+)(?= from (\S+) to (\S+))/, (plain, number, from, to) => {
-        const label = this.recording.flights.get(`${machines.indexOf(from)} ${machines.indexOf(to)} ${number}`)?.label;
-        return !label ? plain : label.includes("“") ? label : `“${label}”`;
-      });
+
+    const describeMessage = (plainName, number, from, to) => {
+      const key = `${machines.indexOf(from)} ${machines.indexOf(to)} ${number}`;
+      const label = this.recording.flights.get(key)?.label;
+      if (!label) return plainName;
+      return label.includes("“") ? label : `“${label}”`;
+    };
+    const words = move
+      .replace(/^(cut|heal) (\S+) /, "$1 the link $2 – ")
+      .replace(/^isolate/, "cut off")
+      .replace(/message (\d+)(?= from (\S+) to (\S+))/, describeMessage);
     return words[0].toUpperCase() + words.slice(1);
   }
 
+  chooseMode() {
+    const { step } = this.guide;
+    if (step) return step.showsControls ? "guided controls" : "guided";
+    return this.endings.areShown ? "compared" : "free";
+  }
+
   draw() {
-    const { step } = this.guide, free = this.endings.areShown ? "compared" : "free";
-    const mode = !step ? free : step.showsControls ? "guided controls" : "guided";
+    const mode = this.chooseMode();
     const hadFocus = this.hasFocus;
     if (this.root.dataset.mode !== mode) this.root.dataset.mode = mode;
     this.watchAnswer();
@@ -470,24 +521,28 @@ export class Stage {
 
   // A verdict that is out of date fades when the next one is overdue. An answer restarts that wait.
   watchAnswer() {
-    const outdated = this.isStale ? this.script.inputs : null;
-    if (outdated === this.outdated) return;
-    this.outdated = outdated;
+    const outdatedInputs = this.isStale ? this.script.inputs : null;
+    if (outdatedInputs === this.outdated) return;
+    this.outdated = outdatedInputs;
     clearTimeout(this.overdue);
     this.root.classList.remove("sg-overdue");
-    if (outdated) this.overdue = setTimeout(() => this.root.classList.add("sg-overdue"), overdueAfter);
+    if (outdatedInputs) this.overdue = setTimeout(() => this.root.classList.add("sg-overdue"), overdueAfterMs);
   }
 
+  // What the stage says now: a sentence, a `small` line above it, and offers. The first case that fits wins.
   words() {
     const { recording, pending, broken, now } = this;
-    const [small, sentence] = recording.linesAt(now), isAtEnd = now >= recording.end;
+    const [small, sentence] = recording.linesAt(now);
+    const isAtEnd = now >= recording.end;
     if (this.stop && (pending || isAtEnd))
       return { small: sentence, sentence: "The stage is still working on this run…", offers: [["Stop", this.stop]] };
     if (pending && !this.isLive) {
       return { small: pending.move && this.describe(pending.move), sentence: this.channel.starting,
         download: pending.download };
     }
-    const resume = this.isPlaying || !this.isLive || this.isToy ? [] : [["Time is paused: let it run", () => this.play(true)]];
+
+    const isPaused = !this.isPlaying && this.isLive && !this.isToy;
+    const resume = isPaused ? [["Time is paused: let it run", () => this.play(true)]] : [];
     if (pending) return { small, sentence, offers: pending.move ? resume : [] };
     if (this.notice) return this.notice;
     if (this.guide.step) return this.guide.words();
@@ -497,29 +552,36 @@ export class Stage {
       return { mood: moodsOfEndings[kind] ?? "step", small: headline, sentence: text };
     }
     if (broken) {
-      const property = broken[1] && ` Broken property: ${broken[1]}.`;
-      return { mood: "broken", small: broken[0], sentence: sentence + property, offers: [this.again] };
+      const [headline, property] = broken;
+      const propertyNote = property && ` Broken property: ${property}.`;
+      return { mood: "broken", small: headline, sentence: sentence + propertyNote, offers: [this.again] };
     }
-    if (this.waitsForCue) return { small: sentence, sentence: this.cue[2], offers: [this.offer(this.cue[1])] };
+    if (this.waitsForCue) {
+      const [, move, request] = this.cue;
+      return { small: sentence, sentence: request, offers: [this.offer(move)] };
+    }
     if (now >= recording.death?.[0]) {
       return { mood: "broken", small: "No repair can help now.", sentence: recording.death[1], offers: [this.again] };
     }
     if (isAtEnd && recording.isOver)
       return { sentence: "This run has become too long to repeat.", offers: [this.again] };
     if (isAtEnd && !this.isLive) {
-      const live = ["Go on, live", () => {
+      const liveOffer = ["Go on, live", () => {
         this.isPlaying = true;
         this.goLive();
       }];
-      return { small, sentence, offers: [this.canLive ? live : this.again] };
+      return { small, sentence, offers: [this.canLive ? liveOffer : this.again] };
     }
-    if (recording.lines.findLast(([at]) => at <= now)[0] <= this.freeSince)
-      return { sentence: this.invitation, offers: resume };
-    if (this.challenges.current && now === this.challenges.firstChance && !this.isPlaying)
-      return { small: sentence, sentence: forPointer(this.data.onlyDelays ? howToDelay : howToPlay), offers: resume };
-    const skip = ["Setting up: skip to my turn", () => this.seek(this.handOver)];
-    if (recording.ending) return { small, sentence: forPointer(sentence) };
-    return { small, sentence, offers: this.handOver ? [skip] : resume };
+
+    const [latestLineTime] = recording.lines.findLast(([at]) => at <= now);
+    if (latestLineTime <= this.freeSince) return { sentence: this.invitation, offers: resume };
+    if (this.challenges.current && now === this.challenges.firstChance && !this.isPlaying) {
+      const instructions = this.data.onlyDelays ? howToDelay : howToPlay;
+      return { small: sentence, sentence: adaptToPointer(instructions), offers: resume };
+    }
+    const skipOffer = ["Setting up: skip to my turn", () => this.seek(this.handOver)];
+    if (recording.ending) return { small, sentence: adaptToPointer(sentence) };
+    return { small, sentence, offers: this.handOver ? [skipOffer] : resume };
   }
 
   // This kind of link holds only moves, never code or sentences, and even those wait for a click.
@@ -527,14 +589,17 @@ export class Stage {
     if (!this.canLive || !this.channel.hasLinks || this !== addressedStage()) return;
     const text = new URLSearchParams(`run=${location.hash.slice(this.address.length)}`).get("run");
     const segments = this.data.runs.map(([, segment]) => segment);
+    const operationsOf = segment => [...segment.buttons.map(pair => pair.join(" ")), ...segment.pictureMoves];
     const script = location.hash.startsWith(this.address) && readScript(text, {
-      machines: segments.flatMap(({ machines }) => machines), rules: this.data.rules.map(([name]) => name),
-      operations: segments.flatMap(segment => [...segment.buttons.map(pair => pair.join(" ")), ...segment.pictureMoves]),
+      machines: segments.flatMap(({ machines }) => machines),
+      rules: this.data.rules.map(([name]) => name),
+      operations: segments.flatMap(operationsOf),
     });
+
     this.publish();
     for (let fold = this.root.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
     this.root.scrollIntoView();
-    if (!script) return this.tell({ sentence: badLink });
+    if (!script) return this.tell({ sentence: badLinkSentence });
     this.tell({
       sentence: "This link holds a run that somebody has shared.",
       offers: [["Play that run", () => this.playShared(script)]],
@@ -546,7 +611,7 @@ export class Stage {
     await this.begin(script);
     if (this.isLive || this.pending || this.guide.step) return;
     this.publish();
-    this.tell({ sentence: badLink });
+    this.tell({ sentence: badLinkSentence });
   }
 }
 
@@ -564,7 +629,9 @@ export function openStages(cast) {
   const stages = [...document.querySelectorAll(".wb-stage > script")].map(data => {
     if (!document.getElementById("cast-server")) document.body.insertAdjacentHTML("beforeend", cast);
     const root = data.parentElement;
-    return Object.assign(root, { stage: new Stage(root, JSON.parse(data.textContent)) }).stage;
+    const stage = new Stage(root, JSON.parse(data.textContent));
+    Object.assign(root, { stage });
+    return stage;
   });
   for (const stage of stages) stage.readAddress();
 }

@@ -13,7 +13,12 @@ export const symbol = (name, x = 0, y = 0, scale = 1) =>
 // A click presses a drawn button, and so do Enter and the space bar.
 export const isPress = event => event.type !== "keydown" || event.key === "Enter" || event.key === " ";
 
-const motion = { duration: 550, easing: "ease-in-out" };
+const slideTiming = { duration: 550, easing: "ease-in-out" };
+
+function flexStyleOf({ weight }) {
+  if (weight === undefined) return "";
+  return weight ? `flex:${weight} 1 0%;` : "flex:none;";
+}
 
 // Draws a tree of views into an element, and moves what has changed since the last time.
 export class Pen {
@@ -25,8 +30,9 @@ export class Pen {
   // A view that draws its own network links says here where a message is, at a share of its way.
   /** @type {((sender: string, receiver: string, share: number) => number[]) | null} */
   route = null;
-  #states = new Map();
-  #unsized = [];
+  #statesByKey = new Map();
+  // The functions that fill the elements from `sized`, once the page has laid those out.
+  #deferredContents = [];
 
   /** @param {Stage} stage @param {HTMLElement} root */
   constructor(stage, root) {
@@ -47,16 +53,16 @@ export class Pen {
   named(text) { return this.stage.people.inText(text); }
 
   draw(view) {
-    const drawn = this.shows(view) && views[view.kind](view, this);
-    if (!drawn) return null;
-    const weight = view.weight === undefined ? "" : view.weight ? `flex:${view.weight} 1 0%;` : "flex:none;";
-    const style = weight + (drawn.attributes.style ?? "") || null;
-    return { ...drawn, attributes: { ...this.attributes(view), ...drawn.attributes, style } };
+    const markup = this.shows(view) && views[view.kind](view, this);
+    if (!markup) return null;
+
+    const style = flexStyleOf(view) + (markup.attributes.style ?? "");
+    return { ...markup, attributes: { ...this.attributes(view), ...markup.attributes, style: style || null } };
   }
 
   // The attributes for what all views have. A view that draws its members itself can use them, too.
   attributes({ key, from, hue, move, description }) {
-    const press = event => {
+    const onPress = event => {
       if (!isPress(event)) return;
       event.preventDefault();
       event.stopPropagation();
@@ -64,16 +70,17 @@ export class Pen {
     };
     return {
       "data-key": key, "data-from": from, "data-hue": hue, "aria-label": description, role: description && "group",
-      ...move && { role: "button", tabindex: 0, "data-move": move, onclick: press, onkeydown: press },
+      ...move && { role: "button", tabindex: 0, "data-move": move, onclick: onPress, onkeydown: onPress },
     };
   }
 
   // An element that takes the free room, and whose content depends on that room in pixels.
   /** @param {(width: number, height: number) => any} content */
   sized(content, attributes = {}) {
-    const number = this.#unsized.push(content) - 1;
+    const index = this.#deferredContents.length;
+    this.#deferredContents.push(content);
     return h("div", { ...attributes, class: `sg-sized ${attributes.class ?? ""}` },
-      { name: "div", attributes: { "data-sized": number } });
+      { name: "div", attributes: { "data-sized": index } });
   }
 
   move(move) { this.stage.move(move); }
@@ -84,7 +91,10 @@ export class Pen {
   input(name) { return this.stage.newest.inputs[name]; }
 
   // An object in which a view keeps what is not data, such as the thing that is being dragged.
-  state(key) { return this.#states.get(key) ?? this.#states.set(key, {}).get(key); }
+  state(key) {
+    if (!this.#statesByKey.has(key)) this.#statesByKey.set(key, {});
+    return this.#statesByKey.get(key);
+  }
 
   // The reader's milliseconds for a span of the run's clock that begins now.
   timeOf(ticks) {
@@ -97,28 +107,33 @@ export class Pen {
   show(view, isMoving) {
     this.links = [];
     this.route = null;
-    this.#unsized = [];
+    this.#deferredContents = [];
     // Large things grow with the picture. Their text never goes below 13 px.
     this.root.style.setProperty("--picture-width", `${this.root.clientWidth}px`);
-    const fill = (place, content) => patch(place, this.stage.people.inMarkup(h("div", {}, content).children));
-    fill(this.root, this.draw(view));
-    for (const [number, content] of this.#unsized.entries()) {
-      const room = this.root.querySelector(`[data-sized="${number}"]`);
-      if (room) fill(room, content(room.clientWidth, room.clientHeight));
+    const fillElement = (element, content) =>
+      patch(element, this.stage.people.inMarkup(h("div", {}, content).children));
+    fillElement(this.root, this.draw(view));
+    for (const [index, content] of this.#deferredContents.entries()) {
+      const room = this.root.querySelector(`[data-sized="${index}"]`);
+      if (room) fillElement(room, content(room.clientWidth, room.clientHeight));
     }
-    const before = this.boxes, keyed = [...this.root.querySelectorAll("[data-key]")];
-    this.boxes = new Map(keyed.map(element => [element.dataset.key, this.boxOf(element)]));
-    if (isMoving) this.#animate(keyed.filter(element => element instanceof HTMLElement), before);
+    const oldBoxes = this.boxes;
+    const keyedElements = [...this.root.querySelectorAll("[data-key]")];
+    this.boxes = new Map(keyedElements.map(element => [element.dataset.key, this.boxOf(element)]));
+    if (isMoving) this.#animate(keyedElements.filter(element => element instanceof HTMLElement), oldBoxes);
   }
 
   // The place where an element rests, also while it is still on its way there.
   boxOf(element) {
     if (!(element instanceof HTMLElement)) {
-      const { x, y, width, height } = element.getBoundingClientRect(), frame = this.root.getBoundingClientRect();
-      const { scale } = this, size = { width: width / scale, height: height / scale };
+      const { x, y, width, height } = element.getBoundingClientRect();
+      const frame = this.root.getBoundingClientRect();
+      const { scale } = this;
+      const size = { width: width / scale, height: height / scale };
       return { x: (x - frame.x + width / 2) / scale, y: (y - frame.y + height / 2) / scale, ...size };
     }
-    const { offsetWidth: width, offsetHeight: height } = element, box = { x: width / 2, y: height / 2, width, height };
+    const { offsetWidth: width, offsetHeight: height } = element;
+    const box = { x: width / 2, y: height / 2, width, height };
     for (let /** @type {any} */ inner = element; inner && inner !== this.root; inner = inner.offsetParent) {
       box.x += inner.offsetLeft;
       box.y += inner.offsetTop;
@@ -127,20 +142,24 @@ export class Pen {
   }
 
   // Shapes in an SVG are not moved here: their views give them CSS transitions.
-  #animate(elements, before) {
+  #animate(elements, oldBoxes) {
     const shifts = new Map();
     for (const element of elements) {
-      const { key, from } = element.dataset, now = this.boxes.get(key), old = before.get(key);
-      const start = old ?? before.get(from) ?? this.boxes.get(from);
+      const { key, from } = element.dataset;
+      const newBox = this.boxes.get(key);
+      const oldBox = oldBoxes.get(key);
+      const start = oldBox ?? oldBoxes.get(from) ?? this.boxes.get(from);
       // An element already moves with the one around it.
       const [outerX, outerY] = shifts.get(element.parentElement.closest("[data-key]")) ?? [0, 0];
-      const edge = old ? [(now.width - old.width) / 2, (now.height - old.height) / 2] : [0, 0];
-      const [x, y] = start ? [start.x - now.x + edge[0], start.y - now.y + edge[1]] : [outerX, outerY];
+      const halfGrowthX = oldBox ? (newBox.width - oldBox.width) / 2 : 0;
+      const halfGrowthY = oldBox ? (newBox.height - oldBox.height) / 2 : 0;
+      const x = start ? start.x - newBox.x + halfGrowthX : outerX;
+      const y = start ? start.y - newBox.y + halfGrowthY : outerY;
       shifts.set(element, [x, y]);
       if (!start) element.animate({ opacity: [0, 1] }, { duration: 250 });
       else if (Math.hypot(x - outerX, y - outerY) > 2) {
         const transform = [`translate(${x - outerX}px, ${y - outerY}px)`, "translate(0, 0)"];
-        element.animate({ transform }, { ...motion, composite: "add" });
+        element.animate({ transform }, { ...slideTiming, composite: "add" });
       }
     }
   }

@@ -4,16 +4,24 @@ import { symbol, views } from "./pen.js";
 // The views of ShoreViews.cs. The scenery is an SVG, and the residents stand on it as elements.
 
 // The places of all things, in pixels. A side is -1 in the west and 1 in the east.
-function surveyShores({ shores, ship }, width, height, isNarrow) {
-  const counts = shores.map(({ residents }) => residents.length), all = counts[0] + counts[1];
-  const gulf = width * (isNarrow && all > 4 ? 0.1 : 0.15), margin = isNarrow ? 5 : 12;
-  const places = isNarrow ? all : 2 * Math.max(...counts);
-  const slot = Math.min(isNarrow ? 62 : 0.2 * height, (width - 2 * gulf - 4 * margin) / places);
+// `gulf` is half of the sea's width, `slot` is the width of a resident, and `xs` are their centers.
+// `ground`, `wire`, `sea` and `bed` are the y of the grass, the cable on land, the surface and the seabed.
+function layOutShores({ shores, ship }, width, height, isNarrow) {
+  const counts = shores.map(({ residents }) => residents.length);
+  const residentCount = counts[0] + counts[1];
+  const gulf = width * (isNarrow && residentCount > 4 ? 0.1 : 0.15);
+  const margin = isNarrow ? 5 : 12;
+  const slotCount = isNarrow ? residentCount : 2 * Math.max(...counts);
+  const slot = Math.min(isNarrow ? 62 : 0.2 * height, (width - 2 * gulf - 4 * margin) / slotCount);
   // On a phone, the sea moves aside for the shore with more residents.
-  const middle = Math.min(Math.max(width / 2, gulf + 2 * margin + counts[0] * slot),
-    width - gulf - 2 * margin - counts[1] * slot);
+  const minMiddle = gulf + 2 * margin + counts[0] * slot;
+  const maxMiddle = width - gulf - 2 * margin - counts[1] * slot;
+  const middle = Math.min(Math.max(width / 2, minMiddle), maxMiddle);
+
   const sides = shores.map((shore, place) => {
-    const side = 2 * place - 1, edge = place * width, coast = middle + side * gulf;
+    const side = place === 0 ? -1 : 1;
+    const edge = place * width;
+    const coast = middle + side * gulf;
     const inland = edge - side * Math.max(margin + slot / 2, Math.abs(edge - coast) / (counts[place] + 2));
     const xs = shore.residents.map((_, number) =>
       number ? coast + side * (margin + (counts[place] - number - 0.5) * slot) : inland);
@@ -29,61 +37,90 @@ function surveyShores({ shores, ship }, width, height, isNarrow) {
 
 // One half of the cable under the sea as a Bézier curve, from the coast to the middle. A cut cable
 // ends short of the middle, and curls up.
-function seaCable({ middle, gulf, wire, bed, isCut }, { side, coast }) {
-  const at = (share, y) => [middle + side * gulf * share, y], gap = Math.max(0.34, 17 / gulf);
-  const start = [[coast + side * 6, wire], at(0.7, wire), at(0.92, bed - 20)];
-  return [...start, ...isCut ? [at(0.62, bed + 16), at(gap, bed - 20)] : [at(0.55, bed), at(0, bed)]];
+function planSeaCable({ middle, gulf, wire, bed, isCut }, { side, coast }) {
+  const pointAt = (share, y) => [middle + side * gulf * share, y];
+  const gap = Math.max(0.34, 17 / gulf);
+  const start = [[coast + side * 6, wire], pointAt(0.7, wire), pointAt(0.92, bed - 20)];
+  const end = isCut ? [pointAt(0.62, bed + 16), pointAt(gap, bed - 20)] : [pointAt(0.55, bed), pointAt(0, bed)];
+  return [...start, ...end];
 }
 
-const pointOnCurve = (points, share) => points.length === 1 ? points[0] : pointOnCurve(points.slice(1).map(
-  ([x, y], place) => [x * share + points[place][0] * (1 - share), y * share + points[place][1] * (1 - share)]), share);
+// De Casteljau's algorithm: each pair of neighboring control points gives way to a point between
+// them, until only one is left.
+function pointOnCurve(points, share) {
+  if (points.length === 1) return points[0];
+
+  const pointsBetween = points.slice(1).map(([x, y], index) => {
+    const [previousX, previousY] = points[index];
+    return [x * share + previousX * (1 - share), y * share + previousY * (1 - share)];
+  });
+  return pointOnCurve(pointsBetween, share);
+}
+
+function locateResident(land, name) {
+  for (const shore of land.sides) {
+    const index = shore.residents.findIndex(resident => resident.name === name);
+    if (index >= 0) return { shore, x: shore.xs[index] };
+  }
+  return null;
+}
 
 // A message follows the wire to the coast, and is in the middle of the sea at half of its way.
 function routeOverShores(land, sender, receiver, share) {
-  const [from, to] = [sender, receiver].map(name => {
-    const shore = land.sides.find(({ residents }) => residents.some(resident => resident.name === name));
-    return shore && { shore, x: shore.xs[shore.residents.findIndex(resident => resident.name === name)] };
-  });
+  const from = locateResident(land, sender);
+  const to = locateResident(land, receiver);
   if (!from || !to) return null;
   if (from.shore === to.shore) return [from.x + (to.x - from.x) * share, land.wire];
-  const { shore, x } = share <= 0.5 ? from : to, curve = seaCable(land, shore);
-  const onLand = Math.abs(x - curve[0][0]), inWater = Math.hypot(land.gulf, land.bed - land.wire);
-  const far = 2 * Math.min(share, 1 - share) * (onLand + inWater);
-  return far < onLand ? [x - shore.side * far, land.wire] : pointOnCurve(curve, (far - onLand) / inWater);
+  const { shore, x } = share <= 0.5 ? from : to;
+  const curve = planSeaCable(land, shore);
+  const landLength = Math.abs(x - curve[0][0]);
+  const waterLength = Math.hypot(land.gulf, land.bed - land.wire);
+  const distance = 2 * Math.min(share, 1 - share) * (landLength + waterLength);
+  if (distance < landLength) return [x - shore.side * distance, land.wire];
+  return pointOnCurve(curve, (distance - landLength) / waterLength);
 }
 
 function drawScenery({ width, height, middle, gulf, ground, sea, bed }) {
-  const shape = (kind, d) => h("path", { class: `sg-${kind}`, d }), hill = Math.min(60, width / 12);
-  const fade = (id, top, bottom) => h("linearGradient", { id, x2: 0, y2: 1 },
+  const drawShape = (kind, d) => h("path", { class: `sg-${kind}`, d });
+  const hill = Math.min(60, width / 12);
+  const defineGradient = (id, top, bottom) => h("linearGradient", { id, x2: 0, y2: 1 },
     h("stop", { "stop-color": `var(${top})` }), h("stop", { offset: 1, "stop-color": `var(${bottom})` }));
-  const layer = (kind, y, swell) =>
-    shape(kind, `M0 ${y}q${width / 4} ${swell} ${width / 2} 0t${width / 2} 0V${height}H0z`);
-  const waves = Math.round(gulf / 18), wave = gulf / waves, floor = bed + 10;
+  const drawLayer = (kind, y, swell) =>
+    drawShape(kind, `M0 ${y}q${width / 4} ${swell} ${width / 2} 0t${width / 2} 0V${height}H0z`);
+  const waveCount = Math.round(gulf / 18);
+  const waveWidth = gulf / waveCount;
+  const floor = bed + 10;
+  const surface = `q${waveWidth / 2}-5 ${waveWidth} 0t${waveWidth} 0`.repeat(waveCount);
   return [
-    h("defs", {}, fade("sg-sky", "--sky", "--horizon"), fade("sg-sea", "--shallows", "--depths")),
+    h("defs", {}, defineGradient("sg-sky", "--sky", "--horizon"), defineGradient("sg-sea", "--shallows", "--depths")),
     h("rect", { width, height: sea + 1, fill: "url(#sg-sky)" }),
-    shape("hills", `M0 ${sea}V${ground - 0.7 * hill}q${width * 0.1} ${-0.9 * hill} ${width * 0.22} ${-0.1 * hill}`
+    drawShape("hills", `M0 ${sea}V${ground - 0.7 * hill}q${width * 0.1} ${-0.9 * hill} ${width * 0.22} ${-0.1 * hill}`
       + `Q${width * 0.32} ${ground - 1.1 * hill} ${width * 0.44} ${sea}zM${width} ${sea}V${ground - hill}`
       + `q${-width * 0.12} ${-0.6 * hill} ${-width * 0.24} ${0.35 * hill}`
       + `Q${width * 0.66} ${ground - 0.8 * hill} ${width * 0.57} ${sea}z`),
-    layer("sand", sea, 0), layer("rock", (ground + bed) / 2 + 8, -20), layer("bedrock", height - 26, 24),
+    drawLayer("sand", sea, 0),
+    drawLayer("rock", (ground + bed) / 2 + 8, -20),
+    drawLayer("bedrock", height - 26, 24),
     h("path", {
       fill: "url(#sg-sea)",
-      d: `M${middle - gulf} ${sea - 3}${`q${wave / 2}-5 ${wave} 0t${wave} 0`.repeat(waves)}`
+      d: `M${middle - gulf} ${sea - 3}${surface}`
         + `C${middle + gulf} ${bed - 30} ${middle + 0.9 * gulf} ${floor} ${middle} ${floor}`
         + `S${middle - gulf} ${bed - 30} ${middle - gulf} ${sea - 3}`,
     }),
-    shape("grass", `M0 ${ground - 2}H${middle - gulf - 14}q14 0 16 22H0z`
+    drawShape("grass", `M0 ${ground - 2}H${middle - gulf - 14}q14 0 16 22H0z`
       + `M${width} ${ground - 2}H${middle + gulf + 14}q-14 0-16 22H${width}z`),
   ];
 }
 
 // The cable is there twice, whole and cut, so that it can break when the anchor has fallen.
-function drawSeaCable(land, isCut, press) {
-  const curves = land.sides.map(shore => seaCable({ ...land, isCut }, shore));
-  const d = curves.map((curve, place) => `M${land.sides[place].xs[0]} ${land.wire}L`
-    + Array.from({ length: 31 }, (_, step) => pointOnCurve(curve, step / 30)).join(" ")).join("");
-  return h("g", { class: isCut ? "sg-sea-cable sg-pieces" : "sg-sea-cable", onclick: press },
+function drawSeaCable(land, { isCut }, onPress) {
+  const curves = land.sides.map(shore => planSeaCable({ ...land, isCut }, shore));
+  const halves = curves.map((curve, place) => {
+    const points = Array.from({ length: 31 }, (_, step) => pointOnCurve(curve, step / 30));
+    return `M${land.sides[place].xs[0]} ${land.wire}L${points.join(" ")}`;
+  });
+  const d = halves.join("");
+  return h("g", { class: isCut ? "sg-sea-cable sg-pieces" : "sg-sea-cable", onclick: onPress },
     h("path", { class: "sg-sheath", d }), h("path", { d }),
     isCut && curves.map((curve, place) => h("path", {
       class: "sg-sparks", d: "M-2-9l-1-8M5-8l4-7M9-2l8-2",
@@ -92,7 +129,8 @@ function drawSeaCable(land, isCut, press) {
 }
 
 function drawShip({ middle, gulf, sea, bed, isCut }) {
-  const scale = Math.min(1.1, gulf / 68), depth = isCut ? bed - sea - 30 * scale : 20 * scale;
+  const scale = Math.min(1.1, gulf / 68);
+  const depth = isCut ? bed - sea - 30 * scale : 20 * scale;
   return h("g", { transform: `translate(${middle} ${sea})` },
     h("path", { class: "sg-anchor-chain", d: "M0 0V100", style: `transform:scaleY(${depth / 100})` }),
     h("g", { class: "sg-anchor", style: `transform:translateY(${depth}px) scale(${scale})` },
@@ -105,22 +143,27 @@ function drawShip({ middle, gulf, sea, bed, isCut }) {
 }
 
 function drawResident({ name, says, holds, move, hue }, x, { ground, slot, width }, pen) {
-  const size = Math.round(1.4 * slot), half = says ? pen.named(says).length * (pen.isNarrow ? 3.7 : 4.3) + 14 : 0;
-  const aside = Math.max(0, half + 4 - x) - Math.max(0, x + half + 4 - width);
+  const size = Math.round(1.4 * slot);
+  // The speech bubble moves aside to stay in the picture.
+  const halfLetter = pen.isNarrow ? 3.7 : 4.3;
+  const halfBubble = says ? pen.named(says).length * halfLetter + 14 : 0;
+  const bubbleShift = Math.max(0, halfBubble + 4 - x) - Math.max(0, x + halfBubble + 4 - width);
   return h("div", {
     class: slot < 72 ? "sg-resident sg-crowded" : "sg-resident", "data-key": `resident ${name}`,
     style: `left:${x - slot / 2}px;top:${ground - 0.87 * size}px;width:${slot}px;--tall:${size}px`,
   },
   views.machine({ name, words: "below", size: pen.isNarrow ? size / 0.8 : size, press: move }, pen),
-  says && h("div", { class: "sg-says", "data-hue": hue }, h("b", { style: `left:${aside}px` }, says)),
+  says && h("div", { class: "sg-says", "data-hue": hue }, h("b", { style: `left:${bubbleShift}px` }, says)),
   holds && h("div", { class: "sg-holds" }, pen.draw(holds)));
 }
 
 views.shores = ({ shores, ship }, pen) => pen.sized((width, height) => {
-  const peopled = shores.map(shore => ({ ...shore, residents: shore.residents.filter(one => pen.shows(one)) }));
-  const land = surveyShores({ shores: peopled, ship }, width, height, pen.isNarrow);
+  const shownShores = shores.map(shore =>
+    ({ ...shore, residents: shore.residents.filter(resident => pen.shows(resident)) }));
+  const land = layOutShores({ shores: shownShores, ship }, width, height, pen.isNarrow);
   const { middle, gulf, sea, ground } = land;
-  const press = () => pen.move(ship.move), reach = Math.min(66, gulf);
+  const onPress = () => pen.move(ship.move);
+  const shipRadius = Math.min(66, gulf);
   pen.route = (sender, receiver, share) => routeOverShores(land, sender, receiver, share);
   const [west, east] = land.sides.map(({ residents, below, xs, edge, coast }) => [
     residents.map((resident, place) => drawResident(resident, xs[place], land, pen)),
@@ -131,12 +174,16 @@ views.shores = ({ shores, ship }, pen) => pen.sized((width, height) => {
   ]);
   return [
     h("svg", { class: ship.hasCutCable ? "sg-torn" : null, "aria-hidden": "true" },
-      drawScenery(land), drawSeaCable(land, false, press), drawSeaCable(land, true, press), drawShip(land)),
+      drawScenery(land),
+      drawSeaCable(land, { isCut: false }, onPress),
+      drawSeaCable(land, { isCut: true }, onPress),
+      drawShip(land)),
     west,
     h("button", {
       type: "button", class: pen.stage.picture.wanted === ship.move ? "sg-ship sg-wanted" : "sg-ship",
-      "data-move": ship.move, "aria-label": ship.description, title: ship.description, onclick: press,
-      style: `left:${middle - reach}px;top:${sea - reach}px;width:${2 * reach}px;height:${2 * reach}px`,
+      "data-move": ship.move, "aria-label": ship.description, title: ship.description, onclick: onPress,
+      style: `left:${middle - shipRadius}px;top:${sea - shipRadius}px;`
+        + `width:${2 * shipRadius}px;height:${2 * shipRadius}px`,
     }),
     east,
   ];

@@ -28,13 +28,13 @@ export function drawThing({ thing, text, note, finality }, classes) {
     h("small", {}, note));
 }
 
-const mostCoins = 60;
+const maxCoins = 60;
 
 // Coins never lie exactly on each other.
-const wobble = [0, 0.05, -0.03, 0.06, 0.01, -0.05, 0.03];
+const coinOffsets = [0, 0.05, -0.03, 0.06, 0.01, -0.05, 0.03];
 
 // A coin from the side. Its top is at the origin.
-function coin(radius, thickness) {
+function drawCoin(radius, thickness) {
   const depth = 0.3 * radius;
   const ridges = [-0.85, -0.6, -0.3, 0, 0.3, 0.6, 0.85].map(share =>
     `M${share * radius} ${depth * Math.sqrt(1 - share * share) + 0.25 * thickness}v${thickness / 2}`);
@@ -49,18 +49,24 @@ function coin(radius, thickness) {
 }
 
 views.coins = ({ count, room, loose }, pen) => pen.sized((width, height) => {
-  const solid = Math.max(0, Math.min(count, mostCoins)), places = Math.min(Math.max(room, solid), mostCoins);
-  const radius = Math.min(0.4 * width, 0.24 * height), depth = 0.3 * radius, floor = height - depth - 4;
+  const coinCount = Math.max(0, Math.min(count, maxCoins));
+  const levelCount = Math.min(Math.max(room, coinCount), maxCoins);
+  const radius = Math.min(0.4 * width, 0.24 * height);
+  const depth = 0.3 * radius;
+  const floor = height - depth - 4;
   const looseSize = Math.min(58, Math.max(38, 0.22 * height));
-  const thickness = Math.min(0.32 * radius, (floor - depth - looseSize) / places);
-  const top = floor - solid * thickness - depth;
+  const thickness = Math.min(0.32 * radius, (floor - depth - looseSize) / levelCount);
+  const top = floor - coinCount * thickness - depth;
   const style = `--size:${looseSize}px;top:${top - looseSize - 4}px`;
+  const drawCoinAt = level => {
+    const x = width / 2 + radius * coinOffsets[level % coinOffsets.length];
+    const y = floor - (level + 1) * thickness;
+    return h("g", { transform: `translate(${x} ${y})` }, drawCoin(radius, thickness));
+  };
   return [
     h("svg", { "aria-hidden": "true" },
       h("ellipse", { cx: width / 2, cy: floor + 2, rx: 1.2 * radius, ry: 1.1 * depth, fill: "var(--shade)" }),
-      Array.from({ length: solid }, (_, level) => h("g", {
-        transform: `translate(${width / 2 + radius * wobble[level % 7]} ${floor - (level + 1) * thickness})`,
-      }, coin(radius, thickness)))),
+      Array.from({ length: coinCount }, (_, level) => drawCoinAt(level))),
     loose && h("div", { class: "sg-coin-loose", style }, pen.draw(loose)),
   ].filter(Boolean);
 });

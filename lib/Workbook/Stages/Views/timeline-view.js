@@ -8,24 +8,30 @@ const timelineSizes = {
   wide: { left: 112, right: 22, top: 18, lane: 68, card: 100, bar: 44, letter: 7.4, label: 60 },
   narrow: { left: 50, right: 12, top: 16, lane: 64, card: 88, bar: 38, letter: 6.6, label: 38 },
 };
-const slimTimeBar = 28;
-const longTimeBand = 60;
-const timeAxisOf = view => view.ticks.length ? 18 : 0;
+const slimTimeBarHeight = 28;
+const longTimeBandWidth = 60;
+const timeAxisHeightOf = view => view.ticks.length ? 18 : 0;
 
 // Turns times and lanes into pixels, and keeps labels apart.
 class TimelineLayout {
-  #taken = [];
+  #takenSpans = [];
 
   constructor(view, isNarrow, width, height) {
-    const sizes = timelineSizes[isNarrow ? "narrow" : "wide"], cards = view.lanes.filter(lane => lane.caption).length;
-    const share = (height - sizes.top - timeAxisOf(view) - cards * sizes.card) / (view.lanes.length - cards);
+    const sizes = timelineSizes[isNarrow ? "narrow" : "wide"];
+    const cardCount = view.lanes.filter(lane => lane.caption).length;
+    const freeHeight = height - sizes.top - timeAxisHeightOf(view) - cardCount * sizes.card;
+    const laneHeight = freeHeight / (view.lanes.length - cardCount);
+    const barHeight = view.isSlim ? slimTimeBarHeight : sizes.bar;
+
+    // A row's bars and bands reach `half` pixels above and below its `middle`.
     let bottom = sizes.top;
     this.rows = view.lanes.map(({ name, caption, bands }) => {
-      const top = bottom, bandRows = Math.max(0, ...bands.map(band => band.row)) + 1;
-      const thickness = bandRows > 1 ? Math.min(36 * bandRows, share - 16) : view.isSlim ? slimTimeBar : sizes.bar;
-      bottom += caption ? sizes.card : share;
-      const [middle, half] = caption
-        ? [top + sizes.card / 2 - 10, sizes.card / 2 - 19] : [top + share / 2, thickness / 2];
+      const top = bottom;
+      const bandRows = Math.max(0, ...bands.map(band => band.row)) + 1;
+      const thickness = bandRows > 1 ? Math.min(36 * bandRows, laneHeight - 16) : barHeight;
+      bottom += caption ? sizes.card : laneHeight;
+      const middle = caption ? top + sizes.card / 2 - 10 : top + laneHeight / 2;
+      const half = caption ? sizes.card / 2 - 19 : thickness / 2;
       return { name, top, bottom, middle, half, bandRows };
     });
     this.sizes = sizes;
@@ -37,7 +43,7 @@ class TimelineLayout {
 
   x(time) { return this.sizes.left + Math.max(0, time - this.start) * this.pixelsPerUnit; }
 
-  row(name) { return this.rows.find(row => row.name === name); }
+  rowOf(name) { return this.rows.find(row => row.name === name); }
 
   widthOf(text) { return text.length * this.sizes.letter; }
 
@@ -49,92 +55,138 @@ class TimelineLayout {
   // A label that is too long for its bar goes beside it. Where other bars may need that room, it
   // goes above. `shift` is its distance from the bar's middle.
   labelOfBar(bar, lane, isAlone) {
-    const { left, right, top } = this.boxOfBar(bar, lane), width = this.widthOf(bar.text) + this.sizes.label;
+    const { left, right, top } = this.boxOfBar(bar, lane);
+    const width = this.widthOf(bar.text) + this.sizes.label;
     if (right - left >= width) return { side: "inside", shift: 0 };
-    const middle = (left + right) / 2, beside = (right - left + width) / 2 + 8;
-    if (isAlone) return { side: "beside", shift: right + 8 + width <= this.width ? beside : -beside };
-    return { side: "above", shift: this.place(width, top - 14, [middle - width / 2]) + width / 2 - middle };
+    const middle = (left + right) / 2;
+    const sideShift = (right - left + width) / 2 + 8;
+    if (isAlone) return { side: "beside", shift: right + 8 + width <= this.width ? sideShift : -sideShift };
+
+    const labelLeft = this.claimLabelRoom(width, top - 14, [middle - width / 2]);
+    return { side: "above", shift: labelLeft + width / 2 - middle };
   }
 
   // Keeps labels off the tip of an arrow.
-  spare({ tail, tip }) {
-    const { middle, half } = this.row(tip[0]), side = Math.sign(this.row(tail[0]).middle - middle);
-    this.#taken.push({ left: this.x(tip[1]) - 4, right: this.x(tip[1]) + 10, y: middle + side * (half + 14) });
+  reserveArrowTip({ tail, tip }) {
+    const [tailLane] = tail;
+    const [tipLane, tipTime] = tip;
+    const { middle, half } = this.rowOf(tipLane);
+    const side = Math.sign(this.rowOf(tailLane).middle - middle);
+    const x = this.x(tipTime);
+    this.#takenSpans.push({ left: x - 4, right: x + 10, y: middle + side * (half + 14) });
   }
 
   // The first of some left edges at which a label is free; otherwise the nearest in the picture.
-  place(width, y, lefts) {
-    const inside = left => Math.max(this.sizes.left - 10, Math.min(this.width - width, left));
+  claimLabelRoom(width, y, lefts) {
+    const keepInside = left => Math.max(this.sizes.left - 10, Math.min(this.width - width, left));
     const isFree = left =>
-      this.#taken.every(box => Math.abs(box.y - y) > 22 || box.right < left || box.left > left + width);
-    const beside = this.#taken.flatMap(box => [box.right + 4, box.left - width - 4])
-      .sort((one, other) => Math.abs(one - lefts[0]) - Math.abs(other - lefts[0]));
-    const left = [...lefts.filter(edge => edge === inside(edge)), inside(lefts[0]), ...beside.map(inside)].find(isFree)
-      ?? inside(lefts[0]);
-    this.#taken.push({ left, right: left + width, y });
+      this.#takenSpans.every(box => Math.abs(box.y - y) > 22 || box.right < left || box.left > left + width);
+    const neighborLefts = this.#takenSpans.flatMap(box => [box.right + 4, box.left - width - 4])
+      .sort((first, second) => Math.abs(first - lefts[0]) - Math.abs(second - lefts[0]));
+    const fittingLefts = lefts.filter(edge => edge === keepInside(edge));
+    const fallback = keepInside(lefts[0]);
+    const candidates = [...fittingLefts, fallback, ...neighborLefts.map(keepInside)];
+
+    const left = candidates.find(isFree) ?? fallback;
+    this.#takenSpans.push({ left, right: left + width, y });
     return left;
   }
 }
 
-const arrowTip = (x, y, direction) => h("path", { class: "sg-tip", d: `M${x} ${y}l-6 ${-11 * direction}h12z` });
+const drawArrowTip = (x, y, direction) => h("path", { class: "sg-tip", d: `M${x} ${y}l-6 ${-11 * direction}h12z` });
 
-const timeRingAround = ({ x, y, width, height, rx }) =>
+const drawTimeRing = ({ x, y, width, height, rx }) =>
   h("rect", { class: "sg-time-ring", x: x - 4, y: y - 4, width: width + 8, height: height + 8, rx: rx + 4 });
 
 function drawTimeTag(text, isRinged, x, y, layout) {
-  const width = layout.widthOf(text) + 12, left = layout.place(width, y, [x - width / 2]);
+  const width = layout.widthOf(text) + 12;
+  const left = layout.claimLabelRoom(width, y, [x - width / 2]);
   const box = { x: left, y: y - 11, width, height: 22, rx: 7 };
   return h("g", { class: "sg-time-tag" },
-    h("rect", box), isRinged && timeRingAround(box), h("text", { x: left + width / 2, y: y + 5 }, text));
+    h("rect", box), isRinged && drawTimeRing(box), h("text", { x: left + width / 2, y: y + 5 }, text));
 }
 
 function drawLane({ name, symbol: shape, caption }, { top, bottom, middle }, layout) {
-  const { isNarrow, width, sizes } = layout, [x, scale] = isNarrow ? [22, 0.5] : [36, 0.72];
+  const { isNarrow, width, sizes } = layout;
+  const x = isNarrow ? 22 : 36;
+  const scale = isNarrow ? 0.5 : 0.72;
   // A clock hangs by its center, and all other symbols stand on their feet.
-  const drop = shape === "clock" ? isNarrow ? -3 : 0 : isNarrow ? 14 : 30;
+  const centerOffset = isNarrow ? -3 : 0;
+  const feetOffset = isNarrow ? 14 : 30;
+  const symbolY = middle + (shape === "clock" ? centerOffset : feetOffset);
+  if (caption) {
+    return h("g", {},
+      h("rect", { class: "sg-lane-card", y: top, width, height: bottom - top, rx: 13 }),
+      symbol(shape, x, symbolY + 10, scale));
+  }
+
+  const nameAttributes = isNarrow
+    ? { class: "sg-lane-small", x, y: middle + 28, "text-anchor": "middle" }
+    : { class: "sg-lane-name", x: x + 28, y: middle + 5 };
   return h("g", {},
-    caption ? h("rect", { class: "sg-lane-card", y: top, width, height: bottom - top, rx: 13 })
-      : h("path", { class: "sg-lane-line", d: `M${sizes.left} ${middle}H${width - sizes.right}` }),
-    symbol(shape, x, middle + drop + (caption ? 10 : 0), scale),
-    !caption && h("text", isNarrow ? { class: "sg-lane-small", x, y: middle + 28, "text-anchor": "middle" }
-      : { class: "sg-lane-name", x: x + 28, y: middle + 5 }, name));
+    h("path", { class: "sg-lane-line", d: `M${sizes.left} ${middle}H${width - sizes.right}` }),
+    symbol(shape, x, symbolY, scale),
+    h("text", nameAttributes, name));
+}
+
+// Finds room for a band's text, or else for its short text; null if neither fits. A label beside
+// the band also has the `span` that it takes in its row.
+function placeBandLabel(band, isInCard, takenSpans, layout) {
+  const left = layout.x(band.start);
+  const right = layout.x(band.end);
+  const isFree = (from, to) => from >= layout.sizes.left && to <= layout.width
+    && takenSpans.every(box => box.row !== band.row || box.right <= from || box.left >= to);
+  const measureLabel = text => layout.widthOf(text) + 8;
+  const placeInside = text =>
+    measureLabel(text) <= right - left ? { text, x: (left + right) / 2, anchor: "middle", span: null } : null;
+  const placeOutside = text => {
+    const width = measureLabel(text);
+    if (isFree(right, right + width + 8))
+      return { text, x: right + 8, anchor: "start", span: { left: right, right: right + width } };
+    if (isFree(left - width, left))
+      return { text, x: left - 8, anchor: "end", span: { left: left - width, right: left } };
+    return null;
+  };
+
+  // Outside a card, marks may cross the words beside a band. So a long band keeps them inside.
+  const prefersInside = !isInCard && right - left > longTimeBandWidth;
+  const { text, shortText } = band;
+  return prefersInside
+    ? placeInside(text) ?? placeInside(shortText) ?? placeOutside(text) ?? placeOutside(shortText)
+    : placeInside(text) ?? placeOutside(text) ?? placeInside(shortText) ?? placeOutside(shortText);
 }
 
 function drawBands({ bands, caption, badge }, { middle, half, bottom, bandRows }, layout) {
   const pitch = bandRows > 1 ? (2 * half + 4) / bandRows : Math.min(44, 2 * half + 4);
   const top = middle - (bandRows * pitch - 4) / 2;
-  const taken = bands.map(({ row, start, end }) => ({ row, left: layout.x(start), right: layout.x(end) }));
-  return h("g", {}, bands.map(band => {
-    const [left, right, y] = [layout.x(band.start), layout.x(band.end), top + band.row * pitch];
-    const isFree = (from, to) => from >= layout.sizes.left && to <= layout.width
-      && taken.every(box => box.row !== band.row || box.right <= from || box.left >= to);
-    const places = text => {
-      const room = layout.widthOf(text) + 8;
-      return [
-        room <= right - left && [text, (left + right) / 2, "middle"],
-        isFree(right, right + room + 8) && [text, right + 8, "start", { left: right, right: right + room }],
-        isFree(left - room, left) && [text, left - 8, "end", { left: left - room, right: left }],
-      ];
-    };
-    // Outside a card, marks may cross the words beside a band. So a long band keeps them inside.
-    const [long, short] = [band.text, band.shortText].map(places), isLong = !caption && right - left > longTimeBand;
-    const [text, x, anchor, beside] = [long[0], isLong && short[0], ...long, ...short].find(Boolean) ?? [];
-    if (beside) taken.push({ row: band.row, ...beside });
-    const halo = beside && !caption ? "sg-time-aside" : null;
+  const takenSpans = bands.map(({ row, start, end }) => ({ row, left: layout.x(start), right: layout.x(end) }));
+  const drawBand = band => {
+    const left = layout.x(band.start);
+    const right = layout.x(band.end);
+    const y = top + band.row * pitch;
+    const { text, x, anchor, span } = placeBandLabel(band, Boolean(caption), takenSpans, layout) ?? {};
+    if (span) takenSpans.push({ row: band.row, ...span });
+
+    const halo = span && !caption ? "sg-time-aside" : null;
     const box = { x: left, y, width: Math.max(2, right - left - 1), height: pitch - 4, rx: 6 };
     return h("g", { class: "sg-time-band", "data-hue": band.hue, "data-finality": band.finality },
-      h("rect", box), band.isRinged && timeRingAround(box),
+      h("rect", box), band.isRinged && drawTimeRing(box),
       text && h("text", { class: halo, x, y: y + pitch / 2 + 3, "text-anchor": anchor }, text));
-  }),
-  caption && h("text", { class: "sg-lane-small", x: layout.sizes.left, y: bottom - 9 }, caption),
-  badge && symbol(badge, layout.isNarrow ? 35 : 57, middle - (layout.isNarrow ? 18 : 20), layout.isNarrow ? 0.6 : 0.8));
+  };
+  const drawBadge = () => layout.isNarrow ? symbol(badge, 35, middle - 18, 0.6) : symbol(badge, 57, middle - 20, 0.8);
+  return h("g", {},
+    bands.map(drawBand),
+    caption && h("text", { class: "sg-lane-small", x: layout.sizes.left, y: bottom - 9 }, caption),
+    badge && drawBadge());
 }
 
 // The parts of a mark lie in layers: `ground` under the bands, `behind` the bars, in `front` of
 // them, and the `label` on top.
 const timeMarks = {
   timeShade({ start, end }, layout) {
-    const { middle, half } = layout.rows.at(-1), [x, y] = [layout.x(start), layout.sizes.top];
+    const { middle, half } = layout.rows.at(-1);
+    const x = layout.x(start);
+    const y = layout.sizes.top;
     const width = Math.max(2, layout.x(end) - x);
     return { ground: h("rect", { class: "sg-time-shade", x, y, width, height: middle + half - y }) };
   },
@@ -148,12 +200,15 @@ const timeMarks = {
   },
 
   timePoint({ lane, at, target, isChange, text, isRinged }, layout) {
-    const { middle, half } = layout.row(lane), below = layout.row(target);
-    const x = layout.x(at), y = middle + half, end = below && below.middle - Math.min(20, below.half);
+    const { middle, half } = layout.rowOf(lane);
+    const targetRow = layout.rowOf(target);
+    const x = layout.x(at);
+    const y = middle + half;
+    const end = targetRow && targetRow.middle - Math.min(20, targetRow.half);
     return {
       behind: target && [
         h("path", { class: isChange ? "sg-stroke" : "sg-stroke sg-dotted", d: `M${x} ${y}V${end - 4}` }),
-        isChange ? arrowTip(x, end, 1) : h("circle", { class: "sg-stroke sg-eye", cx: x, cy: end, r: 4.5 }),
+        isChange ? drawArrowTip(x, end, 1) : h("circle", { class: "sg-stroke sg-eye", cx: x, cy: end, r: 4.5 }),
       ],
       front: !text && h("path", { class: "sg-diamond", d: `M${x} ${y - 7}l10 10l-10 10l-10-10z` }),
       label: text && drawTimeTag(text, isRinged, x, y + 9, layout),
@@ -162,19 +217,26 @@ const timeMarks = {
 
   // An arrow leaves and meets the edges of bars. Within one lane, it makes a bow above them.
   timeArrow({ tail, tip, text, isLost }, layout) {
-    const [from, to] = [layout.row(tail[0]), layout.row(tip[0])], direction = to.middle < from.middle ? -1 : 1;
-    const [x1, x2] = [layout.x(tail[1]) - 3, layout.x(tip[1]) + 3];
+    const [tailLane, tailTime] = tail;
+    const [tipLane, tipTime] = tip;
+    const from = layout.rowOf(tailLane);
+    const to = layout.rowOf(tipLane);
+    const direction = to.middle < from.middle ? -1 : 1;
+
+    const x1 = layout.x(tailTime) - 3;
+    const x2 = layout.x(tipTime) + 3;
     const y1 = from.middle + (from === to ? -1 : direction) * (from.half + 4);
     const y2 = to.middle - direction * (to.half + (isLost ? 14 : 4));
     const bend = from === to ? y1 - 24 : (y1 + y2) / 2;
     const d = `M${x1} ${y1}C${x1} ${bend} ${x2} ${bend} ${x2} ${y2 - 8 * direction}`;
-    const width = text.length * 7 + 16, y = isLost ? y2 : y2 - direction * 12;
-    const left = text && layout.place(width, y, [x2 + 12, Math.min(x1, x2) - 12 - width]);
+    const width = text.length * 7 + 16;
+    const y = isLost ? y2 : y2 - direction * 12;
+    const left = text && layout.claimLabelRoom(width, y, [x2 + 12, Math.min(x1, x2) - 12 - width]);
     return {
       front: [
         h("path", { class: "sg-halo", d }), h("path", { class: isLost ? "sg-stroke sg-dotted" : "sg-stroke", d }),
         isLost ? h("path", { class: "sg-time-ring", d: `M${x2 - 6} ${y2 - 6}l12 12m0-12l-12 12` })
-          : arrowTip(x2, y2, direction),
+          : drawArrowTip(x2, y2, direction),
       ],
       label: text && [
         h("rect", { class: "sg-tip", x: left, y: y - 10, width, height: 20, rx: 10 }),
@@ -184,7 +246,9 @@ const timeMarks = {
   },
 
   timeNote({ lane, at, text }, layout) {
-    const x = layout.x(at), y = layout.row(lane).middle - layout.row(lane).half - 3, width = text.length * 7;
+    const x = layout.x(at);
+    const y = layout.rowOf(lane).middle - layout.rowOf(lane).half - 3;
+    const width = text.length * 7;
     const side = x + 24 + width < layout.width ? 1 : -1;
     return {
       label: [
@@ -195,44 +259,53 @@ const timeMarks = {
   },
 };
 
+function drawTimeAxis({ ticks }, layout, height) {
+  const drawText = (text, x, y, anchor) => h("text", { class: "sg-lane-small", x, y, "text-anchor": anchor }, text);
+  if (!ticks.length) return drawText("time →", layout.width - layout.sizes.right, 10, "end");
+  return ticks.map(([at, text]) => drawText(text, layout.x(at), height - 4, "middle"));
+}
+
 // An idle lane takes its marks with it. People get their names early, because labels are measured.
-function shownTimeline(view, pen) {
-  const shown = parts => parts.filter(part => pen.shows(part))
+function prepareTimeline(view, pen) {
+  const prepareParts = parts => parts.filter(part => pen.shows(part))
     .map(part => part.text ? { ...part, text: pen.named(part.text) } : part);
-  const idle = view.lanes.filter(lane => !pen.shows(lane)).map(lane => lane.name);
+  const idleLanes = view.lanes.filter(lane => !pen.shows(lane)).map(lane => lane.name);
+  const touchesIdleLane = ({ lane, tail, tip }) => [lane, tail?.[0], tip?.[0]].some(name => idleLanes.includes(name));
   return {
     ...view,
-    lanes: shown(view.lanes).map(lane => ({ ...lane, bars: shown(lane.bars), bands: shown(lane.bands) })),
-    marks: shown(view.marks).filter(({ lane, tail, tip }) => ![lane, tail?.[0], tip?.[0]].some(end => idle.includes(end))),
+    lanes: prepareParts(view.lanes)
+      .map(lane => ({ ...lane, bars: prepareParts(lane.bars), bands: prepareParts(lane.bands) })),
+    marks: prepareParts(view.marks).filter(mark => !touchesIdleLane(mark)),
   };
 }
 
-views.timeline = (whole, pen) => {
-  const view = shownTimeline(whole, pen);
+views.timeline = (fullView, pen) => {
+  const view = prepareTimeline(fullView, pen);
   const sizes = timelineSizes[pen.isNarrow ? "narrow" : "wide"];
-  const least = view.lanes.reduce((sum, lane) => sum + (lane.caption ? sizes.card : sizes.lane), sizes.top)
-    + timeAxisOf(view);
+  const minHeight = view.lanes.reduce((sum, lane) => sum + (lane.caption ? sizes.card : sizes.lane), sizes.top)
+    + timeAxisHeightOf(view);
   return pen.sized((width, height) => {
-    const layout = new TimelineLayout(view, pen.isNarrow, width, height), bars = new TimeBars(view, pen).draw(layout);
+    const layout = new TimelineLayout(view, pen.isNarrow, width, height);
+    const bars = new TimeBars(view, pen).draw(layout);
     const drawMark = mark => ({ hue: mark.hue, ...timeMarks[mark.kind](mark, layout) });
     // A tag says when something happened, so it gets its place before the labels of arrows do.
     const points = view.marks.filter(mark => mark.kind === "timePoint").map(drawMark);
-    if (view.isSlim) for (const mark of view.marks) if (mark.kind === "timeArrow") layout.spare(mark);
+    for (const mark of view.marks) {
+      if (view.isSlim && mark.kind === "timeArrow") layout.reserveArrowTip(mark);
+    }
     const marks = [...points, ...view.marks.filter(mark => mark.kind !== "timePoint").map(drawMark)];
-    const bands = view.lanes.map((lane, place) => drawBands(lane, layout.rows[place], layout));
-    const layer = part => marks.map(mark => mark[part] && h("g", { "data-hue": mark.hue }, mark[part]));
+    const bands = view.lanes.map((lane, index) => drawBands(lane, layout.rows[index], layout));
+    const drawLayer = part => marks.map(mark => mark[part] && h("g", { "data-hue": mark.hue }, mark[part]));
     // A new key lets the findings appear again, once the bars have slid to their places.
     const key = view.lanes.flatMap(lane => lane.bars.map(bar => [bar.start, bar.end, bar.value])).join();
-    const findings = (name, ...parts) => h("g", { class: "sg-findings", "data-key": `${name} ${key}` }, parts);
+    const drawFindings = (name, ...parts) => h("g", { class: "sg-findings", "data-key": `${name} ${key}` }, parts);
     return [
       h("svg", { "aria-hidden": "true" },
-        view.ticks.length ? view.ticks.map(([at, text]) =>
-          h("text", { class: "sg-lane-small", x: layout.x(at), y: height - 4, "text-anchor": "middle" }, text))
-          : h("text", { class: "sg-lane-small", x: width - sizes.right, y: 10, "text-anchor": "end" }, "time →"),
-        view.lanes.map((lane, place) => drawLane(lane, layout.rows[place], layout)),
-        findings("behind", layer("ground"), bands, layer("behind"))),
+        drawTimeAxis(view, layout, height),
+        view.lanes.map((lane, index) => drawLane(lane, layout.rows[index], layout)),
+        drawFindings("behind", drawLayer("ground"), bands, drawLayer("behind"))),
       bars,
-      h("svg", { "aria-hidden": "true" }, findings("front", layer("front"), layer("label"))),
+      h("svg", { "aria-hidden": "true" }, drawFindings("front", drawLayer("front"), drawLayer("label"))),
     ];
-  }, { class: "sg-timeline", style: `min-height:${least}px` });
+  }, { class: "sg-timeline", style: `min-height:${minHeight}px` });
 };
