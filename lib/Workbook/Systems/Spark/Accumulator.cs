@@ -32,13 +32,18 @@ public sealed class Accumulator<T> : Accumulator
     private readonly Lock _lock = new();
     private readonly Func<T, T, T> _add;
 
-    /// <summary>Makes a new sum from its first amount, so that the amount never changes.</summary>
+    /// <summary>
+    /// Starts a sum from its first amount. If adding changes a sum in place, this makes a separate
+    /// object, so that the caller's amount is not changed.
+    /// </summary>
     private readonly Func<T, T> _beginSum;
+
+    /// <summary>If false, a partition that is computed again adds its amounts again.</summary>
     private readonly bool _countsOnce;
 
     /// <summary>
-    /// The committed sums. A sum's progress is its number of additions, or the largest number if it
-    /// covers a whole partition.
+    /// One sum per operation and partition. Progress tells which of two runs has read more of the
+    /// partition: it is the number of additions, or long.MaxValue if the run has read all of it.
     /// </summary>
     private readonly SortedDictionary<(ScopeKind Kind, int Number, int Partition), (T Sum, long Progress)>
         _sumByScope = [];

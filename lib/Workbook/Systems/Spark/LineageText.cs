@@ -38,9 +38,9 @@ internal sealed class LineageText
         var entries = ListEntries(last);
         for (var index = 0; index < entries.Count; index++)
         {
-            var (rdd, isShuffled, isNew) = entries[index];
+            var (rdd, endsEarlierStage, isNew) = entries[index];
             var prefix = index == 0 ? $"{head}({rdd.Partitions}) " : $"{indent} |  ";
-            if (!isShuffled)
+            if (!endsEarlierStage)
             {
                 _text.Append(prefix).Append(DescribeDataset(rdd, isNew)).Append('\n');
                 continue;
@@ -59,12 +59,13 @@ internal sealed class LineageText
     private List<Entry> ListEntries(Rdd last)
     {
         var entries = new List<Entry>();
-        var toVisit = new Stack<(Rdd Rdd, bool IsShuffled)>([(last, IsShuffled: false)]);
+        var toVisit = new Stack<(Rdd Rdd, bool EndsEarlierStage)>([(last, EndsEarlierStage: false)]);
         while (toVisit.TryPop(out var next))
         {
-            var isNew = next.IsShuffled || _printedDatasets.Add(next.Rdd);
-            entries.Add(new(next.Rdd, next.IsShuffled, isNew));
-            if (next.IsShuffled || !isNew) continue;
+            // The end of an earlier stage is marked as printed later, when that stage is listed.
+            var isNew = next.EndsEarlierStage || _printedDatasets.Add(next.Rdd);
+            entries.Add(new(next.Rdd, next.EndsEarlierStage, isNew));
+            if (next.EndsEarlierStage || !isNew) continue;
             foreach (var dependency in next.Rdd.Dependencies.Reverse())
                 toVisit.Push((dependency.Parent, dependency is WideDependency));
         }
@@ -81,7 +82,7 @@ internal sealed class LineageText
         return $"{name}{rdd.Operation} [{rdd.Id}]{storage}{checkpoint}{repetition}";
     }
 
-    /// <param name="IsShuffled">Whether the dataset ends an earlier stage.</param>
+    /// <param name="EndsEarlierStage">Whether the dataset ends an earlier stage.</param>
     /// <param name="IsNew">False if the text already has the dataset with its parents.</param>
-    private readonly record struct Entry(Rdd Rdd, bool IsShuffled, bool IsNew);
+    private readonly record struct Entry(Rdd Rdd, bool EndsEarlierStage, bool IsNew);
 }

@@ -31,6 +31,7 @@ public abstract partial class Rdd<T>
                 var results = map(record) ?? throw OperationScope.CreateNullSequenceError();
                 foreach (var result in results)
                 {
+                    // Later operations run during the yield. After it, this one is running again.
                     using (scope.Suspend()) yield return result;
                 }
             }

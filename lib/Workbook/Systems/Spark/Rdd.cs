@@ -90,7 +90,7 @@ public abstract class Rdd : IDisplay
     internal virtual long SourceBytesOf(int partition) => 0;
 
     /// <summary>
-    /// The origin of a source's record, such as a line of a file. Null if it has only a number.
+    /// Says where a source's record comes from, such as a line of a file. Null if that is unknown.
     /// </summary>
     internal virtual string? DescribeOrigin(int partition, long record) => null;
 

@@ -104,6 +104,9 @@ public abstract partial class Rdd<T> : Rdd
     /// <summary>Computes a partition from its parents, ignoring its own cache.</summary>
     internal abstract IEnumerable<T> Compute(int partition, TaskContext task);
 
+    /// <summary>
+    /// Reading a partition writes its checkpoint, so a job that counts is enough.
+    /// </summary>
     internal sealed override void RunCheckpointJob(IReadOnlyList<int> partitions) =>
         Context.RunJob(SparkContext.CheckpointAction, this, partitions, (records, _) => records.LongCount());
 

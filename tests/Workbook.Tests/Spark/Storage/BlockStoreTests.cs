@@ -97,7 +97,7 @@ public sealed class BlockStoreTests
     [Fact]
     public void A_disk_that_refuses_leaves_the_store_as_it_was()
     {
-        var store = new BlockStore(80, evictsOthers: true, _ => throw new SparkException("full"));
+        var store = new BlockStore(80, evictsOnlyOtherDatasets: true, _ => throw new SparkException("full"));
         var first = Kept(StorageLevel.MemoryAndDisk);
         _ = store.Store(first, 0, Numbers(6));
         Assert.Throws<SparkException>(() => store.Store(Kept(), 0, Numbers(8)));

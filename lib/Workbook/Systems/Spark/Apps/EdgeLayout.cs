@@ -14,7 +14,9 @@ internal sealed record EdgeLayout(char Separator, string[] FirstRow, bool HasHea
     /// <summary>The comma comes last, because names and numbers often contain one.</summary>
     private const string Separators = "\t;|,";
 
-    /// <summary>Another format gives itself away within this many lines.</summary>
+    /// <summary>
+    /// The number of lines that are searched for the signature of another format.
+    /// </summary>
     private const int SignatureLines = 20;
 
     private const string QuotedField = "\"[^\"]*\"";
@@ -134,7 +136,8 @@ internal sealed record EdgeLayout(char Separator, string[] FirstRow, bool HasHea
         {
             if (!string.Concat(firstRow).Any(char.IsDigit)) return true;
 
-            // "node1 node2" or "source target 5" is a link if other rows have such names.
+            // With digits, the row may be a link, such as "node1 node2". It is one if other rows
+            // have the same name with any digits, such as "node7".
             var stem = RemoveDigits(firstRow[namedEnds[0].From]);
             var otherStems = otherRows.SelectMany(row => row).Select(RemoveDigits);
             return otherRows.Count > 0 && !otherStems.Contains(stem);
@@ -151,8 +154,8 @@ internal sealed record EdgeLayout(char Separator, string[] FirstRow, bool HasHea
     }
 
     /// <summary>
-    /// The pairs of columns with names such as FromNodeId and ToNodeId. If a pair has just the two
-    /// words, the others don't count.
+    /// Finds the pairs of columns whose names differ only by a pair of <see cref="EndWords"/>, such
+    /// as FromNodeId and ToNodeId. If there are exact pairs, like From and To, only those count.
     /// </summary>
     private static List<(int From, int To)> FindNamedEnds(string[] header)
     {

@@ -29,7 +29,9 @@ public sealed class EdgeList : IDisplay
 
     internal (int From, int To)[] NumberedLinks { get; }
 
-    /// <summary>Reads links from files. The first rows settle any option left open.</summary>
+    /// <summary>
+    /// Reads links from files. Options that are null are guessed from the first rows.
+    /// </summary>
     /// <param name="path">A file, a folder, or a pattern such as <c>*.csv.gz</c>.</param>
     /// <param name="header">Whether the first row of each file is a header, and no link.</param>
     /// <param name="columns">The columns with the two ends of a link, counted from 1.</param>
@@ -71,7 +73,7 @@ public sealed class EdgeList : IDisplay
     public override string ToString() => Description;
 }
 
-/// <summary>The caller's options for <see cref="EdgeList.Read"/>. Null leaves one open.</summary>
+/// <summary>The caller's options for <see cref="EdgeList.Read"/>. Null means "guess it".</summary>
 internal sealed record EdgeOptions(
     bool? Header = null,
     (int From, int To)? Columns = null,

@@ -24,7 +24,7 @@ internal sealed class EdgeReader(EdgeOptions options)
     private int _commentCount;
     private bool _saysUndirected;
     private bool _hasAttributes;
-    private bool _hasListsOfNumbers = true;
+    private bool _areAllRowsListsOfNumbers = true;
     private int? _firstMultilineRow;
 
     /// <summary>The last comment that might be a link, because it begins like a hashtag.</summary>
@@ -48,25 +48,26 @@ internal sealed class EdgeReader(EdgeOptions options)
             throw new SparkException(
                 $"{file} and {firstFile} have different columns: name one file, or use a pattern such as edges*.csv.");
 
-        var mayWidthVary = options.Columns is not null && !layout.HasHeader;
-        int? width = null;
+        var mayColumnCountVary = options.Columns is not null && !layout.HasHeader;
+        int? columnCount = null;
         foreach (var (lineNumber, row) in ReadRows(file, lines, layout.Separator, NoteComment))
         {
-            // Files that were joined into one repeat their header, unless it is a row of counts.
+            // Skip the header, and its repetitions in a file that was joined from several. But if
+            // the header consists of numbers, a later row that equals it is a link.
             var equalsHeader = layout.HasHeader && row.SequenceEqual(layout.FirstRow);
-            var isFirstRow = width is null;
+            var isFirstRow = columnCount is null;
             if (equalsHeader && (isFirstRow || !EdgeLayout.IsNumeric(row[0])))
             {
-                width = row.Length;
+                columnCount = row.Length;
                 continue;
             }
 
-            width ??= row.Length;
+            columnCount ??= row.Length;
             if (row.Length <= Math.Max(layout.From, layout.To))
                 throw CreateRowError(lineNumber, row, $"only {Words.Count(row.Length, "column")}",
                     "fix or remove that line, or pass EdgeList the right separator: and columns:");
-            if (row.Length != width && !mayWidthVary)
-                throw CreateRowError(lineNumber, row, $"{row.Length} columns instead of {width}",
+            if (row.Length != columnCount && !mayColumnCountVary)
+                throw CreateRowError(lineNumber, row, $"{row.Length} columns instead of {columnCount}",
                     "give each link its own line, and put quotes around names that contain the separator");
 
             var from = row[layout.From];
@@ -75,7 +76,7 @@ internal sealed class EdgeReader(EdgeOptions options)
                 throw CreateRowError(lineNumber, row, "a page without a name", "fix or remove that line");
             if (from.Contains('\n') || to.Contains('\n')) throw CreateOpenQuoteError(file, lineNumber);
 
-            _hasListsOfNumbers = _hasListsOfNumbers && row.Length > 2 && row.All(HasOnlyDigits);
+            _areAllRowsListsOfNumbers = _areAllRowsListsOfNumbers && row.Length > 2 && row.All(HasOnlyDigits);
             _links.Add((GetOrAddPage(from), GetOrAddPage(to)));
         }
 
@@ -84,11 +85,13 @@ internal sealed class EdgeReader(EdgeOptions options)
             _commentCount++;
             if (options.Comments is not null) return;
 
-            // A hashtag has a word right after its sign, and a link has the file's columns.
+            // The line may really be a link from a page such as "#tag". That needs a word right
+            // after the # or %, and as many columns as the other rows have.
             if (!Regex.IsMatch(line, @"^.\w")) return;
             if (Csv.SplitRow(line, layout.Separator)?.Length != layout.FirstRow.Length) return;
             _hashtagLine = line;
-            if (width is not null && layout.Separator != ' ') throw CreateHashtagError(file);
+            var isAfterFirstRow = columnCount is not null;
+            if (isAfterFirstRow && layout.Separator != ' ') throw CreateHashtagError(file);
         }
 
         SparkException CreateRowError(int lineNumber, string[] row, string problem, string advice) =>
@@ -149,6 +152,8 @@ internal sealed class EdgeReader(EdgeOptions options)
         var head = lines.Take(SampleLines).ToList();
         if (EdgeLayout.DetectOtherFormat(head) is { } format)
             throw new SparkException($"{file} looks like {format}, which is no edge list: {FormatAdvice}.");
+
+        // KONECT's files mark an undirected graph with "% sym".
         _saysUndirected |= head.Any(line => Regex.IsMatch(line, @"\b[Uu]ndirected\b|^% sym\b"));
 
         var sample = lines.Where(line => !string.IsNullOrWhiteSpace(line) && !IsComment(line)).Take(SampleLines);
@@ -194,7 +199,9 @@ internal sealed class EdgeReader(EdgeOptions options)
         }
     }
 
-    /// <summary>A name from a URL, such as <c>%C3%85land</c>, begins no comment.</summary>
+    /// <summary>
+    /// Whether a line begins with # or %. A URL escape, as in <c>%C3%85land</c>, doesn't count.
+    /// </summary>
     private bool IsComment(string line)
     {
         if (options.Comments == false) return false;
@@ -206,8 +213,8 @@ internal sealed class EdgeReader(EdgeOptions options)
     }
 
     /// <summary>
-    /// Spark saves a pair as <c>(a,b)</c>, and networkx ends each line with the link's attributes:
-    /// <c>{'weight': 3}</c>. Files that were joined keep their byte order marks.
+    /// Removes what other tools put around a row: a byte order mark from a joined file, Spark's
+    /// parentheses in <c>(a,b)</c>, or networkx's trailing attributes, like <c>{'weight': 3}</c>.
     /// </summary>
     private string UnwrapLine(string line)
     {
@@ -221,7 +228,10 @@ internal sealed class EdgeReader(EdgeOptions options)
         return line[..braces.Index];
     }
 
-    /// <summary>A missing value, a table's rule, a name with a comment, or 2.0 beside 2.</summary>
+    /// <summary>
+    /// Whether a name is probably no real page: a marker for a missing value, a line such as "---",
+    /// a name with a trailing comment, or "2.0" in a graph that also has "2".
+    /// </summary>
     private bool IsSuspectName(string name)
     {
         var isMissingValue = name is "NA" or "N/A" or "#N/A" or "NULL" or "null" or "NaN" or "nan" or @"\N";
@@ -256,6 +266,7 @@ internal sealed class EdgeReader(EdgeOptions options)
 
         if (EdgeLayout.IsNumeric(firstRow[layout.From]))
         {
+            // The first row was read as a link, so it has added one link and up to two pages.
             var countsLinks = _links.Count > 3 && firstRow[^1] == $"{_links.Count - 1}";
             var countsPages = int.TryParse(firstRow[0], out var pageCount) && pageCount >= _numberByPage.Count - 2;
             return countsLinks && countsPages;
@@ -268,8 +279,9 @@ internal sealed class EdgeReader(EdgeOptions options)
     }
 
     /// <summary>
-    /// Whether rows read "a: b", "0 1 1", or "a" and then a list of other pages. "1 2 3" may also
-    /// be a link with a weight, but in such a file some page usually begins several rows.
+    /// Whether the file looks like an adjacency list ("a: b", or a page and a list of pages) or a
+    /// matrix ("0 1 1"). A row "1 2 3" could be a list or a weighted link. It counts as a list if
+    /// no page begins two rows.
     /// </summary>
     private bool IsAdjacencyFormat(EdgeLayout layout)
     {
@@ -279,7 +291,7 @@ internal sealed class EdgeReader(EdgeOptions options)
 
         var isMatrix = layout.FirstRow.Length > 2 && _links.Count > 2 && pages.All(page => page is "0" or "1");
         if (isMatrix) return true;
-        if (_hasListsOfNumbers && !layout.HasNamedEnds && HasOneRowPerPage()) return true;
+        if (_areAllRowsListsOfNumbers && !layout.HasNamedEnds && HasOneRowPerPage()) return true;
 
         // A few names may look like lists by chance, but not a fifth of them.
         var rowsWithList = links.Count(link => IsListOfPages(link.To) && !IsListOfPages(link.From));

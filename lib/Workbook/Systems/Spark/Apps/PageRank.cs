@@ -50,12 +50,12 @@ public static class PageRank
     /// <param name="links">The links. Duplicates count once, and a page may link to itself.</param>
     /// <param name="iterations">
     /// The number of rounds, 0 or more. By default, rounds follow until the ranks have settled to
-    /// about seven digits. The notes' program can't tell that, and runs ten.
+    /// about seven digits. Without KeepAllMass, changes are not measured, and the default is ten.
     /// </param>
     /// <param name="rules">The rules that are switched on. The default is all of them.</param>
     /// <param name="eachIteration">
-    /// If true, the notes' program runs a job per round, as the full program always does. If false,
-    /// it computes nothing until an action needs the final ranks.
+    /// Matters only without KeepAllMass. If true, each round runs a job, as it does with that rule.
+    /// If false, nothing is computed until an action needs the final ranks.
     /// </param>
     /// <exception cref="SparkException">A number is negative.</exception>
     public static Ranking<TPage> Run<TPage>(
@@ -119,8 +119,8 @@ public static class PageRank
     }
 
     /// <summary>
-    /// Keeps a rank for every page. A page without links is called dangling, and all pages share
-    /// its rank. Each round's job sums up that rank, and finds the largest change.
+    /// Keeps a rank for every page. A page without links is called dangling, and its rank is spread
+    /// over all pages. Each round's job adds up the dangling ranks, and finds the largest change.
     /// </summary>
     private static Ranking<TPage> RunFullProgram<TPage>(
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int? iterations, PageRankRules rules)
@@ -178,7 +178,8 @@ public static class PageRank
     {
         var table = rules.KeepAllMass ? GroupLinksOfAllPages(links) : links.Distinct().GroupByKey();
 
-        // Map could change the keys, so its result has no partitioner.
+        // This Map changes nothing, but Spark must assume that it changes the keys. So Spark
+        // forgets how the table is partitioned, and has to shuffle it for each join.
         if (!rules.CoPartition) table = table.Map(page => page);
         _ = table.Named("links");
         return rules.PersistLinks ? table.Cache() : table;

@@ -127,5 +127,8 @@ internal sealed record Noted : Message;
 /// <summary>A partition that a worker has started or stopped keeping.</summary>
 internal readonly record struct CacheChange(Rdd Rdd, int Partition, bool IsCached);
 
-/// <summary>An input that was not there: the block of a map task, or a kept partition.</summary>
+/// <summary>
+/// An input that was not on the expected worker. It is either a map task's output, and then
+/// <c>Shuffle</c> is set, or a cached partition, and then <c>CachedRdd</c> is set.
+/// </summary>
 internal sealed record MissingInput(string Holder, WideDependency? Shuffle, Rdd? CachedRdd, int Partition);

@@ -4,9 +4,9 @@ namespace Workbook.Spark.Cluster;
 
 /// <summary>
 /// The pairs of workers that cannot fetch from each other, because one reported that the other did
-/// not answer. The driver assumes a cut in both directions, since a reply needs both. The cut may
-/// heal, so the assumption expires. Each new report after that doubles its duration, up to a
-/// limit.
+/// not answer. A fetch needs a request and a reply, so it would fail for either worker. The link
+/// may heal, so an entry expires. If the pair is then reported again, its new entry lasts twice as
+/// long, up to a limit.
 /// </summary>
 /// <param name="initialDuration">The duration after the first report.</param>
 internal sealed class SilentPairs(TimeSpan initialDuration)

@@ -28,7 +28,10 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outpu
     /// <summary>The last time at which some worker was alive, or the start of the job.</summary>
     private Instant _lastTimeWithWorker;
 
-    /// <summary>All sessions up to this one began before this driver booted.</summary>
+    /// <summary>
+    /// A worker gets a new, higher session number whenever it starts with empty memory. All
+    /// sessions up to this one began before this driver booted.
+    /// </summary>
     private readonly long _lastSessionBeforeBoot = machines.LastSession;
     private Task _lastQuestion = Task.CompletedTask;
     private long _nextAttemptNumber;
@@ -63,8 +66,8 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outpu
 
     protected override void Start()
     {
-        // Reports for an earlier driver may still be under way, so each driver numbers its attempts
-        // from a range of its own.
+        // Reports for an earlier driver may still be under way. To keep them apart, the high 32
+        // bits of an attempt's number count the driver's restarts.
         _nextAttemptNumber = (Incarnation - 1) << 32;
         Spawn(async () =>
         {
@@ -151,6 +154,8 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outpu
         outputTracker.ForgetMachine(worker.Name);
         cacheTracker.ForgetWorker(worker.Name);
         _silentPairs.Forget(worker.Name);
+
+        // End all exclusions: they may have been made for the sake of the lost worker.
         foreach (var other in _workers) other.ExcludedUntil = Instant.Start;
     }
 
@@ -326,7 +331,7 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outpu
                 var reply = await Call<Launched>(worker.Name, launch, Options.RpcTimeout, retries);
                 if (reply is not null) return;
 
-                // Heartbeats may still arrive, but a worker that gets no tasks is lost too.
+                // A worker that acknowledges no launch is lost, even if its heartbeats arrive.
                 if (!_runningAttempts.ContainsKey(attempt.Number) || Now - attempt.Start <= Options.LostAfter) continue;
                 DeclareWorkerLost(worker);
                 DispatchTasks();

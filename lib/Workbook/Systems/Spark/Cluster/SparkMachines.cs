@@ -16,7 +16,9 @@ internal sealed class SparkMachines(IReadOnlyList<string> workers, ClusterOption
 
     public StableStorage Storage { get; } = new(workers, options.Replicas);
 
-    /// <summary>The last session number given to a worker.</summary>
+    /// <summary>
+    /// The last session number given out. A worker takes a new one whenever it starts empty.
+    /// </summary>
     public long LastSession { get; private set; }
 
     public long AllocateSession() => ++LastSession;

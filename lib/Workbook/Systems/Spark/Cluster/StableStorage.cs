@@ -11,7 +11,9 @@ namespace Workbook.Spark.Cluster;
 /// <param name="replicas">The number of copies of each partition.</param>
 internal sealed class StableStorage(IReadOnlyList<string> workers, int replicas)
 {
-    /// <summary>Records never change, so the blocks need not be written out.</summary>
+    /// <summary>
+    /// The simulation keeps checkpoints as objects. Records never change, so it needs no copies.
+    /// </summary>
     private readonly Dictionary<(Rdd Rdd, int Partition), Block> _checkpoints = [];
 
     /// <summary>The workers that have a partition on disk. Copies are placed round-robin.</summary>

@@ -7,8 +7,8 @@ namespace Workbook.Spark.Cluster;
 
 /// <summary>
 /// One task's view of its worker: cached partitions, fetched inputs and stable storage. It counts
-/// the bytes from each, and computes the task's duration from them. Checkpoints are written at the
-/// end of that time, and only if the worker is still up.
+/// the bytes from each, and computes the task's duration from them. The task's checkpoints stay
+/// pending until that duration has passed, so that a crash before then loses them.
 /// </summary>
 internal sealed class TaskExecutor(string worker, BlockStore cache, StableStorage storage, ClusterOptions options)
     : IExecutor

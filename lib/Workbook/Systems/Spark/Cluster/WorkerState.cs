@@ -16,7 +16,10 @@ internal sealed class WorkerState(string name)
     /// <summary>Whether the driver considers the worker alive.</summary>
     public bool IsAlive { get; private set; }
 
-    /// <summary>The worker's session. It changes whenever the worker loses everything.</summary>
+    /// <summary>
+    /// The worker's session, which changes whenever the worker loses everything. It is -1 until the
+    /// first heartbeat.
+    /// </summary>
     public long Session { get; private set; } = -1;
 
     /// <summary>The time of its last heartbeat.</summary>

@@ -99,6 +99,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
 
     protected internal override string VisibleMachines => "driver w1 w2 w3";
 
+    /// <summary>Every two machines of this group have a link.</summary>
     protected internal override string Links => "driver w1 w2 w3";
 
     protected internal override TimeSpan Pace => 350.Milliseconds();
@@ -211,6 +212,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     protected internal override MachineAppearance AppearanceOf(Process process) =>
         new("", process is SparkWorker worker && _watcher.IsBusy(worker) ? Emphasis.Active : Emphasis.None);
 
+    /// <summary>An empty label draws a message as a small dot, and null hides it.</summary>
     protected internal override string? LabelOf(Message message) =>
         message is LaunchTask or Blocks or TaskFinished or FetchFailed ? "" : null;
 
@@ -220,7 +222,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         if (record.Kind == TraceKind.Fault && record.Node == SparkMachines.Driver) return ExplainDriver();
 
         var sentence = _watcher.Follow(record);
-        Broken ??= _watcher.Difference;
+        Broken ??= _watcher.ChangedRankViolation;
         if (record.Event is not WorkerLost { Worker: var worker }) return sentence;
 
         if (!Workers.Any(name => Run[name].IsUp))
@@ -241,7 +243,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     {
         var readsCheckpoint = record.Message is LaunchTask { Inputs.Checkpoints.Count: > 0 };
         if (!readsCheckpoint || _watcher.LostPages.IsEmpty) return null;
-        return $"Round {_program.FirstRound} is saved on disk, so the repair begins there.";
+        return $"Round {_program.LineageStartRound} is saved on disk, so the repair begins there.";
     }
 
     private string? ExplainDriver()
@@ -273,7 +275,10 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         _score = null;
     }
 
-    /// <summary>Whether the last two rounds agree, so that a passing swing wins nothing.</summary>
+    /// <summary>
+    /// Whether a condition has held in the last two rounds, both with the current links. Ranks
+    /// swing before they settle, so one round is not enough to win a challenge.
+    /// </summary>
     private bool HasHeldForTwoRounds(Func<RankRound, bool> condition) =>
         _program.Rounds is [.., var previous, var last]
             && previous.Web == _web && condition(previous) && condition(last);
@@ -319,6 +324,9 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         return RunInTurn(_program.ReadRanks);
     }
 
+    /// <summary>
+    /// Runs jobs after the driver's earlier ones. The result only satisfies the driver's signature.
+    /// </summary>
     private Task<bool> RunInTurn(Func<Task> jobs) => _driver.RunInTurn(async () =>
     {
         try

@@ -49,7 +49,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
         var inputs = (program.Round, web, watcher.LostPages, watcher.Wave, isIdle);
         var graph = GetOrDrawPart("graph", inputs, () => DrawGraph(web, isIdle));
         var chart = GetOrDrawPart("chart", program.Round, DrawChart);
-        var workers = GetOrDrawPart("workers", (watcher.CachedPartitions, program.FirstRound), DrawWorkers);
+        var workers = GetOrDrawPart("workers", (watcher.CachedPartitions, program.LineageStartRound), DrawWorkers);
         return GetOrDrawPart("all", (graph, chart, workers, showsWorkers), () =>
         {
             var selectedTab = showsWorkers ? 1 : 0;
@@ -74,6 +74,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
         return new([.. nodes], [.. DrawLinks(web)])
         {
             Wave = watcher.Wave,
+            // The move for pressing two pages, whose names replace {0} and {1}.
             PairMove = $"{SparkMachines.Driver} {PageRankStage.NameToggleMove("{0}", "{1}")}",
             Weight = 1.3,
             Description = "The web. Each page is as large as its rank.",
@@ -123,10 +124,12 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
             yield return new(from, to, share, lastRoundWeb.HasLink(from, to) ? Finality.Plain : Finality.Tentative);
         }
 
-        foreach (var (from, to) in lastRoundWeb.Links.Except(web.Links)) yield return new(from, to, 0, Finality.Lost);
+        const double noShare = 0;
+        var removedLinks = lastRoundWeb.Links.Except(web.Links);
+        foreach (var (from, to) in removedLinks) yield return new(from, to, noShare, Finality.Lost);
         if (!keepsAllRank) yield break;
 
-        // A page without links shares its rank with all pages.
+        // A page without links shares its rank with all pages. Finality.Lost draws that faintly.
         foreach (var from in lastRoundWeb.DeadEnds.Intersect(web.DeadEnds))
         {
             var share = Math.Round(ranks[from] / SmallWeb.Pages.Length, 2);
@@ -165,9 +168,9 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
 
     private PanelView DrawWorkers()
     {
-        // A long lineage shows the rounds up to the one that was computed last.
+        // If not all rounds fit, show those that lead up to the round that was computed last.
         var lastComputedRound = watcher.CachedPartitions.LastOrDefault()?.Round ?? 0;
-        var lastRound = Math.Max(lastComputedRound, program.FirstRound + MaxTiles - 1);
+        var lastRound = Math.Max(lastComputedRound, program.LineageStartRound + MaxTiles - 1);
         var firstRound = lastRound - MaxTiles + 1;
         var visibleRanks =
             watcher.CachedPartitions.RemoveAll(ranks => ranks.Round < firstRound || ranks.Round > lastRound);
@@ -176,7 +179,9 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
         var driver = StackView.Column(Gap, Driver, Gap) with { Weight = 0 };
         return new("Spark's workers", StackView.Row(Gap, driver, Gap, workers with { Wraps = true }, Gap))
         {
-            Note = program.FirstRound > 0 ? $"round {program.FirstRound} is also on disk" : "ranks in memory, by round",
+            Note = program.LineageStartRound > 0
+                ? $"round {program.LineageStartRound} is also on disk"
+                : "ranks in memory, by round",
             IsZone = true,
         };
     }
@@ -207,7 +212,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
     {
         if (ranks.IsLost) return new($"{ranks.Round}", Finality.Lost) { IsSmall = true, Hue = Hue.Gray };
 
-        var isCheckpoint = ranks.Round > 0 && ranks.Round == program.FirstRound;
+        var isCheckpoint = ranks.Round > 0 && ranks.Round == program.LineageStartRound;
         return new($"{ranks.Round}", isCheckpoint ? Finality.Final : Finality.Plain)
         {
             IsSmall = true,

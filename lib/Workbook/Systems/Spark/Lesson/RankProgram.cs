@@ -14,7 +14,7 @@ internal sealed record RankRound(
     /// <summary>The sum of all ranks, to the two places that a reader sees.</summary>
     public double Total { get; } = Math.Round(Ranks.Values.Sum(), 2);
 
-    /// <summary>A page's rank, to those two places.</summary>
+    /// <summary>A page's rank, rounded to two decimal places.</summary>
     public double this[string page] => Math.Round(Ranks[page], 2, MidpointRounding.AwayFromZero);
 
     /// <summary>The page with the highest rank.</summary>
@@ -63,7 +63,7 @@ internal sealed class RankProgram
     public int Round => _rounds.Count - 1;
 
     /// <summary>The round at which the lineage begins: 0, or that of the last checkpoint.</summary>
-    public int FirstRound { get; private set; }
+    public int LineageStartRound { get; private set; }
 
     public static int PartitionOf(string page) => SmallWeb.Pages.IndexOf(page) % Partitions;
 
@@ -76,7 +76,7 @@ internal sealed class RankProgram
         if (dataset == _pendingRound?.Ranks) return Round + 1;
 
         var number = _rounds.FindLastIndex(round => round.Dataset == dataset);
-        return number >= FirstRound ? number : null;
+        return number >= LineageStartRound ? number : null;
     }
 
     /// <summary>Runs one more round on a web, or repeats a round that has failed.</summary>
@@ -90,8 +90,8 @@ internal sealed class RankProgram
 
         // After a checkpoint, nothing needs the earlier rounds.
         if (!Latest.Dataset.IsCheckpointed) return;
-        for (var number = FirstRound; number < Round; number++) _rounds[number].Dataset.Unpersist();
-        FirstRound = Round;
+        for (var number = LineageStartRound; number < Round; number++) _rounds[number].Dataset.Unpersist();
+        LineageStartRound = Round;
     }
 
     /// <summary>Asks the workers for the latest ranks. Spark rebuilds lost ones.</summary>
@@ -105,8 +105,9 @@ internal sealed class RankProgram
             _web = web;
         }
 
-        // The outer join gives a rank to a page that receives nothing. It also draws each task to
-        // the worker that has its links, so a partition stays on one worker from round to round.
+        // The outer join gives a rank to a page that receives nothing. It also makes each task read
+        // cached links. The driver prefers the worker that has those, so a partition stays on one
+        // worker from round to round.
         var contributions = PageRank.SumContributions(_links, Latest.Dataset, ByPage);
         var ranks = _links.LeftOuterJoin(contributions)
             .MapValues(page => PageRank.ComputeRank(receivedRank: page.Right))

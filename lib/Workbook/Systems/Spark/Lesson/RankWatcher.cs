@@ -33,14 +33,16 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     /// <summary>The pages whose latest rank was in a worker's memory, and is in none now.</summary>
     public ImmutableArray<string> LostPages { get; private set; } = [];
 
-    /// <summary>The shares of rank that are on their way to the pages.</summary>
+    /// <summary>
+    /// The animation of rank that flows along the links, or null if none is flowing.
+    /// </summary>
     public GraphWave? Wave { get; private set; }
 
     /// <summary>The number of rounds that the current job has computed again.</summary>
     public int RepeatedRounds => _repeatedRounds.Count;
 
     /// <summary>The first rebuilt rank that differs from the lost one, if any.</summary>
-    public Violation? Difference { get; private set; }
+    public Violation? ChangedRankViolation { get; private set; }
 
     public bool IsBusy(SparkWorker worker) => _sessionByRunningAttempt.ContainsValue(worker.Session);
 
@@ -69,7 +71,7 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     {
         Wave = null;
         _repeatedRounds.Clear();
-        SetCachedPartitions(CachedPartitions.RemoveAll(ranks => ranks.Round < program.FirstRound));
+        SetCachedPartitions(CachedPartitions.RemoveAll(ranks => ranks.Round < program.LineageStartRound));
     }
 
     /// <summary>Starts a wave in the picture if the task receives shares of rank.</summary>
@@ -77,7 +79,8 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     {
         _sessionByRunningAttempt[task.Attempt] = task.Session;
 
-        // The links come through a shuffle, too, but straight from their source.
+        // Two kinds of data are shuffled: shares of rank, and the table of links. The table comes
+        // straight from a source, which has no dependencies.
         var shares = task.Inputs.Shuffles.FirstOrDefault(input => input.Shuffle.Parent.Dependencies.Count > 0);
         if (shares is null) return;
 
@@ -103,7 +106,7 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
             if (!isRebuilt || round > program.Round) continue;
 
             CheckRebuiltRanks(run.Process<SparkWorker>(worker).Cache.Peek(dataset, partition), round);
-            if (round > program.FirstRound) _repeatedRounds.Add(round);
+            if (round > program.LineageStartRound) _repeatedRounds.Add(round);
             else if (round < program.Round && !pagesLostBefore.IsEmpty) sentence = DescribeRebuild(worker, round);
         }
 
@@ -124,7 +127,8 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
         {
             var oldRank = program.Rounds[round].Ranks[page];
             if (oldRank != rank)
-                Difference ??= new(SparkProperties.Immutability, $"{page} had rank {oldRank}, and has {rank} now.");
+                ChangedRankViolation ??=
+                    new(SparkProperties.Immutability, $"{page} had rank {oldRank}, and has {rank} now.");
         }
     }
 

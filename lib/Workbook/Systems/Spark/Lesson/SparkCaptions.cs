@@ -41,7 +41,10 @@ internal sealed class SparkCaptions(Simulation run, Rdd errors, Rdd counts, bool
         };
     }
 
-    /// <summary>The cached dataset of which a task computes or reads a partition.</summary>
+    /// <summary>
+    /// The dataset that a task works on. A task before a shuffle always reads the errors, because
+    /// counting them is the only shuffle. Any other task works on its job's dataset.
+    /// </summary>
     public Rdd DatasetOf(LaunchTask task) => task.Task.Stage.Shuffle is null ? task.WholeJob.Rdd : errors;
 
     private void Follow(TraceRecord record)

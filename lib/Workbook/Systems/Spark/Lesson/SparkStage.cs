@@ -8,13 +8,15 @@ namespace Workbook.Spark;
 /// <summary>Lecture 15's stage: workers cache a log's errors, and lose them (§2.2.1).</summary>
 public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRules.Table)
 {
+    // The names of the two rules that the reader can switch off.
     internal const string Cache = "Cache";
+    private const string FixedSeed = "FixedSeed";
 
     private const int Partitions = 3;
-    private const string FixedSeed = "FixedSeed";
     private const string RightErrors = "mail web db web";
     private const string RightCounts = "db=1 mail=1 web=2";
 
+    /// <summary>The lines of each partition. A line is "ok", or the kind of an error.</summary>
     private static readonly string[][] Log = [["ok", "mail", "web"], ["db", "ok", "ok"], ["ok", "web", "ok"]];
     private static readonly string[] ErrorKinds = ["db", "mail", "web"];
 
@@ -66,6 +68,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
 
     protected internal override string VisibleMachines => "driver w1 w2 w3";
 
+    /// <summary>Every two machines of this group have a link.</summary>
     protected internal override string Links => "driver w1 w2 w3";
 
     protected internal override TimeSpan Pace => 400.Milliseconds();
@@ -191,6 +194,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         return new(tasks.Exists(ReadsLog) ? "reads the log" : "runs a task", Emphasis.Active);
     }
 
+    /// <summary>An empty label draws a message as a small dot, and null hides it.</summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         LaunchTask { Task.Stage.Shuffle: not null } task => $"split errors {task.Partition}",
@@ -211,7 +215,10 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         return sentence;
     }
 
-    /// <summary>The cluster can't judge, because it does not know the program.</summary>
+    /// <summary>
+    /// The violation that <see cref="CheckAnswer"/> has found. The cluster can't check answers
+    /// itself, because it does not know the program.
+    /// </summary>
     protected internal override Violation? Judge() => _violation;
 
     private string? ExplainSameNumber(TraceRecord record)

@@ -53,7 +53,9 @@ internal sealed class SparkStagePicture
     /// <summary>Whether work has been repeated although nothing has failed.</summary>
     public bool IsWasteful => RepeatCount > 0 && !_captions.HasFault;
 
-    /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
+    /// <summary>
+    /// The picture. It is cached, because most events are heartbeats, which don't change it.
+    /// </summary>
     public StageView Current => _cachedView ??= Draw();
 
     private IEnumerable<Partition> AllPartitions => _errors.Concat(_counts).Concat(_numbers);
@@ -128,7 +130,10 @@ internal sealed class SparkStagePicture
         }
     }
 
-    /// <summary>A worker caches a partition at once, but its task still takes time.</summary>
+    /// <summary>
+    /// Finds the workers that hold or compute a partition. A simulated task fills the cache at
+    /// once, and then sleeps for its duration. So a worker holds the partition only after its task.
+    /// </summary>
     private void UpdateLocation(Partition partition)
     {
         var dataset = partition.Dataset;
@@ -219,11 +224,12 @@ internal sealed class SparkStagePicture
             { TimesComputed: > 0 } => new(partition.Text, Finality.Lost),
             _ => new("?") { Note = "a recipe" },
         };
-        var isNeeded = tile.Finality == Finality.Final && _errors.Contains(partition) && _counts.Any(IsHighlighted);
+        var isInputOfRepair =
+            tile.Finality == Finality.Final && _errors.Contains(partition) && _counts.Any(IsHighlighted);
         return tile with
         {
             Key = partition.Key,
-            Hue = isNeeded ? Hue.Gold : partition.Hue,
+            Hue = isInputOfRepair ? Hue.Gold : partition.Hue,
             IsRinged = IsWasteful && partition.TimesComputed > 1,
         };
     }

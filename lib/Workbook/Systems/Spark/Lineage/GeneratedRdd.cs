@@ -21,6 +21,7 @@ internal sealed class GeneratedRdd<T>(
 internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int partitions)
     : Rdd<T>(context, "parallelize", partitions)
 {
+    /// <summary>The sizes are measured on first use. 0 means "not measured yet".</summary>
     private readonly long[] _bytesByPartition = new long[partitions];
 
     internal override IEnumerable<T> Compute(int partition, TaskContext task)

@@ -63,8 +63,8 @@ internal sealed class UnionRdd<T>(IReadOnlyList<Rdd<T>> parents)
 }
 
 /// <summary>
-/// All pairs of records, with one partition per pair of partitions. The right side is held in
-/// memory while the left side streams by.
+/// All pairs of records. The pairs from left partition l and right partition r are in partition l ×
+/// right.Partitions + r. The right side is held in memory while the left side streams by.
 /// </summary>
 internal sealed class CartesianRdd<TLeft, TRight>(Rdd<TLeft> left, Rdd<TRight> right)
     : Rdd<(TLeft Left, TRight Right)>(

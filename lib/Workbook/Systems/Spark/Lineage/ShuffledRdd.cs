@@ -93,7 +93,8 @@ internal sealed class GroupedRdd<TKey, TValue>(WideDependency<TKey, TValue> shuf
             }
         }
 
-        // Once a group has its array, Count is the number of values that are in it.
+        // The second pass fills the arrays. When it allocates a group's array, it resets Count,
+        // which from then on is the next free index.
         foreach (var block in blocks)
         {
             foreach (var (key, value) in block)

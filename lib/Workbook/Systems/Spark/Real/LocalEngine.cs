@@ -46,8 +46,8 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     }
 
     /// <summary>
-    /// This is a separate method because the browser's runtime loses a method's variables if it
-    /// optimizes a loop inside a <c>finally</c>.
+    /// Drops a job's map outputs. This is a separate method because the browser's runtime loses a
+    /// method's variables if it optimizes a loop inside a <c>finally</c>.
     /// </summary>
     private void RemoveShuffles(JobBoard board)
     {

@@ -59,6 +59,7 @@ public static class RealSpark
                 Path.Combine(folder.FullName, "links.txt"),
                 string.Concat(links.NumberedLinks.Select(link => $"{link.From} {link.To}\n")));
 
+            // The program prints Spark's version, and writes lines of a page's number and its rank.
             var version = SubmitProgram(folder.FullName, "--master", master, "pagerank.py", "links.txt", "ranks");
             var rows = Directory.GetFiles(Path.Combine(folder.FullName, "ranks"), "part-*")
                 .SelectMany(File.ReadLines)

@@ -16,8 +16,8 @@ internal static class TaskStack
     private const int MaxStepsOnDefaultStack = 200;
 
     /// <summary>
-    /// Runs a short chain on this thread, and a long one on a thread with a large stack. A browser
-    /// has only one thread.
+    /// Runs a task with a short chain on this thread, and one with a long chain on a new thread
+    /// with a large stack. A browser can't start threads, so there all tasks run on this one.
     /// </summary>
     /// <param name="narrowSteps">The length of the chain.</param>
     /// <param name="task">The task. Its exception is thrown again here.</param>

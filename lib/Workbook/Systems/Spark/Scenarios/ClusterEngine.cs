@@ -114,6 +114,7 @@ internal sealed class ClusterEngine : IEngine
     /// </summary>
     private void EndJob(ClusterJob clusterJob)
     {
+        // This does nothing to a job that has ended by itself.
         clusterJob.Fail(new OperationCanceledException("The job is over."));
         foreach (var stage in clusterJob.Board.Stages)
         {

@@ -4,8 +4,8 @@ using Pair = (int Key, int Value);
 namespace Workbook.Spark;
 
 /// <summary>
-/// Draws operations and their arguments, and repeats each on a plain list. A second Spark would be
-/// no judge of an operation, because it would make the same mistake.
+/// Runs random operations on Spark, and checks each against the same operation on a plain list.
+/// Comparing with our Spark on one machine would miss bugs in the operations, which both share.
 /// </summary>
 internal sealed class RandomProgram(SparkContext spark, Rng random)
 {
@@ -24,10 +24,10 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
     /// <summary>Runs the program. Returns its first wrong result, or null.</summary>
     public Violation? FindWrongResult()
     {
-        Dataset[] pool = [DrawSource(), DrawSource(), DrawSource()];
+        Dataset[] pool = [CreateRandomSource(), CreateRandomSource(), CreateRandomSource()];
         for (var step = 0; step < StepCount && _violation is null; step++)
         {
-            var (rdd, model) = DrawTransformation(random.Pick(pool), random.Pick(pool));
+            var (rdd, model) = ApplyRandomTransformation(random.Pick(pool), random.Pick(pool));
             Pair[] records = [.. model];
             if (random.Chance(0.5)) rdd.Unpersist().Persist(random.Pick(Enum.GetValues<StorageLevel>()));
             if (random.Chance(0.1)) rdd.Checkpoint();
@@ -36,13 +36,13 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
 
             var isReusable = records.Length is > 0 and <= MaxRecords;
             var slot = random.Next(pool.Length);
-            pool[slot] = isReusable ? new(rdd, records) : DrawSource();
+            pool[slot] = isReusable ? new(rdd, records) : CreateRandomSource();
         }
 
         return _violation;
     }
 
-    private Dataset DrawSource()
+    private Dataset CreateRandomSource()
     {
         var count = random.Pick([0, 1, 5, 7, 8]);
         var partitions = random.Next(1, 5);
@@ -56,7 +56,7 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
         return new(spark.Parallelize(pairs, partitions), pairs);
     }
 
-    private Dataset DrawTransformation(Dataset left, Dataset right)
+    private Dataset ApplyRandomTransformation(Dataset left, Dataset right)
     {
         var (rdd, model) = left;
         var partitions = random.Pick<int?>([null, null, 1, 2, 3]);
@@ -65,6 +65,7 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
         var sums = leftValues.Select(values => (values.Key, values.Sum()));
         var allKeys = leftValues.Concat(rightValues).Select(values => values.Key).Distinct();
 
+        // Each case applies one transformation twice: to the dataset, and to its model.
         return random.Next(16) switch
         {
             0 => new(rdd.Map(Swap), model.Select(Swap)),
@@ -92,8 +93,8 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
             13 when rdd.Partitions * right.Rdd.Partitions <= MaxCartesianPartitions => new(
                 rdd.Keys().Cartesian(right.Rdd.Values()),
                 model.SelectMany(_ => right.Model, (first, second) => (first.Key, second.Value))),
-            14 => DrawSample(left),
-            _ => DrawSort(left, partitions),
+            14 => ApplyRandomSample(left),
+            _ => ApplyRandomSort(left, partitions),
         };
 
         static Pair Swap(Pair pair) => (pair.Value, pair.Key);
@@ -101,13 +102,14 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
         static List<Pair> RepeatSwappedPair(Pair pair) => [.. Enumerable.Repeat(Swap(pair), Math.Abs(pair.Value) % 3)];
     }
 
-    private Dataset DrawSample(Dataset data)
+    private Dataset ApplyRandomSample(Dataset data)
     {
+        // The model can predict only a sample of nothing or of everything.
         var fraction = random.Pick([0, 1, 1]);
         return new(data.Rdd.Sample(fraction, seed: 1), fraction == 0 ? [] : data.Model);
     }
 
-    private Dataset DrawSort(Dataset data, int? partitions)
+    private Dataset ApplyRandomSort(Dataset data, int? partitions)
     {
         var isAscending = random.Chance(0.5);
         var sorted = data.Rdd.SortByKey(isAscending, partitions);

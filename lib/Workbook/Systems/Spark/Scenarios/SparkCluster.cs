@@ -116,8 +116,8 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     }
 
     /// <summary>
-    /// A program that only loses its messages shows nothing, so shrinking a run removes only
-    /// faults.
+    /// Clears IsSafety, so that the shrinker removes only faults from a failing run, and no
+    /// messages. A program that fails because its messages were removed would show nothing.
     /// </summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played with { IsSafety = false };
 

@@ -11,9 +11,9 @@ internal sealed class SparkExplanation(Simulation run)
 
     /// <summary>Follows one partition whose work is done twice.</summary>
     /// <param name="isRelevant">Selects the tasks that do that work.</param>
-    /// <param name="describeWork">Describes such a task, to follow the worker's name.</param>
+    /// <param name="describeWork">Says what such a task does, as in "computes partition 2".</param>
     /// <param name="reason">Why the driver asks for the work again.</param>
-    /// <param name="isNeedless">Whether the driver would not ask again with the rule.</param>
+    /// <param name="isNeedless">Whether the missing rule would have avoided the repetition.</param>
     public void ExplainRepeatedWork(
         Func<TaskFinished, bool> isRelevant,
         Func<TaskFinished, string> describeWork,
@@ -34,6 +34,7 @@ internal sealed class SparkExplanation(Simulation run)
             if (record.Index > first.Index && DescribeLoss(record, partition) is { } loss) AddCaption(record, loss);
         }
 
+        // If no loss got a caption, the first report's is still the only one.
         var hasNoLoss = _captionByIndex.Count == 1;
         if (hasNoLoss) AddCaption(FindLaunch(first), $"The driver asks {first.Peer} for partition {partition}.");
         AddCaption(FindLaunch(second), reason);
@@ -84,7 +85,10 @@ internal sealed class SparkExplanation(Simulation run)
         _ => null,
     };
 
-    /// <summary>Captions an event. The last captioned event is the fatal one.</summary>
+    /// <summary>
+    /// Captions an event, and marks it as the one that breaks the property. Each call moves that
+    /// mark, so it ends up on the event that is captioned last.
+    /// </summary>
     private void AddCaption(TraceRecord target, string caption)
     {
         _captionByIndex[target.Index] = caption;

@@ -5,11 +5,14 @@ namespace Workbook.Spark;
 
 public sealed partial record SparkRules
 {
-    // The names of two rules for programs that have no property of their own.
+    // Two rules for programs are not flags of any record, so nameof can't name them.
     internal const string DeterministicFunctions = "deterministic functions";
     internal const string PeriodicCheckpoints = "a checkpoint every third round";
 
-    /// <summary>Each rule with its scenario, including the rules for programs.</summary>
+    /// <summary>
+    /// The rules of Spark and of its programs. A row has a rule's name, its section of the paper
+    /// (empty if there is none), the harm that it prevents, and the scenario that shows the harm.
+    /// </summary>
     public static RuleTable<SparkRules> Table { get; } = new("Spark", SparkScenarios.Ranks)
     {
         { DeterministicFunctions, "§2.1",

@@ -68,7 +68,7 @@ public static partial class SparkScenarios
     /// <summary>
     /// The driver restarts, and begins another job. Then the reports for the old driver arrive.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A seed will do.</param>
     public static ScenarioRun NewDriver(Schedule schedule) => new SparkShell(schedule).Play(shell =>
     {
         var driver = SparkMachines.Driver;
@@ -77,7 +77,7 @@ public static partial class SparkScenarios
         shell.RunFor(1.Seconds()).Ask(driver, "count errors").RunFor(200.Milliseconds());
         var lateReports = network.Held.ToList();
         shell.Crash(driver).Restart(driver).Ask(driver, "list HDFS errors").RunFor(2.Seconds());
-        network.Hold(null);
+        network.Hold(null); // Hold no further messages.
         lateReports.ForEach(network.Release);
         shell.Quiesce();
     });

@@ -26,12 +26,15 @@ public static partial class SparkScenarios
     /// PageRank on links drawn from the seed, while workers crash, restart and are cut off. The run
     /// is broken if the ranks differ from a single machine's, apart from their order and rounding.
     /// </summary>
-    /// <param name="schedule">Decides the links, the faults and the run; a seed is one.</param>
+    /// <param name="schedule">Decides the links, the faults and the run. A seed will do.</param>
     /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun Ranks(Schedule schedule, SparkRules? rules = null) =>
         Ranks(schedule, rules, isExact: false);
 
-    /// <summary>Our Spark also keeps the order and the last bit. The real one does not.</summary>
+    /// <summary>
+    /// With <c>isExact</c>, the ranks must also have the same order, and be equal to the last bit.
+    /// Our Spark promises that, but Apache Spark does not.
+    /// </summary>
     internal static ScenarioRun Ranks(Schedule schedule, SparkRules? rules, bool isExact)
     {
         var links = DrawLinks(schedule.Seed);
@@ -53,10 +56,10 @@ public static partial class SparkScenarios
     }
 
     /// <summary>
-    /// A cached dataset is read twice, and a worker may be lost in between. The run is broken if a
+    /// A cached dataset is read twice, and a worker may be lost in between. The run fails if a
     /// record has changed. Recomputing can replace a copy only if it gives the same records (§2.1).
     /// </summary>
-    /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
+    /// <param name="schedule">Decides the faults and the run. A seed will do.</param>
     /// <param name="deterministic">
     /// If false, a record depends on how many were computed before it.
     /// </param>
@@ -89,10 +92,10 @@ public static partial class SparkScenarios
         });
 
     /// <summary>
-    /// A function counts its records in an accumulator while workers are lost. The run is broken if
+    /// A function counts its records in an accumulator while workers are lost. The run fails if
     /// the count is wrong.
     /// </summary>
-    /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
+    /// <param name="schedule">Decides the faults and the run. A seed will do.</param>
     /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun Counter(Schedule schedule, SparkRules? rules = null) =>
         PlayProgram(schedule, DrawFaults(schedule.Seed), rules, (spark, cluster) =>
@@ -121,10 +124,10 @@ public static partial class SparkScenarios
         });
 
     /// <summary>
-    /// Twelve rounds each need the whole previous round, while workers are lost. The run is broken
+    /// Twelve rounds each need the whole previous round, while workers are lost. The run fails
     /// if a round more than four back runs again.
     /// </summary>
-    /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
+    /// <param name="schedule">Decides the faults and the run. A seed will do.</param>
     /// <param name="checkpoint">Whether every third round is checkpointed (§5.4).</param>
     public static ScenarioRun LongLoop(Schedule schedule, bool checkpoint = true) =>
         PlayProgram(schedule, DrawFaults(schedule.Seed), rules: null, (spark, cluster) =>
@@ -135,6 +138,7 @@ public static partial class SparkScenarios
             var rounds = new List<Rdd<(long Key, long Value)>> { input };
             for (var round = 1; round <= 12; round++)
             {
+                // Multiplying by 3 permutes the keys, so that records move between partitions.
                 var sums = rounds[^1].Map(sum => (Key: sum.Key * 3 % keyCount, sum.Value))
                     .ReduceByKey((a, b) => a + b)
                     .Named($"round {round}")
@@ -160,11 +164,11 @@ public static partial class SparkScenarios
         });
 
     /// <summary>
-    /// Six rounds of PageRank without failures. The run is broken if a later round reads the input
+    /// Six rounds of PageRank without failures. The run fails if a later round reads the input
     /// again or shuffles more than the contributions (§3.2.2), or if an attempt fails.
     /// </summary>
-    /// <param name="schedule">Decides the links; a seed is one.</param>
-    /// <param name="program">The rules for the notes' program, which lacks KeepAllMass.</param>
+    /// <param name="schedule">Decides the links. A seed will do.</param>
+    /// <param name="program">PageRank's rules. KeepAllMass is always switched off here.</param>
     /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun Loop(Schedule schedule, PageRankRules? program = null, SparkRules? rules = null) =>
         PlayProgram(schedule, faults: [], rules, (spark, cluster) =>
@@ -198,10 +202,10 @@ public static partial class SparkScenarios
         });
 
     /// <summary>
-    /// A dataset larger than memory is scanned twice. The run is broken if the second scan finds
+    /// A dataset larger than memory is scanned twice. The run fails if the second scan finds
     /// nothing in the cache.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A seed will do.</param>
     /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun TooLarge(Schedule schedule, SparkRules? rules = null) =>
         PlayProgram(schedule, faults: [], rules, (spark, cluster) =>
@@ -223,10 +227,10 @@ public static partial class SparkScenarios
         }, memory: 6_000);
 
     /// <summary>
-    /// PageRank on a graph in which some pages lack incoming or outgoing links. The run is broken
+    /// PageRank on a graph in which some pages lack incoming or outgoing links. The run fails
     /// if the ranks do not add up to the number of pages.
     /// </summary>
-    /// <param name="schedule">Decides the links, the faults and the run; a seed is one.</param>
+    /// <param name="schedule">Decides the links, the faults and the run. A seed will do.</param>
     /// <param name="keepAllMass">Off: the program of the notes, in which such pages lose
     /// rank.</param>
     public static ScenarioRun Mass(Schedule schedule, bool keepAllMass = true)
@@ -246,7 +250,7 @@ public static partial class SparkScenarios
     }
 
     /// <summary>
-    /// A program of random transformations and actions, while workers are lost. The run is broken
+    /// A program of random transformations and actions, while workers are lost. The run fails
     /// if a result differs from that of plain lists.
     /// </summary>
     /// <inheritdoc cref="Counter"/>
@@ -332,6 +336,7 @@ public static partial class SparkScenarios
         }
     }
 
+    /// <summary>Demands that some of the explored runs really lose work.</summary>
     private static void ExpectLosses(Simulation run, Func<IReadOnlyList<JobReport>> jobs) => run
         .SometimesInTheEnd("an attempt that came to nothing", () => jobs().Any(HasFailedAttempt))
         .SometimesInTheEnd("a task that was done, lost and done again", () => jobs().Any(HasRepeatedTask));

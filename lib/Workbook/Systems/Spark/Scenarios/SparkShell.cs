@@ -46,7 +46,8 @@ public sealed class SparkShell : Cluster<SparkShell>
     public IReadOnlyList<JobReport> Jobs => _spark.Jobs;
 
     /// <summary>
-    /// A silent worker counts as lost only after a while, and hundreds of questions may be waiting.
+    /// The time allowed for all answers after the faults end. It is long, because the driver needs
+    /// a while to give up on a silent worker, and hundreds of questions may be waiting.
     /// </summary>
     protected override TimeSpan LivenessTimeout => 10.Minutes();
 
@@ -97,7 +98,9 @@ public sealed class SparkShell : Cluster<SparkShell>
         Task<string> AskDriver(Process driver) => ((SparkDriver)driver).RunInTurn(() => AnswerQuestion(question));
     }
 
-    /// <summary>Spark promises no order of the records after a shuffle.</summary>
+    /// <summary>
+    /// Sorts an answer's records for comparing, because a shuffle may reorder them.
+    /// </summary>
     private static IEnumerable<string> SortRecords(string answer) => answer.Split(", ").Order(StringComparer.Ordinal);
 
     private async Task<string> AnswerQuestion(ShellQuestion question)

@@ -118,8 +118,7 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
             if (missingShuffles.Count == 0) runnableStages.Add(stage);
             foreach (var shuffle in shuffles)
             {
-                // Check every shuffle, not only the missing ones, because one may have been lost
-                // since.
+                // missingShuffles may be cached from before a loss, so ask the tracker about each.
                 var isFirstVisit = neededShuffles.Add(shuffle);
                 if (isFirstVisit && !tracker.IsComplete(shuffle)) toVisit.Push(_stageByShuffle[shuffle]);
             }
@@ -129,9 +128,9 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
     }
 
     /// <summary>
-    /// The shuffles that a stage needs, and those that were missing. The answer is cached until a
-    /// missing shuffle completes, because the stage cannot run before that. Otherwise a loop's last
-    /// stage would be examined after every other stage.
+    /// The shuffles that a stage needs, and those of them that are missing. The answer is cached
+    /// until a missing shuffle completes, because the stage cannot run before that. Without the
+    /// cache, a long loop would walk its waiting stages' datasets again after each finished stage.
     /// </summary>
     private StageInputs InputsOf(Stage stage)
     {

@@ -60,8 +60,8 @@ internal sealed class OperationScope(
     }
 
     /// <summary>
-    /// Hands the operation its input. Earlier operations run whenever it asks for a record, so this
-    /// scope begins again with each one.
+    /// Passes the input records to the operation, and counts them. Fetching a record runs the
+    /// earlier operations, so this scope marks itself as running again after each fetch.
     /// </summary>
     public IEnumerable<T> Consume<T>(IEnumerable<T> input)
     {
@@ -81,8 +81,9 @@ internal sealed class OperationScope(
     }
 
     /// <summary>
-    /// Surrounds a <c>yield</c>, during which later operations run. After it, more of a lazy
-    /// function runs: its next step, or its <c>finally</c> blocks if the reader stops early.
+    /// For a <c>using</c> around a <c>yield</c>. Later operations run during the yield. Disposing
+    /// the result marks this scope as running again, because the program's iterator goes on then:
+    /// with its next step, or with its <c>finally</c> blocks if the consumer has stopped early.
     /// </summary>
     public Resumption Suspend()
     {

@@ -8,8 +8,8 @@ namespace Workbook.Spark.Scheduling;
 internal sealed class Stage
 {
     /// <summary>
-    /// The shuffles that it needs, if none of its datasets is ever kept. That is true of most
-    /// stages in a long loop.
+    /// The answer of <see cref="FindInputShuffles"/>, if it can't change because none of the
+    /// stage's datasets is cached or checkpointed. Otherwise null.
     /// </summary>
     private readonly IReadOnlyList<WideDependency>? _fixedInputShuffles;
 
@@ -58,8 +58,8 @@ internal sealed class Stage
     }
 
     /// <summary>
-    /// The datasets that its tasks compute, the last one first; those that are kept end their
-    /// branch.
+    /// The datasets that its tasks compute, the last one first. The walk does not go on to the
+    /// parents of a dataset that is cached or checkpointed.
     /// </summary>
     public IEnumerable<Rdd> WalkPipeline(Func<Rdd, bool> isMaterialized)
     {

@@ -8,19 +8,19 @@ public sealed record TaskMetrics
     /// </summary>
     public long SourceBytes { get; internal set; }
 
-    /// <summary>Bytes and records of shuffles that were fetched.</summary>
+    /// <summary>The bytes fetched from shuffles.</summary>
     public long ShuffleBytesRead { get; internal set; }
 
-    /// <inheritdoc cref="ShuffleBytesRead"/>
+    /// <summary>The records fetched from shuffles.</summary>
     public long ShuffleRecordsRead { get; internal set; }
 
-    /// <summary>Bytes and records left for the tasks after the shuffle.</summary>
+    /// <summary>The bytes written to a shuffle.</summary>
     public long ShuffleBytesWritten { get; internal set; }
 
-    /// <inheritdoc cref="ShuffleBytesWritten"/>
+    /// <summary>The records written to a shuffle.</summary>
     public long ShuffleRecordsWritten { get; internal set; }
 
-    /// <summary>Bytes of kept partitions that were read, and of checkpoints.</summary>
+    /// <summary>The bytes read from cached partitions and from checkpoints.</summary>
     public long CachedBytesRead { get; internal set; }
 
     /// <summary>Bytes of checkpoints written.</summary>

@@ -44,8 +44,8 @@ internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
     }
 
     /// <summary>
-    /// .NET hashes a plain struct by its first field only, and a long by the xor of its halves.
-    /// Many keys would then collide.
+    /// Hashes all of a key's data. By default, .NET may hash a plain struct by its first field
+    /// only, and hashes a long by the xor of its halves. Many keys would then collide.
     /// </summary>
     private sealed class AllFieldsComparer : IEqualityComparer<TKey>
     {

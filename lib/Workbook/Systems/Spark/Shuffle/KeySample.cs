@@ -18,7 +18,8 @@ internal static class KeySample
         var samples = pairs.RunOnAllPartitions(
             "sample for sortByKey", (records, scope) => SamplePartition(records, scope.Partition, keysPerPartition));
 
-        // Take more keys from a large partition than from a small one.
+        // Each partition contributes keys in proportion to its number of records, picked at even
+        // distances from its sample.
         var maxRecordCount = samples.Max(sample => sample.RecordCount);
         var chosenKeys = new List<TKey>();
         foreach (var (keys, recordCount) in samples)

@@ -48,7 +48,8 @@ internal sealed record WideDependency<TKey, TValue>(
     {
         try
         {
-            // A virtual call of a generic method is slow, and the usual partitioner needs none.
+            // PartitionOf is generic and virtual, which makes calls slow. BucketOf gives the same
+            // answer for the most common partitioner, and is not virtual.
             return KeyPartitioner is HashPartitioner hash
                 ? hash.BucketOf(record.Key)
                 : KeyPartitioner.PartitionOf(record.Key);

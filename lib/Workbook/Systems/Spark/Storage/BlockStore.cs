@@ -20,11 +20,11 @@ internal enum Placement
 /// new partition still would not fit.
 /// </summary>
 /// <param name="memoryLimit">The limit, in bytes.</param>
-/// <param name="evictsOthers">
+/// <param name="evictsOnlyOtherDatasets">
 /// Whether §5.3's rule is on. If not, the least recently used partition of any dataset is evicted.
 /// </param>
 /// <param name="writeToDisk">Puts a partition on the local disk.</param>
-internal sealed class BlockStore(long memoryLimit, bool evictsOthers, Func<Block, Block> writeToDisk)
+internal sealed class BlockStore(long memoryLimit, bool evictsOnlyOtherDatasets, Func<Block, Block> writeToDisk)
 {
     private readonly Dictionary<Rdd, DatasetCache> _datasets = [];
 
@@ -107,12 +107,13 @@ internal sealed class BlockStore(long memoryLimit, bool evictsOthers, Func<Block
 
     private bool TryMakeRoom(DatasetCache requester, long bytes)
     {
-        var protectedBytes = evictsOthers ? requester.Bytes : 0;
+        var protectedBytes = evictsOnlyOtherDatasets ? requester.Bytes : 0;
         if (bytes > memoryLimit - protectedBytes) return false;
 
         while (Bytes + bytes > memoryLimit)
         {
-            var (dataset, partition) = evictsOthers ? PickVictimOfOtherDataset(requester) : PickVictimOfAnyDataset();
+            var (dataset, partition) =
+                evictsOnlyOtherDatasets ? PickVictimOfOtherDataset(requester) : PickVictimOfAnyDataset();
             Evict(dataset, partition);
         }
 

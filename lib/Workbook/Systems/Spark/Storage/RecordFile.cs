@@ -89,6 +89,8 @@ internal static class RecordFile
                 || (type.IsValueType && RecordType.IsTuple(type));
             if (hasDefaultContract) contract = _defaultResolver.GetTypeInfo(type, options);
             else AddFields(contract);
+
+            // Only objects and collections can have this callback. Other types have the kind None.
             if (!type.IsSealed && !type.IsInterface && contract.Kind != JsonTypeInfoKind.None)
                 contract.OnSerializing = value => CheckNotDerived(value, type);
             return contract;
@@ -99,7 +101,8 @@ internal static class RecordFile
             contract.CreateObject = () => RuntimeHelpers.GetUninitializedObject(contract.Type);
             foreach (var field in RecordType.FieldsOf(contract.Type))
             {
-                var property = contract.CreateJsonPropertyInfo(field.FieldType, $"{contract.Properties.Count}");
+                var positionAsName = $"{contract.Properties.Count}";
+                var property = contract.CreateJsonPropertyInfo(field.FieldType, positionAsName);
                 property.Get = field.GetValue;
                 property.Set = field.SetValue;
                 contract.Properties.Add(property);
@@ -168,6 +171,7 @@ internal static class RecordFile
     {
         public override void Write(Utf8JsonWriter json, string text, JsonSerializerOptions options)
         {
+            // EnumerateRunes turns half a surrogate pair into the replacement character.
             if (Ascii.IsValid(text) || !text.EnumerateRunes().Contains(Rune.ReplacementChar))
                 json.WriteStringValue(text);
             else
