@@ -71,7 +71,7 @@ public sealed class MemoryPoolTests
     [Fact]
     public void A_full_pool_takes_no_more()
     {
-        var pool = new MemoryPool(_chain, most: 1);
+        var pool = new MemoryPool(_chain, capacity: 1);
         Assert.Null(pool.Add(Chains.Spend(1, 1, _chain.CoinOf(1))));
         Assert.Equal(BitcoinError.PoolFull, pool.Add(Chains.Spend(1, 1, _chain.CoinOf(2)))!.Error);
     }

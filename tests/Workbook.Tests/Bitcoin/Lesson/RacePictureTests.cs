@@ -8,7 +8,7 @@ public sealed class RacePictureTests
     [Fact]
     public void Each_attacker_has_one_color_and_the_legend_says_once_what_dots_and_dashes_are()
     {
-        var figure = RacePictures.PlotChances([0.1, 0.2], most: 4, races: 2000);
+        var figure = RacePictures.PlotChances([0.1, 0.2], maxConfirmations: 4, races: 2000);
         var traces = figure.ToJsonObject()["data"]!.AsArray();
         Assert.Equal(
             ["the paper's formula", "races that were run"],

@@ -96,7 +96,7 @@ public sealed class BlockChain
 
             // The block's height is not known yet, so use the height that its coinbase states (BIP
             // 34).
-            var allowsWitnesses = HasWitnesses(block.CoinbaseHeight ?? 0);
+            var allowsWitnesses = AllowsWitnessesAt(block.CoinbaseHeight ?? 0);
             if (block.FindFault(Rules.ProofOfWork, allowsWitnesses) is { } blockFault)
                 return ReportNoChange(hash, BlockOutcome.Refused, blockFault);
 
@@ -112,7 +112,8 @@ public sealed class BlockChain
 
     /// <summary>
     /// Runs the checks that need no unspent outputs, and adds the block to the tree. Returns the
-    /// error if it can't be added.
+    /// error if it can't be added. A block whose miner has really put invalid contents into it is
+    /// added, but marked as invalid, and the result is null.
     /// </summary>
     private BitcoinException? AddToTree(BitcoinBlock block, long? now)
     {
@@ -121,7 +122,7 @@ public sealed class BlockChain
 
         // Anybody can attach wrong transactions or witnesses to a valid header. So the hash is not
         // marked invalid, because the real block may still arrive.
-        if (block.FindBodyFault(HasWitnesses(height)) is { } bodyFault) return bodyFault;
+        if (block.FindBodyFault(AllowsWitnessesAt(height)) is { } bodyFault) return bodyFault;
 
         var fault = block.FindContentFault();
         if (height >= Rules.CoinbaseHeightFrom) fault ??= block.FindHeightFault(height);
@@ -137,7 +138,7 @@ public sealed class BlockChain
         return null;
     }
 
-    private bool HasWitnesses(int height) => Rules.ScriptRulesAt(height).HasFlag(ScriptRules.Witness);
+    private bool AllowsWitnessesAt(int height) => Rules.ScriptRulesAt(height).HasFlag(ScriptRules.Witness);
 
     private void AddWaitingDescendants(Hash256 parent, long? now)
     {
@@ -354,7 +355,7 @@ public sealed class BlockChain
 
     /// <summary>
     /// The number of blocks in the chain that confirm a transaction: 1 if it is in the last block,
-    /// 0 if it is in none (z in §11 is one less).
+    /// 0 if it is in none. The paper's z (§11) counts only the later blocks, so it is one less.
     /// </summary>
     public int CountConfirmations(Hash256 txid) => BlockOf(txid) is { } block ? Height - block.Height + 1 : 0;
 
@@ -364,12 +365,13 @@ public sealed class BlockChain
     /// </summary>
     public IReadOnlyList<Hash256> BuildLocator()
     {
+        const int consecutiveHashes = 10;
         var hashes = new List<Hash256>();
         var step = 1;
         for (var height = Height; height > 0; height -= step)
         {
             hashes.Add(_chain[height].Hash);
-            if (hashes.Count >= 10) step *= 2;
+            if (hashes.Count >= consecutiveHashes) step *= 2;
         }
 
         return [.. hashes, _chain[0].Hash];

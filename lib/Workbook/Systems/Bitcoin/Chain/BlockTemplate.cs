@@ -15,7 +15,8 @@ public sealed record BlockTemplate : IDisplay
     /// </summary>
     public const int MaxTagLength = 80;
 
-    // OP_RETURN, a push of 36 bytes, and four bytes that say what they are (BIP 141).
+    // A witness commitment begins with OP_RETURN, the opcode that pushes 36 bytes, and a fixed
+    // four-byte tag. The 32-byte hash follows (BIP 141).
     private static readonly byte[] CommitmentStart = [0x6a, 0x24, 0xaa, 0x21, 0xa9, 0xed];
 
     private MerkleProof? _coinbaseProof;
@@ -111,8 +112,8 @@ public sealed record BlockTemplate : IDisplay
     public BitcoinTransaction BuildCoinbase(long extraNonce) => BuildCoinbase(extraNonce, BuildWitnessCommitment());
 
     /// <summary>
-    /// The header to be mined, with an extra nonce in the coinbase: only the tree's left edge is
-    /// hashed anew.
+    /// The header to be mined, with an extra nonce in the coinbase. The coinbase's Merkle proof is
+    /// cached, so each call hashes only the path from the coinbase to the root.
     /// </summary>
     /// <param name="extraNonce">Any number.</param>
     public BitcoinHeader BuildHeader(long extraNonce = 0)
@@ -159,6 +160,7 @@ public sealed record BlockTemplate : IDisplay
         List<TxOutput> outputs = [new TxOutput(Subsidy + Fees, Reward)];
         if (commitment is not null)
         {
+            // The coinbase's witness holds the 32 zero bytes that were hashed into the commitment.
             input = input with { Witness = new Witness(new byte[Hash256.Size]) };
             outputs.Add(new TxOutput(0, new BitcoinScript(commitment)));
         }
@@ -167,8 +169,8 @@ public sealed record BlockTemplate : IDisplay
     }
 
     /// <summary>
-    /// If there are witnesses, the coinbase commits to them (BIP 141). Its own id counts as zero,
-    /// so the commitment does not depend on the extra nonce.
+    /// The output script with a hash over all witnesses, or null if there are none (BIP 141). The
+    /// coinbase's own id counts as zero in that hash, so the extra nonce does not change it.
     /// </summary>
     private byte[]? BuildWitnessCommitment()
     {

@@ -55,7 +55,10 @@ public sealed class BlockTree
     /// <summary>The last block of the best branch.</summary>
     public KnownBlock Best { get; private set; }
 
-    /// <summary>The height whose new target depends on a time before the checkpoint.</summary>
+    /// <summary>
+    /// The height of the first change of target after a checkpoint, if that target can't be
+    /// computed because its interval began before the checkpoint. Otherwise null.
+    /// </summary>
     internal int? UnverifiableRetargetHeight
     {
         get

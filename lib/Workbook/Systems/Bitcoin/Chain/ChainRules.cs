@@ -63,8 +63,8 @@ public sealed record ChainRules
     public ScriptRules PoolScripts { get; init; } = ScriptRules.Policy;
 
     /// <summary>
-    /// Whether scripts and their signatures are checked. Nodes that catch up take those of old
-    /// blocks on trust; here it shows their cost.
+    /// Whether scripts and their signatures are checked. Real peers skip this for old blocks while
+    /// they catch up. Switch it off to measure how much time the checks take.
     /// </summary>
     public bool ChecksScripts { get; init; } = true;
 
@@ -119,8 +119,8 @@ public sealed record ChainRules
     /// </summary>
     /// <param name="lastTarget">The target of the interval that ends.</param>
     /// <param name="seconds">
-    /// The time from the interval's first block to its last. This is one block short, as in
-    /// Bitcoin.
+    /// The time from the interval's first block to its last. For n blocks, this covers only n - 1
+    /// gaps. Bitcoin makes the same off-by-one error.
     /// </param>
     public CompactTarget AdjustTarget(CompactTarget lastTarget, long seconds)
     {
@@ -185,8 +185,8 @@ public sealed record ChainRules
     public static ChainRules Small { get; } = OfTarget(CompactTarget.Easiest);
 
     /// <summary>Like <see cref="Small"/>, but with a different initial target.</summary>
-    /// <param name="target">The target of the first block, and the easiest that there may be; from
-    /// 20 bits on its first block takes a while to find.</param>
+    /// <param name="target">The target of the first block, and the easiest one allowed. This method
+    /// mines that block, which takes a while if it needs 20 or more leading zero bits.</param>
     /// <param name="retargetInterval">Blocks from one change of the target to the next, 2 or more;
     /// 0 for no change ever.</param>
     public static ChainRules OfTarget(CompactTarget target, int retargetInterval = 0) => new ChainRules

@@ -2,8 +2,8 @@ namespace Workbook.Bitcoin;
 
 /// <summary>
 /// A cache of transactions whose scripts are valid, so that a pooled transaction is not checked
-/// again when it arrives in a block. The id with witnesses determines everything that the scripts
-/// see, so all peers of a simulation can share one cache.
+/// again when it arrives in a block. The key is the wtxid, the hash of a transaction with its
+/// witnesses. It fixes all data that the scripts read, so all peers can share one cache.
 /// </summary>
 /// <param name="capacity">The capacity, 0 or more. A full cache is cleared.</param>
 public sealed class CheckedScripts(int capacity = 100_000)

@@ -8,7 +8,7 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public sealed class KnownBlock : IDisplay
 {
-    /// <summary>The number of blocks in the median time.</summary>
+    /// <summary>The number of blocks over which <see cref="MedianTime"/> is taken.</summary>
     internal const int MedianBlockCount = 11;
 
     internal KnownBlock(BitcoinHeader header, Hash256 hash, KnownBlock? parent, int height, int order)
@@ -34,7 +34,9 @@ public sealed class KnownBlock : IDisplay
     /// <summary>The number of blocks before it.</summary>
     public int Height { get; }
 
-    /// <summary>The hashes that this block and its known ancestors took, on average (§4).</summary>
+    /// <summary>
+    /// The expected number of hashes needed to mine this block and its known ancestors (§4).
+    /// </summary>
     public BigInteger Work { get; }
 
     /// <summary>

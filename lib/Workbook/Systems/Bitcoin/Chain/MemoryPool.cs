@@ -15,15 +15,15 @@ public sealed class MemoryPool
     /// <summary>Creates an empty pool for transactions that are waiting to enter a chain.</summary>
     /// <param name="chain">The chain; tell the pool of its changes with
     /// <see cref="ApplyChange"/>.</param>
-    /// <param name="most">
+    /// <param name="capacity">
     /// The capacity, in transactions. Those that return from orphaned blocks are always accepted.
     /// </param>
-    public MemoryPool(BlockChain chain, int most = 50_000)
+    public MemoryPool(BlockChain chain, int capacity = 50_000)
     {
         ArgumentNullException.ThrowIfNull(chain);
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(most);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(capacity);
         _chain = chain;
-        _capacity = most;
+        _capacity = capacity;
     }
 
     /// <summary>The number of waiting transactions.</summary>

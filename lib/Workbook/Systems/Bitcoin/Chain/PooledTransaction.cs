@@ -25,10 +25,12 @@ public sealed class PooledTransaction : IDisplay
     /// <summary>The miner's fee, in satoshis.</summary>
     public long Fee { get; }
 
-    /// <summary>Four for each byte outside of witnesses and one for each byte of them.</summary>
+    /// <summary>
+    /// Its size toward a block's limit: a witness byte counts 1, and any other byte 4.
+    /// </summary>
     public int Weight { get; }
 
-    /// <summary>The signature checks that it can ask for, as a block counts them.</summary>
+    /// <summary>The cost of its signature checks, which counts toward a block's limit.</summary>
     public long SignatureChecks { get; }
 
     /// <summary>The number of transactions that entered the pool before it.</summary>

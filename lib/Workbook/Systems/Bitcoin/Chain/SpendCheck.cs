@@ -20,7 +20,11 @@ internal sealed class SpendCheck(
     /// <summary>The height of the block that would contain the transaction.</summary>
     public int Height { get; } = parent.Height + 1;
 
+    // BIP 68 (relative lock times) and BIP 113 (lock times use the median time) took effect in the
+    // same block as the script rule CheckSequence, so that rule's flag stands for them, too.
     private bool HasRelativeLockTimes => scriptRules.HasFlag(ScriptRules.CheckSequence);
+
+    private bool UsesMedianTimeForLocks => scriptRules.HasFlag(ScriptRules.CheckSequence);
 
     /// <summary>
     /// The error in a well-formed transaction other than a coinbase, or null if it is valid.
@@ -43,16 +47,15 @@ internal sealed class SpendCheck(
     }
 
     /// <summary>
-    /// Why a transaction, a coinbase too, must wait; null when it need not. A lock time waits for a
-    /// height or a time, unless all inputs are final; since BIP 113 the time is the median of the
-    /// blocks before.
+    /// The error if a transaction's lock time, a height or a time, has not passed yet; otherwise
+    /// null. The lock time is ignored if all inputs are final. A coinbase gets this check, too.
     /// </summary>
     public BitcoinException? FindLockTimeFault(BitcoinTransaction transaction)
     {
         var lockTime = transaction.LockTime;
         if (lockTime == 0) return null;
 
-        var currentTime = HasRelativeLockTimes ? parent.MedianTime : blockTime;
+        var currentTime = UsesMedianTimeForLocks ? parent.MedianTime : blockTime;
         var currentHeightOrTime = lockTime < LockTimeThreshold ? (uint)Height : currentTime;
         if (lockTime < currentHeightOrTime) return null;
         if (transaction.Inputs.All(input => input.Sequence == TxInput.Final)) return null;
@@ -95,8 +98,8 @@ internal sealed class SpendCheck(
     }
 
     /// <summary>
-    /// From version 2 on a sequence number can be a time to wait since the output was made, in
-    /// blocks or in 512 seconds (BIP 68).
+    /// Checks the relative lock times (BIP 68). From transaction version 2 on, an input's sequence
+    /// number can give a minimum age for the spent output, in blocks or in units of 512 seconds.
     /// </summary>
     private BitcoinException? FindSequenceFault(BitcoinTransaction transaction, UnspentOutput[] spentCoins)
     {
@@ -141,7 +144,7 @@ internal sealed class SpendCheck(
     }
 
     /// <summary>
-    /// Waiting by time begins with the median before the block that made the output.
+    /// The time from which a coin's age counts: the median time of the block before the coin's.
     /// </summary>
     private long MedianTimeBefore(int coinHeight)
     {

@@ -15,7 +15,10 @@ internal sealed class WaitingBlocks<T>(int capacity)
     /// <summary>Whether a block is waiting.</summary>
     public bool Contains(Hash256 hash) => _nodeByHash.ContainsKey(hash);
 
-    /// <summary>The hash that a block waits for in the end; its own if it does not wait.</summary>
+    /// <summary>
+    /// Follows the parents of a waiting block, and returns the first hash that is not waiting. For
+    /// a block that is not waiting, that is its own hash.
+    /// </summary>
     public Hash256 FindAwaitedAncestor(Hash256 hash)
     {
         while (_nodeByHash.TryGetValue(hash, out var node)) hash = node.Value.Parent;

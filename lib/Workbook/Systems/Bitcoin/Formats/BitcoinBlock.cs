@@ -17,8 +17,8 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     public const int MaxWeight = 4_000_000;
 
     /// <summary>
-    /// The most that scripts of a block may ask for in signature checks; one outside of witnesses
-    /// counts four.
+    /// The limit on the cost of a block's signature checks. A check in a witness costs 1, and any
+    /// other check 4.
     /// </summary>
     public const int MaxSignatureChecks = 80_000;
 
@@ -42,9 +42,11 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
         + Transactions.Sum(transaction => transaction.StrippedSize);
 
     /// <summary>
-    /// Four for each byte outside of witnesses and one for each byte of them (BIP 141).
+    /// The size in which a witness byte counts 1, and any other byte 4 (BIP 141).
     /// </summary>
-    public int Weight => ((WitnessScaleFactor - 1) * StrippedSize) + Size;
+    public int Weight => (WitnessScaleFactor * StrippedSize) + WitnessSize;
+
+    private int WitnessSize => Transactions.Sum(transaction => transaction.WitnessSize);
 
     /// <summary>The tree of the transactions.</summary>
     public MerkleTree MerkleTree => MerkleTree.Of(Transactions);
@@ -119,7 +121,8 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
 
     // The checks that need only the block itself, and not its chain.
 
-    // OP_RETURN, a push of 36 bytes, and four bytes that say what they are (BIP 141).
+    // A witness commitment begins with OP_RETURN, the opcode that pushes 36 bytes, and a fixed
+    // four-byte tag. The 32-byte hash follows (BIP 141).
     private static ReadOnlySpan<byte> CommitmentStart => [0x6a, 0x24, 0xaa, 0x21, 0xa9, 0xed];
 
     /// <summary>
@@ -208,8 +211,9 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     }
 
     /// <summary>
-    /// A level of inner nodes has the same root as the transactions below it, so it could pose as a
-    /// block's body. But nobody can make a node that is also a coinbase.
+    /// Detects inner nodes of the Merkle tree that pose as 64-byte transactions: they give the same
+    /// root as the real transactions. Only a body without a coinbase needs this check, because
+    /// nobody can make an inner node that also parses as a coinbase.
     /// </summary>
     private BitcoinException? FindInnerNodeFault()
     {
@@ -246,9 +250,9 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     }
 
     /// <summary>
-    /// The coinbase commits to a Merkle tree over the ids with witnesses, its own taken as zero,
-    /// hashed together with a value that its own witness holds. Without it nothing in the block
-    /// would say what the witnesses are, so there must be none.
+    /// Checks the witness commitment, a hash in an output of the coinbase. It covers the Merkle
+    /// root of all wtxids (with zero for the coinbase), and the one item of the coinbase's witness.
+    /// Nothing else ties witnesses to the header, so a block without a commitment may have none.
     /// </summary>
     private BitcoinException? FindWitnessFault(bool allowsWitnesses)
     {

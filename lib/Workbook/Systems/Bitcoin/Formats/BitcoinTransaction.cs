@@ -141,12 +141,12 @@ public sealed record BitcoinTransaction : IDisplay
     /// <summary>The size in bytes.</summary>
     public int Size => StrippedSize + WitnessSize;
 
-    private int WitnessSize => HasWitness ? MarkerAndFlagSize + Inputs.Sum(input => input.Witness.Size) : 0;
+    internal int WitnessSize => HasWitness ? MarkerAndFlagSize + Inputs.Sum(input => input.Witness.Size) : 0;
 
     /// <summary>
-    /// Four for each byte outside of witnesses and one for each byte of them (BIP 141).
+    /// The size in which a witness byte counts 1, and any other byte 4 (BIP 141).
     /// </summary>
-    public int Weight => ((BitcoinBlock.WitnessScaleFactor - 1) * StrippedSize) + Size;
+    public int Weight => (BitcoinBlock.WitnessScaleFactor * StrippedSize) + WitnessSize;
 
     /// <summary>Parses the bytes of a transaction, in either form.</summary>
     /// <exception cref="BitcoinException">
@@ -181,7 +181,9 @@ public sealed record BitcoinTransaction : IDisplay
     internal static BitcoinTransaction Read(ref ByteReader reader)
     {
         var version = reader.ReadInt32("the transaction's version");
-        var hasWitness = reader.Peek() == Marker && reader.Peek(1) > 0;
+
+        // Two zeros are not a marker and a flag, but the counts of an empty transaction.
+        var hasWitness = reader.Peek() == Marker && reader.Peek(ahead: 1) > 0;
         if (hasWitness)
         {
             reader.ReadByte("the marker of the witness form");

@@ -67,7 +67,8 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
         if (count <= (ulong)(BytesLeft / minItemSize)) return (int)count;
 
         var bytesThatFollow = BytesLeft == 1 ? "1 byte follows" : $"{BytesLeft} bytes follow";
-        var error = minItemSize == 1 ? BitcoinError.Truncated : BitcoinError.CountTooLarge;
+        var isLengthInBytes = minItemSize == 1;
+        var error = isLengthInBytes ? BitcoinError.Truncated : BitcoinError.CountTooLarge;
         Position = start;
         throw CreateFault(error, $"the size of {fieldName} is {count}, but only {bytesThatFollow}");
     }

@@ -19,5 +19,5 @@ public static class CompactSize
     };
 
     /// <summary>The size of an encoded length plus that many bytes.</summary>
-    internal static int AddPrefixLength(int length) => LengthOf((ulong)length) + length;
+    internal static int SizeWithLengthPrefix(int length) => LengthOf((ulong)length) + length;
 }

@@ -6,9 +6,9 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// 32 bytes, most often SHA-256 applied twice. As a number its first byte is the lowest; it is
-/// printed as a number, highest byte first, as block explorers do: the hash of a block begins with
-/// its zeros.
+/// A 32-byte hash, usually SHA-256 applied twice. The bytes are sent and hashed with the lowest
+/// first. They are printed with the highest first, as in block explorers, so a block's hash begins
+/// with zeros.
 /// </summary>
 [TypeFormatterSource]
 public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
@@ -96,9 +96,7 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
         return _word0.CompareTo(other._word0);
     }
 
-    /// <summary>
-    /// The low bits, which are as good as any: proof of work makes zeros only at the other end.
-    /// </summary>
+    /// <summary>Uses the low bits, because proof of work makes a block's high bits zero.</summary>
     public override int GetHashCode() => (int)_word0 ^ (int)(_word0 >> 32);
 
     /// <inheritdoc/>

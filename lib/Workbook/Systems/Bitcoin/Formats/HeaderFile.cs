@@ -53,6 +53,8 @@ public static partial class HeaderFile
                 var header = BitcoinHeader.Parse(chunk);
                 if (!header.HasProofOfWork)
                     throw CreateReadError(path, $"header {rows.Count + 1} has no proof of work");
+
+                // If the piece has no height, the sum is null, too.
                 rows.Add((height + index, header));
             }
         }

@@ -67,7 +67,7 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
             return CreateFault($"has {Branch.Count} hashes; over {Count} transactions there are {depth} levels");
         if (transaction.StrippedSize == NodeSize)
             return CreateFault($"is of a transaction of {NodeSize} bytes, which could as well be a node of the tree");
-        if (HasDuplicates(transaction.Txid))
+        if (HasWrongPairing(transaction.Txid))
             return CreateFault("has the same hash on both sides of a node where there are two");
 
         var root = ComputeRoot(transaction.Txid);
@@ -105,9 +105,10 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>
-    /// The last node of an odd level is paired with itself. No other siblings may be equal.
+    /// Whether the path breaks this rule: a node equals its sibling exactly when it is the last of
+    /// a level with an odd number of nodes, where it is paired with itself.
     /// </summary>
-    private bool HasDuplicates(Hash256 leaf)
+    private bool HasWrongPairing(Hash256 leaf)
     {
         var node = leaf;
         var nodeIndex = Index;

@@ -76,6 +76,8 @@ public sealed class MerkleTree
         {
             var nodes = Levels[level];
             var ancestorIndex = index >> level;
+
+            // A last node without a sibling is paired with itself.
             var siblingIndex = Math.Min(SiblingIndexOf(ancestorIndex), nodes.Count - 1);
             branch[level] = nodes[siblingIndex];
         }

@@ -10,8 +10,10 @@ namespace Workbook.Bitcoin;
 /// The script that runs before the output's script, and supplies its inputs. It is empty for
 /// witness programs.
 /// </param>
-/// <param name="Sequence">Final at its highest value; below, it lets the transaction be locked (BIP
-/// 65, BIP 68).</param>
+/// <param name="Sequence">
+/// Any value below <see cref="Final"/> makes the transaction's lock time apply. It can also give a
+/// minimum age for the spent output (BIP 68).
+/// </param>
 [TypeFormatterSource]
 public sealed record TxInput(TxOutPoint Previous, BitcoinScript ScriptSig, uint Sequence = TxInput.Final) : IDisplay
 {
@@ -27,7 +29,7 @@ public sealed record TxInput(TxOutPoint Previous, BitcoinScript ScriptSig, uint 
     public Witness Witness { get; init; } = Witness.Empty;
 
     /// <summary>The size in bytes, without the witness.</summary>
-    internal int Size => TxOutPoint.Size + CompactSize.AddPrefixLength(ScriptSig.Length) + SequenceSize;
+    internal int Size => TxOutPoint.Size + CompactSize.SizeWithLengthPrefix(ScriptSig.Length) + SequenceSize;
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());

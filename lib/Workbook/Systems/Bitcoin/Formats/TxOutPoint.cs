@@ -27,7 +27,7 @@ public readonly record struct TxOutPoint(Hash256 Txid, uint Index) : IDisplay
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>Transaction and number: <c>f4184fc5…:0</c> in full.</summary>
+    /// <summary>The transaction's whole id, a colon, and the output's number.</summary>
     public override string ToString() =>
         IsNull ? "none" : string.Create(CultureInfo.InvariantCulture, $"{Txid}:{Index}");
 }

@@ -16,7 +16,7 @@ public sealed record TxOutput(long Amount, BitcoinScript ScriptPubKey) : IDispla
     private const int AmountSize = 8;
 
     /// <summary>The size in bytes.</summary>
-    internal int Size => AmountSize + CompactSize.AddPrefixLength(ScriptPubKey.Length);
+    internal int Size => AmountSize + CompactSize.SizeWithLengthPrefix(ScriptPubKey.Length);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());

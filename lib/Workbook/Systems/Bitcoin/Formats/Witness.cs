@@ -25,7 +25,7 @@ public sealed class Witness : IReadOnlyList<ReadOnlyMemory<byte>>, IEquatable<Wi
 
     /// <summary>The size in a transaction, in bytes.</summary>
     internal int Size =>
-        CompactSize.LengthOf((ulong)_items.Length) + _items.Sum(item => CompactSize.AddPrefixLength(item.Length));
+        CompactSize.LengthOf((ulong)_items.Length) + _items.Sum(item => CompactSize.SizeWithLengthPrefix(item.Length));
 
     /// <summary>The item with a number, from 0 at the bottom.</summary>
     public ReadOnlyMemory<byte> this[int index] => _items[index];

@@ -46,11 +46,14 @@ internal sealed class BitcoinCaptions(BitcoinCluster cluster, CoinLedger ledger)
         return SayOnce(refusal);
     }
 
-    /// <summary>A block's name: A to Z, then A2 to Z2, and so on. An earlier block is 0.</summary>
+    /// <summary>
+    /// A block's name: A to Z, then A2 to Z2, and so on. A block from before the run is named 0.
+    /// </summary>
     public string LetterOf(Hash256 hash)
     {
         var earlierBlocks = cluster.FoundBlocks.TakeWhile(foundBlock => foundBlock.Hash != hash).Count();
-        if (earlierBlocks == cluster.FoundBlocks.Count) return "0";
+        var isFromBeforeRun = earlierBlocks == cluster.FoundBlocks.Count;
+        if (isFromBeforeRun) return "0";
 
         var letter = (char)('A' + (earlierBlocks % LetterCount));
         var round = earlierBlocks / LetterCount;

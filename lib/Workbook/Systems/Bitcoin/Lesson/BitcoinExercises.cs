@@ -70,7 +70,9 @@ public static class BitcoinExercises
             return ExerciseResult.Right(
                 $"After {correctAnswer} the chance is {FormatChance(correctAnswer)}, "
                     + $"after {correctAnswer - 1} still {FormatChance(correctAnswer - 1)}.");
-        if (answer == DoubleSpendRace.ConfirmationsFor(attacker, risk))
+
+        var answerOfPaper = DoubleSpendRace.ConfirmationsFor(attacker, risk);
+        if (answer == answerOfPaper)
             return ExerciseResult.NotYet(
                 "That is the paper's table, which underestimates the attacker. What does the exact formula say?");
         if (answer > correctAnswer) return ExerciseResult.NotYet("That is safe, but fewer would do.");

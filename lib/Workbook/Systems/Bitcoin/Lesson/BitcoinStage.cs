@@ -34,6 +34,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected internal override string VisibleMachines => "eve cafe shop";
 
+    /// <summary>Every two machines of this group have a link.</summary>
     protected internal override string Links => "eve cafe shop";
 
     protected internal override TimeSpan Pace => 6.Seconds();
@@ -130,6 +131,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected override BitcoinCluster Boot(Schedule schedule, BitcoinRules rules)
     {
+        // Peers counts only the honest peers, which are the two sellers.
         var options = ManualMiningOptions with { Peers = 2, Attacker = PeerStrategy.DoubleSpend, AttackerShare = 0.3 };
         var cluster = new BitcoinCluster(schedule, options with { Names = Names, Rules = rules });
         _ledger = new(cluster);
@@ -157,8 +159,8 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     {
         TransactionMessage sent => $"eve pays {_ledger.ReceiverOf(sent.Txid)}",
         BlockMessage sent => $"block {_captions.LetterOf(sent.Hash)}",
-        Inventory => "",
-        _ => null,
+        Inventory => "", // A small dot.
+        _ => null, // Hidden.
     };
 
     protected internal override string? Explain(TraceRecord record)

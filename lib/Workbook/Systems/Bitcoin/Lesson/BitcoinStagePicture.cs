@@ -53,9 +53,10 @@ internal sealed class BitcoinStagePicture(BitcoinCluster cluster, CoinLedger led
     private StackView Draw(Property? brokenProperty)
     {
         var peers = StackView.Row(DrawPeer(Cafe), DrawPeer(Eve) with { Weight = 1.5 }, DrawPeer(Shop));
+        var gapAboveEve = StackView.Row() with { Weight = 1.2 };
         var sales = StackView.Row(
             DrawSale(Cafe, brokenProperty) with { Hue = HueOf(Cafe) },
-            StackView.Row() with { Weight = 1.2 },
+            gapAboveEve,
             DrawSale(Shop, brokenProperty) with { Hue = HueOf(Shop) });
 
         var lanes = _lanes.Draw((block, finality) => DrawBlock(block, finality, brokenProperty));
@@ -126,6 +127,7 @@ internal sealed class BitcoinStagePicture(BitcoinCluster cluster, CoinLedger led
     {
         if (block.MinedBlock is not { } found)
         {
+            // Block 0 stands for the chain before the stage begins, which gave eve her coin.
             var coinTile = new TileView("1 coin", Finality.Final) { Note = "for eve", Hue = Hue.Gold };
             return new BlockView(0, [coinTile]);
         }

@@ -38,11 +38,15 @@ internal sealed class BranchLanes
 {
     private const int MaxLanes = 3;
 
-    /// <summary>A long lane shows only its newest blocks, and its newest marked ones.</summary>
+    /// <summary>
+    /// A long lane shows only its newest blocks, and a few older ones that the stage has marked as
+    /// important, such as those with payments.
+    /// </summary>
     private const int MaxNewestBlocks = 6;
     private const int MaxMarkedBlocks = 4;
 
-    // When room is short, the picture keeps the blocks of the highest interest.
+    // When room is short, the picture keeps the blocks of the highest interest. A ringed block is
+    // one that is drawn with a ring, to point out a violation.
     private const int TipInterest = 2;
     private const int MarkedInterest = 3;
     private const int RingedInterest = 4;
@@ -162,6 +166,7 @@ internal sealed class BranchLanes
         if (_secretBranch is { } secret)
             yield return new Branch(secret.Tip, $"{secret.Miner}’s secret branch", Finality.Tentative);
 
+        // Draw skips the tips that were listed above, so only abandoned ones get this name.
         foreach (var tip in ListAllTips()) yield return new Branch(tip, "An abandoned branch", Finality.Lost);
     }
 

@@ -15,6 +15,7 @@ internal sealed class ForkLayout
     private const int MaxColumns = 60;
     private const int MinCollapsedHeights = 3;
     private const int ChainRow = 0;
+    private const int ChainHue = 0;
 
     private readonly ILookup<int, ForkBlock> _blocksByHeight;
     private readonly Dictionary<string, (string Box, int Row)> _placeByBlockName = [];
@@ -82,7 +83,7 @@ internal sealed class ForkLayout
         {
             Label = $"{length} blocks",
             Hint = name,
-            Hue = 0,
+            Hue = ChainHue,
             Accent = Accent.Pale,
             Meaning = "no fork among these",
         });
@@ -103,7 +104,7 @@ internal sealed class ForkLayout
             Label = block.Label,
             Detail = block.Detail,
             Hint = block.Hint,
-            Hue = block.IsInChain ? 0 : null,
+            Hue = block.IsInChain ? ChainHue : null,
             Accent = block.IsInChain ? Accent.Normal : Accent.Pale,
             Meaning = block.IsInChain ? "in the chain" : "stale: their work is lost",
         });
@@ -117,8 +118,8 @@ internal sealed class ForkLayout
     }
 
     /// <summary>
-    /// A branch continues in its row. A new branch takes the first row that has been free for a
-    /// column.
+    /// A branch continues in its row. A new branch takes the first row that is empty in this column
+    /// and the previous one, so that a gap separates it from the row's earlier branch.
     /// </summary>
     private int ChooseBranchRow(ForkBlock block, int column)
     {

@@ -21,7 +21,10 @@ public sealed record MiningNetwork
     /// <summary>The intended mean time per block of the chain.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>The miners' total power at each time. The first difficulty suits power 1.</summary>
+    /// <summary>
+    /// The miners' total power at each time. At the initial difficulty, a power of 1 extends the
+    /// chain once per <see cref="Interval"/>.
+    /// </summary>
     public Func<TimeSpan, double> Power { get; init; } = _ => 1;
 
     /// <summary>Mines until the chain has this many blocks.</summary>
@@ -42,7 +45,8 @@ public sealed record MiningNetwork
         var now = TimeSpan.Zero;
         var staleCount = 0;
 
-        // The difficulty is the mean number of seconds in which a power of 1 finds a block.
+        // The difficulty is the mean number of seconds in which a power of 1 finds a block. The
+        // work during the delay after each block is wasted, so only the rest of an interval counts.
         var difficulty = (Interval - Delay).TotalSeconds;
         while (blockTimes.Count <= blocks)
         {
@@ -65,13 +69,18 @@ public sealed record MiningNetwork
 
             var intendedTime = Interval * RetargetInterval;
             var actualTime = now - blockTimes[height - RetargetInterval];
+
+            // As in Bitcoin, the difficulty changes by at most a factor of 4 at once.
             difficulty *= Math.Clamp(intendedTime / actualTime, min: 0.25, max: 4);
         }
 
         return new MiningHistory(this, blockTimes, staleCount);
     }
 
-    /// <summary>The power may change during the work, so it is read once per interval.</summary>
+    /// <summary>
+    /// The time at which the miners have done this much work, in seconds at power 1. The power may
+    /// change meanwhile, so it is read again after each interval.
+    /// </summary>
     private TimeSpan ComputeFinishTime(double work, TimeSpan now)
     {
         for (var step = 0; step < MaxIntervalsPerBlock; step++)

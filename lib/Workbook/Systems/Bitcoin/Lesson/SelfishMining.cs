@@ -69,21 +69,25 @@ public static class SelfishMining
                     honestBlocks++;
                     break;
                 case 1:
+                    // The selfish miner publishes its only secret block, which makes a tie.
                     lead = 0;
                     isTie = true;
                     break;
                 case 2:
+                    // The selfish miner publishes both secret blocks, which beat the honest one.
                     selfishBlocks += 2;
                     lead = 0;
                     break;
                 default:
-                    // One of its blocks is sent, and nobody can pass it any more.
+                    // The selfish miner publishes one block. It is sure to end up in the chain,
+                    // because the secret branch is still at least two blocks ahead.
                     selfishBlocks++;
                     lead--;
                     break;
             }
         }
 
+        // In the end, the selfish miner publishes the blocks that are still secret.
         selfishBlocks += lead;
         var chainLength = selfishBlocks + honestBlocks;
         return chainLength == 0 ? 0 : selfishBlocks / (double)chainLength;

@@ -26,8 +26,8 @@ public static class Miner
     /// whatever the header states.
     /// </summary>
     /// <param name="header">The header; its nonce and bits do not matter.</param>
-    /// <param name="leadingZeroBits">0 to 255; each one more doubles the work. The first block has
-    /// 43, and its bits asked for 32.</param>
+    /// <param name="leadingZeroBits">0 to 255; each one more doubles the work. The hash of
+    /// Bitcoin's first block has 43, although its target needed only 32.</param>
     /// <param name="options">The nonces to try and the cores to use. The default is all.</param>
     /// <param name="cancellation">Ends the search.</param>
     /// <exception cref="ArgumentException">A hash cannot begin with so many bits of

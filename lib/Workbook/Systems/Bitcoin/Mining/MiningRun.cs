@@ -15,14 +15,16 @@ internal sealed class MiningRun(
     /// </summary>
     private const int BatchSize = 1 << 16;
 
+    private const long NoNonceFound = long.MaxValue;
+
     private readonly long _startTimestamp = Stopwatch.GetTimestamp();
     private long _nextBatchStart = options.Range.Start;
     private long _hashes;
-    private long _smallestNonce = long.MaxValue;
+    private long _smallestNonce = NoNonceFound;
     private volatile bool _isCanceled;
 
     /// <summary>The smallest nonce that meets the target.</summary>
-    public uint? Nonce => _smallestNonce == long.MaxValue ? null : (uint)_smallestNonce;
+    public uint? Nonce => _smallestNonce == NoNonceFound ? null : (uint)_smallestNonce;
 
     /// <summary>Headers hashed.</summary>
     public long Hashes => Interlocked.Read(ref _hashes);

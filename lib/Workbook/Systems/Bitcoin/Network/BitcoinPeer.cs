@@ -27,6 +27,8 @@ public partial class BitcoinPeer : Process
     private const string PaymentsFile = "payments";
 
     private readonly PeerSettings _settings;
+
+    /// <summary>Assertions run only if this is true, since a missing rule may break them.</summary>
     private readonly bool _hasAllRules;
     private readonly List<NodeId> _neighbors;
     private readonly HashSet<Hash256> _announcedBlocks = [];
@@ -90,7 +92,7 @@ public partial class BitcoinPeer : Process
         foreach (var block in _settings.History) Chain.Add(block, Clock);
         RecoverFromDisk();
 
-        // Its neighbors may be about to boot, too.
+        // The timer delays this request until neighbors that boot at the same instant are up.
         After(TimeSpan.Zero, () => Broadcast(new GetBlocks(Chain.BuildLocator()), except: null));
         RestartMiningTimer();
         ScheduleReminder();
@@ -147,7 +149,7 @@ public partial class BitcoinPeer : Process
         if (hashes.Length > 0) Send(from, new Inventory(hashes, Transactions: []));
     }
 
-    /// <summary>Handles a block that has arrived, or that this peer has found.</summary>
+    /// <summary>Handles a block from a peer, or its own block if <c>from</c> is null.</summary>
     private protected void ProcessBlock(BitcoinBlock block, NodeId? from)
     {
         var oldTip = Chain.Tip;
@@ -232,8 +234,8 @@ public partial class BitcoinPeer : Process
         var fault = Pool.Add(transaction);
         if (fault is not null)
         {
-            // The id does not cover the witnesses, so a script error may mean that a relay changed
-            // them.
+            // Don't fetch it again, unless a script failed: a relay may have changed the witnesses,
+            // which the id does not cover, and then a valid copy with this id may still come.
             if (fault.Error != BitcoinError.Script) _refusedTxids.Add(transaction.Txid);
             Note($"refuses a transaction: {fault.Message}");
             return fault;
@@ -311,7 +313,7 @@ public partial class BitcoinPeer : Process
         !_requestTimeByHash.TryGetValue(hash, out var requestTime) || Now - requestTime > RetryInterval;
 
     /// <summary>
-    /// Retries a request for a block, alternating between the first peer and a random neighbor.
+    /// Retries a request for a block, alternating between its announcer and a random neighbor.
     /// </summary>
     private void ScheduleRetry(Hash256 hash, NodeId from, int attempts = 0)
     {
@@ -319,8 +321,8 @@ public partial class BitcoinPeer : Process
         After(RetryInterval, () =>
         {
             if (attempts >= MaxAttempts || Chain.HasBlock(hash)) return;
-            var asksFirstPeer = attempts % 2 == 0 || _neighbors.Count == 0;
-            var peerToAsk = asksFirstPeer ? from : Random.Pick(_neighbors);
+            var asksAnnouncer = attempts % 2 == 0 || _neighbors.Count == 0;
+            var peerToAsk = asksAnnouncer ? from : Random.Pick(_neighbors);
             ScheduleRetry(hash, from, attempts + 1);
             Send(peerToAsk, new GetData([hash], Transactions: []));
         });

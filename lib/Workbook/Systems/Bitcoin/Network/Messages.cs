@@ -69,11 +69,14 @@ public sealed record TransactionMessage : Message
 [InProcess]
 public sealed record GetBlocks(IReadOnlyList<Hash256> Locator) : Message;
 
-/// <summary>Without proof of work: which payment of a coin did you see first?</summary>
+/// <summary>
+/// Asks which payment of a coin the receiver saw first. Such votes decide only if the rule <see
+/// cref="BitcoinRules.CountWorkNotIdentities"/> is off.
+/// </summary>
 [InProcess]
 public sealed record WhichFirst(TxOutPoint Coin) : Message;
 
-/// <summary>Without proof of work: one identity's vote.</summary>
+/// <summary>One identity's answer to <see cref="WhichFirst"/>.</summary>
 /// <param name="Transaction">The payment that the identity says was first; null when it knows of
 /// none.</param>
 [InProcess]

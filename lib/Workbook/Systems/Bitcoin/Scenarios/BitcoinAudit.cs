@@ -4,7 +4,10 @@ using static Workbook.Bitcoin.BitcoinProperties;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Checks the peers' chains, coins and wallets. It uses none of their checks.</summary>
+/// <summary>
+/// Checks the peers' chains, coins and wallets. It replays each chain with code of its own, so that
+/// a bug in the peers' validation can't hide itself.
+/// </summary>
 internal sealed class BitcoinAudit
 {
     /// <summary>
@@ -60,7 +63,8 @@ internal sealed class BitcoinAudit
     private string? ReplayBlock(
         BitcoinBlock block, int height, ChainRules rules, Dictionary<TxOutPoint, UnspentOutput> coins)
     {
-        if (AlteredWtxids.Count > 0 && !HasRightRoot(block)) return "has other contents than its header says";
+        var hasLiarActed = AlteredWtxids.Count > 0;
+        if (hasLiarActed && !HasRightRoot(block)) return "has other contents than its header says";
         var unclaimedAmount = rules.SubsidyAt(height);
         foreach (var (position, payment) in block.Transactions.Index())
         {
@@ -90,7 +94,10 @@ internal sealed class BitcoinAudit
         return unclaimedAmount < 0 ? "creates more money than its subsidy" : null;
     }
 
-    /// <summary>Looks at all branches, because an abandoned block must leave no coin.</summary>
+    /// <summary>
+    /// Compares a peer's unspent outputs with the replayed ones. It looks up the outputs of all
+    /// branches, because an abandoned block must leave no coin behind.
+    /// </summary>
     private static Violation? CheckCoins(BitcoinPeer peer, Dictionary<TxOutPoint, UnspentOutput> coins)
     {
         foreach (var transaction in TransactionsIn(peer.Chain.Tree.Blocks))
@@ -146,7 +153,10 @@ internal sealed class BitcoinAudit
     private static IEnumerable<BitcoinTransaction> TransactionsIn(IEnumerable<KnownBlock> blocks) =>
         blocks.SelectMany(knownBlock => knownBlock.Block?.Transactions ?? []);
 
-    /// <summary>This loads NBitcoin, which a run without payments does not need.</summary>
+    /// <summary>
+    /// Checks the Merkle root. This is a separate method, so that NBitcoin is loaded only by runs
+    /// that call it.
+    /// </summary>
     private static bool HasRightRoot(BitcoinBlock block) => block.ToNBitcoin().CheckMerkleRoot();
 
     private static bool IsSigned(BitcoinTransaction payment, List<TxOutput> spentOutputs)

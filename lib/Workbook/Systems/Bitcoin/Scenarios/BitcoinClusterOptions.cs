@@ -17,8 +17,8 @@ public enum PeerStrategy
     DoubleSpend,
 
     /// <summary>
-    /// Mines in private a chain from the first block on, with times that keep it easy, and shows it
-    /// when it looks better.
+    /// Secretly mines a chain from the first block on, with false times that keep its difficulty
+    /// low. It publishes that chain once it has more blocks than the public one.
     /// </summary>
     TimeWarp,
 
@@ -50,8 +50,8 @@ public sealed record BitcoinClusterOptions
     public NetworkOptions Network { get; init; } = new() { Delay = Delay.Uniform(0.1.Seconds(), 1.Seconds()) };
 
     /// <summary>
-    /// The number of confirmations that wallets wait for. With that rule off, they accept
-    /// unconfirmed payments. The default is 6.
+    /// The number of confirmations that wallets wait for; 6 by default. It is ignored if <see
+    /// cref="BitcoinRules.WaitForConfirmations"/> is off.
     /// </summary>
     public int Confirmations { get; init; } = 6;
 
@@ -64,7 +64,8 @@ public sealed record BitcoinClusterOptions
     public double AttackerShare { get; init; }
 
     /// <summary>
-    /// All hashing together: with 1 the first target gives a block each interval.
+    /// The total hash power of all peers. At the initial target, a power of 1 finds one block per
+    /// <see cref="ChainRules.BlockSeconds"/> on average.
     /// </summary>
     public double Power { get; init; } = 1;
 

@@ -32,7 +32,7 @@ internal sealed class BitcoinLiar
 
     public Task<string> Cheat(BitcoinPeer peer)
     {
-        var template = peer.Pool.CreateTemplate(peer.Wallet.Script, peer.Clock, "cheat");
+        var template = peer.Pool.CreateTemplate(peer.Wallet.Script, peer.Clock, tag: "cheat");
         var ownCoins = peer.Wallet.Coins;
         if (ownCoins.Count > 0)
         {
@@ -41,6 +41,9 @@ internal sealed class BitcoinLiar
         }
 
         var neighborsCoin = FindNeighborsOldestCoin(peer);
+
+        // The tamperer takes replacement values from the objects that it remembers. It passes each
+        // object that it has altered through Seal.
         _blockTamperer.Remember(peer.Chain.Tip.Block!);
         _blockTamperer.Remember(template);
         if (neighborsCoin is not null) _blockTamperer.Remember(Spend(neighborsCoin));
@@ -70,7 +73,10 @@ internal sealed class BitcoinLiar
         return coins.MinBy(coin => unspent.Find(coin.OutPoint)?.Height);
     }
 
-    /// <summary>Rolls a die to choose what to alter, so that some lies are more common.</summary>
+    /// <summary>
+    /// Chooses what to alter. Of 15 rolls, 1 picks a request, 1 the chain's last block, 2 a new
+    /// block, 3 a reward, and 6 a payment. In all other cases, it mines an altered template.
+    /// </summary>
     private Message InventLie(BitcoinPeer peer, BlockTemplate template)
     {
         var roll = _random.Next(15);
@@ -95,7 +101,10 @@ internal sealed class BitcoinLiar
         return new BlockMessage(MineBlock(alteredTemplate.Build()));
     }
 
-    /// <summary>The reward is a small part of a block, but its miner needs no signature.</summary>
+    /// <summary>
+    /// Alters the coinbase's outputs, which a miner can do without any signature. They are so small
+    /// a part of a block that a random change would seldom hit them.
+    /// </summary>
     private BitcoinBlock WithAlteredReward(BitcoinBlock block)
     {
         var alteredOutputs = _blockTamperer.Alter(block.Transactions[0].Outputs);

@@ -4,7 +4,10 @@ namespace Workbook.Bitcoin;
 
 public sealed partial record BitcoinRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its section of the paper, the harm that it prevents, and a scenario that
+    /// goes wrong without it. Failing runs are shown as they were found, without shrinking them.
+    /// </summary>
     public static RuleTable<BitcoinRules> Table { get; } = new("Bitcoin", isShrunk: false)
     {
         { nameof(CountWorkNotIdentities), "§4",

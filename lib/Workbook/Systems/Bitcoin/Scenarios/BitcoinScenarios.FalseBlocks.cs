@@ -100,7 +100,11 @@ public static partial class BitcoinScenarios
         /// <summary>The bit that makes an input wait for a time, and not for blocks.</summary>
         private const uint SequenceTimeFlag = 1 << 22;
 
-        private readonly BlockTemplate _template = peer.Pool.CreateTemplate(peer.Wallet.Script, peer.Clock, "rival");
+        /// <summary>About 14 hours, in a sequence number's units of 512 seconds.</summary>
+        private const uint LongWait = 100;
+
+        private readonly BlockTemplate _template =
+            peer.Pool.CreateTemplate(peer.Wallet.Script, peer.Clock, tag: "rival");
         private readonly uint _medianTime = peer.Chain.Tip.MedianTime;
         private readonly WalletCoin _coin = peer.Wallet.Coins[0];
         private readonly WalletCoin _immatureCoin =
@@ -122,9 +126,9 @@ public static partial class BitcoinScenarios
             ("ignores a lock on the height", MineWith(Spend(_coin, lockTime: (uint)_template.Height))),
             ("ignores a lock on the time", MineWith(Spend(_coin, lockTime: _medianTime))),
             ("ignores an input's wait for blocks", MineWith(Spend(_coin, sequence: CoinAge + 1))),
-            ("ignores an input's wait for a time", MineWith(Spend(_coin, sequence: SequenceTimeFlag | 100))),
+            ("ignores an input's wait for a time", MineWith(Spend(_coin, sequence: SequenceTimeFlag | LongWait))),
             ("states a wrong height", Mine(_template with { Height = _template.Height + 1 })),
-            ("states a wrong target", Mine(_template with { Target = CompactTarget.ForWork(8) })),
+            ("states a wrong target", Mine(_template with { Target = CompactTarget.ForWork(hashes: 8) })),
             ("has an old version", Mine(_template with { Version = 1 })),
             ("is dated too early", Mine(_template with { Time = _medianTime })),
             ("is dated tomorrow", Mine(_template with { Time = _template.Time + (24 * 60 * 60) })),

@@ -78,13 +78,13 @@ public static partial class BitcoinScenarios
         {
             var meanIntervals = new List<(string Blocks, double Seconds)>();
             var chain = cluster["p1"].Chain;
-            MeasureBlocks(0, 20, "The network aims for a block every 600 seconds.");
+            MeasureBlocks(from: 0, to: 20, "The network aims for a block every 600 seconds.");
             cluster.MultiplyHashRate(8);
-            MeasureBlocks(20, 40, "The miners buy eight times as much hardware.");
+            MeasureBlocks(from: 20, to: 40, "The miners buy eight times as much hardware.");
             cluster.RunUntilBlocks(80);
             var isHarder = chain.Tip.Header.Bits != CompactTarget.Easiest;
-            MeasureBlocks(40, 80, isHarder ? "The difficulty rises." : "The difficulty stays the same.");
-            MeasureBlocks(80, 120, "The miners find forty more blocks.");
+            MeasureBlocks(from: 40, to: 80, isHarder ? "The difficulty rises." : "The difficulty stays the same.");
+            MeasureBlocks(from: 80, to: 120, "The miners find forty more blocks.");
 
             var actualSeconds = meanIntervals[^1].Seconds;
             var intendedSeconds = cluster.Interval.TotalSeconds;

@@ -215,7 +215,8 @@ public static partial class BitcoinScenarios
     private static bool TryRunUntil(BitcoinCluster cluster, int maxBlocks, Func<bool> condition)
     {
         var chain = cluster["p1"].Chain;
-        var maxHeight = cluster.HistoryLength - 1 + maxBlocks;
+        var initialHeight = cluster.HistoryLength - 1;
+        var maxHeight = initialHeight + maxBlocks;
         var timeout = cluster.Interval * 10 * maxBlocks;
         cluster.Run.RunUntil(() => condition() || chain.Height >= maxHeight, timeout);
         return condition();
@@ -281,7 +282,8 @@ public static partial class BitcoinScenarios
             cluster.Partition("p8");
             cluster.RunFor(cluster.Interval * 30);
 
-            // Both can be reached by the newcomer, and still not by each other.
+            // Replace the partition with single cuts. Then p8 stays apart from the old peers, but
+            // the newcomer can reach both sides.
             cluster.Heal();
             foreach (var other in cluster.Names.Where(name => name != "p8")) cluster.Cut("p8", other);
 
@@ -370,7 +372,7 @@ public static partial class BitcoinScenarios
             Links = random.Next(1, 3),
             Confirmations = random.Next(1, 7),
             Attacker = PeerStrategy.Selfish,
-            AttackerShare = random.Pick([0, 0, 0, 0.3]),
+            AttackerShare = random.Pick([0, 0, 0, 0.3]), // One run in four has an attacker.
             Rules = rules ?? BitcoinRules.All,
         });
         var liar = new BitcoinLiar(cluster, random);

@@ -55,6 +55,8 @@ internal sealed class BitcoinWorkload(BitcoinCluster cluster, Rng random)
         outputs.Remove(requestedOutput);
         var change = outputs.Where(output => output.ScriptPubKey.Equals(wallet.Script)).Sum(output => output.Amount);
         var cost = spentAmount - change;
+
+        // Change below the dust limit goes to the miner, so a payment may cost that much more.
         if (cost > requestedOutput.Amount + Fee + Payment.Dust) return $"gives away {Satoshis.Format(cost)}";
         return wallet.Accepted.Any(income => income.Txid == payment.Txid) ? "counts its own money as income" : null;
     }

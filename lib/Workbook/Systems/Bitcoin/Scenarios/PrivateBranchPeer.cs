@@ -180,9 +180,9 @@ internal sealed class Forger(PeerSettings settings) : PrivateBranchPeer(settings
 }
 
 /// <summary>
-/// The time warp attack, on a chain of its own from the first block. All blocks claim an early
-/// time, but the last of each period claims two hours after the clock. So each period seems very
-/// long, and the difficulty stays at its minimum.
+/// The time warp attack, on a chain of its own from the first block. The target is adjusted after
+/// each period of blocks. The period's last block claims a time two hours ahead, and all others
+/// claim an early time. So each period seems very long, and the difficulty stays at its minimum.
 /// </summary>
 internal sealed class TimeWarper(PeerSettings settings) : PrivateBranchPeer(settings)
 {

@@ -37,16 +37,16 @@ internal sealed class SelfishPeer(PeerSettings settings) : BitcoinPeer(settings)
         OwnHeight = Chain.Height;
         _privateBranchLength++;
 
-        // Two branches of one block each, and now one more: the race is won.
+        // Its one block was tied with an honest one, so this second block wins the race.
         if (wasTied && _privateBranchLength == 2) PublishAll();
     }
 
     private protected override void OnBlockReceived(KnownBlock block)
     {
         if (block.Height <= PublicHeight) return;
-        var lead = OwnHeight - PublicHeight;
+        var previousLead = OwnHeight - PublicHeight;
         PublicHeight = block.Height;
-        switch (lead)
+        switch (previousLead)
         {
             case <= 0:
                 // The others have won, so start again on their chain.

@@ -26,7 +26,10 @@ internal sealed class MinedBlocks
     private readonly HashSet<KnownBlock> _forgedBlocks = [];
     private readonly Dictionary<KnownBlock, NodeId> _minerByBlock = [];
 
-    /// <summary>The block that each miner builds on. An honest one has it on disk.</summary>
+    /// <summary>
+    /// The block that each miner builds on. An honest miner's entry stays when it crashes, because
+    /// its chain is on disk. eve's entry is removed.
+    /// </summary>
     private readonly Dictionary<NodeId, KnownBlock> _tipByMiner = [];
 
     private IReadOnlyList<BitcoinBlock> _evesCopy = [];
@@ -193,7 +196,8 @@ internal sealed class MinedBlocks
             var miner = _tree.Find(hash) is { } original ? _minerByBlock[original] : Eve;
             var card = DrawCard(block, hash, height, miner, isOriginal: false);
             var honestBlock = HonestTip.AncestorAt(Math.Min(height, HonestTip.Height));
-            var positionInterest = index <= 1 ? NextToMineInterest : 0;
+            var isAmongNextTwo = index < 2;
+            var positionInterest = isAmongNextTwo ? NextToMineInterest : 0;
             yield return card with
             {
                 Key = $"copy {height}",
@@ -207,6 +211,10 @@ internal sealed class MinedBlocks
         }
     }
 
+    /// <summary>
+    /// Draws a block. It is marked if it holds eve's payment: the original one to the shop, or the
+    /// forged one to herself.
+    /// </summary>
     private static BlockView DrawCard(BitcoinBlock block, Hash256 hash, int height, NodeId miner, bool isOriginal)
     {
         var payment = isOriginal ? "eve pays shop" : "eve pays eve";

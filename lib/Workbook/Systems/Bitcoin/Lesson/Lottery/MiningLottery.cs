@@ -96,7 +96,9 @@ internal sealed class MiningLottery
         });
     }
 
-    /// <summary>A peer that is down misses its turns.</summary>
+    /// <summary>
+    /// Lets the peers try one nonce per turn, until one wins. A peer that is down misses its turns.
+    /// </summary>
     private List<MiningAttempt> RunRound(int maxAttempts)
     {
         var round = new List<MiningAttempt>();

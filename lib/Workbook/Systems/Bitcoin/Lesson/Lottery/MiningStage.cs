@@ -22,12 +22,15 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     /// <summary>The name of <see cref="ChainRules.ProofOfWork"/> as a rule.</summary>
     private const string CheckProofOfWork = nameof(CheckProofOfWork);
 
-    /// <summary>The scale has one position for each value of a hash's first three digits.</summary>
+    /// <summary>
+    /// The picture shows hashes on a scale, like a ruler. It has one position for each value of a
+    /// hash's first three hexadecimal digits.
+    /// </summary>
     private const int ScaleLength = 0x1000;
 
     private ShopPayment _payment = null!;
     private StageView _sliders = null!;
-    private int _zeroBits;
+    private int _leadingZeroBits;
     private int _evesPercent;
     private bool _hasAnybodyCrashed;
     private int _maxAbandonedBlocks;
@@ -158,14 +161,14 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
 
     private ScaleView DrawScale()
     {
-        var targetPosition = ScaleLength >> _zeroBits;
+        var targetPosition = ScaleLength >> _leadingZeroBits;
         IReadOnlyList<string> ticks = ["0000…", "4000…", "8000…", "c000…", "ffff…"];
         var miners = Miners.Select(miner => new MachineView(miner.Name, Side.Above) { Hue = HueOf(miner), Size = 60 });
         var rounds = Lottery.Rounds.Select(round => new ScaleShower([.. round.Select(PlaceOnScale)]));
         return new ScaleView(ScaleLength, targetPosition, ticks, [.. miners], [.. rounds])
         {
             Flag = "target",
-            Note = $"A hash left of this line wins: 1 in {1 << _zeroBits}.",
+            Note = $"A hash left of this line wins: 1 in {1 << _leadingZeroBits}.",
             Series = Lottery.SearchNumber,
             Reading = DescribeAttempt(Lottery.LastAttempt!),
         };
@@ -180,12 +183,12 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             zeroBits => $"1 in {1 << zeroBits} wins");
         var power = CreateSlider(
             "power", "eve’s power", defaultValue: 3, min: 1, max: 9, tenths => $"{10 * tenths}% of all attempts");
-        _zeroBits = difficulty.Value;
+        _leadingZeroBits = difficulty.Value;
         _evesPercent = 10 * power.Value;
         _sliders = StackView.Column(difficulty, power);
 
         // The short interval makes the peers compare their chains soon after a link is healed.
-        var chain = ChainRules.OfTarget(CompactTarget.ForWork(1 << _zeroBits)) with
+        var chain = ChainRules.OfTarget(CompactTarget.ForWork(1 << _leadingZeroBits)) with
         {
             BlockSeconds = 12,
             CoinbaseMaturity = 1,
@@ -194,7 +197,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         _payment = new ShopPayment(chain, buyer: Eve, miner: Miners[1]);
         var cluster = new BitcoinCluster(schedule, BitcoinStage.ManualMiningOptions with
         {
-            Peers = 2,
+            Peers = 2, // The honest ones.
             Names = [.. Miners.Select(miner => miner.Name)],
             Attacker = PeerStrategy.Forge,
             AttackerShare = _evesPercent / 100.0,
@@ -225,7 +228,10 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     protected internal override MachineAppearance AppearanceOf(Process process) =>
         new($"{PercentOf(process.Self)}%", Emphasis.Active, HueOf(process.Self));
 
-    /// <summary>While the miners race, a block is a small dot that doesn't hold them up.</summary>
+    /// <summary>
+    /// While the miners race, a block has an empty label. It then travels as a small dot, for which
+    /// the animation does not slow down.
+    /// </summary>
     protected internal override string? LabelOf(Message message)
     {
         if (message is not BlockMessage blockMessage) return null;
@@ -234,7 +240,8 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
 
     protected internal override string? Explain(TraceRecord record)
     {
-        if (Cluster.Peers.Count() < Miners.Length) _hasAnybodyCrashed = true;
+        var runningMinerCount = Cluster.Peers.Count();
+        if (runningMinerCount < Miners.Length) _hasAnybodyCrashed = true;
         if (record.Kind is not (TraceKind.Sent or TraceKind.Delivered or TraceKind.Dropped))
             Blocks.Update(FindDeceivedPeer(Cluster));
         if (IsHonestRefusal(record))
@@ -276,9 +283,10 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     /// <summary>A hash's place on the scale is given by its first three digits.</summary>
     private static (int Value, int Source) PlaceOnScale(MiningAttempt attempt)
     {
+        // A hash is printed from its last byte to its first, with four bits per digit.
         var firstFourDigits = BinaryPrimitives.ReadUInt16LittleEndian(attempt.Hash.ToBytes().AsSpan(^2));
         var firstThreeDigits = firstFourDigits >> 4;
-        return (firstThreeDigits, HueOf(attempt.Miner));
+        return (Value: firstThreeDigits, Source: Array.IndexOf(Miners, attempt.Miner));
     }
 
     private ClientOperation CreateMiningButton(string name, Action start) =>
@@ -304,6 +312,9 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     /// <summary>Whether an honest peer has just refused a block.</summary>
     private static bool IsHonestRefusal(TraceRecord record) => record.Event is BlockRefused && record.Node != Eve;
 
+    /// <summary>
+    /// Returns null if eve has made the edit, and otherwise the reason why she can't.
+    /// </summary>
     private string? EditPaymentBlock(Forger eve)
     {
         if (!CanEdit) return "eve has edited block 2 already.";

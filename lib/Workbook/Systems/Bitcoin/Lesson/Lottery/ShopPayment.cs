@@ -8,8 +8,9 @@ namespace Workbook.Bitcoin;
 /// it in block 2.
 /// </summary>
 /// <remarks>
-/// A coin here asks for its owner's name instead of a signature. Every move repeats the run, and
-/// keys would take longer than all the mining. The stage lets eve spend only her own coin.
+/// To spend a coin here, an input gives the owner's name instead of a signature. The stage replays
+/// its run after each of the reader's moves, and real keys would take longer than all the mining.
+/// Names are safe enough, because the stage lets eve spend only her own coin.
 /// </remarks>
 internal sealed class ShopPayment
 {

@@ -123,8 +123,8 @@ public static class DoubleSpendRace
     }
 
     /// <summary>
-    /// The paper's sum. It is written there as one minus the races that are lost; here the ones
-    /// that are won are added, so that small chances keep their digits.
+    /// The sum of §11. The paper subtracts the attacker's chance to lose from 1. This method adds
+    /// up the chances to win instead, because the subtraction would round a tiny result away.
     /// </summary>
     private static double ComputeSuccessChance(double attacker, int confirmations, RaceLaw law)
     {
@@ -148,12 +148,19 @@ public static class DoubleSpendRace
         }
     }
 
+    /// <summary>
+    /// The logarithm of the chance that the attacker mines nothing while the others mine z blocks.
+    /// That chance is e^(−z q/p) by Poisson's law, and p^z by the exact one.
+    /// </summary>
     private static double ComputeLogChanceOfNoBlocks(double attacker, int confirmations, RaceLaw law) =>
         law == RaceLaw.Poisson
             ? -confirmations * attacker / (1 - attacker)
             : confirmations * Math.Log(1 - attacker);
 
-    /// <summary>The probability of k blocks divided by that of k − 1.</summary>
+    /// <summary>
+    /// The probability that the attacker has k blocks, divided by that of k − 1 blocks. It is (z
+    /// q/p) / k by Poisson's law, and q (z + k − 1) / k by the exact one.
+    /// </summary>
     private static double ComputeProbabilityRatio(double attacker, int confirmations, int k, RaceLaw law) =>
         law == RaceLaw.Poisson
             ? confirmations * attacker / (1 - attacker) / k

@@ -17,26 +17,27 @@ public static class RacePictures
     /// attacker gets a line for the exact chance and a dotted line for the paper's formula.
     /// </summary>
     /// <param name="attackers">Shares of the hashing, each above 0 and below 0.5.</param>
-    /// <param name="most">The most confirmations, 1 to 500.</param>
+    /// <param name="maxConfirmations">The most confirmations, 1 to 500.</param>
     /// <param name="races">The number of simulated races per point, or 0 for none.</param>
     /// <exception cref="ArgumentException">
     /// There is no attacker, or a number is out of range.
     /// </exception>
-    public static Figure PlotChances(IReadOnlyList<double> attackers, int most = 10, int races = 0)
+    public static Figure PlotChances(IReadOnlyList<double> attackers, int maxConfirmations = 10, int races = 0)
     {
         ArgumentNullException.ThrowIfNull(attackers);
         if (attackers.Count == 0 || attackers.Any(attacker => attacker is not (> 0 and < 0.5)))
             throw new ArgumentException(
                 "Give one attacker or more, each with a share above 0 and below 0.5.", nameof(attackers));
-        if (most is < 1 or > 500)
+        if (maxConfirmations is < 1 or > 500)
             throw new ArgumentException(
-                $"A figure up to {most} confirmations cannot be read; give 1 to 500.", nameof(most));
+                $"A figure up to {maxConfirmations} confirmations cannot be read; give 1 to 500.",
+                nameof(maxConfirmations));
         if (races < 0)
             throw new ArgumentException(
                 $"There cannot be {races} races; give 1 or more, or 0 for none.", nameof(races));
 
         var figure = new Figure(ChancesTitle);
-        var confirmations = Enumerable.Range(0, most + 1).ToList();
+        var confirmations = Enumerable.Range(0, maxConfirmations + 1).ToList();
         foreach (var (index, attacker) in attackers.Index())
         {
             // Each attacker gets a color. The legend explains the dotted lines only once.
@@ -118,7 +119,7 @@ public static class RacePictures
             .Because("The formula is the paper's, to its digits. The race itself has a longer tail, "
                 + "since the time for z blocks varies too: that is the exact chance.")
             .DrawnAs(ChancesTitle)
-            .Beside("exact", "", PublishedRace.Chances.Select(chance => chance.Exact));
+            .Beside("exact", unit: "", PublishedRace.Chances.Select(chance => chance.Exact));
     }
 
     /// <summary>
@@ -137,12 +138,12 @@ public static class RacePictures
 
         return comparison
             .Because("The formula is the paper's. By the exact law of the race a seller must wait longer.")
-            .Beside("exact", "", PublishedRace.Waits.Select(wait => (double)wait.Exact));
+            .Beside("exact", unit: "", PublishedRace.Waits.Select(wait => (double)wait.Exact));
     }
 
     /// <summary>
-    /// A point for each number of confirmations at which the attacker has won a race, with its
-    /// interval as a bar.
+    /// Adds the share of simulated races that the attacker wins, with confidence intervals as bars.
+    /// A share of 0 is left out, because a logarithmic axis can't show it.
     /// </summary>
     private static Figure WithRaces(Figure figure, double attacker, List<int> confirmations, int races)
     {

@@ -16,13 +16,14 @@ namespace Workbook.Bitcoin;
 public sealed record RaceSample(double Attacker, int Confirmations, int Races, int Wins) : IDisplay
 {
     /// <summary>
-    /// With more of the hashing, a race that the attacker loses takes too long to call.
+    /// The largest share that can be simulated. Closer to one half, a losing attacker takes too
+    /// long to fall so far behind that it gives up.
     /// </summary>
     internal const double MaxAttackerShare = 0.49;
 
     /// <summary>
-    /// An attacker gives up when it would catch up with less than this probability; the share of
-    /// wins is too small by no more than that.
+    /// An attacker gives up once its chance to catch up is below this value. So the simulation
+    /// underestimates the chance of a win by at most this much.
     /// </summary>
     private const double GiveUpProbability = 1e-9;
 
@@ -32,7 +33,9 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
     /// </summary>
     private const int BatchSize = 10_000;
 
-    /// <summary>The quantile of the normal law for 99 %.</summary>
+    /// <summary>
+    /// A normal distribution has 99 % of its mass within this many standard deviations of its mean.
+    /// </summary>
     private const double Quantile = 2.5758293035489;
 
     /// <summary>The share of races that the attacker has won.</summary>
@@ -83,7 +86,10 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
         }
     }
 
-    /// <summary>An attacker that is n blocks behind catches up with probability (q/p)^n.</summary>
+    /// <summary>
+    /// The number of blocks behind at which the attacker gives up. From n blocks behind, it catches
+    /// up with probability (q/p)^n, where p = 1 − q. This method solves that for n.
+    /// </summary>
     private static int ComputeGiveUpDeficit(double attacker)
     {
         if (attacker == 0) return 1;
@@ -108,6 +114,7 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
             }
         }
 
+        // The payee has delivered. The race goes on until the attacker draws level or gives up.
         while (deficit > 0 && deficit < giveUpDeficit) deficit += rng.Chance(attacker) ? -1 : 1;
         return deficit <= 0;
     }

@@ -3,9 +3,9 @@ using System.Buffers.Binary;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// All of a header's double SHA-256 that does not depend on its nonce: the state after the first 64
-/// bytes (the midstate), and of the second block the three words before the nonce. Hashing with
-/// another nonce then costs two compressions instead of three.
+/// Hashes one header with many nonces. SHA-256 reads its input in blocks of 64 bytes, and the nonce
+/// is in the header's second block. So the state after the first block, the midstate, is computed
+/// only once. Each double SHA-256 then costs two compressions instead of three.
 /// </summary>
 internal sealed class HeaderHasher
 {
@@ -62,6 +62,8 @@ internal sealed class HeaderHasher
     {
         Span<uint> block = stackalloc uint[Sha256.BlockWords];
         _secondBlock.CopyTo(block);
+
+        // A header stores its nonce little-endian, but SHA-256 reads big-endian words.
         block[NonceIndex] = BinaryPrimitives.ReverseEndianness(nonce);
         _midstate.CopyTo(words);
         Sha256.Compress(words, block);

@@ -10,7 +10,7 @@ internal interface ILanes<TVector> where TVector : unmanaged
     /// <summary>The same word in all lanes.</summary>
     static abstract TVector Broadcast(uint word);
 
-    /// <summary>The word in the first lane, and in each further lane one more.</summary>
+    /// <summary>The lanes hold word, word + 1, word + 2, and so on.</summary>
     static abstract TVector CreateSequence(uint word);
 
     static abstract TVector Add(TVector x, TVector y);
@@ -39,13 +39,14 @@ internal interface ILanes<TVector> where TVector : unmanaged
     /// <summary>Each word with its bytes in the other order.</summary>
     static abstract TVector ReverseBytes(TVector x);
 
-    /// <summary>
-    /// A bit for each lane, the lowest for the first: whether its word is not above the limit.
-    /// </summary>
+    /// <summary>A mask whose bit i is set if the word in lane i is at most the limit.</summary>
     static abstract uint FindLanesAtMost(TVector x, uint limit);
 }
 
-/// <summary>Functions of three bits, as AVX-512's ternary logic instruction takes them.</summary>
+/// <summary>
+/// Functions of three bits x, y and z, for AVX-512's ternary logic instruction. Bit number 4x + 2y
+/// + z of each constant is the function's result.
+/// </summary>
 internal static class TruthTables
 {
     public const byte Choose = 0xCA;

@@ -5,7 +5,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Four headers at a time, in vectors of 128 bits.</summary>
+/// <summary>
+/// The operations of SHA-256 on four words at a time, in vectors of 128 bits. The functions, and
+/// their distances for rotations and shifts, are those of FIPS 180-4 §4.1.2.
+/// </summary>
 internal readonly struct Lanes128 : ILanes<Vector128<uint>>
 {
     public static int Count => Vector128<uint>.Count;

@@ -5,7 +5,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Eight headers at a time, in vectors of 256 bits.</summary>
+/// <summary>
+/// The operations of SHA-256 on eight words at a time, in vectors of 256 bits. The functions, and
+/// their distances for rotations and shifts, are those of FIPS 180-4 §4.1.2.
+/// </summary>
 internal readonly struct Lanes256 : ILanes<Vector256<uint>>
 {
     public static int Count => Vector256<uint>.Count;

@@ -5,7 +5,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Sixteen headers at a time, in vectors of 512 bits.</summary>
+/// <summary>
+/// The operations of SHA-256 on sixteen words at a time, in vectors of 512 bits. The functions, and
+/// their distances for rotations and shifts, are those of FIPS 180-4 §4.1.2.
+/// </summary>
 internal readonly struct Lanes512 : ILanes<Vector512<uint>>
 {
     public static int Count => Vector512<uint>.Count;

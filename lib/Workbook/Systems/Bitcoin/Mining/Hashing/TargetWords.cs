@@ -4,8 +4,7 @@ using System.Numerics;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A target of 256 bits as eight words, the highest first: a hash, read as a number whose first
-/// byte is the lowest, must not be above it.
+/// The number that a hash must not exceed, as eight 32-bit words, the most significant first.
 /// </summary>
 internal sealed class TargetWords
 {
@@ -62,6 +61,7 @@ internal sealed class TargetWords
     {
         for (var index = 0; index < Sha256.DigestWords; index++)
         {
+            // Bitcoin reads a hash as a little-endian number, so words and bytes are reversed.
             var word = BinaryPrimitives.ReverseEndianness(hash[7 - index]);
             if (word != _words[index]) return word < _words[index];
         }
