@@ -34,7 +34,8 @@ public sealed partial class FarmMachine
         _runningCount++;
         _transactionCount++;
 
-        // After a reboot, B1's UniqueName is B1.2, which may be the name of another machine.
+        // The count restarts at each boot, so the name includes the boot: B1.1@2. The usual
+        // UniqueName won't do: it calls a rebooted B1 “B1.2”, which is also a backup's name.
         var bootSuffix = Incarnation > 1 ? $"@{FormatNumber(Incarnation)}" : "";
         var name = $"{Self}.{FormatNumber(_transactionCount)}{bootSuffix}";
         var historyEntry = _history.Begin(_history.UnusedClientName(Self.Name), name);
@@ -117,6 +118,8 @@ public sealed partial class FarmMachine
         var configuration = _configuration;
         var changes = transaction.Writes.Select(
             write => new Change(write.Key, transaction.ReadSet[write.Key].Version, write.Value)).ToList();
+
+        // A read-only transaction takes no locks. A single read is atomic, and needs no validation.
         if (changes.Count == 0) return transaction.ReadSet.Count == 1 || await Validate(transaction);
 
         // If a machine fails meanwhile, recovery decides the transaction.
@@ -193,8 +196,9 @@ public sealed partial class FarmMachine
         SendUntilAcknowledged(machine, new WriteRecord(record), record.Configuration);
 
     /// <summary>
-    /// A card resends lost messages until their transaction's configuration is over. A primary may
-    /// hear of that configuration only after it has answered.
+    /// Resends a message until the receiver's network card acknowledges it, or until this machine
+    /// has a newer configuration than the transaction. An older one does not stop it: a primary may
+    /// answer a lock request before it hears of the request's configuration.
     /// </summary>
     private async Task SendUntilAcknowledged(NodeId machine, Message message, long configuration)
     {

@@ -126,8 +126,9 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     }
 
     /// <summary>
-    /// A backup's copy may lack committed changes until recovery is over (§5.3). A client may hear
-    /// of a promotion before the backup does.
+    /// Whether this machine may serve reads and locks of an object. A promoted backup must wait
+    /// until recovery is over, because its copy may lack committed changes (§5.3). It may be asked
+    /// even before it has heard of its promotion, so it also checks that it is the primary.
     /// </summary>
     internal bool CanServe(string key) => !_rules.BlockRecovering || (!_isBlocked && IsPrimaryOf(key));
 
@@ -206,7 +207,9 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     }
 
     /// <summary>
-    /// An old primary may have rejoined as a backup, and installed newer values over its locks.
+    /// Whether the transaction has locked each changed object of which this machine is the primary.
+    /// Other objects don't count: a former primary that rejoins as a backup installs newer values,
+    /// and that clears its old locks.
     /// </summary>
     private bool HoldsItsLocks(KnownTransaction state) => state.Changes.All(
         change => !IsPrimaryOf(change.Key) || _memory.Objects[change.Key].LockedBy == state.Transaction);
@@ -299,6 +302,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         foreach (var (transaction, changes) in decisions.Transactions)
         {
             var localChanges = (changes ?? []).Where(change => _memory.Objects.ContainsKey(change.Key));
+
+            // An aborted transaction has no changes. Installing ignores the configuration.
             InstallChanges(new KnownTransaction(transaction, Configuration: 0) { Changes = [.. localChanges] });
             ReleaseLocks(transaction);
             _memory.Transactions.Remove(transaction);

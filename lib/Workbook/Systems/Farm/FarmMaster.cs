@@ -47,6 +47,8 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
     {
         if (message is not RenewLease heartbeat) return;
         _lastHeartbeats[from] = (Now, heartbeat.Incarnation);
+
+        // A rebooted machine gets no answer until a new configuration has taken it in.
         if (Configuration.Incarnations[from] != heartbeat.Incarnation) return;
         from.Reply(Configuration.Machines.Contains(from) ? new Lease(Configuration.Number) : new Expelled());
     }
@@ -78,8 +80,8 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
             List<NodeId> rebootedMachines = [.. liveMachines.Where(HasRebooted)];
             if (lostMachines.Count + rebootedMachines.Count == 0 && !needsRecovery) continue;
 
-            // Memory survives a crash. If no other machine has a region, the manager waits for its
-            // machine.
+            // If a region has no survivor, the manager waits until one of its replicas boots again.
+            // That replica will still have the data, because memory survives a crash.
             List<NodeId> joiningMachines = [.. liveMachines.Where(IsJoining)];
             var survivorsByRegion = Configuration.Regions
                 .Select(replicas => replicas.Where(liveMachines.Contains).Except(joiningMachines).ToList())

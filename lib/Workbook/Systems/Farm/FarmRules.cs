@@ -3,6 +3,7 @@ namespace Workbook.Farm;
 /// <summary>
 /// FaRM's rules, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
+/// <remarks>The source “L14” is lecture 14.</remarks>
 public sealed partial record FarmRules
 {
     /// <summary>All rules switched on.</summary>
@@ -33,8 +34,8 @@ public sealed partial record FarmRules
     public bool ValidateAfterLocking { get; init; } = true;
 
     /// <summary>
-    /// A reader retries while an object is locked (2014). Otherwise a client reads the old value
-    /// after the writer was told “done”.
+    /// A reader retries while an object is locked (the first FaRM paper, 2014). Otherwise a client
+    /// reads the old value after the writer was told “done”.
     /// </summary>
     public bool RereadLocked { get; init; } = true;
 

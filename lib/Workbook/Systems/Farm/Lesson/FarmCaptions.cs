@@ -5,7 +5,10 @@ namespace Workbook.Farm;
 /// <summary>The words of <see cref="FarmStage"/>: labels, and a sentence for each event.</summary>
 internal sealed class FarmCaptions(FarmCluster farm, bool showsVersions)
 {
-    /// <summary>Network cards repeat themselves hundreds of times. The stage shows two.</summary>
+    /// <summary>
+    /// A message may be resent, or a locked object reread, hundreds of times. The stage shows only
+    /// this many of them.
+    /// </summary>
     private const int MaxRepeatsShown = 2;
 
     private readonly Dictionary<Message, int> _sendCounts = new(ReferenceEqualityComparer.Instance);
@@ -23,6 +26,9 @@ internal sealed class FarmCaptions(FarmCluster farm, bool showsVersions)
 
     private Simulation Run => farm.Run;
 
+    /// <summary>
+    /// A message's label. An empty one draws a small dot, and null hides the message.
+    /// </summary>
     public string? LabelOf(Message message) => message switch
     {
         _ when _sendCounts.GetValueOrDefault(message) >= MaxRepeatsShown => null,
@@ -80,10 +86,12 @@ internal sealed class FarmCaptions(FarmCluster farm, bool showsVersions)
         return key is null ? machine.Objects.Values.FirstOrDefault() : machine.Objects.GetValueOrDefault(key);
     }
 
+    /// <summary>A transaction's name begins with its client's: <c>C1.3</c>.</summary>
     public static string ClientOf(string transaction) => transaction.Split('.')[0];
 
     private static string? ExplainFault(NodeId node, TraceEvent? fault)
     {
+        // The primaries are P1 and P2, and their backups are B1 and B2.
         var isServer = node.Name[0] is 'P' or 'B';
         return fault switch
         {
@@ -137,7 +145,8 @@ internal sealed class FarmCaptions(FarmCluster farm, bool showsVersions)
         var before = decisions.Objects[key];
         if (FindCopy(node) is { Writer: { } writer } current && current.Version > before.Version)
         {
-            HasCommittedOrphan |= LatestTransactionOf(ClientOf(writer)) is null;
+            var hasWriterCrashed = LatestTransactionOf(ClientOf(writer)) is null;
+            HasCommittedOrphan |= hasWriterCrashed;
             return SayOnce(
                 $"Recovery finds {ClientOf(writer)}'s {key} = {current.Value} in a log, so {node} commits it.");
         }

@@ -27,11 +27,13 @@ public static class FarmFigures
         var writes = sentMessages.Count(message => message is WriteRecord { Record: not Truncate } or LockReply);
         var reads = sentMessages.Count(message => message is ReadObject);
         const int ReadsBeforeCommit = 3;
+        const int WritesInPaper = 8;
+        const int ReadsInPaper = 1;
 
         return new Comparison(Paper, "§4, Figure 4",
             "one-sided operations of a commit, two objects written and one read, one backup each")
-            .Row("writes", 8, writes)
-            .Row("reads", 1, reads - ReadsBeforeCommit);
+            .Row("writes", WritesInPaper, writes)
+            .Row("reads", ReadsInPaper, reads - ReadsBeforeCommit);
     }
 
     /// <summary>
@@ -120,11 +122,11 @@ internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
         var writtenAddress = addresses[0];
         await Sleep(RoundTrip / 2);
         await UseProcessor(RequestTime);
-        var isLocked = IsUnchanged(0);
-        if (isLocked) _locks[writtenAddress] = [];
+        var winsLock = IsUnchanged(index: 0);
+        if (winsLock) _locks[writtenAddress] = [];
         await Sleep(RoundTrip / 2);
 
-        if (isLocked)
+        if (winsLock)
         {
             // Validate the others. A commit then takes one round trip to the backup, and one to
             // the primary.
@@ -141,6 +143,7 @@ internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
             }
         }
 
+        // The transaction has aborted, so its client backs off.
         await Sleep(Random.Next(TimeSpan.Zero, 2 * RoundTrip));
 
         bool IsUnchanged(int index) =>

@@ -109,13 +109,16 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         _ => "When checking reads, a lock counts as a change",
     };
 
-    /// <summary>The network is slower than the paper's, or rereading would flood the run.</summary>
+    /// <summary>
+    /// Boots the cluster on a slower network than the paper's. On a fast one, a client that rereads
+    /// a locked object would fill the run with messages.
+    /// </summary>
     protected override FarmCluster Boot(Schedule schedule, FarmRules rules)
     {
         var farm = new FarmCluster(seed: schedule, rules: rules, objects: ["x", "y"]);
         farm.Run.Network.Options = farm.Run.Network.Options with { Delay = Delay.Constant(40.Microseconds()) };
-        _captions = new(farm, rules.LockAtVersion);
-        _picture = new(farm, _anomalies, rules.LockAtVersion);
+        _captions = new(farm, showsVersions: rules.LockAtVersion);
+        _picture = new(farm, _anomalies, showsVersions: rules.LockAtVersion);
         return farm;
     }
 

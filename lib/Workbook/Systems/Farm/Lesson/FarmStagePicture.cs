@@ -18,7 +18,7 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
     /// <summary>Each server's latest process. A battery saves its memory in a crash.</summary>
     private readonly Dictionary<string, FarmMachine> _servers = Servers.ToDictionary(name => name, name => farm[name]);
     private readonly Dictionary<string, (FarmMachine Client, FarmTransaction Transaction)> _latestByClient = [];
-    private readonly Dictionary<FarmTransaction, bool> _outcomes = [];
+    private readonly Dictionary<FarmTransaction, bool> _isCommittedByTransaction = [];
     private readonly Dictionary<FarmTransaction, Step> _steps = [];
     private readonly HashSet<string?> _installedTransactions = [];
     private int _commitCount;
@@ -30,8 +30,10 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
 
     /// <summary>Whether transactions have begun, and their clients have finished them.</summary>
     public bool HaveAllEnded =>
-        _latestByClient.Count > 0 && _latestByClient.Values.All(latest => _outcomes.ContainsKey(latest.Transaction));
+        _latestByClient.Count > 0
+        && _latestByClient.Values.All(latest => _isCommittedByTransaction.ContainsKey(latest.Transaction));
 
+    /// <summary>Whether the reader has pressed a button that names y, such as “y = x+1”.</summary>
     private bool UsesY => farm.Run.Requests.Any(request => request.Operation.Name.Contains('y'));
 
     private bool HasLostUpdate => anomalies.LatestAnomaly?.Property == FarmAnomalies.LostUpdate;
@@ -41,7 +43,8 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
         foreach (var (name, (client, transaction)) in _latestByClient)
         {
             var hasCrashed = farm.Run[name].Process != client;
-            if (hasCrashed && !_outcomes.ContainsKey(transaction) && _steps[transaction] < Step.Backup) return name;
+            var hasEnded = _isCommittedByTransaction.ContainsKey(transaction);
+            if (hasCrashed && !hasEnded && _steps[transaction] < Step.Backup) return name;
         }
 
         return null;
@@ -56,7 +59,7 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
 
     public void RecordEnd(FarmTransaction transaction, bool isCommitted)
     {
-        _outcomes[transaction] = isCommitted;
+        _isCommittedByTransaction[transaction] = isCommitted;
         _cache = null;
         if (isCommitted) _commitCount++;
     }
@@ -97,7 +100,10 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
 
     private static MachineView DrawClient(string name) => new(name, Side.Above) { Size = 66, IsQuiet = true };
 
-    /// <summary>The sides keep their room while they are empty, so that P1 is centered.</summary>
+    /// <summary>
+    /// Draws a row with B1 on the left, B2 on the right, and other machines between them. A backup
+    /// keeps its space while it is hidden, so that P1 stays in the center.
+    /// </summary>
     private static StackView DrawBetweenBackups(Func<string, StageView> draw, params string[] middle) =>
         StackView.Row(
             StackView.Row(draw("B1")),
@@ -155,6 +161,9 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
         ? new(client, "P1", LinkStyle.Arrow) { Hue = HueOf(client), Width = 3 }
         : null;
 
+    /// <summary>
+    /// Whether the guided steps don't need this machine, so that only free play shows it.
+    /// </summary>
     private bool IsIdle(string server) => server switch
     {
         "P1" => false,
@@ -230,7 +239,7 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
 
     private (string Title, Finality WriteFinality) DescribeProgress(FarmTransaction transaction, bool isClientAlive)
     {
-        if (_outcomes.TryGetValue(transaction, out var isCommitted))
+        if (_isCommittedByTransaction.TryGetValue(transaction, out var isCommitted))
             return isCommitted ? ("“I added 1!”", Finality.Final) : ("“I must abort.”", Finality.Lost);
         if (!isClientAlive)
         {
@@ -264,7 +273,7 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
         var (key, stored) = server.Objects.First();
         var isPrimary = server.IsPrimaryOf(key);
 
-        // A backup's module is narrow, also after it has become the primary.
+        // Only P1 and P2 have wide modules. A backup's stays narrow when it becomes the primary.
         var isWide = name[0] == 'P';
         var value = new TileView($"{key} = {stored.Value}", isPrimary ? Finality.Final : Finality.Plain)
         {

@@ -31,7 +31,8 @@ internal static class FarmOperations
     }
 
     /// <summary>
-    /// Further operations. A commit takes microseconds, so faults would rarely hit a single one.
+    /// Further operations for the hard scenario. One of them runs several transactions in a row,
+    /// because a single commit takes only microseconds, and faults would rarely hit it.
     /// </summary>
     public static IEnumerable<ClientOperation> ForHardScenario(NodeId machine, Simulation run)
     {
@@ -51,13 +52,15 @@ internal static class FarmOperations
 
         async Task<string> ReadAndWriteAtRandom(FarmTransaction transaction, Rng random)
         {
-            // The history has only a transaction's first read and last write of each object.
+            // The history has only a transaction's first read and last write of each object. So
+            // this method checks the later reads itself.
             var expectedByKey = new Dictionary<string, long>();
             for (var remaining = random.Next(1, 4); remaining > 0; remaining--)
             {
                 var key = random.Pick(FarmCluster.Keys);
                 var value = random.Chance(0.8) ? await ReadAndCheck(key) : 0;
-                if (random.Chance(0.4)) continue;
+                var skipsWrite = random.Chance(0.4);
+                if (skipsWrite) continue;
                 expectedByKey[key] = random.Chance(0.1) ? value : value + random.Pick([1, 1, -1]);
                 await transaction.Write(key, expectedByKey[key]);
             }
@@ -72,7 +75,7 @@ internal static class FarmOperations
                 var expected = expectedByKey[key];
                 if (value != expected)
                     run.ReportViolation(
-                        new(FarmScenarios.Effects, $"{machine} reads {key} = {value} instead of {expected}."));
+                        new(FarmScenarios.WritesTakeEffect, $"{machine} reads {key} = {value} instead of {expected}."));
                 return value;
             }
         }

@@ -6,6 +6,11 @@ namespace Workbook.Farm;
 public sealed partial record FarmRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <remarks>
+    /// A row has the rule, its source, its harm and the scenario. A number after that is the
+    /// number of seeds to explore for a rare harm. The source “L14” is lecture 14, and “2014” is
+    /// the first FaRM paper.
+    /// </remarks>
     public static RuleTable<FarmRules> Table { get; } = new("FaRM", scripted: FindScriptedStory)
     {
         { nameof(LockAtVersion), "§4",

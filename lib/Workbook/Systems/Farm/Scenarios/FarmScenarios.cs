@@ -13,7 +13,7 @@ public static class FarmScenarios
     private static readonly TimeSpan WorkDuration = 500.Microseconds();
     private static readonly string[] Servers = ["P1", "B1", "P2", "B2"];
 
-    internal static readonly Property Effects = new(
+    internal static readonly Property WritesTakeEffect = new(
         "Effects",
         "A transaction reads its own writes, and they last if it commits.",
         "A transaction's write is lost");
@@ -24,8 +24,8 @@ public static class FarmScenarios
         PlayWorkload(schedule, rules, planFaults: (_, _) => { });
 
     /// <summary>
-    /// A machine with a region fails for good. A client may fail, too, shortly after one of its
-    /// links.
+    /// A machine with a region fails for good. In most runs C1 crashes, too, shortly after it has
+    /// lost its link to one server.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun Loss(Schedule schedule, FarmRules? rules = null) =>
@@ -127,10 +127,11 @@ public static class FarmScenarios
         }, until: 30.Milliseconds(), maxPause: 1.Milliseconds());
 
     /// <summary>
-    /// C1 counts in x and y, until it crashes together with a primary. The manager may crash in the
-    /// middle of the recovery. C2 must count on without the two machines, while C3 reads. Then one
-    /// restart must bring each machine back. The hard scenario's restarts would hide a recovery
-    /// that never ends, because each of them starts a new one.
+    /// C1 keeps adding 1 to x and y, until it crashes together with a primary. The manager may
+    /// crash in the middle of the recovery. C2 must then commit an addition without the two
+    /// machines, while C3 reads. At last, one restart must bring each machine back. The hard
+    /// scenario can't find a recovery that is stuck, because each of its many restarts begins a new
+    /// recovery.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun Recovery(Schedule schedule, FarmRules? rules = null) =>
@@ -164,8 +165,12 @@ public static class FarmScenarios
                 x = await transaction.Read("x");
                 y = await transaction.Read("y");
             });
+
+            // x counts C1's commits and C2's one. Recovery may have committed C1's last attempt,
+            // too.
             var hasAllAdditions = x == y && x > commitCount;
-            run.Judge(Effects, hasAllAdditions ? null : $"x is {x} and y is {y} after {commitCount + 1} additions.");
+            run.Judge(
+                WritesTakeEffect, hasAllAdditions ? null : $"x is {x} and y is {y} after {commitCount + 1} additions.");
 
             // The old primary still has its memory, but must not trust it.
             farm.Restart("C1").Restart(lostServer);
@@ -201,7 +206,8 @@ public static class FarmScenarios
             "a backup has become a primary",
             () => run[FarmCluster.Manager].Process is FarmMaster master && master.Configuration.Regions[0][0] != "P1");
         farm.KeepRestartingExpelledMachines();
-        return HardScenario.Play(farm, new Swarm(20.Microseconds(), 15.Milliseconds()) { ClockDrift = 0.1 });
+        var swarm = new Swarm(Request: 20.Microseconds(), Timeout: 15.Milliseconds()) { ClockDrift = 0.1 };
+        return HardScenario.Play(farm, swarm);
     }
 
     private static ScenarioRun PlayWorkload(
