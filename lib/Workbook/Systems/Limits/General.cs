@@ -25,7 +25,7 @@ internal sealed class General(
     NodeId otherGeneral, bool isFirst, int messengerCount, TimeSpan timeUntilDawn, Func<Knowledge, bool> shouldAttack)
     : Process
 {
-    public int Received { get; private set; }
+    public int ReceivedCount { get; private set; }
 
     /// <summary>The decision; null before dawn.</summary>
     public bool? Attacks { get; private set; }
@@ -39,14 +39,15 @@ internal sealed class General(
     protected override void Receive(Message message, Sender from)
     {
         if (message is not Messenger messenger) return;
-        Received++;
+        ReceivedCount++;
         if (messenger.Number < messengerCount) Send(otherGeneral, new Messenger(messenger.Number + 1));
     }
 
     private void Decide()
     {
+        // The first general receives the even-numbered messengers, and the other the odd ones.
         var expectedCount = isFirst ? messengerCount / 2 : (messengerCount + 1) / 2;
-        Attacks = shouldAttack(new Knowledge(Self.Name, Received, expectedCount));
+        Attacks = shouldAttack(new Knowledge(Self.Name, ReceivedCount, expectedCount));
         Note(new Decided(Attacks.Value));
     }
 }

@@ -17,6 +17,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
     where TCluster : ICluster
     where TRules : class, new()
 {
+    // The reader's moves. They call the automatic strategy “the script”.
     private protected const string HoldAll = "you hold all";
     private protected const string ReleaseAll = "you release all";
     private protected const string StartScript = "you start the script";
@@ -160,6 +161,8 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
     {
         var name = $"message {sent.Delivery.Number} from {sent.From} to {sent.To}";
         var label = LabelOf(sent.Message) ?? "";
+
+        // A tile that offers “hold” shows a message that still travels.
         var finality = verb == "hold" ? Finality.Tentative : Finality.Final;
         if (IsOutOfDate(sent)) finality = Finality.Plain;
         return new(label, finality)

@@ -18,7 +18,8 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
     private const string Heal = "you heal the network";
 
     /// <summary>
-    /// More than an election and a retry take, so only a lasting fault causes it.
+    /// Longer than an election and a retry take together. A client waits so long only if a fault
+    /// lasts.
     /// </summary>
     private static readonly TimeSpan LongWait = 1.Seconds();
 

@@ -69,7 +69,8 @@ internal sealed class CapWorld
         Store.Raft.StartElection(Witness).RunUntilLeader();
         Store.Put("x", "0").Get("x", Reader);
 
-        // The stage starts at a fixed time, so a rule that is off does not shift it.
+        // The setup may take less time when a rule is off. Waiting until a fixed time lets the
+        // stage start at the same moment with any rules.
         var timeUntilStart = StageStart - Run.Now.SinceStart;
         if (timeUntilStart > TimeSpan.Zero) Store.RunFor(timeUntilStart);
         WitnessView = new(Run, Witness);
@@ -82,6 +83,7 @@ internal sealed class CapWorld
 
     public LocalView WitnessView { get; }
 
+    /// <summary>Reads and writes the key x. Each write stores a higher number.</summary>
     public RisingValue X { get; } = new();
 
     /// <summary>c2's latest answer.</summary>

@@ -82,11 +82,11 @@ public static class ClockExercises
         var run = ClockScenarios.PlaySteps(
             schedule: 1,
             delay: 2.Milliseconds(),
-            new(1, "p", "a"),
-            new(2, "p", "b", To: "q"),
-            new(3, "q", "c"),
-            new(5, "q", "e", To: "r"),
-            new(6, "r", "f"));
+            new(Millisecond: 1, "p", "a"),
+            new(Millisecond: 2, "p", "b", To: "q"),
+            new(Millisecond: 3, "q", "c"),
+            new(Millisecond: 5, "q", "e", To: "r"),
+            new(Millisecond: 6, "r", "f"));
         string[] names = ["a", "b", "c", "d", "e", "f", "g"];
         var events = LogicalClocks.Stamp(run.Trace.Records);
         return names.Zip(events).ToDictionary();

@@ -13,6 +13,9 @@ public sealed class HappensBeforeToy : Toy
 {
     private const int PurchaseRun = 0;
     private const int ElectionRun = 1;
+    private const int FirstChoice = 0;
+    private const string NoEvent = "";
+    private const string PickedEventInput = "event";
 
     private static readonly string[] RunNames = ["a purchase in a web shop", "an election in Raft"];
     private static readonly string[] ClockNames = ["wall clocks", "plain counters", "Lamport clocks", "vector clocks"];
@@ -52,24 +55,24 @@ public sealed class HappensBeforeToy : Toy
         [.. _run.Nodes.Select(node => node.Id.Name)],
         [.. _events.Select(DrawEvent)],
         [.. Messages.Select(message => (NameOf(message.Send), NameOf(message.Receipt), LabelOf(message.Send)))],
-        "event");
+        PickedEventInput);
 
     /// <inheritdoc/>
     protected internal override StageView Controls => StackView.Column(
-        new SliderView("clocks", "Stamps", (int)_clockKind, 0, ClockNames),
-        new SliderView("run", "Run", _runNumber, 0, RunNames));
+        new SliderView("clocks", "Stamps", (int)_clockKind, FirstChoice, ClockNames),
+        new SliderView("run", "Run", _runNumber, FirstChoice, RunNames));
 
     /// <inheritdoc/>
     protected internal override IEnumerable<StageScenario> Scenarios =>
     [
         new("Stamps for a purchase",
-            CreateStep("", ClockKind.Wall, "", "A message arrives before it is sent.",
+            CreateStep(button: "", ClockKind.Wall, NoEvent, "A message arrives before it is sent.",
                 "Three servers stamp each event with their own clock, in milliseconds. The stock server’s clock is "
                 + "slow. In a log sorted by these stamps, **event c comes before its cause, event a.**"),
             CreateStep("Follow the messages", ClockKind.Wall, "e", "Messages order events without a clock.",
                 "A chain of steps and messages leads from event a to event e. We say that the first **happens "
                 + "before** the second. No chain links e and f, so those two are **concurrent**."),
-            CreateStep("Count events instead", ClockKind.Counters, "", "Counting alone fails, too.",
+            CreateStep("Count events instead", ClockKind.Counters, NoEvent, "Counting alone fails, too.",
                 "Each server now numbers its own events. The bank is busy, and sends “paid” as its fourth event. "
                 + "The shop receives it as its third."),
             CreateStep("Add one rule", ClockKind.Lamport, "e", "Every cause has the lower stamp.",
@@ -85,7 +88,7 @@ public sealed class HappensBeforeToy : Toy
     [
         new("find an event that is concurrent with seven others", IsPickConcurrentWithSeven)
         {
-            Start = ScriptOf(ClockKind.Lamport, ""),
+            Start = ScriptOf(ClockKind.Lamport, NoEvent),
             Hint = "Look for a server that neither sends nor receives for a long time.",
             Lesson = "Between sending “buy” and receiving “paid”, the shop hears nothing. It can’t tell whether "
                 + "f came before or after any event on the other servers.",
@@ -93,7 +96,7 @@ public sealed class HappensBeforeToy : Toy
         },
         new("find the first event that knows of all three servers", IsPickFirstToKnowAllServers)
         {
-            Start = ScriptOf(ClockKind.Vector, ""),
+            Start = ScriptOf(ClockKind.Vector, NoEvent),
             Hint = "Its vector has no 0.",
             Lesson = "The bank has never heard from the shop itself. It knows of the purchase through the stock "
                 + "server, because a message carries its sender’s whole past.",
@@ -101,7 +104,7 @@ public sealed class HappensBeforeToy : Toy
         },
         new("find a vote that the new leader did not wait for", IsPickUnneededVote)
         {
-            Start = ScriptOf(ClockKind.Vector, "", ElectionRun),
+            Start = ScriptOf(ClockKind.Vector, NoEvent, ElectionRun),
             Hint = "The leader’s first entry shows that it has won. Which vote is not in that send’s past?",
             Lesson = "A majority is enough. The slower vote is concurrent with the leader’s victory, so it can’t be "
                 + "one of its causes.",
@@ -126,16 +129,16 @@ public sealed class HappensBeforeToy : Toy
     /// <inheritdoc/>
     protected override void Compute()
     {
-        _runNumber = ReadInput("run", PurchaseRun, 0, RunNames.Length - 1);
-        _clockKind = (ClockKind)ReadInput("clocks", (int)ClockKind.Vector, 0, ClockNames.Length - 1);
+        _runNumber = ReadInput("run", PurchaseRun, FirstChoice, RunNames.Length - 1);
+        _clockKind = (ClockKind)ReadInput("clocks", (int)ClockKind.Vector, FirstChoice, ClockNames.Length - 1);
         _run = _runNumber == ElectionRun
             ? new RaftCluster(servers: 3).StartElection("s2").RunFor(10.Milliseconds()).Run
             : ClockScenarios.PlayPurchase();
         var records = _run.Trace.Records.Where(record => _runNumber != ElectionRun || IsPartOfElection(record));
         _events = LogicalClocks.Stamp(records, new() { MergeOnReceive = _clockKind != ClockKind.Counters });
 
-        // The other run may have no event of this name, and then nothing is picked.
-        var name = ReadInput("event", "");
+        // If the reader has switched runs, this run may lack the picked event. Then none is picked.
+        var name = ReadInput(PickedEventInput, NoEvent);
         _pickedEvent = _events.FirstOrDefault(stamped => NameOf(stamped) == name);
     }
 

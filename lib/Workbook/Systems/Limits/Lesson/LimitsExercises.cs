@@ -13,8 +13,9 @@ public static class LimitsExercises
     private static readonly string[] KnownMoves = ["split", "heal", "c1 writes", "c2 writes", "c1 reads", "c2 reads"];
 
     /// <summary>
-    /// Checks a rule for generals with four messengers. It must be right if none is lost, and if
-    /// the last one is. The verdict names the loss that defeats it instead.
+    /// Checks a rule for generals with four messengers. The rule must work if no messenger is lost,
+    /// and also if the last one is. No rule survives every loss, so a right answer is told which
+    /// other loss defeats it.
     /// </summary>
     /// <param name="attacks">Says whether a general attacks.</param>
     public static ExerciseResult CheckGenerals(Func<Knowledge, bool> attacks)
@@ -28,6 +29,7 @@ public static class LimitsExercises
         if (attacks(new Knowledge("B", Received: 0, Expected: MessengerCount / 2)))
             return ExerciseResult.NotYet("B would attack without ever having heard the plan, so it can't know when.");
 
+        // A rule that uses only what a general knows always has a counterexample.
         var counterexample = TwoGenerals.Explore(MessengerCount, attacks).Counterexample;
         return counterexample?.Violation is { } violation
             ? ExerciseResult.Right(

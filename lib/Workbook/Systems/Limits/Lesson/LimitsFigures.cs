@@ -4,7 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Limits;
 
 /// <summary>
-/// The lecture's charts. Two of them set runs beside a formula, with nothing fitted.
+/// The lecture's charts. Two of them compare simulated runs with a formula, which has no parameter
+/// that is fitted to the runs.
 /// </summary>
 public static class LimitsFigures
 {
@@ -12,7 +13,10 @@ public static class LimitsFigures
     private const int MeasuredPingCount = 5000;
     private const double MeanRoundTripMilliseconds = 10;
 
-    /// <summary>The share of nights in which one general attacks alone: p(1 − p)^(k − 1).</summary>
+    /// <summary>
+    /// Plots the share of nights in which one general attacks alone. With k messengers, that is p(1
+    /// − p)^(k − 1), because only the last one must be lost.
+    /// </summary>
     /// <param name="loss">The chance p that a messenger is lost, from 0 to 1.</param>
     /// <exception cref="ArgumentException">The chance is out of range.</exception>
     public static Figure LoneAttacks(double loss = 0.2)

@@ -198,7 +198,9 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         return explanation;
     }
 
-    /// <summary>The waits do not grow, so the game keeps its speed.</summary>
+    /// <summary>
+    /// Boots proposers whose back-off does not grow, so that the game never slows down.
+    /// </summary>
     private protected override PaxosCluster BootCluster(Schedule schedule, PaxosRules rules)
     {
         var headStart = 150.Milliseconds();
@@ -223,7 +225,9 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         return isOutOfDate || sent.Message is Refused ? Hue.Gray : HueOf(number);
     }
 
-    /// <summary>p1 has the odd numbers, and p2 the even ones.</summary>
+    /// <summary>
+    /// The color of a number's proposer: 0 for p1's odd numbers, and 1 for p2's even ones.
+    /// </summary>
     private static int HueOf(long number) => (int)((number + 1) % 2);
 
     private static MachineView DrawMachine(string name, Side labelSide) =>

@@ -188,7 +188,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
     }
 
     /// <summary>
-    /// The election of Figure 2 alone: the additions of §6 and §8 would only distract.
+    /// Boots Raft as in its paper's Figure 2. The additions of §6 and §8 would only distract.
     /// </summary>
     private protected override RaftCluster BootCluster(Schedule schedule, RaftRules rules)
     {

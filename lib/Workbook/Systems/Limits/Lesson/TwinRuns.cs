@@ -12,8 +12,8 @@ namespace Workbook.Limits;
 internal sealed record Twin(string Heading, Simulation Run, string Outcome, bool IsRight);
 
 /// <summary>
-/// Two runs side by side, through the eyes of one node. All that it can't see lies in fog. The
-/// title comes from comparing its two views.
+/// Two runs side by side, through the eyes of one node, the witness. All that it can't see is drawn
+/// in fog. The title says whether the witness sees a difference between the runs.
 /// </summary>
 [TypeFormatterSource]
 public sealed class TwinRuns : IDisplay
@@ -123,7 +123,7 @@ public sealed class TwinRuns : IDisplay
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Fitting.DrawForPageAndPhone(Title, width => new TwinRunsSvg(this, width).ToString(), ToString(), "");
+        Fitting.DrawForPageAndPhone(Title, width => new TwinRunsSvg(this, width).ToString(), ToString(), note: "");
 
     /// <summary>The title, and each run in words.</summary>
     public override string ToString() => string.Join('\n', Twins.Select(DescribeTwin).Prepend($"{Title}."));

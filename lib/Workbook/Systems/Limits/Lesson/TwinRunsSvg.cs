@@ -24,7 +24,9 @@ internal sealed class TwinRunsSvg
     private const double MarkPadding = 6;
     private const double ArrowHeadSize = 9;
 
-    /// <summary>The share of its way after which a message that never arrives ends.</summary>
+    /// <summary>
+    /// The arrow of a message that never arrives covers this fraction of the way.
+    /// </summary>
     private const double UndeliveredShare = 0.55;
 
     private readonly TwinRuns _runs;

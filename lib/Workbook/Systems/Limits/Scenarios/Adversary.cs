@@ -78,7 +78,8 @@ public sealed class Adversary
     }
 
     /// <summary>
-    /// A message gets its arrival time only after it is sent, so this takes two steps.
+    /// Marks a message once it is halfway. The network sets the arrival time only after it has
+    /// reported the send, so an event at the current instant looks that time up first.
     /// </summary>
     private void ScheduleHalfwayMark(TrackedMessage message) => _run.At(_run.Now.SinceStart, () =>
     {
@@ -107,6 +108,9 @@ public sealed class Adversary
     {
         public bool IsPastHalfway { get; private set; }
 
+        /// <summary>
+        /// A message travels while its arrival is planned in the run's event queue.
+        /// </summary>
         public bool IsTraveling => Envelope.Delivery.IsPlanned;
 
         public bool IsHeld =>

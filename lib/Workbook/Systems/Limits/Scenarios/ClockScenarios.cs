@@ -17,9 +17,9 @@ public static class ClockScenarios
         var run = PlaySteps(
             schedule,
             delay: 1.Milliseconds(),
-            new(1, "p", "works"),
-            new(2, "p", "works"),
-            new(3, "p", "hello", To: "q"));
+            new(Millisecond: 1, "p", "works"),
+            new(Millisecond: 2, "p", "works"),
+            new(Millisecond: 3, "p", "hello", To: "q"));
         var events = LogicalClocks.Stamp(run.Trace.Records, rules);
         var send = events[^2];
         var receipt = events[^1];
@@ -32,7 +32,7 @@ public static class ClockScenarios
             violation = new(ClockCondition, message) { Explains = ExplainStamp };
         }
 
-        return new ScenarioRun(null, run).WithViolation(violation);
+        return new ScenarioRun(Message: null, run).WithViolation(violation);
 
         string? ExplainStamp(TraceRecord record) => stampByRecordIndex.TryGetValue(record.Index, out var stamp)
             ? $"{record.Node} {DescribeAction(record, run.View)}, and stamps that with {stamp}."
@@ -47,13 +47,13 @@ public static class ClockScenarios
         var run = PlaySteps(
             schedule: 1,
             delay: 2.Milliseconds(),
-            new(11, "shop", "buy", To: "stock"),
-            new(12, "bank", "pays interest"),
-            new(14, "bank", "writes a backup"),
-            new(15, "stock", "charge", To: "bank"),
-            new(16, "shop", "shows an ad"),
-            new(18, "bank", "paid", To: "shop"),
-            new(21, "stock", "packs the parcel"));
+            new(Millisecond: 11, "shop", "buy", To: "stock"),
+            new(Millisecond: 12, "bank", "pays interest"),
+            new(Millisecond: 14, "bank", "writes a backup"),
+            new(Millisecond: 15, "stock", "charge", To: "bank"),
+            new(Millisecond: 16, "shop", "shows an ad"),
+            new(Millisecond: 18, "bank", "paid", To: "shop"),
+            new(Millisecond: 21, "stock", "packs the parcel"));
         run["stock"].Clock.SetOffset(-5.Milliseconds());
         return run;
     }

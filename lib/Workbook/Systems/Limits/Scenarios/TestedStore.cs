@@ -19,8 +19,8 @@ internal sealed class TestedRequest
 }
 
 /// <summary>
-/// One of three different stores behind the same two verbs, so that one experiment runs on all. It
-/// has three servers, and the clients c1 and c2. The keys x and y begin as “old”.
+/// Wraps the Raft store, ZooKeeper or Dynamo behind the same Get and Put, so that one experiment
+/// runs on all. It has three servers, and the clients c1 and c2. The keys x and y begin as “old”.
 /// </summary>
 internal sealed class TestedStore
 {

@@ -65,7 +65,7 @@ public static class TwoGenerals
     internal static ScenarioRun PlayWithLoss(
         int lostMessenger, int messengers, Func<Knowledge, bool>? attacks = null)
     {
-        var run = new Simulation(1, ReliableNetwork);
+        var run = new Simulation(seed: 1, ReliableNetwork);
         return PlayNight(run, messengers, attacks, () =>
         {
             if (lostMessenger == NoMessenger) return;
@@ -115,7 +115,7 @@ public static class TwoGenerals
     private static Violation? JudgeDecisions(General first, General second, int messengers)
     {
         if (first.Attacks is not { } firstAttacks || second.Attacks is not { } secondAttacks) return null;
-        var arrivedCount = first.Received + second.Received;
+        var arrivedCount = first.ReceivedCount + second.ReceivedCount;
         var lossText = arrivedCount == messengers
             ? "No messenger is lost"
             : $"Messenger {arrivedCount + 1} of {messengers} is lost";

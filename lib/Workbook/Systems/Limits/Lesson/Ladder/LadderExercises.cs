@@ -26,6 +26,7 @@ public static class LadderExercises
         if (verdict.Holds != true) return ExerciseResult.NotYet($"That rung is too high. {verdict.Reason}");
         if (rungIndex == 0) return ExerciseResult.Right("This ladder has no stronger model for single operations.");
 
+        // The strongest rungs come first. A rung that shares its height with the next is skipped.
         var rungAbove = rungs.Take(rungIndex).Last(rung => !rung.IsBesideNext);
         var verdictAbove = rungAbove.Judge(parsedHistory);
         return verdictAbove.Holds == true
@@ -63,7 +64,8 @@ public static class LadderExercises
         var causality = sessions.IsCausal();
         if (causality.Guarantee == guarantee) return ExerciseResult.Right(causality.Reason);
         if (causality.Verdict == Verdict.Yes) return ExerciseResult.NotYet("This history breaks nothing.");
-        if (causality.Guarantee == "") return ExerciseResult.NotYet($"{causality.Headline}, which is another anomaly.");
+        var isOtherAnomaly = causality.Guarantee == "";
+        if (isOtherAnomaly) return ExerciseResult.NotYet($"{causality.Headline}, which is another anomaly.");
         return ExerciseResult.NotYet(
             $"This history breaks “{causality.Guarantee}”, so write one that keeps it. {causality.Reason}");
     }

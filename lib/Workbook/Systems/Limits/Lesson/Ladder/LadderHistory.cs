@@ -23,7 +23,10 @@ internal sealed partial class LadderHistory
     /// <summary>The single operations without their times; null for transactions.</summary>
     public CausalHistory? Sessions { get; private init; }
 
-    /// <summary>The same with their times. All three forms list them in the same order.</summary>
+    /// <summary>
+    /// The single operations with their times; null for transactions. An operation has the same
+    /// index here, in <see cref="Sessions"/> and in <see cref="Transactions"/>.
+    /// </summary>
     public History? Operations { get; private init; }
 
     /// <summary>
@@ -133,6 +136,9 @@ internal sealed partial class LadderHistory
     private static FormatException CreateTooLargeError(string limit) =>
         new($"The ladder has room for {limit}: shorten the history, or use “workbook check”.");
 
+    /// <summary>
+    /// Finds the start of a transaction's steps, such as <c>: r </c> in <c>T1: r x 0</c>.
+    /// </summary>
     [GeneratedRegex(@":[ \t]*(r|w|a|read|write|append)[ \t]")]
     private static partial Regex TransactionStepPattern();
 

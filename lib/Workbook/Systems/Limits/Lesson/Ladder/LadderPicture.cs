@@ -23,7 +23,8 @@ internal sealed class LadderPicture
         _history = history;
         _transactions = history.Transactions.Transactions;
 
-        // Only the order of the times matters. Bars whose ends meet must be seen to overlap.
+        // The axis shows only the order of the times. At equal times, calls sort before returns, so
+        // a bar that begins just when another ends is drawn as overlapping it.
         var calls = _transactions.Select(transaction => (Time: transaction.Invoked, IsReturn: false));
         var returns = _transactions.Select(transaction => (Time: transaction.Returned, IsReturn: true));
         var position = -EndpointGap;
@@ -103,7 +104,8 @@ internal sealed class LadderPicture
             if (writer.Client == reader.Client) continue;
             if (!WritesOf(writer).Any(write => write.Key == read.Key && write.Value == read.Value)) continue;
 
-            // The arrows of neighboring writers keep apart, and all keep off the labels.
+            // Arrows attach near the right end of a bar, clear of its label. They alternate between
+            // two places, so that the arrows of neighboring writers don't cover each other.
             var fraction = index % 2 == 0 ? 0.9 : 0.75;
             var start = (writer.Client, PositionOn(writer, fraction));
             var end = (reader.Client, PositionOn(reader, fraction));

@@ -36,6 +36,7 @@ public sealed class LadderToy : Toy
     {
         get
         {
+            // If the text can't be parsed or judged, the reason holds the error message.
             var verdict = _verdictByRung[Rung.Top];
             if (verdict.Holds is null) return Words.Cut(verdict.Reason, MaxErrorLength);
 
@@ -85,34 +86,34 @@ public sealed class LadderToy : Toy
     protected internal override IEnumerable<StageScenario> Scenarios =>
     [
         new("An effect without its cause",
-            CreateStep("", EffectWithoutCause, "c3 sees y, but not the x that led to it.",
+            CreateFirstStep(EffectWithoutCause, "c3 sees y, but not the x that led to it.",
                 "**Wx1** writes 1 to x, **Rx1** reads it, and **Rx-** finds nothing. The two ladders make "
                 + "different demands. Press any rung.")),
         new("Two winners",
-            CreateStep("", "c1: Wx1 Rx2\nc2: Wx2 Rx1", "The clients disagree on which write won.",
+            CreateFirstStep("c1: Wx1 Rx2\nc2: Wx2 Rx1", "The clients disagree on which write won.",
                 "Neither write caused the other, so causal consistency lets each client order them as it likes. "
                 + "**Causal+ demands one winner**, so that the replicas end up equal.")),
         new("Each misses the other",
-            CreateStep("", EachMissesTheOther, "Both write, and neither sees the other’s write.",
+            CreateFirstStep(EachMissesTheOther, "Both write, and neither sees the other’s write.",
                 "Two data centers that don’t wait for each other can do this. But **in any single order, one write "
                 + "is first**, and the other client must then see it.")),
         new("A stale read",
-            CreateStep("", StaleRead, "c2 misses a write that has finished.",
+            CreateFirstStep(StaleRead, "c2 misses a write that has finished.",
                 "One order explains this: the read goes first. That order contradicts real time, and **real "
                 + "time is what linearizability adds.**"),
             CreateStep("Let c2 read 1", "c1: Wx1\nc2: . Rx1", "The history reaches the top.",
                 "A single machine could have given these answers. Each operation is also a tiny transaction, so "
                 + "**the top rung belongs to both ladders.**")),
         new("A lost update",
-            CreateStep("", "T1: r x 0, w x 1\nT2: r x 0, w x 2", "Two updates start from the same value.",
+            CreateFirstStep("T1: r x 0, w x 1\nT2: r x 0, w x 2", "Two updates start from the same value.",
                 "Transactions have their own ladder. Here **r x 0** reads 0 from x, and **w x 1** writes 1. "
                 + "T1 and T2 overlap and write the same record, so even snapshot isolation would abort one.")),
         new("Write skew",
-            CreateStep("", WriteSkew, "Each transaction misses the other’s write.",
+            CreateFirstStep(WriteSkew, "Each transaction misses the other’s write.",
                 "Both read the same snapshot, and they write different records, so **snapshot isolation commits "
                 + "both.** If they had run one at a time, the second would have read a 1.")),
         new("An old snapshot",
-            CreateStep("", "T1 0-1: w x 1, w y 1\nT2 2-3: r x 0, r y 0", "T2 misses a transaction that has finished.",
+            CreateFirstStep("T1 0-1: w x 1, w y 1\nT2 2-3: r x 0, r y 0", "T2 misses a transaction that has finished.",
                 "T2 sees none of T1, as if it had run first. **Serializability accepts any order**, even one that "
                 + "contradicts real time."),
             CreateStep("Let T2 see T1", "T1 0-1: w x 1, w y 1\nT2 2-3: r x 1, r y 1", "The history reaches the top.",
@@ -183,7 +184,7 @@ public sealed class LadderToy : Toy
         }
         catch (FormatException exception)
         {
-            // A text is wrong for most of the time that it is being typed, so the run goes on.
+            // Half-typed text rarely parses, so the toy shows the error instead of failing.
             parseError = exception.Message;
         }
 
@@ -197,6 +198,9 @@ public sealed class LadderToy : Toy
         var escapedHistory = history.Replace("\n", "%0A");
         return $"seed 1; set {InputName} {escapedHistory}";
     }
+
+    private static GuidedStep CreateFirstStep(string history, string headline, string text) =>
+        CreateStep(button: "", history, headline, text);
 
     private static GuidedStep CreateStep(string button, string history, string headline, string text) =>
         new(headline, text) { Button = button, Script = ScriptOf(history) };
@@ -255,6 +259,8 @@ public sealed class LadderToy : Toy
 
         var addedSteps = Steps.Except(originalSteps).ToList();
         var isOneWriteAdded = addedSteps.Count == 1 && addedSteps[0].StartsWith('w');
+
+        // The violation must be a cycle of dependencies between the transactions.
         return isOneWriteAdded && _history!.Transactions.IsSnapshotIsolated().Cycle.Count > 0;
     }
 

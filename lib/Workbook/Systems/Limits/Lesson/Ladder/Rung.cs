@@ -117,7 +117,8 @@ internal sealed partial record Rung(
     {
         try
         {
-            var verdict = check(null);
+            SearchLimits? defaultLimits = null;
+            var verdict = check(defaultLimits);
             var explanation = verdict.Verdict switch
             {
                 Verdict.Yes => $"This order works: {verdict.OrderText}.",
