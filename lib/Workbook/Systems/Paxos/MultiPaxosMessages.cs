@@ -14,7 +14,10 @@ public sealed record SlotProposal(long Slot, long Number, KeyValueRequest? Comma
 /// </summary>
 public sealed record PrepareSlots(long Number, long From) : Message;
 
-/// <summary>Phase 1b: one promise, and the proposal accepted last in each of those slots.</summary>
+/// <summary>
+/// Phase 1b: one promise for all slots. It reports the last accepted proposal of each slot from
+/// <see cref="PrepareSlots.From"/> on.
+/// </summary>
 public sealed record PromiseSlots(long Number, IReadOnlyList<SlotProposal> Accepted) : Message;
 
 /// <summary>Phase 2a for one slot.</summary>

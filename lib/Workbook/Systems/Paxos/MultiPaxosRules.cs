@@ -28,8 +28,8 @@ public sealed partial record MultiPaxosRules
     public bool ReadThroughLog { get; init; } = true;
 
     /// <summary>
-    /// A server executes each request once, even if it is chosen in two slots (ours). Otherwise an
-    /// append that is sent again takes effect twice.
+    /// A server executes each request once, even if it is chosen in two slots (our addition).
+    /// Otherwise an append that is sent again takes effect twice.
     /// </summary>
     public bool FilterDuplicates { get; init; } = true;
 }

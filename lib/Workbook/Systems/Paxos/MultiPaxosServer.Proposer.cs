@@ -30,7 +30,8 @@ public sealed partial class MultiPaxosServer
     /// </summary>
     public void Campaign()
     {
-        // Its own promise is on the disk first, so it never uses this number again.
+        // The server saves the number as its own promise before it sends anything. So it picks a
+        // higher one next time, even after a crash.
         RaisePromise(_numbers.NextAbove(Promised));
         Number = Promised;
         foreach (var server in _servers) Send(server, new PrepareSlots(Number, LastAppliedSlot + 1));

@@ -67,7 +67,7 @@ public sealed class PaxosAcceptor : Process
         if (_rules.KeepPromise && proposal.Number < Promised) return new Refused(proposal.Number, Promised);
         Assert(_isRuleOff || Accepted is null || Accepted.Number < proposal.Number || Accepted == proposal);
 
-        // The Prepare may have been lost. This line keeps the last proposal the highest one.
+        // The Prepare may have been lost. Promise now, so that no lower proposal replaces this one.
         if (_rules.RaisePromiseOnAccept) Promised = Math.Max(Promised, proposal.Number);
         Accepted = proposal;
         Persist();

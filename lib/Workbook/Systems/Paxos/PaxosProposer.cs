@@ -153,7 +153,10 @@ public sealed class PaxosProposer : Process
         _outcome.SetResult(Learned);
     }
 
-    /// <summary>A copy of its own Prepare is refused, too, but names no higher number.</summary>
+    /// <summary>
+    /// Backs off if the acceptor has promised a higher number. An acceptor also refuses a duplicate
+    /// of the current Prepare, but that is no reason to give up.
+    /// </summary>
     private void OnRefused(Refused refused)
     {
         _highestSeen = Math.Max(_highestSeen, refused.Promised);

@@ -88,6 +88,8 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
         var explanation = new PaxosExplanation(run, observer);
         var informedProposers = new HashSet<NodeId>();
         run.Always(() => observer.Violation);
+
+        // Nothing releases a held message, so holding it loses it.
         run.Network.Hold(IsLost);
 
         var played = ScenarioRun.Play(run, _ =>
@@ -98,7 +100,8 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
             if (RestartsAcceptors) RestartAfterEachMessage(run);
             run.RunFor(1.Seconds());
         });
-        if (played.Message is null) played = played.WithViolation(observer.HastyLearner ?? CheckProgress());
+        var hasPassed = played.Message is null;
+        if (hasPassed) played = played.WithViolation(observer.EarlyLearningViolation ?? CheckProgress());
         return played with { Frames = explanation.Frames };
 
         bool IsLost(HeldMessage sent)

@@ -20,9 +20,9 @@ public static class PaxosExercises
     private static readonly Attempt[] RivalAttempts = [new("Alice", "a1 a2", "a1 a2"), new("Bob", "a2 a3", "a2 a3")];
 
     /// <summary>
-    /// Requests for one acceptor. Some mistakes need a third number, so the small run can't show
-    /// them: an older proposal that replaces a newer one, a promise that drops, and a second vote
-    /// that is refused or forgotten.
+    /// Sequences of requests for one acceptor. They find three mistakes that need a third proposal
+    /// number, which <see cref="RivalAttempts"/> lacks: an older proposal replaces a newer one, a
+    /// promise gets lower, or a second acceptance is refused or forgotten.
     /// </summary>
     private static readonly Message[][] LongerRuns =
     [

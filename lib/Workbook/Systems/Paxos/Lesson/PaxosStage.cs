@@ -45,6 +45,9 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
         nameof(PaxosRules.PersistPromise),
         nameof(PaxosRules.PersistAccepted));
 
+    /// <summary>
+    /// Booking counts as a read, because proposing is the only way to learn the chosen value.
+    /// </summary>
     protected internal override IEnumerable<ClientOperation> Buttons =>
         Cluster.Proposers.Select(name => new ClientOperation(name, "book", BookSeat) { IsRead = true });
 

@@ -41,13 +41,14 @@ public static class MultiPaxosScenarios
             }
             finally
             {
+                // A missed deadline throws, but the story needs its last frame in both cases.
                 ShowLogs(store, store.DescribeUnanswered() is null
                     ? "Now slot 3 is applied. Its client asks again. That copy lands in slot 4, and is skipped."
                     : "c2 sends its request again and again. Each copy is chosen, and none is applied.");
             }
         });
 
-    /// <summary>s3 hears that slot 2 is chosen before it hears that of slot 1.</summary>
+    /// <summary>The news that slot 2 is chosen reaches s3 before the news about slot 1.</summary>
     public static ScenarioRun LateNews(Schedule schedule, MultiPaxosRules? rules = null) =>
         BootWithLeader(schedule, rules).Play(store =>
         {
@@ -134,8 +135,9 @@ public static class MultiPaxosScenarios
     }
 
     /// <summary>
-    /// Gaps need several open slots, lost Accepts and a new leader at once, which the swarm rarely
-    /// draws. So all clients write together, half of the messages are lost, and a server campaigns.
+    /// A gap in the log needs several open slots, lost Accepts and a new leader at once, which
+    /// random faults rarely produce. So in each burst all clients write together, half of the
+    /// messages are lost, and a server campaigns.
     /// </summary>
     private static IEnumerable<PlannedFault> PlanFaultBursts(MultiPaxosCluster store, Rng random)
     {

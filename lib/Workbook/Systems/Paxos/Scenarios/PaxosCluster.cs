@@ -21,8 +21,8 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
         ["Alice", "Bob", "Carol", "Dave", "Erin", "Fay", "Gus", "Hana", "Ivo"];
 
     /// <summary>
-    /// The final checks find mistakes that have done no harm yet. With a rule off, they wait for
-    /// <see cref="Quiesce"/>, so that a run can show the harm itself.
+    /// Whether the final checks are skipped until <see cref="Quiesce"/>. They find mistakes that
+    /// have done no harm yet, but a run with a rule off should show the harm itself.
     /// </summary>
     private bool _defersFinalChecks;
 
@@ -121,7 +121,8 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         if (played.Message is not null || _defersFinalChecks) return played;
-        return played.WithViolation(Observer.HastyLearner ?? Observer.FindContradiction() ?? FindWrongAnswer());
+        return played.WithViolation(
+            Observer.EarlyLearningViolation ?? Observer.FindContradiction() ?? FindWrongAnswer());
     }
 
     private Violation? FindWrongAnswer()

@@ -53,6 +53,8 @@ internal static class PaxosDiagrams
         for (var slot = firstSlot; slot <= lastSlot; slot++) slots.Add(slot);
 
         var strips = store.Servers.Select(name => DrawLog(store, name, slots));
+
+        // Each label is centered on its slot. Two blank ticks mark the ends of the axis.
         var slotLabels = slots.Select(slot => (slot + 0.5, $"{slot}"));
         return new("Logs, by slot", strips) { Ticks = [(firstSlot, ""), .. slotLabels, (lastSlot + 1, "")] };
     }

@@ -4,8 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Paxos;
 
 /// <summary>
-/// Tells a run of single-decree Paxos as it happens, with the grid as its picture. One frame holds
-/// one phase of one number. It looks only at messages, so it also tells a reader's own Paxos.
+/// Builds the story of a run of single-decree Paxos as it happens, with a <see cref="PaxosGrid"/>
+/// as its picture. One frame holds one phase of one proposal number. It looks only at messages, so
+/// it also works for a reader's own Paxos.
 /// </summary>
 internal sealed class PaxosExplanation
 {
@@ -21,7 +22,7 @@ internal sealed class PaxosExplanation
 
     private Delivery? _arrival;
     private int _announcedChoiceCount;
-    private bool _hasSeenHastyLearner;
+    private bool _hasSeenEarlyLearning;
 
     /// <summary>Begins to follow a run. A run that keeps no trace is not told.</summary>
     public PaxosExplanation(Simulation run, PaxosObserver observer)
@@ -45,7 +46,10 @@ internal sealed class PaxosExplanation
     /// </summary>
     public int MaxPhases { get; init; } = 30;
 
-    /// <summary>The frames. In a long story, the two phases of an early number share one.</summary>
+    /// <summary>
+    /// The story's frames. If there are too many, the two phases of a proposal number share a
+    /// frame, beginning with the earliest numbers.
+    /// </summary>
     public IReadOnlyList<StoryFrame> Frames
     {
         get
@@ -107,7 +111,7 @@ internal sealed class PaxosExplanation
         var phase = _phases[^1];
         AnnounceProposal(phase, receiver);
         AnnounceChoices(phase);
-        AnnounceHastyLearner(phase, receiver, message);
+        AnnounceEarlyLearning(phase, receiver, message);
         phase.Picture = _grid.ToDiagram();
     }
 
@@ -139,11 +143,11 @@ internal sealed class PaxosExplanation
         }
     }
 
-    private void AnnounceHastyLearner(Phase phase, NodeId learner, Message message)
+    private void AnnounceEarlyLearning(Phase phase, NodeId learner, Message message)
     {
-        if (_hasSeenHastyLearner || _observer.HastyLearner is null) return;
+        if (_hasSeenEarlyLearning || _observer.EarlyLearningViolation is null) return;
 
-        _hasSeenHastyLearner = true;
+        _hasSeenEarlyLearning = true;
         if (message is Accepted { Proposal: { } proposal })
             phase.Remarks.Add($"{learner} now believes that {proposal.Value} is chosen.");
     }

@@ -20,7 +20,10 @@ internal sealed class PaxosGrid
     private readonly Simulation _run;
     private readonly PaxosObserver _observer;
 
-    /// <summary>Each acceptor's latest process. After a crash, it stands for the disk.</summary>
+    /// <summary>
+    /// Each acceptor's latest process. While the acceptor is down, the picture shows the state of
+    /// that process as the contents of the disk.
+    /// </summary>
     private readonly Dictionary<NodeId, PaxosAcceptor> _processByAcceptor = [];
 
     private readonly HashSet<(NodeId Acceptor, long Number)> _refusals = [];
@@ -77,6 +80,8 @@ internal sealed class PaxosGrid
         var columns = SelectColumns();
         var acceptorStrips = _observer.Acceptors.Select(acceptor => DrawAcceptorStrip(acceptor, columns));
         var chosenStrip = new Strip("chosen", [.. columns.Select(DrawChosenCell).OfType<StripCell>()]);
+
+        // Each label is centered on its column. Two blank ticks mark the ends of the axis.
         var columnLabels = columns.Select((column, index) => (index + 0.5, $"{column.Number}"));
         return new("Acceptors, by number", acceptorStrips.Append(chosenStrip))
         {
@@ -186,6 +191,8 @@ internal sealed class PaxosGrid
         if (column.Number < promised) return new(RuledOutTile);
 
         var promiseTile = new TileView("✓") { Hue = Hue.Gray, Note = "promise" };
+
+        // A narrow column shows the mark in place of the note. Here it stays blank.
         return new(promiseTile) { Mark = " " };
     }
 

@@ -41,7 +41,7 @@ internal sealed class PaxosObserver
     /// <summary>
     /// Set when a learner learns a value before any is chosen. The run goes on, to show the harm.
     /// </summary>
-    public Violation? HastyLearner { get; private set; }
+    public Violation? EarlyLearningViolation { get; private set; }
 
     /// <summary>The acceptors that have ever accepted a proposal.</summary>
     public IReadOnlyList<NodeId> AcceptorsOf(Proposal proposal) =>
@@ -60,7 +60,7 @@ internal sealed class PaxosObserver
         _learnedValues.Add((learner, value));
         if (_chosenProposals.Count == 0)
         {
-            HastyLearner ??= new(
+            EarlyLearningViolation ??= new(
                 PaxosProperties.Learning,
                 $"{learner} believed in {value} before a majority had accepted any proposal.");
         }
@@ -69,8 +69,8 @@ internal sealed class PaxosObserver
     }
 
     /// <summary>
-    /// Checks invariant P2b (§2.2), on which the proof of agreement rests. It breaks before any
-    /// harm is done, so only the end of a run asks for it.
+    /// Checks invariant P2b (§2.2): every proposal above a chosen one has the same value. It breaks
+    /// before agreement does. So it is checked only at the end, which lets a run show the harm.
     /// </summary>
     public Violation? FindContradiction()
     {

@@ -35,9 +35,10 @@ public sealed partial record PaxosRules
     private static Story CreateStory(string rule)
     {
         const ulong seed = 1;
-        var playScenario = Table[rule].Scenario!;
-        var runWithoutRule = playScenario(seed, false);
-        var runWithRule = playScenario(seed, true);
+        var runWithoutRule = PlayScenario(isRuleOn: false);
+        var runWithRule = PlayScenario(isRuleOn: true);
         return runWithoutRule.Story(runWithRule);
+
+        ScenarioRun PlayScenario(bool isRuleOn) => Table[rule].Scenario!(seed, isRuleOn);
     }
 }

@@ -6,7 +6,9 @@ namespace Workbook.Paxos;
 
 /// <summary>
 /// Runs of single-decree Paxos. Each short one goes wrong without one rule, and <see cref="Hard"/>
-/// mixes all kinds of faults.
+/// mixes all kinds of faults. In a script, <c>Prepare</c> names a proposer and <c>Accept</c> a
+/// proposal number, followed by the acceptors that the message reaches. p1 wants Alice and has the
+/// odd numbers, and p2 wants Bob and has the even ones.
 /// </summary>
 public static class PaxosScenarios
 {
@@ -180,7 +182,7 @@ public static class PaxosScenarios
         {
             var proposer = (PaxosProposer)process;
 
-            // The empty value must not be mistaken for no value.
+            // Some values are empty, to test that nobody mistakes that for having no value.
             if (valueRandom.Chance(0.1)) return proposer.Propose("");
             valueCount++;
             return proposer.Propose($"v{valueCount}");

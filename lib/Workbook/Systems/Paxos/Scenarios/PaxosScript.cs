@@ -31,6 +31,8 @@ public sealed class PaxosScript : IDisplay
         var network = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
         Cluster = new(acceptors: 3, proposers: 2, seed, Rules, NoRetries, network);
         _explanation = new(Cluster.Run, Cluster.Observer);
+
+        // The network holds every message until a step releases it.
         Cluster.Run.Network.Hold(message =>
         {
             _sentMessages.Add(message);
@@ -100,7 +102,7 @@ public sealed class PaxosScript : IDisplay
     /// <summary>The verdict on the run so far.</summary>
     public ScenarioRun Verdict()
     {
-        var played = Cluster.Play(paxos => paxos.Run.Judge(paxos.Observer.HastyLearner));
+        var played = Cluster.Play(paxos => paxos.Run.Judge(paxos.Observer.EarlyLearningViolation));
         return played with { Frames = _explanation.Frames };
     }
 
@@ -188,7 +190,7 @@ public sealed class PaxosScript : IDisplay
         if (IsOver) return;
         send();
 
-        // A broken property ends the script, and the verdict reports it.
+        // Play catches the exception of a broken property. Verdict() reports it later.
         ScenarioRun.Play(Cluster.Run, run => run.RunFor(2.Milliseconds()));
 
         var values = Cluster.Acceptors.Select(acceptor => Cluster.Acceptor(acceptor).Accepted?.Value).OfType<string>();
