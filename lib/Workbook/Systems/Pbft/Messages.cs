@@ -18,7 +18,10 @@ public abstract record SignedMessage(Signature Signature) : PbftMessage
     internal abstract Fingerprint Contents { get; }
 }
 
-/// <summary>A client asks for an operation (§4.1). Its sequence is the paper's timestamp.</summary>
+/// <summary>
+/// A client asks for an operation (§4.1). The operation's <c>Sequence</c> is what the paper calls
+/// the timestamp.
+/// </summary>
 public sealed record Request(KeyValueRequest? Operation, Signature Signature = default) : SignedMessage(Signature)
 {
     /// <summary>The request that does nothing. It fills a gap in a new view (§4.4).</summary>
@@ -45,7 +48,9 @@ public sealed record PrePrepare(long View, long Number, Request Request, Signatu
 public sealed record Prepare(long View, long Number, Request Request, Signature Signature = default)
     : Vote(View, Number, Request, Signature);
 
-/// <summary>The proof that a quorum has accepted one proposal: it and 2f prepares.</summary>
+/// <summary>
+/// The proof that a quorum has accepted one proposal: its pre-prepare and 2f prepares.
+/// </summary>
 public sealed record PreparedCertificate(PrePrepare PrePrepare, IReadOnlyList<Prepare> Prepares) : PbftMessage;
 
 /// <summary>A replica tells all others that it holds a prepared certificate.</summary>

@@ -12,6 +12,7 @@ namespace Workbook.Pbft;
 public sealed record PbftGroup(IReadOnlyList<NodeId> Replicas, int F, int Quorum)
 {
     /// <summary>The replicas take turns, so at most f primaries in a row are faulty (§4).</summary>
+    /// <remarks>The unsigned remainder is a valid index even for a liar's negative view.</remarks>
     public NodeId PrimaryOf(long view) => Replicas[(int)((ulong)view % (ulong)Replicas.Count)];
 }
 
@@ -34,7 +35,8 @@ public sealed record PbftOptions
     public TimeSpan StatusEvery { get; init; } = 50.Milliseconds();
 
     /// <summary>
-    /// The numbers between two checkpoints; at least 1. The paper suggests 100. The default is 4.
+    /// A replica takes a checkpoint after this many sequence numbers; at least 1. The paper
+    /// suggests 100. The default is 4.
     /// </summary>
     public int CheckpointEvery { get; init; } = 4;
 

@@ -35,7 +35,7 @@ public partial class PbftReplica
         var votes = _checkpointVotes[number];
         votes[checkpoint.Signer] = checkpoint;
 
-        // A replica that is just a little slow keeps its log, and gets there by itself.
+        // Wait until this replica has the checkpoint, too. It needs its log to get that far.
         if (LastExecuted < number || !votes.TryGetValue(Self, out var ownVote)) return;
         var proof = votes.Values.Where(vote => vote.Digest == ownVote.Digest).ToList();
         if (proof.Count < Quorum) return;

@@ -42,7 +42,7 @@ public partial class PbftReplica
 
     /// <summary>
     /// A commit certificate holds in every view. So a replica catches up even if the primary tells
-    /// it nothing, or if it has left the view alone.
+    /// it nothing, or if it is the only one that has left the view.
     /// </summary>
     private void OnCommitCertificate(CommitCertificate certificate)
     {

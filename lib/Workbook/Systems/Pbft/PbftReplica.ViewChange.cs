@@ -9,7 +9,7 @@ namespace Workbook.Pbft;
 public partial class PbftReplica
 {
     /// <summary>
-    /// A timeout of some days is long enough, and doubling it forever overflows.
+    /// The timeout stops doubling here, so that it can't overflow. By then it lasts for days.
     /// </summary>
     private const int MaxDoublings = 22;
 
@@ -40,8 +40,8 @@ public partial class PbftReplica
     internal (Instant Since, TimeSpan Length)? Countdown { get; private set; }
 
     /// <summary>
-    /// Only the oldest request stops the timer. Otherwise a primary could starve one client, as
-    /// long as it served another.
+    /// Keeps the timer running for the oldest pending request. If any executed request stopped the
+    /// timer, a primary could starve one client as long as it served another.
     /// </summary>
     private void WatchOldestRequest()
     {
@@ -70,7 +70,10 @@ public partial class PbftReplica
         Countdown = null;
     }
 
-    /// <summary>Stops voting in the old view, so that its report stays complete.</summary>
+    /// <summary>
+    /// Sends a view change. The replica stops voting in the old view, so it gains no certificate
+    /// that this message lacks.
+    /// </summary>
     private void AskForView(long view, bool hasTimedOut)
     {
         Assert(view > View);
@@ -103,8 +106,8 @@ public partial class PbftReplica
     {
         if (!IsChangingView) return;
 
-        // A replica waits for a quorum before it starts the timer, or it would run ahead alone.
-        // Those that have moved on count, too: they no longer repeat their request for this view.
+        // The timer starts only once a quorum wants this view, or a lone replica would run ahead.
+        // Replicas that want a later view count, too, because they no longer ask for this one.
         if (_timer is null && _viewChanges.Values.Count(change => change.View >= View) >= Quorum) StartTimer();
 
         var changes = _viewChanges.Values.Where(change => change.View == View).ToList();

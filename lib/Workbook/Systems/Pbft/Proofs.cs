@@ -66,9 +66,11 @@ internal sealed class Proofs(PbftGroup group, SigningKey key, PbftRules rules, P
         PrePrepare proposal => IsByPrimary(proposal, proposal.View) && IsValid(proposal.Request),
         Prepare prepare => IsByReplica(prepare) && prepare.Signer != group.PrimaryOf(prepare.View),
         Commit or Checkpoint or Reply => IsByReplica((SignedMessage)message),
+        // The pre-prepare is the primary's vote, so one prepare fewer makes a quorum.
         PreparedCertificate(var proposal, var prepares) =>
             IsValid(proposal) && HasEnoughVotes(prepares, Quorum - 1, proposal.Matches),
         CommitCertificate(var commits) => HasEnoughVotes(commits, Quorum, commit => commit.Matches(commits[0])),
+        // Checkpoint 0 is the empty state, which needs no proof.
         StableCheckpoint(var number, var proof) => number == 0 || IsProofOfCheckpoint(proof, number),
         ViewChange change => IsValidViewChange(change),
         NewView newView => IsValidNewView(newView),
@@ -106,7 +108,7 @@ internal sealed class Proofs(PbftGroup group, SigningKey key, PbftRules rules, P
         return unsignedProposals.SequenceEqual(expectedProposals);
     }
 
-    /// <summary>Counts signers, not messages: a liar may sign any number of those.</summary>
+    /// <summary>Counts distinct signers, because one liar may sign many votes.</summary>
     private bool HasEnoughVotes<T>(IReadOnlyList<T> votes, int neededCount, Func<T, bool> matches)
         where T : SignedMessage =>
         votes.All(vote => matches(vote) && IsValid(vote))

@@ -9,7 +9,10 @@ namespace Workbook.Pbft;
 /// </summary>
 public static class PbftExercises
 {
-    /// <summary>The view changes of exercise 2. Each request is named by its key.</summary>
+    /// <summary>
+    /// The view changes of exercise 2. A certificate has a sequence number, a request and a view.
+    /// The request “A” is a get of the key A.
+    /// </summary>
     private static readonly ViewChange[] ViewChanges =
     [
         CreateViewChange(checkpoint: 4, CreateCertificate(5, "A", view: 0), CreateCertificate(8, "D", view: 1)),

@@ -13,6 +13,9 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 {
     private const int PrimaryHue = 2;
 
+    /// <summary>The index of the first group, which has four replicas and one liar.</summary>
+    private const int StandardGroup = 0;
+
     /// <summary>The groups that the reader can choose from.</summary>
     private static readonly GroupChoice[] Groups =
     [
@@ -48,7 +51,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         new BallotSheets(Cluster, _requests, _proposalByBackup).Draw(isSoldTwice: Broken is not null);
 
     protected internal override StageView Controls => StackView.Column(
-        new SliderView("group", "Replicas", _groupIndex, 0, [.. Groups.Select(group => group.Name)]),
+        new SliderView("group", "Replicas", _groupIndex, StandardGroup, [.. Groups.Select(group => group.Name)]),
         ViewChangeButtons with { Wraps = true });
 
     private static StackView ViewChangeButtons => StackView.Row(
@@ -120,7 +123,8 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
                     + "so nothing is undone."
                 : null,
         },
-        new("sell the seat twice with a second liar", () => Cluster.Liars.Count > 1 && BreaksWithout(""))
+        new("sell the seat twice with a second liar",
+            () => Cluster.Liars.Count > 1 && AreAllRulesOn && Broken is not null)
         {
             Hint = "r1 is now your accomplice, and votes for whatever it hears. "
                 + "Two liars and one honest replica are a quorum.",
@@ -156,7 +160,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected override PbftCluster Boot(Schedule schedule, PbftRules rules)
     {
-        _groupIndex = ReadInput("group", 0, 0, Groups.Length - 1);
+        _groupIndex = ReadInput("group", StandardGroup, 0, Groups.Length - 1);
         var choice = Groups[_groupIndex];
         var group = PbftCluster.CreateGroup(f: 1, choice.Replicas, choice.Quorum);
 
@@ -173,6 +177,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
     {
         PbftReplica replica => DescribeReplica(replica) with { Countdown = replica.Countdown },
         PbftClient { IsWaiting: true } => new("waits"),
+        // A client that neither waits nor has an answer has lost its request in a reboot.
         PbftClient { Answered: 0 } => new("has left"),
         PbftClient client => new(client.Seen.ContainsKey(Seat) ? "has the seat" : "too late"),
         _ when process.Self != "r0" => new("your accomplice", Emphasis.Alarm),
@@ -189,6 +194,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         ViewChange { Certificates: [_, ..] } => "certificate",
         ViewChange change => $"view {change.View}?",
         NewView newView => $"new view {newView.View}",
+        // A request is a compare-and-set on the seat, which answers “true” if it succeeds.
         Reply reply => reply.Answer.Result.Value == "true" ? "yours" : "sold out",
         _ => "",
     };
@@ -281,7 +287,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         var nextViews = Cluster.HonestReplicas
             .Select(replica => replica.IsChangingView ? replica.View : replica.View + 1);
         var view = nextViews.DefaultIfEmpty(1).Min();
-        liar.SignAndSend(new ViewChange(view, StableCheckpoint.Initial, []), Backups);
+        liar.SignAndSend(new ViewChange(view, StableCheckpoint.Initial, Certificates: []), Backups);
         return $"You ask for view {view}, and claim to have no certificate. One such wish alone moves nobody.";
     }
 
@@ -293,7 +299,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     private bool IsSoldWithoutOneBackup()
     {
-        var isStandardSetup = AreAllRulesOn && _groupIndex == 0;
+        var isStandardSetup = AreAllRulesOn && _groupIndex == StandardGroup;
         if (!isStandardSetup) return false;
 
         var isSold = Cluster.Clients.Any(client => Run[client].Process is PbftClient { Answered: > 0 });

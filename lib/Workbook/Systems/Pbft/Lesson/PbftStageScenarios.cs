@@ -3,7 +3,10 @@ using Workbook.Stages;
 
 namespace Workbook.Pbft;
 
-/// <summary>The scenarios of a <see cref="PbftStage"/>. A message takes 1 ms.</summary>
+/// <summary>
+/// The scenarios of a <see cref="PbftStage"/>. A message takes 1 ms. In a script, “set group 2”
+/// picks three replicas with a quorum of two, and “set group 3” three with a quorum of three.
+/// </summary>
 internal static class PbftStageScenarios
 {
     private const string ProposeBobScript = "1ms r0 tell r2 Bob; 1.1ms r0 tell r3 Bob";

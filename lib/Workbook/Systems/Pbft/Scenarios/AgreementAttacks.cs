@@ -6,7 +6,9 @@ namespace Workbook.Pbft;
 
 /// <summary>
 /// Attacks that sell the last seat twice if one rule is off. Alice's and Bob's requests compete for
-/// number 1. With all rules on, each attack fails and both clients get their answers.
+/// number 1. With all rules on, each attack fails and both clients get their answers. A step that
+/// names a rule has two sentences: the first is told if the rule is off, and the second if it is
+/// on.
 /// </summary>
 public static class AgreementAttacks
 {

@@ -6,8 +6,8 @@ namespace Workbook.Pbft;
 
 /// <summary>
 /// Builds the false messages of a <see cref="RandomLiar"/> from the true ones that it has seen.
-/// Most of them have a single flaw, so that each check of the honest replicas has to stop some lie
-/// alone.
+/// Most lies have a single flaw. So if an honest replica lacks one check, no other check hides
+/// that.
 /// </summary>
 /// <param name="self">The liar.</param>
 /// <param name="group">The replicas.</param>
@@ -52,7 +52,9 @@ internal sealed class Forger(NodeId self, PbftGroup group, SigningKey key, Proof
         return falseState is null ? null : transfer with { State = falseState };
     }
 
-    /// <summary>The best that a liar can do: it signs, and writes another name.</summary>
+    /// <summary>
+    /// Signs with the liar's own key, since it has no other, but names another signer.
+    /// </summary>
     public T ForgeSignature<T>(NodeId other, T message) where T : SignedMessage
     {
         var ownSignature = key.Sign(message).Signature;
@@ -131,7 +133,7 @@ internal sealed class Forger(NodeId self, PbftGroup group, SigningKey key, Proof
     public NewView ForgeNewView(NewView original)
     {
         var view = original.View;
-        var emptyChange = key.Sign(new ViewChange(view, StableCheckpoint.Initial, []));
+        var emptyChange = key.Sign(new ViewChange(view, StableCheckpoint.Initial, Certificates: []));
         var seenChanges = SeenMessages.OfType<ViewChange>().Where(change => change.Signer != self).ToList();
         var strippedChanges = original.ViewChanges.Select(change => change with { Certificates = [] });
         var shortestChanges = seenChanges
@@ -173,12 +175,14 @@ internal sealed class Forger(NodeId self, PbftGroup group, SigningKey key, Proof
         return key.Sign(new NewView(view, changes, [.. proposals.Select(key.Sign)]));
     }
 
-    /// <summary>True certificates, but old ones.</summary>
+    /// <summary>
+    /// Copies an earlier view change, whose certificates are genuine but may be out of date.
+    /// </summary>
     private ViewChange ReuseOldViewChange(long view)
     {
         var oldChange = SeenMessages.OfType<ViewChange>()
             .FirstOrDefault(change => change.View <= view && change.Certificates.Count > 0);
-        if (oldChange is null) return new ViewChange(view, StableCheckpoint.Initial, []);
+        if (oldChange is null) return new ViewChange(view, StableCheckpoint.Initial, Certificates: []);
         return oldChange with { View = view };
     }
 
@@ -209,8 +213,9 @@ internal sealed class Forger(NodeId self, PbftGroup group, SigningKey key, Proof
     }
 
     /// <summary>
-    /// The liar's own vote alone, or repeated, or under other names. Or it uses true votes for
-    /// something else: it copies their signatures, shows them as they are, or adds its own vote.
+    /// Fakes a quorum for a vote in one of six ways. The first three use the liar's own vote:
+    /// alone, repeated, or under other names. The last three use real votes that were cast for
+    /// something else: only their signatures, the votes as they are, or the votes plus the liar's.
     /// </summary>
     private List<T> ForgeQuorum<T>(T vote, IEnumerable<T> realVotes) where T : SignedMessage => random.Next(6) switch
     {

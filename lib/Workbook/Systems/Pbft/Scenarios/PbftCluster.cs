@@ -41,7 +41,8 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         if (Liars.Count > f)
             throw new ArgumentException($"At most f = {f} replicas may lie: raise f, or name fewer liars.");
 
-        // A script with puppets lacks these early checks, because it goes on until the harm shows.
+        // These checks fail before any harm is done. Scripted attacks use the other constructor,
+        // which leaves them out, so that an attack can go on until the harm shows.
         Run.Always(() => Monitor.OrderViolation);
         var audit = new QuorumAudit(Group, Liars);
         Monitor.Audit = audit;
@@ -63,6 +64,8 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         Rules = rules;
         Liars = [.. liars.Select(RequireReplica).Distinct()];
         var keyOf = SigningKey.CreateKeySet(run.Random.Fork("keys"));
+
+        // Any key can check signatures, so the monitor gets one under a name that no node has.
         Monitor = new PbftMonitor(keyOf("witness"), options);
         run.View = PbftDiagrams.View;
         run.Always(() => Monitor.Violation);

@@ -51,7 +51,7 @@ internal sealed class PbftMonitor(SigningKey key, PbftOptions options)
     /// <summary>Whether a new view has proposed a request again.</summary>
     public bool HasSeenCarryOver { get; private set; }
 
-    /// <summary>Also hears of each step, if the cluster sets it.</summary>
+    /// <summary>An optional further checker, to which the monitor passes every event.</summary>
     public QuorumAudit? Audit { get; set; }
 
     /// <summary>The request that a replica has executed at this number, if any.</summary>

@@ -17,6 +17,8 @@ public static class PbftRaces
         pbft.Do("c1", client => client.Put("x", "1")).RunFor(200.Milliseconds());
         var viewChanges = LiarOf(pbft).GetReceived<ViewChange>().DistinctBy(change => change.Signer);
         var newView = new NewView(View: 1, [.. viewChanges], PrePrepares: []);
+
+        // The copies span several view timeouts, and more if the schedule stretches deadlines.
         for (var copy = 0; copy < 20 * schedule.DeadlineFactor; copy++)
             SendAsLiar(pbft, newView, "r0", "r2", "r3").RunFor(30.Milliseconds());
         pbft.Run.Judge(Property.Answered, pbft.DescribeUnanswered());
@@ -27,7 +29,8 @@ public static class PbftRaces
     public static ScenarioRun TwoViewsBehind(Schedule schedule) => BootCluster(schedule, liar: "r0").Play(pbft =>
     {
         pbft.Partition("r3").Do("c1", client => client.Put("x", "1")).RunFor(200.Milliseconds());
-        SendAsLiar(pbft, new ViewChange(View: 1, StableCheckpoint.Initial, []), "r1", "r2").RunFor(200.Milliseconds());
+        SendAsLiar(pbft, new ViewChange(View: 1, StableCheckpoint.Initial, Certificates: []), "r1", "r2")
+            .RunFor(200.Milliseconds());
         pbft.Quiesce(["x"]);
     });
 
@@ -39,7 +42,8 @@ public static class PbftRaces
     public static ScenarioRun DrawnIntoView(Schedule schedule) => BootCluster(schedule, liar: "r1").Play(pbft =>
     {
         pbft.Partition("r3", "c1").Do("c1", client => client.Put("x", "1")).RunFor(200.Milliseconds());
-        SendAsLiar(pbft, new ViewChange(View: 1, StableCheckpoint.Initial, []), "r0", "r2").Quiesce(["x"]);
+        SendAsLiar(pbft, new ViewChange(View: 1, StableCheckpoint.Initial, Certificates: []), "r0", "r2")
+            .Quiesce(["x"]);
     });
 
     /// <summary>A backup votes far above the high water mark, to fill the others' logs.</summary>

@@ -16,6 +16,8 @@ public static class PbftScenarios
     public static ScenarioRun Hard(Schedule schedule, PbftRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
+
+        // Ten runs out of twelve have the smallest group, of four replicas.
         var replicas = random.Next(12) switch
         {
             0 => 7,
@@ -46,12 +48,12 @@ public static class PbftScenarios
             .SometimesInTheEnd("a new view proposes a request again", () => pbft.Monitor.HasSeenCarryOver)
             .SometimesInTheEnd("a replica fetches a state", () => pbft.Monitor.HasSeenStateTransfer);
         if (random.Chance(0.5)) LoseVotes(pbft.Run, random.Pick([0.2, 0.35, 0.5]), random.Fork("votes"));
-        return HardScenario.Play(pbft, new Swarm(5.Milliseconds(), timeout) { ClockDrift = 0.1 });
+        return HardScenario.Play(pbft, new Swarm(Request: 5.Milliseconds(), timeout) { ClockDrift = 0.1 });
     }
 
     /// <summary>
-    /// The network helps the liars until the faults end: it keeps whole phases from some replicas.
-    /// Views then change while only a few replicas are prepared, or only one has executed.
+    /// Lets the network help the liars until the faults end: some replicas get no vote at all of a
+    /// phase. Views then change while only a few replicas are prepared, or only one has executed.
     /// </summary>
     private static void LoseVotes(Simulation run, double lossRate, Rng random) => run.Network.Hold(held =>
     {

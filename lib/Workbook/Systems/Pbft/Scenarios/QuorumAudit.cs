@@ -117,7 +117,10 @@ internal sealed class QuorumAudit(PbftGroup group, IReadOnlyList<NodeId> liars)
     private bool WasSent(ViewChange change) =>
         _sentViewChanges.Contains(change) || _sentViewChanges.Any(original => IsFaithfulCopy(change, original));
 
-    /// <summary>A copy may have other proofs, but must not hide a claim.</summary>
+    /// <summary>
+    /// Whether a forwarded view change says all that its signer said: a checkpoint that is no
+    /// older, and a certificate for each prepared proposal. The votes inside its proofs may differ.
+    /// </summary>
     private static bool IsFaithfulCopy(ViewChange copy, ViewChange original) =>
         copy.Signer == original.Signer
         && copy.View == original.View

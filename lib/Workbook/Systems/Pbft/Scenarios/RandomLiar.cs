@@ -100,7 +100,8 @@ internal sealed class RandomLiar : PbftReplica
 
     protected override void Receive(Message message, Sender from)
     {
-        // Another liar may replay this one's lies, which must not confuse its honest core.
+        // Another liar may replay this one's lies. The base class, which runs the real protocol,
+        // must not take them for its own messages.
         if (message is SignedMessage signed && signed.Signer == Self) return;
         if (!_proofs.IsValid(message)) return;
 
@@ -164,7 +165,10 @@ internal sealed class RandomLiar : PbftReplica
     private bool FlipSharedCoin(double chance, string topic, long view, long number) =>
         _sharedRandom.Fork(topic).Fork(view).Fork(number).Chance(chance);
 
-    /// <summary>A victim stays a victim for a while, or resending would undo the harm.</summary>
+    /// <summary>
+    /// Whether the liar keeps this message from that node. The answer stays the same within a view,
+    /// because otherwise a resent copy would get through.
+    /// </summary>
     private bool IsLeftOut(NodeId to, PbftMessage message)
     {
         var topic = $"{to} {message.GetType().Name}";
@@ -189,7 +193,8 @@ internal sealed class RandomLiar : PbftReplica
     };
 
     /// <summary>
-    /// Splits the backups into two camps. Later it may tell each the other story.
+    /// Sends a proposal. If the liar equivocates, some backups get a rival request instead. A
+    /// backup may get the other of the two proposals a little later.
     /// </summary>
     private void SendProposal(NodeId to, PrePrepare proposal)
     {
@@ -233,12 +238,12 @@ internal sealed class RandomLiar : PbftReplica
     private void EchoViewChange(NodeId asker, long view)
     {
         var isNew = _echoedViewChanges.Add((asker, view));
-        if (isNew) Send(asker, _key.Sign(new ViewChange(view, StableCheckpoint.Initial, [])));
+        if (isNew) Send(asker, _key.Sign(new ViewChange(view, StableCheckpoint.Initial, Certificates: [])));
     }
 
     private void AskForNextView()
     {
-        var change = _key.Sign(new ViewChange(View + 1, Stable, []));
+        var change = _key.Sign(new ViewChange(View + 1, Stable, Certificates: []));
         foreach (var replica in Others) Send(replica, Falsify(change));
     }
 

@@ -30,7 +30,8 @@ internal sealed class SeatAttack(Schedule schedule, PbftRules? rules, string lia
     /// <summary>Makes some moves, and draws the result.</summary>
     public SeatAttack Step(string sentence, Action<SeatSale>? moves = null)
     {
-        if (Pbft.History.Operations.Count == 0) Sale.Open();
+        var isFirstStep = Pbft.History.Operations.Count == 0;
+        if (isFirstStep) Sale.Open();
         moves?.Invoke(Sale);
         if (!_isStoppedByRule) Pbft.AddFrame(sentence, Sale.DrawSheet("Number 1"));
         return this;

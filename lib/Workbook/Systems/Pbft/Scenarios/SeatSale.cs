@@ -24,7 +24,7 @@ public sealed class SeatSale : IDisplay
     private const double CellMargin = 0.04;
 
     /// <summary>
-    /// Nobody sends anything again while a script runs, unless it waits for that.
+    /// These timeouts are much longer than a script's moves, so no resent message disturbs them.
     /// </summary>
     private static readonly PbftOptions LongTimeouts = new() { RetryAfter = 1.Seconds(), StatusEvery = 1.Seconds() };
 
@@ -144,6 +144,7 @@ public sealed class SeatSale : IDisplay
     /// <summary>A row for each honest replica, with its three steps for number 1.</summary>
     internal StripDiagram DrawSheet(string title) => new(title, Cluster.HonestReplicas.Select(DrawRow))
     {
+        // One label for each column. The columns span 0 to 1, 1 to 2, and 2 to 3.
         Ticks = [(0.3, "accepted"), (1.5, "prepared"), (2.7, "executed")],
     };
 

@@ -31,7 +31,7 @@ public static class ServiceAttacks
 
         return pbft.Play(_ =>
         {
-            var forgedRequest = new Request(new Put("c1", 1, "x", "666"), new Signature("c1", Code: 0));
+            var forgedRequest = new Request(new Put("c1", Sequence: 1, "x", "666"), new Signature("c1", Code: 0));
             SendAsLiar(pbft, new PrePrepare(View: 0, Number: 1, forgedRequest), Backups);
             pbft.RunFor(10.Milliseconds()).Quiesce(["x"]);
         });
@@ -115,7 +115,7 @@ public static class ServiceAttacks
         var pbft = BootCluster(schedule, liar: "r3", rules);
         for (var view = 1; view <= viewCount; view++)
         {
-            var change = new ViewChange(view, StableCheckpoint.Initial, []);
+            var change = new ViewChange(view, StableCheckpoint.Initial, Certificates: []);
             var sendAtMs = 1 + intervalMs * (view - 1);
             pbft.Run.At(sendAtMs.Milliseconds(), () => SendAsLiar(pbft, change, "r0", "r1", "r2"));
         }
@@ -186,6 +186,8 @@ public static class ServiceAttacks
             pbft.Partition("r3").Put("x", "1").Put("x", "2").Put("x", "3").Put("x", "4").RunFor(5.Milliseconds());
 
             List<Checkpoint> honestVotes = [.. liar.GetReceived<Checkpoint>()];
+
+            // The liar signs a copy of an honest vote, which completes the quorum.
             var ownVote = honestVotes.Take(1).Select(liar.Sign);
             var stable = new StableCheckpoint(Number: 4, [.. honestVotes, .. ownVote]);
             var state = new Snapshot(Number: 4, [new StoredValue("x", "666")], Answers: []);
