@@ -3,6 +3,7 @@ namespace Workbook.Spanner;
 /// <summary>
 /// Spanner's rules, all switched on. Switch one off and look for a run that goes wrong.
 /// </summary>
+/// <remarks>The source “L13” is lecture 13.</remarks>
 public sealed partial record SpannerRules
 {
     /// <summary>All rules switched on.</summary>

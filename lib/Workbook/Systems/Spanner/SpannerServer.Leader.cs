@@ -13,13 +13,14 @@ internal sealed partial class SpannerServer
 {
     private readonly Dictionary<string, LockSession> _sessionsByTransaction = [];
 
-    // Transactions whose locks cannot be taken away here, each with the coordinator that may still
-    // abort it. That is null if none can, or if it was already asked to.
+    // The prepared or decided transactions, which this leader may not wound by itself. The value is
+    // the coordinator to ask for an abort. It is null if this group has already asked, or if it is
+    // the coordinator and has decided to commit.
     private readonly Dictionary<string, string?> _protectedTransactions = [];
     private readonly HashSet<string> _committingTransactions = [];
     private readonly Dictionary<string, List<Sender>> _decisionWaiters = [];
     private readonly Dictionary<string, Votes> _votesByTransaction = [];
-    private LockTable _locks = new(_ => false);
+    private LockTable _locks = new(tryWound: _ => false);
 
     /// <summary>The latest timestamp that this leader has assigned, promised or seen.</summary>
     private TimeSpan _lastTimestamp;
@@ -40,8 +41,12 @@ internal sealed partial class SpannerServer
     {
         public Dictionary<string, TimeSpan> PrepareTimes { get; } = [];
 
+        /// <summary>
+        /// The number of other groups. It is out of reach until the client's request tells it.
+        /// </summary>
         public int RequiredCount { get; set; } = int.MaxValue;
 
+        /// <summary>True once all have voted yes; false after a no or a timeout.</summary>
         public TaskCompletionSource<bool> Result { get; } = new();
 
         public void CloseIfComplete()
@@ -238,6 +243,7 @@ internal sealed partial class SpannerServer
             return;
         }
 
+        // The read locks are intact if the transaction has read nothing here, or in this session.
         var hasAllLocks = request.Session is null || request.Session == session.Id;
         foreach (var key in request.Writes.Keys)
             hasAllLocks &= await AcquireLock(key, request.Ticket, isExclusive: true);

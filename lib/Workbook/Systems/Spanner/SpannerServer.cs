@@ -56,6 +56,9 @@ internal sealed partial class SpannerServer(
     /// <summary>The latest timestamp in the applied log. It never decreases.</summary>
     private TimeSpan _loggedUpTo;
 
+    /// <summary>Whether this replica believes that it leads, and is ready to serve.</summary>
+    public bool IsLeader => Life > 0;
+
     /// <summary>The locked records and their holders. Only the leader knows them.</summary>
     public IEnumerable<(string Key, string Holder)> HeldLocks => _locks.HeldLocks;
 
@@ -127,7 +130,7 @@ internal sealed partial class SpannerServer(
 
     /// <summary>
     /// Answers a snapshot read once the safe time has reached it. If the group is idle, the replica
-    /// asks its leader to advance the safe time. It gives up when the client has.
+    /// asks its leader to advance the safe time. It gives up after the client's timeout.
     /// </summary>
     private async Task AnswerRead(SnapshotRead read, Sender from)
     {
@@ -170,6 +173,10 @@ internal sealed partial class SpannerServer(
         }
     }
 
+    /// <summary>
+    /// The newest version up to that time. The initial version, which has no writer, always counts,
+    /// because a slow clock can give a time before 0.
+    /// </summary>
     private TimestampedValue VersionAt(string key, TimeSpan time) =>
         _versions[key].Where(version => version.Writer is null || version.At <= time).MaxBy(version => version.At)!;
 
@@ -202,7 +209,7 @@ internal sealed partial class SpannerServer(
     /// <summary><c>A2, leads, x = 9 @ 12.5 ms</c></summary>
     public override string ToString()
     {
-        var role = Life > 0 ? ", leads" : "";
+        var role = IsLeader ? ", leads" : "";
         return $"{Self}{role}" + string.Concat(_versions.Keys.Select(DescribeRecord));
 
         string DescribeRecord(string key)

@@ -26,6 +26,9 @@ internal sealed class SpannerCaptions(SpannerCluster cluster, SpannerRules rules
     /// <summary>The latest commit wait of each server that has had one.</summary>
     public Dictionary<Process, (Instant Since, TimeSpan Stamp)> CommitWaits { get; } = [];
 
+    /// <summary>
+    /// A message's label. An empty one draws a small dot, and null hides the message.
+    /// </summary>
     public string? LabelOf(Message message) => message switch
     {
         CommitRequest request => $"x = {request.Writes[Key]}",
@@ -42,6 +45,8 @@ internal sealed class SpannerCaptions(SpannerCluster cluster, SpannerRules rules
     public string? Explain(TraceRecord record)
     {
         if (record is { Kind: TraceKind.Sent, Message: Advance advance }) _sentMessages.Add(advance);
+
+        // The button “read the past” asks for time 0, and gets no sentence here.
         if (record is { Kind: TraceKind.Sent, Message: SnapshotRead { At.Ticks: not 0 } read } && IsFirstSend(read))
         {
             return $"c2 takes no lock. It asks for x as of time {FormatTime(read.At)}, "
@@ -76,7 +81,8 @@ internal sealed class SpannerCaptions(SpannerCluster cluster, SpannerRules rules
     private static bool HasEntry(AppendEntries append, string kind) =>
         append.Entries.Any(entry => entry.Command.Contains(kind, StringComparison.Ordinal));
 
-    // Messages are repeated, and only the first one gets a sentence. These two methods remember it.
+    // Only the first copy of a repeated message gets a sentence. These two methods remember each
+    // message, so they return true only once for it.
     private bool IsFirstSend(Message message) => _sentMessages.Add(message);
 
     private bool IsFirstDelivery(SnapshotRead read) => _deliveredReads.Add(read);

@@ -12,11 +12,16 @@ public static class SpannerFigures
     // Table 3: a write to one replica without any wait, in ms.
     private const double LogWriteMs = 9.4;
 
+    // Table 3: the same write with commit wait, in ms.
+    private const double PublishedWriteMs = 14.4;
+
     // The experiment of Figure 5.
     private const int ThousandReadsPerSecond = 50;
     private const int FailureSecond = 5;
     private const int LeaseSeconds = 10;
     private const int RecoverySecond = FailureSecond + LeaseSeconds;
+    private const int PublishedThousandReadsBehind = 150;
+    private const int PublishedCatchUpSeconds = 11;
 
     /// <summary>
     /// Draws a machine's clock interval as a band around the true time (§3).
@@ -42,6 +47,7 @@ public static class SpannerFigures
             .YAxis("later than true time", "ms")
             .Line(times, samples.Select(sample => sample.Earliest), "earliest")
             .Line(times, samples.Select(sample => sample.Latest), "latest")
+            // Plotly shades the area between this line and the previous one.
             .Trace("fill", "tonexty")
             .Trace("fillcolor", "rgba(247, 185, 22, 0.3)")
             .HorizontalLine(0, "true time")
@@ -71,12 +77,13 @@ public static class SpannerFigures
     /// </summary>
     public static Comparison Table3()
     {
+        // From 1 to 7 ms, in steps of 0.01 ms.
         double[] errors = [.. Enumerable.Range(0, 601).Select(step => 1 + (step / 100.0))];
         var sequentialLatency = errors.Average(error => LogWriteMs + (2 * error));
         var overlappedLatency = errors.Average(error => Math.Max(LogWriteMs, 2 * error));
         return new Comparison(Paper, "Table 3", "a write with one replica, ms")
-            .Row("commit wait after the log write", 14.4, sequentialLatency)
-            .Row("both at once, as in §4.2.1", 14.4, overlappedLatency)
+            .Row("commit wait after the log write", PublishedWriteMs, sequentialLatency)
+            .Row("both at once, as in §4.2.1", PublishedWriteMs, overlappedLatency)
             .FittedBy("The log write takes 9.4 ms, as in the same table. Only the wait is computed.")
             .Because("The paper does not say how wrong its clocks were while it measured. 14.4 lies between the two; "
                 + "with the wait beside the write it needs clocks wrong by 7.2 ms.");
@@ -88,6 +95,7 @@ public static class SpannerFigures
     /// </summary>
     public static Figure PlotCityFailure()
     {
+        // From 0 to 20 s, in steps of half a second.
         double[] times = [.. Enumerable.Range(0, 41).Select(step => step / 2.0)];
         return new Figure("Reads recover as the lost leaders' leases end")
             .XAxis("time", "s")
@@ -103,8 +111,8 @@ public static class SpannerFigures
 
     /// <summary>Compares our Figure 5 with the paper's.</summary>
     public static Comparison Figure5() => new Comparison(Paper, "Figure 5", "all leaders fail at once")
-        .Row("thousand reads fewer, 5 s later", 150, CountWaitingReads(FailureSecond + 5))
-        .Row("all caught up after, s", 11, LeaseSeconds)
+        .Row("thousand reads fewer, 5 s later", PublishedThousandReadsBehind, CountWaitingReads(FailureSecond + 5))
+        .Row("all caught up after, s", PublishedCatchUpSeconds, LeaseSeconds)
         .Because(
             "We read the paper's numbers off its plot. Our groups get a new leader as soon as the old lease ends; "
                 + "an election takes a little longer.");
@@ -140,6 +148,8 @@ public static class SpannerFigures
     {
         if (time is <= FailureSecond or >= RecoverySecond) return 0;
 
+        // The leases end evenly over time. A group without a leader has queued all its reads since
+        // the failure, and answers them at once when it gets one.
         var sinceFailure = time - FailureSecond;
         var leaderlessShare = 1 - (sinceFailure / LeaseSeconds);
         return ThousandReadsPerSecond * leaderlessShare * sinceFailure;

@@ -18,10 +18,20 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
 
     private SpannerCaptions _captions = null!;
     private SpannerStagePicture _picture = null!;
+
+    /// <summary>The value of the latest write that has begun. Each write adds 1.</summary>
     private long _lastWrittenValue = SpannerCluster.InitialValue;
+
+    /// <summary>
+    /// Of the writes that are done, the value of the one with the latest timestamp.
+    /// </summary>
     private long _finishedValue = SpannerCluster.InitialValue;
     private long? _lastReadValue;
     private Violation? _staleRead;
+
+    /// <summary>
+    /// Whether the stale read had an earlier timestamp than the write that it missed.
+    /// </summary>
     private bool _isStampTooEarly;
     private bool _isDoneWithoutParis;
 
@@ -100,7 +110,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     {
         get
         {
-            if (Broken is not null && _staleRead is null) return new(Broken.Property.Definition, false);
+            if (Broken is not null && _staleRead is null) return new(Broken.Property.Definition, Holds: false);
 
             var writtenValue = _picture.Clash?.Write.Number ?? _finishedValue;
             var readText = _lastReadValue is null ? "–" : $"x={_lastReadValue}";
@@ -129,6 +139,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         new("c2", "read the past", client => ReadAndCheck((SpannerClient)client, past: TimeSpan.Zero)),
         new("A1", "break clock", _ =>
         {
+            // The clock is now fast by six times the bound that it admits.
             Cluster.ClockOf("A1").ErrorShare = 6;
             Run.RecordFault("A1", new ClockBroken());
             return Task.FromResult("");
@@ -221,6 +232,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         cluster.Run.Network.Options = new() { Delay = Delay.Constant(5.Milliseconds()) };
         foreach (var (from, to) in new[] { ("c1", "A1"), ("A1", "c1"), ("c2", "A2"), ("A2", "c2") })
             cluster.Run.Network.SetDelay(from, to, Delay.Constant(1.Milliseconds()));
+
+        // A1's clock is fast and c2's is slow, each by 80% of the bound.
         foreach (var node in cluster.Run.Nodes)
             cluster.ClockOf(node.Id).ErrorShare = node.Id.Name switch { "A1" => 0.8, "c2" => -0.8, _ => 0 };
 
@@ -245,8 +258,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     {
         if (Cluster.ServerOn(process.Self) is not { } server) return new(process.Self == "c1" ? "writer" : "reader");
 
-        var isLeader = server.Life > 0;
-        var appearance = isLeader ? new MachineAppearance("leader", Emphasis.Leader) : new("copy");
+        var appearance = server.IsLeader ? new MachineAppearance("leader", Emphasis.Leader) : new("copy");
         if (!_captions.CommitWaits.TryGetValue(server, out var wait)) return appearance;
 
         var remaining = _captions.GetRemainingWait(server, wait.Stamp);

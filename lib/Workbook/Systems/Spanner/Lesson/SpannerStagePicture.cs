@@ -37,7 +37,8 @@ internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaption
     private const string ReadLaneName = "reads";
     private const string VersionLaneName = "x";
 
-    // In milliseconds. The axis moves in strides, and a broken clock needs more room.
+    // All in milliseconds. The axis scrolls by a whole stride at a time. It grows by the margin
+    // while a clock is broken, because that clock's band lies far in the future.
     private const double AxisStride = 50;
     private const double VisiblePast = 210;
     private const double AxisWidth = 350;

@@ -28,7 +28,10 @@ internal sealed class ServedVersions(Simulation run, long initialValue) : IVersi
         _readsByKey[key].Add((at, value.At));
     }
 
-    /// <summary>A write to the record whose past has changed goes into the trace.</summary>
+    /// <summary>
+    /// Checks a new version against the earlier reads. Once a read has missed a write, the writes
+    /// to that record are noted in the trace, for the explanation.
+    /// </summary>
     public void OnStored(NodeId replica, string key, TimestampedValue value)
     {
         _storedVersions.Add((key, value));

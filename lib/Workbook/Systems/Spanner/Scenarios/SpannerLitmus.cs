@@ -93,7 +93,8 @@ internal sealed class SpannerLitmus : TransactionSystem
     }
 
     /// <summary>
-    /// Spanner's reads miss the buffered writes (§4.2.1), so the client looks there first.
+    /// A get in Spanner does not see its own transaction's puts (§4.2.1). A litmus test expects it
+    /// to, so this adapter looks in the write buffer first.
     /// </summary>
     private static Records ToRecords(SpannerTransaction attempt) => new(
         key => attempt.Writes.TryGetValue(key, out var bufferedValue)

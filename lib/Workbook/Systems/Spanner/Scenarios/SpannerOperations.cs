@@ -42,6 +42,8 @@ internal static class SpannerOperations
         });
         yield return CreateRead("read some records", _ => null);
         yield return CreateRead("read the past", PickPastTime);
+
+        // The last operation changes the bank's total, so it is left out if that total is checked.
         if (bank.KeepsMoney) yield break;
         yield return CreateTransaction("overwrite two records", (transaction, random) =>
         {
@@ -98,6 +100,8 @@ internal static class SpannerOperations
         string? previousAttempt = null;
         var outcome = await client.Run(async transaction =>
         {
+            // At this point isEmpty is still the previous attempt's. If that attempt moved money,
+            // it is recorded, so that a final check can see that it did not commit as well.
             if (previousAttempt is not null && !isEmpty) retriedTransfers.Add(previousAttempt);
             previousAttempt = transaction.Ticket.Name;
             isEmpty = await transaction.Get(from) < 1;

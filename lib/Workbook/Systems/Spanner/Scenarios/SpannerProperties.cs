@@ -29,11 +29,19 @@ internal static class SpannerProperties
 
     private static readonly TransactionExplanation Explanation = new(IsReplyForKey, IsWait);
 
-    /// <summary>An anomaly that clients saw comes before any other violation.</summary>
+    /// <summary>
+    /// Judges a run, and explains its failure. An anomaly in the clients' history is reported in
+    /// place of any other violation.
+    /// </summary>
     public static ScenarioRun Judge(ScenarioRun result, TransactionHistory history, ServedVersions servedVersions) =>
         Explanation.Judge(result, history, ExternalConsistency)
         ?? result.WithExplanation(trace => SelectEvidence(trace, servedVersions.MissedWrite));
 
+    /// <summary>
+    /// Picks the events that explain a failure. For a missed write, these are two notes about it,
+    /// the run's last note, and the arrivals of the read and the write. For any other failure, they
+    /// are the last four waits.
+    /// </summary>
     private static IEnumerable<TraceRecord> SelectEvidence(List<TraceRecord> trace, MissedWrite? missedWrite)
     {
         if (missedWrite is null) return trace.Where(IsWait).DistinctBy(remark => remark.Text).TakeLast(4);

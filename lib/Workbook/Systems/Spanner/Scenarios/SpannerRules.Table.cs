@@ -5,7 +5,9 @@ namespace Workbook.Spanner;
 
 public sealed partial record SpannerRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. The source “L13” is lecture 13.
+    /// </summary>
     public static RuleTable<SpannerRules> Table { get; } = new("Spanner", scripted: FindScriptedStory)
     {
         { nameof(CommitWait), "§4.1.2",

@@ -25,8 +25,8 @@ public static partial class SpannerScenarios
     }
 
     /// <summary>
-    /// The coordinator's log is slower than its timeout for the votes. It has decided, so it must
-    /// keep the locks for which another transfer waits.
+    /// The timeout for the votes expires while the coordinator is still logging its commit. It has
+    /// already decided, so it must keep the locks, although another transfer waits for them.
     /// </summary>
     /// <inheritdoc cref="Bank"/>
     public static ScenarioRun SlowLog(Schedule schedule, SpannerRules? rules = null)
@@ -41,6 +41,8 @@ public static partial class SpannerScenarios
             var network = bank.Run.Network;
             network.Hold(message => message.To == leader && bank.MembersOf("A").Contains(message.From));
             bank.Do("c1", MoveOne).RunFor(15.Milliseconds()).Do("c2", MoveOne).RunFor(40.Milliseconds());
+
+            // Stop holding the followers' replies, and deliver those that have waited.
             network.Hold(null);
             network.ReleaseAll();
             bank.Quiesce();
@@ -48,8 +50,8 @@ public static partial class SpannerScenarios
     }
 
     /// <summary>
-    /// An older transaction needs a lock that a younger one holds (§4.2.1). The older one has the
-    /// later name, so only its age can make it win.
+    /// An older transaction needs a lock that a younger one holds (§4.2.1). Names break ties
+    /// between equal ages, so the older one runs on c2, whose name would lose.
     /// </summary>
     /// <inheritdoc cref="Bank"/>
     public static ScenarioRun OldAndYoung(Schedule schedule, SpannerRules? rules = null) =>

@@ -75,7 +75,8 @@ public static partial class SpannerScenarios
                 () => bank.History.Transactions.Any(transaction => transaction.Outcome == outcome));
         }
 
-        return HardScenario.Play(bank, new Swarm(20.Milliseconds(), 100.Milliseconds()) { ClockDrift = 0.2 });
+        var swarm = new Swarm(Request: 20.Milliseconds(), Timeout: 100.Milliseconds()) { ClockDrift = 0.2 };
+        return HardScenario.Play(bank, swarm);
     }
 
     private static ScenarioRun PlayWorkload(
