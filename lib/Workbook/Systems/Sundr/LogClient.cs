@@ -30,6 +30,10 @@ internal sealed class LogClient(SundrConfig config) : SundrClient(config)
         return _pendingUpload;
     }
 
+    /// <summary>
+    /// Locks the log, checks every line, and appends a signed line. The text is null for a read,
+    /// which returns the file's newest contents.
+    /// </summary>
     private protected override async Task<string?> RunOperation(string path, string owner, string? text)
     {
         await _pendingUpload;

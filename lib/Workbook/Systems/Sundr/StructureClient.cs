@@ -40,6 +40,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
         });
     }
 
+    /// <summary>Writes the text to a file, or reads the file if the text is null.</summary>
     private protected override async Task<string?> RunOperation(string path, string owner, string? text)
     {
         await _signingTask;
@@ -59,8 +60,8 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
         Journal.Append([new Update(certificate)]);
         var versions = await Declare(certificate);
 
-        // A write returns before it is signed. If the client asked again after a crash, the server
-        // could move the finished write behind later reads.
+        // A write returns before it is signed, so the reply is saved for signing after a crash. If
+        // the client had to ask again, the server could move the write behind later reads.
         if (change is not null) Journal.Append([versions]);
         SignInBackground(() => SignAndCommit(certificate, versions));
         return change is null ? await ReadFile(path, owner, versions) : null;

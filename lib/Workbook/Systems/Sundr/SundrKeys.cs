@@ -59,8 +59,8 @@ internal sealed class SundrKeys(IEnumerable<string> users)
         IsSigned(certificate.User, TextOf(certificate), certificate.Signature);
 
     /// <summary>
-    /// Whether its user has signed it. Names and hashes must be plain words. Otherwise the server
-    /// could cut the same signed text into other fields.
+    /// Whether its user has signed it. Names and hashes may contain only letters and digits. With a
+    /// separator inside a name, two different structures could have the same signed text.
     /// </summary>
     public bool IsSigned(VersionStructure structure)
     {

@@ -16,6 +16,7 @@ public enum SundrDesign
 }
 
 /// <summary>The rules of SUNDR. Switch one off to see what it prevents.</summary>
+/// <remarks>The source “L18” is lecture 18.</remarks>
 public sealed partial record SundrRules
 {
     /// <summary>All rules switched on.</summary>

@@ -213,6 +213,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         switch (message)
         {
             case Acquire acquire:
+                // Only a reboot replays this. It restores the lock's holder, and sends no reply.
                 AnswerInTurn(acquire.User, acquire.Number, () => { });
                 break;
             case Release release:

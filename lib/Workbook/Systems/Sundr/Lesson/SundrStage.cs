@@ -127,7 +127,9 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     private bool AreHistoriesMixed => Broken?.Property == SundrProperties.ForkConsistent;
 
-    /// <summary>The straw man, because a log is easier to read than version vectors.</summary>
+    /// <summary>
+    /// Boots the paper's first design, because its log is easier to read than version vectors.
+    /// </summary>
     protected override SundrCluster Boot(Schedule schedule, SundrRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Constant(20.Milliseconds()) };
@@ -184,6 +186,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     internal static string FileNameOf(string path) => path.Split('/')[1];
 
+    /// <summary>A log line in two words. A line without contents is a read.</summary>
     private static string DescribeLine(LogEntry line) =>
         line.Contents is null ? $"{line.User} read" : $"{FileNameOf(line.Path)} {line.Contents}";
 

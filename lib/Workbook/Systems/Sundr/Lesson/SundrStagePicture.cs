@@ -24,7 +24,10 @@ internal sealed class SundrStagePicture
     private readonly Dictionary<LogEntry, (int Number, IReadOnlyList<LogEntry> Past)> _originByLine = [];
     private readonly List<ReadResult> _carolsReads = [];
 
-    /// <summary>A crashed server keeps its disk, so its logs stay here.</summary>
+    /// <summary>
+    /// The log that Alice and Bob see. The picture keeps both logs, so that it can still draw them
+    /// while the server is down.
+    /// </summary>
     private IReadOnlyList<LogEntry> _log = [];
     private IReadOnlyList<LogEntry> _carolsLog = [];
 
@@ -233,6 +236,7 @@ internal sealed class SundrStagePicture
 
     private SlotView DrawLine(LogEntry line, string key, IReadOnlyList<LogEntry> log)
     {
+        // The version that this line wrote or read is the file's last write that its signer knew.
         var write = _originByLine[line].Past.Append(line)
             .LastOrDefault(other => other.Path == line.Path && other.Contents is not null);
         var isRead = line.Contents is null;
@@ -242,6 +246,7 @@ internal sealed class SundrStagePicture
             Note = isRead ? $"{line.User} read {version}".TrimEnd() : $"{version} by {line.User}",
             Hue = HueOf(line.User),
             Key = key,
+            // A new tile flies in from the server, and a copy for Carol from the main row.
             From = key == KeyOf(line) ? SundrConfig.Server.Name : KeyOf(line),
         };
         if (!HasBadSignature(line, log)) return new SlotView(tile) { Mark = isRead ? "read" : version };

@@ -41,7 +41,8 @@ internal sealed class ReplyForger(SundrConfig config, Rng random)
     }
 
     /// <summary>
-    /// A pending write is a small part of a reply, but a reader takes its contents from there.
+    /// Gives the newest pending write another path or other contents. Random changes would rarely
+    /// hit this small part of a reply, although it decides what a reader gets.
     /// </summary>
     private VersionList? AlterPendingWrite(VersionList versions, Func<VersionList, bool> isAccepted)
     {
@@ -69,7 +70,9 @@ internal sealed class ReplyForger(SundrConfig config, Rng random)
         return null;
     }
 
-    /// <summary>Of all lines in a log, the newest write matters most to a reader.</summary>
+    /// <summary>
+    /// Alters the log's newest write, which is the line that matters most to a reader.
+    /// </summary>
     private SignedLog? AlterLastWrite(SignedLog log)
     {
         var write = log.Entries.LastOrDefault(line => line.Contents is not null);

@@ -6,7 +6,9 @@ namespace Workbook.Sundr;
 /// <summary>Measures the costs that the table of rules quotes.</summary>
 internal static class SundrCosts
 {
-    /// <summary>The time between two writes of the time-stamp box (§3.2).</summary>
+    /// <summary>
+    /// The time-stamp box (§3.2) is a trusted machine that rewrites a file at this interval.
+    /// </summary>
     private static readonly TimeSpan StampInterval = 5.Seconds();
 
     /// <summary>
@@ -44,7 +46,8 @@ internal static class SundrCosts
             });
         }
 
-        // Each operation makes real signatures, and the fast design has hundreds in a second.
+        // Real signatures are slow to compute. The concurrent design does hundreds of operations
+        // per simulated second, so it gets a shorter run.
         var seconds = design == SundrDesign.Concurrent ? 1.0 : 5.0;
         var operations = files.RunFor(seconds.Seconds()).History.Operations;
         return operations.Count(operation => operation.Outcome == Outcome.Ok) / seconds;

@@ -12,6 +12,8 @@ internal static class SundrDiagrams
         Title = "SUNDR",
         Shows = message => message is not (Done or Store or Retrieve or Block or Release),
         Label = LabelOf,
+        // A lie takes effect when a user receives it, so a failed run highlights the last such
+        // reply.
         IsFatal = record => record is { Kind: TraceKind.Delivered, Message: SignedLog or VersionList or Block },
         Describes = record => record.Kind == TraceKind.Note ? $"{record.Node} {record.Text}" : null,
         Colors =

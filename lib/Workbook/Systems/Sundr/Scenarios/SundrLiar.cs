@@ -95,7 +95,10 @@ internal sealed class SundrLiar(SundrConfig config, IReadOnlyList<string> users,
         return isRare ? random.Pick([0, 0, 0, 0.03]) : random.Pick([0, 0.1, 0.6]);
     }
 
-    /// <summary>Shows each user's work up to some point, and the rest as pending.</summary>
+    /// <summary>
+    /// Builds a false state for a user. Each other user's operations appear as signed up to some
+    /// point. The next ones appear as pending, and the rest are hidden.
+    /// </summary>
     private SundrState InventState(SundrServer server, string user)
     {
         var state = new SundrState { Log = ChooseLog(server, user) };

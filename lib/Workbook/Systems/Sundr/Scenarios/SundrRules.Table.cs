@@ -7,7 +7,9 @@ public sealed partial record SundrRules
     /// <summary>The seeds to explore, because not every power failure loses a vector.</summary>
     private const int PowerFailureSeeds = 100;
 
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. The source “L18” is lecture 18.
+    /// </summary>
     public static RuleTable<SundrRules> Table { get; } = new("SUNDR", isShrunk: false)
     {
         { nameof(SignWholeHistory), "§3.1",

@@ -23,6 +23,7 @@ public static partial class SundrScenarios
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun CrashedReader(Schedule schedule, SundrRules? rules = null) =>
+        // The seed picks one of the three designs.
         new SundrCluster((SundrDesign)(schedule.Seed % 3), seed: schedule, rules: rules).Play(files =>
         {
             files.Write("A", "login.c", "old").RunFor(10.Milliseconds());
@@ -49,7 +50,7 @@ public static partial class SundrScenarios
     public static ScenarioRun ForgedDirectory(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B", groups: "g: A B", seed: schedule, rules: rules).Play(files =>
         {
-            files.Show(new SundrState(), "A", "B").Write("B", "g/f", "real").AddStep("B writes the group's file f.");
+            files.MarkServerAsLiar().Write("B", "g/f", "real").AddStep("B writes the group's file f.");
             files.Invoke<BlockStore>(SundrConfig.Store, store => store.SubstituteBlock("g/f A", original: "g/f B"))
                 .DoAndWait("A", user => Task.WhenAll(user.Write("g/h", "new"), user.Read("A/f")))
                 .AddStep("A writes another file of the group, and gets a forged directory.");

@@ -102,7 +102,7 @@ public static partial class SundrScenarios
                 Block { Text: "back door" } => "The store answers with different contents.",
                 _ => null,
             });
-            files.Show(new SundrState(), "A", "B").Write("A", "login.c", "password");
+            files.MarkServerAsLiar().Write("A", "login.c", "password");
             files.Invoke<BlockStore>(
                 SundrConfig.Store, store => store.SubstituteBlock("back door", original: "password"));
             files.Read("B", "A/login.c");
@@ -115,7 +115,7 @@ public static partial class SundrScenarios
     public static ScenarioRun Intruder(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B M", groups: "g: A B", intruder: "M", seed: schedule, rules: rules).Play(files =>
         {
-            files.Show(new SundrState(), "A", "B", "M")
+            files.MarkServerAsLiar()
                 .Write("A", "g/plan", "real").AddStep("A writes g/plan. Only A and B belong to the group g.")
                 .AddReadStep("B", "g/plan")
                 .Write("M", "g/plan", "fake").AddStep("M overwrites the plan, and signs with its own valid key.")
@@ -207,6 +207,13 @@ public static partial class SundrScenarios
                 .AddReadStep("R", "W/f");
             files.Show(inventState(files.Server), "R").AddStep($"The server {lie}.").AddReadStep("R", "W/f");
         });
+
+    /// <summary>
+    /// Shows all users of a new cluster the empty state. They see no difference, but the server no
+    /// longer counts as honest, so catching a lie is no false alarm.
+    /// </summary>
+    private static SundrCluster MarkServerAsLiar(this SundrCluster files) =>
+        files.Show(new SundrState(), [.. files.Users]);
 
     private static void AllowRemoteLogins(SundrCluster files)
     {
@@ -318,6 +325,7 @@ public static partial class SundrScenarios
             return SundrCluster.CreateOperations(user, writePaths, readPaths, PickText);
         }
 
+        // Null asks for a text that nobody has written before.
         string? PickText() => isHonest && random.Chance(0.4) ? random.Pick(["", "café au lait"]) : null;
     }
 
