@@ -111,8 +111,9 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     }
 
     /// <summary>
-    /// The life in which a transaction began. A later life than this one belongs to a newer leader,
-    /// so this coordinator knows nothing about its transactions.
+    /// The life in which a transaction began, which is part of its name: <c>T3.7</c> began in life
+    /// 7, and <c>T3</c> in life 1. A later life than the current one belongs to a newer leader, so
+    /// this coordinator knows nothing about its transactions.
     /// </summary>
     private static long LifeOf(string transaction) =>
         transaction.Split('.') is [_, var life] ? long.Parse(life, CultureInfo.InvariantCulture) : 1;

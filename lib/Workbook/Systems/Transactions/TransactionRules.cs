@@ -4,6 +4,7 @@ namespace Workbook.Transactions;
 /// The rules of two-phase locking and two-phase commit, all switched on. Switch one off and
 /// look for a run that goes wrong.
 /// </summary>
+/// <remarks>The source “L11” is lecture 11.</remarks>
 public sealed partial record TransactionRules
 {
     /// <summary>All rules switched on.</summary>
@@ -64,8 +65,8 @@ public sealed partial record TransactionRules
     public bool ForgetAfterAllAcks { get; init; } = true;
 
     /// <summary>
-    /// A participant that restarted during a transaction votes no (ours). Otherwise a transaction
-    /// commits without the steps that a crash erased.
+    /// A participant that restarted during a transaction votes no (our addition). Otherwise a
+    /// transaction commits without the steps that a crash erased.
     /// </summary>
     public bool NoticeRestarts { get; init; } = true;
 

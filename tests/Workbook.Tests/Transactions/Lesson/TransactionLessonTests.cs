@@ -31,8 +31,9 @@ public sealed class TransactionLessonTests
     [InlineData(1.0, 250, 333)]
     public void Locking_at_first_use_pays_when_few_need_the_record(double share, double simple, double atFirstUse)
     {
-        Assert.Equal(simple, TransactionFigures.MeasureThroughput(share, isSimple: true), simple * 0.1);
-        Assert.Equal(atFirstUse, TransactionFigures.MeasureThroughput(share, isSimple: false), atFirstUse * 0.1);
+        Assert.Equal(simple, TransactionFigures.MeasureThroughput(share, usesSimpleLocking: true), simple * 0.1);
+        Assert.Equal(
+            atFirstUse, TransactionFigures.MeasureThroughput(share, usesSimpleLocking: false), atFirstUse * 0.1);
     }
 
     [Fact]

@@ -29,6 +29,7 @@ internal sealed class TransactionCaptions(TransactionCluster bank, TransactionRu
     {
         Begin => "begin",
         Execute { Step.Verb: Verb.Get } read => $"read {read.Step.Key}",
+        // The format always shows a sign: “x + 1” or “y − 1”.
         Execute write => $"{write.Step.Key} {write.Step.Number:+ 0;− 0}",
         Executed reply => $"{reply.Result.Number}",
         Refused => "refused",
@@ -91,7 +92,11 @@ internal sealed class TransactionCaptions(TransactionCluster bank, TransactionRu
     {
         var name = execute.Transaction;
         var key = execute.Step.Key;
+
+        // Each server has one record, and so at most one lock.
         var holder = server.HeldLocks.FirstOrDefault().Holder;
+
+        // This topic belongs to no transaction, so only the run's first such lock gets a sentence.
         if (holder == name && execute.Step.Verb == Verb.Add && TryMention(transaction: "", "lock"))
             return $"{server.Self} locks {key} for {ClientsByTransaction[name]}, and changes only a copy for now.";
         if (!server.LockWaiters.Contains(name) || !TryMention(name, key)) return null;
@@ -133,6 +138,9 @@ internal sealed class TransactionCaptions(TransactionCluster bank, TransactionRu
     private bool IsTrueOfAllServers(Func<TransactionServer, bool> condition) =>
         bank.Servers.All(name => bank.ServerOn(name) is { } server && condition(server));
 
-    /// <summary>Messages are sent again, but each topic is told once per transaction.</summary>
+    /// <summary>
+    /// Returns true only the first time that a topic comes up for a transaction, so that a resent
+    /// message gets no second sentence.
+    /// </summary>
     private bool TryMention(string transaction, string topic) => _mentionedTopics.Add((transaction, topic));
 }

@@ -82,7 +82,8 @@ public static class TransactionExamples
         }));
         bank.Run.RunUntil(() => hasBegun, 1.Seconds());
         bank.Do("c1", client => client.Run(Transfer));
-        bank.Run.RunUntil(() => bank.PromiseCount == 2, 1.Seconds());
+        const int ParticipantCount = 2;
+        bank.Run.RunUntil(() => bank.PromiseCount == ParticipantCount, 1.Seconds());
 
         var coordinator = bank.Machines.First(machine => bank.IsLeaderOf(machine, TransactionCluster.Coordinator));
         var start = bank.Run.Now;

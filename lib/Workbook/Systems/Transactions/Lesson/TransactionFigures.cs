@@ -15,8 +15,10 @@ public static class TransactionFigures
     public static Figure PlotSimpleAgainstTwoPhase()
     {
         double[] percentages = [5, 10, 20, 50, 100];
-        double[] twoPhaseRates = [.. percentages.Select(percent => MeasureThroughput(percent / 100, isSimple: false))];
-        double[] simpleRates = [.. percentages.Select(percent => MeasureThroughput(percent / 100, isSimple: true))];
+        double[] twoPhaseRates =
+            [.. percentages.Select(percent => MeasureThroughput(percent / 100, usesSimpleLocking: false))];
+        double[] simpleRates =
+            [.. percentages.Select(percent => MeasureThroughput(percent / 100, usesSimpleLocking: true))];
         return new Figure("Late locking pays if few need the record")
             .XAxis("transactions that need the record", "%")
             .YAxis("transactions per second")
@@ -47,25 +49,29 @@ public static class TransactionFigures
                 TransactionExamples.MeasureBlocking(outage.Seconds(), replicas, record).TotalSeconds);
     }
 
-    internal static double MeasureThroughput(double share, bool isSimple)
+    internal static double MeasureThroughput(double popularShare, bool usesSimpleLocking)
     {
         const int ClientCount = 10;
-        var load = new ClosedLoop(ClientCount, client => CreateRoute(client.Random.Chance(share), isSimple))
+        var load = new ClosedLoop(
+            ClientCount, client => CreateRoute(client.Random.Chance(popularShare), usesSimpleLocking))
         {
             Latency = Delay.Constant(TimeSpan.Zero),
         };
         return load.Run(20.Seconds()).Rate;
     }
 
-    /// <summary>The popular record acts as a server that is busy while it is locked.</summary>
-    private static Route CreateRoute(bool needsPopularRecord, bool isSimple)
+    /// <summary>
+    /// Models the popular record as a server that is busy while it is locked. Simple locking takes
+    /// every lock that a transaction might need at its start, so it always locks that record.
+    /// </summary>
+    private static Route CreateRoute(bool needsPopularRecord, bool usesSimpleLocking)
     {
         var ownRecordTime = 1.Milliseconds();
         var popularRecordTime = needsPopularRecord ? 1.Milliseconds() : TimeSpan.Zero;
         var commitTime = 2.Milliseconds();
 
         var route = new Route("transaction");
-        if (isSimple) return route.To("the record", ownRecordTime + popularRecordTime + commitTime);
+        if (usesSimpleLocking) return route.To("the record", ownRecordTime + popularRecordTime + commitTime);
         if (needsPopularRecord) return route.Wait(ownRecordTime).To("the record", popularRecordTime + commitTime);
         return route.Wait(ownRecordTime + commitTime);
     }

@@ -13,7 +13,10 @@ internal sealed class TransactionStagePicture(
     /// <summary>The money in both accounts together.</summary>
     public const int TotalDollars = 2 * TransactionCluster.InitialValue;
 
-    /// <summary>Each server's latest process. After a crash, it stands for the disk.</summary>
+    /// <summary>
+    /// Each server's latest process. While the server is down, the picture shows the records of
+    /// that process as the contents of the disk.
+    /// </summary>
     private readonly Dictionary<string, TransactionServer> _servers =
         bank.Servers.ToDictionary(name => name, name => bank.ServerOn(name)!);
 
@@ -38,6 +41,7 @@ internal sealed class TransactionStagePicture(
             if (bank.ServerOn(name) is not { } server) continue;
             _servers[name] = server;
 
+            // A change has committed once its transaction is the account's last writer.
             var lastWriter = server.Records.Values.First().Writer;
             if (ChangesOf(server).LastOrDefault() is { } change) _changesByServer[name] = change;
             else if (_changesByServer.GetValueOrDefault(name)?.Transaction == lastWriter) _changesByServer.Remove(name);
@@ -64,6 +68,8 @@ internal sealed class TransactionStagePicture(
     {
         var alice = DrawClient("c1");
         var bob = DrawClient("c2") with { WaitsForFreePlay = IsC2Idle };
+
+        // The empty rows are margins on both sides.
         var clients = StackView.Row(StackView.Row(), alice, bob, StackView.Row());
 
         var serverA = DrawMachine("A", DrawAccount("A", WrongAudit?.X, isHalfLost));

@@ -38,6 +38,8 @@ internal static class BankOperations
             await transaction.Get(random.Pick(keys));
             await transaction.Add(random.Pick(keys), 0);
         });
+
+        // The last operation changes the bank's total, so it is left out if that total is checked.
         if (bank.KeepsMoney) yield break;
         yield return new(client, "put and add", process => PutAndAdd((TransactionClient)process, bank));
 
@@ -76,6 +78,8 @@ internal static class BankOperations
         string? previousAttempt = null;
         var outcome = await client.Run(async transaction =>
         {
+            // At this point isEmpty is still the previous attempt's. If that attempt moved money,
+            // it is recorded, so that a final check can see that it did not commit as well.
             if (previousAttempt is not null && !isEmpty) retriedTransfers.Add(previousAttempt);
             previousAttempt = transaction.Name;
             isEmpty = await transaction.Get(from) < 1;

@@ -21,7 +21,10 @@ internal static class TransactionProperties
     private static readonly TransactionExplanation Explanation =
         new(returnsKey: IsReplyForKey, isRoutine: IsWait);
 
-    /// <summary>An anomaly that clients saw comes before any other violation.</summary>
+    /// <summary>
+    /// Judges a run, and explains its failure. An anomaly in the clients' history is reported in
+    /// place of any other violation.
+    /// </summary>
     public static ScenarioRun Judge(ScenarioRun result, TransactionHistory history, TransactionCluster bank) =>
         Explanation.Judge(result, history, Property.StrictSerializability)
         ?? result.WithExplanation(trace =>

@@ -6,6 +6,11 @@ namespace Workbook.Transactions;
 public sealed partial record TransactionRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <remarks>
+    /// A row has the rule, its source, its harm and the scenario. A number after that is the
+    /// number of seeds to explore for a rare harm. The source “L11” is lecture 11, and “ours”
+    /// marks a rule that we have added.
+    /// </remarks>
     public static RuleTable<TransactionRules> Table { get; } = new("Transactions", scripted: FindScriptedStory)
     {
         { nameof(HoldLocksToEnd), "L11, §9.5.3",

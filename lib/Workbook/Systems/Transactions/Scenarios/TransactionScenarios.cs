@@ -123,7 +123,8 @@ public static class TransactionScenarios
                 () => bank.History.Transactions.Any(transaction => transaction.Outcome == outcome));
         }
 
-        return HardScenario.Play(bank, new Swarm(10.Milliseconds(), 100.Milliseconds()) { ClockDrift = 0.2 });
+        var swarm = new Swarm(Request: 10.Milliseconds(), Timeout: 100.Milliseconds()) { ClockDrift = 0.2 };
+        return HardScenario.Play(bank, swarm);
     }
 
     private static IEnumerable<PlannedFault> PlanFaults(ulong seed, IReadOnlyList<NodeId> machines) => new FaultProfile

@@ -43,6 +43,8 @@ public static class TransactionStories
             (TraceKind.Note, "B", _) => "B gives up and aborts, so the dollar also stays in y.",
             _ => null,
         });
+
+        // The story highlights the last note, in which B gives up.
         bank.Run.View = bank.Run.View with { IsFatal = record => record.Kind == TraceKind.Note };
 
         bank.Run.RunUntil(() => bank.PromiseCount == 2, 1.Seconds());
@@ -86,6 +88,8 @@ public static class TransactionStories
             _ => null,
         });
         bank.Do("c1", client => client.RunOnce(Transfer)).RunFor(1.5.Milliseconds());
+
+        // For one millisecond, in which c1 sends its first step, every message is duplicated.
         bank.Run.Network.Options = SteadyNetwork with { Duplication = 1 };
         bank.RunFor(1.Milliseconds());
         bank.Run.Network.Options = SteadyNetwork;
