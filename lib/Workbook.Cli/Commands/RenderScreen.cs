@@ -63,7 +63,9 @@ internal static class RenderScreen
     }
 
     private static string FormatTimeLeftSuffix(RenderProgress progress) =>
-        progress.Left is { } timeLeft && progress.Ended < progress.Total ? $", {FormatTimeLeft(timeLeft)}" : "";
+        progress.TimeLeft is { } timeLeft && progress.EndedNotebooks < progress.TotalNotebooks
+            ? $", {FormatTimeLeft(timeLeft)}"
+            : "";
 
     private static string DescribeOutcome(NotebookResult result) => result switch
     {
@@ -72,7 +74,10 @@ internal static class RenderScreen
         _ => FormatSeconds(result.Elapsed),
     };
 
-    /// <summary>The first failure comes at once. The list of all may be minutes away.</summary>
+    /// <summary>
+    /// A notebook's first failure, for its progress line. The full list is printed only when the
+    /// render ends, which may be minutes later.
+    /// </summary>
     private static string FormatFailureSuffix(NotebookResult result) =>
         result.Failures is [var first, ..] ? $": {Sanitize(first)}" : "";
 
@@ -84,10 +89,11 @@ internal static class RenderScreen
             if (progress.Result is { } result)
             {
                 var cells = Plural.Of(result.Cells, "cell");
-                Console.WriteLine($"[{progress.Ended}/{progress.Total}] {Sanitize(result.Name)}  {cells}, "
+                var counter = $"[{progress.EndedNotebooks}/{progress.TotalNotebooks}]";
+                Console.WriteLine($"{counter} {Sanitize(result.Name)}  {cells}, "
                     + $"{DescribeOutcome(result)}{FormatTimeLeftSuffix(progress)}{FormatFailureSuffix(result)}");
             }
-            else if (progress.Note is { } note && progress.Ended == progress.Total)
+            else if (progress.Note is { } note && progress.EndedNotebooks == progress.TotalNotebooks)
             {
                 PrintLine($"Still {note}.");
             }
@@ -109,13 +115,14 @@ internal static class RenderScreen
 
         public void Report(RenderProgress progress)
         {
-            _totalBar.MaxValue = Math.Max(1, progress.Total);
-            _totalBar.Value = progress.Ended;
-            _totalBar.Description = $"[bold]{progress.Ended} of {progress.Total}[/]{FormatTimeLeftSuffix(progress)}";
+            _totalBar.MaxValue = Math.Max(1, progress.TotalNotebooks);
+            _totalBar.Value = progress.EndedNotebooks;
+            _totalBar.Description =
+                $"[bold]{progress.EndedNotebooks} of {progress.TotalNotebooks}[/]{FormatTimeLeftSuffix(progress)}";
 
             var bar = _barsByNotebook.GetOrAdd(progress.Name, name => _context.AddTask(EscapeMarkup(name)));
-            bar.MaxValue = Math.Max(1, progress.Count);
-            bar.Value = progress.Result is null ? progress.Done : bar.MaxValue;
+            bar.MaxValue = Math.Max(1, progress.CellCount);
+            bar.Value = progress.Result is null ? progress.DoneCells : bar.MaxValue;
             bar.Description = progress switch
             {
                 { Result: { } result } => $"{EscapeMarkup(progress.Name)} [gray]{DescribeOutcome(result)}[/]",

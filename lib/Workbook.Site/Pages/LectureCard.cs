@@ -32,7 +32,7 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     public string Topic => Title.Split(':')[0];
 
     /// <summary>The part after that colon; null when there is none.</summary>
-    public string? About => Title.Split(':', 2) is [_, var about] ? about.Trim() : null;
+    public string? Subtitle => Title.Split(':', 2) is [_, var about] ? about.Trim() : null;
 
     /// <summary>Whether it is a lab.</summary>
     internal bool IsLab => Name.StartsWith("lab-", StringComparison.Ordinal);
@@ -41,7 +41,7 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     internal bool IsExtra => Name.StartsWith("extra-", StringComparison.Ordinal);
 
     /// <summary>Its short name: <c>5</c>, <c>lab 2</c>, <c>lock lab</c>, or its topic.</summary>
-    public string Short
+    public string ShortName
     {
         get
         {
@@ -97,13 +97,13 @@ public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVe
     /// <summary>
     /// The path from the page's folder up to the site's: empty, or one <c>../</c> per level.
     /// </summary>
-    public string Base { get; init; } = "";
+    public string PathToRoot { get; init; } = "";
 
     /// <summary>
     /// The scripts with which a page runs its cells, relative to the site's folder; none where that
     /// is not possible.
     /// </summary>
-    public IReadOnlyList<string> Runner { get; init; } = [];
+    public IReadOnlyList<string> RunnerScripts { get; init; } = [];
 
     /// <summary>
     /// Why a page can't run its cells, in half a sentence; null when it can, or was never meant to.
@@ -111,7 +111,7 @@ public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVe
     public string? WhyNoRunner { get; init; }
 
     /// <summary>The pages of the whole course, below the lectures.</summary>
-    public IReadOnlyList<CoursePage> Course { get; init; } = [];
+    public IReadOnlyList<CoursePage> CoursePages { get; init; } = [];
 
     /// <summary>The threads through the course.</summary>
     public IReadOnlyList<CourseThread> Threads { get; init; } = [];
@@ -128,7 +128,7 @@ public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVe
     /// <summary>The first page's links to the code of the examples.</summary>
     public IReadOnlyList<CourseLink> ExampleCode { get; init; } = [];
 
-    internal bool HasPractice => Course.Contains(CoursePage.Practice);
+    internal bool HasPractice => CoursePages.Contains(CoursePage.Practice);
 
     internal LectureCard? FindPrevious(LectureCard lecture) => FindNeighbor(lecture, -1);
 

@@ -28,7 +28,7 @@ public static class PageRenderer
     public static Task<string> RenderSourceAsync(SiteMap site, SourcePage page, IReadOnlyList<LectureCard> users) =>
         RenderAsync<SourceDocument>(new()
         {
-            [nameof(SourceDocument.Site)] = site with { Lectures = [], Base = page.Base },
+            [nameof(SourceDocument.Site)] = site with { Lectures = [], PathToRoot = page.PathToRoot },
             [nameof(SourceDocument.Page)] = page,
             [nameof(SourceDocument.Users)] = users,
         });

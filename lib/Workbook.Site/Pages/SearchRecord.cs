@@ -29,7 +29,10 @@ internal sealed class SearchRecords(string page, string title)
         _isContinued = false;
     }
 
-    /// <summary>The section's text from here on is found at a place of its own.</summary>
+    /// <summary>
+    /// Begins another record under the same heading. A search hit in the following text leads to
+    /// the element with this id.
+    /// </summary>
     public void ContinueSection(string id)
     {
         var section = _section;
@@ -58,7 +61,8 @@ internal sealed class SearchRecords(string page, string title)
 
     private void EndSection()
     {
-        if (_paragraphs.Count > 0 || (_section.Length > 0 && !_isContinued))
+        var hasNewHeading = _section.Length > 0 && !_isContinued;
+        if (_paragraphs.Count > 0 || hasNewHeading)
             _records.Add(new SearchRecord(page, title, _section, _id, string.Join('\n', _paragraphs), Code: ""));
         _paragraphs.Clear();
         _section = "";

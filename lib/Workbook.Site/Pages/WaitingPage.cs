@@ -11,7 +11,7 @@ internal static class WaitingPage
     private const string RefreshTags = """<meta name="workbook-waiting"><meta http-equiv="refresh" content="2">""";
 
     /// <summary>The script that tells the reader of an early page what does not work yet.</summary>
-    public static string Note { get; } = $"<script>{SiteAssets.UnfinishedScript}</script>\n";
+    public static string UnfinishedNote { get; } = $"<script>{SiteAssets.UnfinishedScript}</script>\n";
 
     /// <summary>The page in the place of the site's first page.</summary>
     public static string First => Of(CoursePage.First.Href, CoursePage.First.Title);

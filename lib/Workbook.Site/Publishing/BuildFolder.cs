@@ -28,7 +28,8 @@ internal static partial class BuildFolder
         var result = library.ToArray();
         result.AsSpan(folder.Index, folder.Length).Fill((byte)'_');
 
-        // The texts of a program are UTF-16. Only paths of sources change.
+        // String literals are stored as UTF-16. There, the folder is hidden only where it begins
+        // the path of a .cs file.
         var name = Encoding.UTF8.GetString(library, folder.Index, folder.Length);
         var utf16Name = Encoding.Unicode.GetBytes(name);
         var folderPattern = Regex.Escape(Encoding.Latin1.GetString(utf16Name));

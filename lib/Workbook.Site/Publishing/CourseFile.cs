@@ -59,7 +59,8 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
             var tabLine = Array.FindIndex(text.Split('\n'), row => row.TrimStart(' ').StartsWith('\t'));
             if (tabLine >= 0) throw CreateError(tabLine + 1, "YAML allows no tab here; indent with spaces.");
 
-            // This pass guards the recursive loader, and finds the line of errors that have none.
+            // The loader below is recursive, so this first pass refuses input that would overflow
+            // its stack. It also tracks the current line, because some exceptions don't name one.
             var parser = new Parser(new StringReader(text));
             var depth = 0;
             while (parser.MoveNext())
@@ -224,7 +225,10 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
     private static string? ReadAddress(YamlNode node) =>
         SiteAddress.Parse(ReadText(node), $"{Name}, line {node.Start.Line}: “address”").Url;
 
-    /// <summary>A name that contains the written one wins, and then the fewest edits.</summary>
+    /// <summary>
+    /// The name to suggest for a typo. Names that contain the input come first, and then those with
+    /// the smallest edit distance.
+    /// </summary>
     private static string? FindNearestName(string input, IEnumerable<string> names) => names
         .OrderByDescending(name => name.Contains(input, StringComparison.OrdinalIgnoreCase))
         .ThenBy(name => ComputeEditDistance(input.ToUpperInvariant(), name.ToUpperInvariant()))

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 
@@ -41,11 +40,11 @@ internal static partial class CourseFolder
             throw new SiteException($"The settings in {misnamed} would be ignored; rename it to {CourseFile.Name}.");
 
         course = new CourseFile(course, candidateFiles).Read();
-        var hasList = course.Parts.Count > 0;
-        if (!hasList)
+        var hasPageList = course.Parts.Count > 0;
+        if (!hasPageList)
         {
             List<ListedPage> pages = [];
-            foreach (var file in ownPages.Where(file => !IsBoilerplate(course, file, hasList)))
+            foreach (var file in ownPages.Where(file => !IsBoilerplate(course, file, hasPageList)))
             {
                 if (ExplainUnusablePage(course, pages, file) is null)
                     pages.Add(new(course.NameOf(file), file, Needs: []));
@@ -57,11 +56,11 @@ internal static partial class CourseFolder
         var listedFiles = course.Pages.Select(page => page.File).ToList();
         var skippedFiles =
             from file in files.Except(listedFiles)
-            let reason = ExplainSkip(course, file, hasList)
+            let reason = ExplainSkip(course, file, hasPageList)
             where reason is not null
             select (File: file, Sentence: $"{course.LabelOf(file)} is skipped, because {reason}.");
         var sentencesByIsBoilerplate =
-            skippedFiles.ToLookup(skip => IsBoilerplate(course, skip.File, hasList), skip => skip.Sentence);
+            skippedFiles.ToLookup(skip => IsBoilerplate(course, skip.File, hasPageList), skip => skip.Sentence);
         if (listedFiles.Count == 0)
         {
             var headline =
@@ -106,8 +105,9 @@ internal static partial class CourseFolder
     }
 
     /// <summary>
-    /// The files in and below a folder. Sites, clones, installed packages and hidden entries are
-    /// left out, except for pages. Links and students' folders count as files.
+    /// The files in and below a folder. Sites, clones and installed packages are skipped. So is a
+    /// name that begins with a dot, unless it is a notebook or Markdown. A symbolic link or a
+    /// folder of students' work is listed as one entry, and is not entered.
     /// </summary>
     public static IEnumerable<FileSystemInfo> ListFiles(string folder)
     {
@@ -157,25 +157,28 @@ internal static partial class CourseFolder
         file != CourseFile.Name && file.ToLowerInvariant() is "course.yml" or "course.yaml" or "course.yml.txt";
 
     /// <summary>Repositories have such files anyway, so skipping one deserves no warning.</summary>
-    private static bool IsBoilerplate(Course course, string file, bool hasList)
+    private static bool IsBoilerplate(Course course, string file, bool hasPageList)
     {
         var name = Path.GetFileName(file).Split('.')[0].ToUpperInvariant();
-        if (!SourcePlace.IsGuide(file)) return false;
-        if (name == "README") return hasList || course.IsWorkbook;
+        if (!NotebookFile.IsMarkdown(file)) return false;
+        if (name == "README") return hasPageList || course.IsWorkbook;
         return BoilerplateNames.Contains(name);
     }
 
     private static string? ExplainUnusablePage(Course course, IEnumerable<ListedPage> pages, string file)
     {
         if (IsPrivate(course, file)) return "it is a link, or hidden by a leading _ or dot";
-        if (SourcePlace.IsGuide(file) && new FileInfo(file) is { Exists: true, Length: 0 }) return "it is empty";
+        if (NotebookFile.IsMarkdown(file) && new FileInfo(file) is { Exists: true, Length: 0 }) return "it is empty";
         return DescribeNameClash(course, pages, file)?.TrimEnd('.');
     }
 
-    private static string? ExplainSkip(Course course, string file, bool hasList)
+    private static string? ExplainSkip(Course course, string file, bool hasPageList)
     {
         if (!IsPage(file) || Directory.Exists(file)) return ExplainNonPage(file);
-        if (ExplainUnusablePage(course, hasList ? [] : course.Pages, file) is { } reason) return reason;
+
+        // If course.yml lists the pages, a name clash is never the reason why a file is skipped.
+        var competingPages = hasPageList ? [] : course.Pages;
+        if (ExplainUnusablePage(course, competingPages, file) is { } reason) return reason;
 
         var caveat = IsNotebook(file) ? "" : "; a link to it would still publish it";
         return $"{CourseFile.Name} does not list it{caveat}";

@@ -108,7 +108,10 @@ internal sealed class CourseRun
         return [.. _texts.Select(text => _lecturesByFile.GetValueOrDefault(text.File)).OfType<RenderedLecture>()];
     }
 
-    /// <summary>Asks for the reader's wish whenever a worker is free.</summary>
+    /// <summary>
+    /// Yields the files in order, but a notebook that the reader waits for jumps the queue. The
+    /// sequence is lazy, so this is decided each time that a worker becomes free.
+    /// </summary>
     private IEnumerable<string> OrderByDemand(List<string> files, WaitingReader? reader)
     {
         while (files.Count > 0)

@@ -26,7 +26,7 @@ internal sealed record CourseTexts(
         + TextHash.Of(string.Concat(Pictures));
 
     /// <summary>One of the first page's lists, without the links that would lead nowhere.</summary>
-    /// <remarks>An instructor's course has neither our examples nor our ways in.</remarks>
+    /// <remarks>These lists are about our course, so an instructor's course has none.</remarks>
     public IReadOnlyList<CourseLink> GetLinks(string heading, IEnumerable<LectureCard> lectures)
     {
         if (!Course.IsWorkbook) return [];
@@ -37,7 +37,10 @@ internal sealed record CourseTexts(
         bool CanPublish(string file) => SiteLinks.FindPublishProblem(Course.Home, file) is null;
     }
 
-    /// <summary>Reads the texts. A thread needs two of the course's lectures.</summary>
+    /// <summary>
+    /// Reads the texts. If the course leaves lectures out, a thread (an idea that comes back) stays
+    /// only if two of its lectures remain.
+    /// </summary>
     public static CourseTexts Read(Course course)
     {
         var threads = ReadText(course.Home, "data/course/threads.md");
@@ -60,7 +63,8 @@ internal sealed record CourseTexts(
             var stops = new List<CourseItem>();
             foreach (var item in thread.Items)
             {
-                // The text says "05", and an instructor's own notebook may begin with that, too.
+                // The text names a lecture by a prefix, such as "05". It gets the full name here,
+                // because an instructor's own notebook may have the same prefix.
                 var lecture = CourseMap.FindByPrefix(item.Name, lectures).FirstOrDefault();
                 if (lecture is not null) stops.Add(item with { Name = lecture.Name });
             }

@@ -125,7 +125,7 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
         from lecture in lectures
         from fact in lecture.Facts
         where kinds.Contains(fact.Kind)
-        select $"{lecture.Card.Name} {fact.Cell} {fact.Plot} {lecture.Key ?? SerializeFact(fact)}");
+        select $"{lecture.Card.Name} {fact.Cell} {fact.Plot} {lecture.CacheKey ?? SerializeFact(fact)}");
 
     private static string SerializeFact(CourseFact fact) => Serialize(new LectureFacts([fact], Mentions: []));
 

@@ -6,8 +6,9 @@ namespace Workbook.Site.Publishing;
 internal static class KeyLineRuns
 {
     /// <summary>
-    /// The copies run just before the originals. So they see the same names, and the originals then
-    /// hide the copies' classes from all later cells.
+    /// Inserts a copy of each protocol and its check, without the key line. The copies run just
+    /// before the originals, so they see the same names, and the originals then hide the copies'
+    /// classes from all later cells.
     /// </summary>
     public static Notebook AddCopies(Notebook notebook)
     {

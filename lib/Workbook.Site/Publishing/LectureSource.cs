@@ -17,7 +17,10 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     private const string RunsKind = "runs";
     private const string FactsKind = "facts";
 
-    /// <summary>Runs that lack a dataset. Only a render that retries nothing reads them.</summary>
+    /// <summary>
+    /// The cache for runs that used a small sample because a dataset could not be downloaded. A
+    /// render that retries failed downloads ignores it.
+    /// </summary>
     private const string SampleRunsKind = "runs-on-samples";
 
     private readonly NotebookKeys _keys = new(course);
@@ -98,8 +101,8 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             var lecture = new RenderedLecture(
                 file,
                 card,
-                Key: null,
-                Content: () => (notebook, result),
+                CacheKey: null,
+                ReadContent: () => (notebook, result),
                 failures,
                 FromCache: cachedRun is not null,
                 result.Elapsed)
@@ -113,14 +116,14 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             if (missingData.Count > 0) kind = SampleRunsKind;
             if (cachedRun is null)
                 cache.Write(kind, runKey, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
-            // The same code may give another page next time, so this page gets no key.
+            // The dataset may be there next time, so this page gets no key, and is not cached.
             if (kind == SampleRunsKind) return lecture;
 
             var pageKey = KeyOfPage(text, kind, runKey);
             var storedFacts = new LectureFacts(facts, Mentions: [], lecture.RunWarnings);
             cache.Write(FactsKind, pageKey, JsonSerializer.Serialize(storedFacts, CacheJson.Default.LectureFacts));
             cache.Write(CardsKind, pageKey, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
-            return lecture with { Key = pageKey };
+            return lecture with { CacheKey = pageKey };
         }
         catch (Exception error) when (error is NotebookException
             or InvalidOperationException

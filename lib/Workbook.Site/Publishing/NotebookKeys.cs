@@ -79,8 +79,9 @@ internal sealed partial class NotebookKeys(Course course)
     }
 
     /// <summary>
-    /// The module's own id changes with each embedded style. The id of its symbols is a hash of
-    /// only the sources, the references and the compiler's options.
+    /// An id that changes only with an assembly's code: that of its PDB, which hashes the sources,
+    /// the references and the compiler's options. The module's version id would also change with
+    /// each embedded style sheet, and all notebooks would run again.
     /// </summary>
     internal static Guid? ReadCodeId(string assembly)
     {
@@ -181,8 +182,8 @@ internal sealed partial class NotebookKeys(Course course)
     }
 
     /// <summary>
-    /// The hash of a file's bytes. A huge file, or one outside the repository, may never end, so
-    /// its length and time are used instead.
+    /// The hash of a file's bytes. Reading a huge file, a pipe (length 0) or a file outside the
+    /// course might never end, so its length and time are used instead.
     /// </summary>
     private string HashOfFile(string file)
     {

@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Sources;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 
@@ -28,7 +27,7 @@ internal sealed partial class NotebookText(string file, Course course)
     /// <inheritdoc cref="Course.LabelOf"/>
     public string Label => course.LabelOf(file);
 
-    public bool IsMarkdown => SourcePlace.IsGuide(file);
+    public bool IsMarkdown => NotebookFile.IsMarkdown(file);
 
     /// <exception cref="NotebookException">The file is missing, too large, or can't be
     /// read.</exception>
@@ -109,13 +108,16 @@ internal sealed partial class NotebookText(string file, Course course)
         RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex FrontMatterRegex();
 
+    /// <summary>
+    /// A cell that begins with <c>// solution</c>, perhaps after <c>#!</c> lines.
+    /// </summary>
     [GeneratedRegex(@"\A(\s|#!.*\n)*//\s*solution\b", RegexOptions.IgnoreCase)]
     private static partial Regex SolutionLineRegex();
 
     private static byte[] ReadBytes(string file, Course course)
     {
         if (course.HasSolutions) return NotebookFile.ReadConverted(file);
-        if (!SourcePlace.IsGuide(file)) return ReadWithoutSolutions(file);
+        if (!NotebookFile.IsMarkdown(file)) return ReadWithoutSolutions(file);
 
         var bytes = NotebookFile.ReadConverted(file);
         if (SolutionMarks.FindLine(NotebookFile.Decode(file, bytes)) is { } line)

@@ -62,7 +62,7 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
 
         SourcePage ReadPage()
         {
-            if (SourcePlace.IsGuide(path))
+            if (NotebookFile.IsMarkdown(path))
                 return GuideReader.Read(path, code, ListLectureNames(site), Course, linkedTexts);
 
             var isWorkbookCode = Path.GetExtension(path) == ".cs" && Course.Locate(path).Folder == Course.Home;

@@ -16,22 +16,26 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     private const string MetadataKind = "besides";
 
     /// <summary>
-    /// Stands for <see cref="SiteMap.Runner"/> during layout. The real addresses are known only
-    /// when the browser program is built, and a page must not wait for that or be laid out again.
+    /// Stands for <see cref="SiteMap.RunnerScripts"/> during layout. The real addresses are known
+    /// only when the browser program is built, and a page must not wait for that or be laid out
+    /// again.
     /// </summary>
     private const string RunnerPlaceholder = "addresses-of-the-runner";
 
-    /// <summary>Stands for the address of the notebook as a script during layout.</summary>
+    /// <summary>
+    /// During layout, this stands for the address of the script that holds the notebook for
+    /// download; see <see cref="RunScripts.WriteNotebook"/>.
+    /// </summary>
     private const string NotebookPlaceholder = " data-script=\"address-of-the-notebook\"";
 
     /// <summary>The scripts that run cells; none while they are missing.</summary>
-    public IReadOnlyList<string> Runner { get; init; } = [];
+    public IReadOnlyList<string> RunnerScripts { get; init; } = [];
 
     /// <summary>The site's public address.</summary>
     public SiteAddress Address { get; init; } = SiteAddress.Unknown;
 
     /// <summary>HTML that is added to the end of each page.</summary>
-    public string Note { get; init; } = "";
+    public string TrailingHtml { get; init; } = "";
 
     /// <summary>The information about the whole site, as far as the lectures have run.</summary>
     /// <param name="lectures">The lectures, in reading order.</param>
@@ -46,10 +50,10 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
             Examples = Texts.GetLinks(CourseLink.Examples, cards),
             Readers = Texts.GetLinks(CourseLink.Readers, cards),
             ExampleCode = Texts.GetLinks(CourseLink.ExampleCode, cards),
-            Course = courseWriter.Pages,
+            CoursePages = courseWriter.Pages,
             Threads = courseWriter.Threads,
             Mistakes = courseWriter.Mistakes,
-            Runner = runsCells ? [RunnerPlaceholder] : [],
+            RunnerScripts = runsCells ? [RunnerPlaceholder] : [],
         };
     }
 
@@ -58,12 +62,12 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     public async Task<(RenderedLecture Lecture, LaidOutPage Page)> WriteAsync(SiteMap site, RenderedLecture lecture)
     {
         var name = lecture.Card.Name + ".html";
-        var cacheKey = lecture.Key is null
+        var cacheKey = lecture.CacheKey is null
             ? null
-            : $"page {lecture.Key} {KeyOf(site)} {Texts.Glossary?.Version} {site.WhyNoRunner}";
+            : $"page {lecture.CacheKey} {KeyOf(site)} {Texts.Glossary?.Version} {site.WhyNoRunner}";
         try
         {
-            if (lecture.Content is { } readContent)
+            if (lecture.ReadContent is { } readContent)
             {
                 var page = await WriteAsync(name, cacheKey, () => LayOut(readContent()));
                 return (lecture, page);
@@ -115,12 +119,12 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     public static string KeyOf(SiteMap site)
     {
         var lectures = site.Lectures.Select(card => new[] { card.Name, card.Title }).ToArray();
-        var pages = site.Course.Select(page => page.Name);
+        var pages = site.CoursePages.Select(page => page.Name);
         var threads = site.Threads.Select(thread => $"{thread.Name} {string.Join(' ', thread.Lectures)}");
         var mistakes = site.Mistakes.Select(kind => kind.Name + string.Concat(kind.Items));
 
         return JsonSerializer.Serialize(lectures, CacheJson.Default.StringArrayArray)
-            + string.Join(' ', site.Runner)
+            + string.Join(' ', site.RunnerScripts)
             + string.Join(' ', pages.Concat(threads))
             + string.Concat(mistakes)
             + string.Concat(site.Examples)
@@ -143,8 +147,8 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     private LaidOutPage Write(string name, LaidOutPage page)
     {
         var placeholder = RenderRunnerElement([RunnerPlaceholder]);
-        var html = page.Html.Replace(placeholder, RenderRunnerElement(Runner), StringComparison.Ordinal) + Note;
-        html = Address.AddToPage(name, html);
+        var html = page.Html.Replace(placeholder, RenderRunnerElement(RunnerScripts), StringComparison.Ordinal);
+        html = Address.AddToPage(name, html + TrailingHtml);
         if (html.Contains(NotebookPlaceholder, StringComparison.Ordinal))
         {
             var script = RunScripts.WriteNotebook(Folder, Path.ChangeExtension(name, ".ipynb"));

@@ -5,8 +5,9 @@ namespace Workbook.Site.Publishing;
 
 /// <summary>
 /// The facts that each published page was made with, in <c>.workbook/facts</c>. A render that keeps
-/// an old page needs them for the pages of the whole course. No reader does, so they are not in the
-/// site. Their key is the hash of the page, so they can't be mistaken for those of another site.
+/// an old page needs them for the pages of the whole course. Readers don't need them, so they are
+/// not in the site. Their key is the hash of the page, so they can't be mistaken for those of
+/// another site.
 /// </summary>
 /// <param name="course">The course.</param>
 internal sealed class PublishedFacts(Course course)
@@ -66,7 +67,10 @@ internal sealed class PublishedFacts(Course course)
         }
     }
 
-    /// <summary>A page with solutions must not be kept when the course no longer has any.</summary>
+    /// <summary>
+    /// The hash of the page and of the setting <c>solutions</c>. When that setting changes, the
+    /// facts count as lost, so an old page with solutions is rendered again.
+    /// </summary>
     private string KeyOf(string site, string lecture) =>
         TextHash.Of(course.HasSolutions + File.ReadAllText(PageOf(site, lecture)));
 

@@ -22,7 +22,9 @@ public sealed class Recordings(string root)
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>Runs those cells of a notebook, and saves their results with the date.</summary>
+    /// <summary>
+    /// Runs the cells that need a server or a package, and saves their results with the date.
+    /// </summary>
     /// <returns>The number of cells that were recorded.</returns>
     /// <exception cref="NotebookException">A cell could not run, so nothing was saved.</exception>
     public async Task<int> RecordAsync(

@@ -14,7 +14,7 @@ public sealed record RenderOptions
 
     /// <summary>
     /// Whether a render with failures leaves an existing site as it is. An instructor's unreadable
-    /// page counts only in a strict render.
+    /// page holds the new site back only if <see cref="IsStrict"/>.
     /// </summary>
     public bool KeepsOldSiteOnFailure { get; init; }
 
@@ -72,12 +72,12 @@ public sealed record RenderOptions
 }
 
 /// <summary>A person who reads the course while its first render goes on.</summary>
-/// <param name="Invite">Receives the full path of the first page, before any notebook runs.</param>
+/// <param name="OnFirstPageWritten">Receives its full path, before any notebook runs.</param>
 /// <param name="GetRequestedName">
 /// Returns the name of the notebook that should run next; null, or any other name, keeps the
 /// reading order. It is called on any thread.
 /// </param>
-public sealed record WaitingReader(Action<string>? Invite = null, Func<string?>? GetRequestedName = null)
+public sealed record WaitingReader(Action<string>? OnFirstPageWritten = null, Func<string?>? GetRequestedName = null)
 {
     /// <summary>Receives the full path of the five examples' page, once it can be read.</summary>
     public Action<string>? PlotsReady { get; init; }
@@ -88,22 +88,22 @@ public sealed record WaitingReader(Action<string>? Invite = null, Func<string?>?
 
 /// <summary>The progress of a render.</summary>
 /// <param name="Name">The notebook.</param>
-/// <param name="Done">The number of its code cells that have ended.</param>
-/// <param name="Count">The number of its code cells; 0 while that is unknown.</param>
+/// <param name="DoneCells">The number of its code cells that have ended.</param>
+/// <param name="CellCount">The number of its code cells; 0 while that is unknown.</param>
 /// <param name="Note">The thing that it waits for; otherwise null.</param>
 /// <param name="Result">Its result; null until it has ended.</param>
-public sealed record RenderProgress(string Name, int Done, int Count, string? Note, NotebookResult? Result)
+public sealed record RenderProgress(string Name, int DoneCells, int CellCount, string? Note, NotebookResult? Result)
 {
     /// <summary>The number of notebooks that have ended, including this one.</summary>
-    public int Ended { get; init; }
+    public int EndedNotebooks { get; init; }
 
     /// <summary>The number of notebooks that were asked for.</summary>
-    public int Total { get; init; }
+    public int TotalNotebooks { get; init; }
 
     /// <summary>
     /// The estimated time until all notebooks have ended; null while there is no estimate.
     /// </summary>
-    public TimeSpan? Left { get; init; }
+    public TimeSpan? TimeLeft { get; init; }
 }
 
 /// <summary>The result of one notebook.</summary>

@@ -18,7 +18,7 @@ internal sealed class RenderReporter(RenderPace pace, IProgress<RenderProgress>?
     public void ReportStart(string name)
     {
         pace.BeginNotebook(name);
-        Report(new RenderProgress(name, Done: 0, Count: 0, Note: null, Result: null));
+        Report(new RenderProgress(name, DoneCells: 0, CellCount: 0, Note: null, Result: null));
     }
 
     /// <summary>Receives the progress of one notebook's cells.</summary>
@@ -34,7 +34,7 @@ internal sealed class RenderReporter(RenderPace pace, IProgress<RenderProgress>?
     }
 
     private void ReportResult(NotebookResult result) =>
-        Report(new RenderProgress(result.Name, Done: result.Cells, Count: result.Cells, Note: null, result));
+        Report(new RenderProgress(result.Name, DoneCells: result.Cells, CellCount: result.Cells, Note: null, result));
 
     private void ReportCells(string name, int doneCells, int cellCount, string? note)
     {
@@ -49,7 +49,12 @@ internal sealed class RenderReporter(RenderPace pace, IProgress<RenderProgress>?
         lock (_lock)
         {
             if (update.Result is not null) _endedCount++;
-            progress.Report(update with { Ended = _endedCount, Total = pace.Total, Left = pace.EstimateTimeLeft() });
+            progress.Report(update with
+            {
+                EndedNotebooks = _endedCount,
+                TotalNotebooks = pace.Total,
+                TimeLeft = pace.EstimateTimeLeft(),
+            });
         }
     }
 

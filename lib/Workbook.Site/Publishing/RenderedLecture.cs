@@ -8,18 +8,18 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 /// <param name="File">The notebook's path.</param>
 /// <param name="Card">Its card.</param>
-/// <param name="Key">Stands for its run in the keys of pages; null when the run may not be kept,
-/// because it failed or lacks a dataset.</param>
-/// <param name="Content">Reads the notebook and its run; null for a notebook that could not be read
-/// or is not read.</param>
+/// <param name="CacheKey">Stands for its run in the keys of pages; null when the run may not be
+/// kept, because it failed or lacks a dataset.</param>
+/// <param name="ReadContent">Reads the notebook and its run; null if it is unreadable, has
+/// not run yet, or keeps its published page.</param>
 /// <param name="Failures">One sentence per failure.</param>
 /// <param name="FromCache">Whether it was not run now.</param>
 /// <param name="Elapsed">Real time its cells took.</param>
 internal sealed record RenderedLecture(
     string File,
     LectureCard Card,
-    string? Key,
-    Func<(Notebook, NotebookRun)>? Content,
+    string? CacheKey,
+    Func<(Notebook, NotebookRun)>? ReadContent,
     IReadOnlyList<string> Failures,
     bool FromCache,
     TimeSpan Elapsed)
@@ -50,7 +50,7 @@ internal sealed record RenderedLecture(
 
     /// <summary>A lecture that has only its card.</summary>
     public static RenderedLecture WithoutRun(string file, LectureCard card) =>
-        new(file, card, Key: null, Content: null, Failures: [], FromCache: false, Elapsed: TimeSpan.Zero);
+        new(file, card, CacheKey: null, ReadContent: null, Failures: [], FromCache: false, Elapsed: TimeSpan.Zero);
 
     /// <summary>The same lecture with more failures.</summary>
     public RenderedLecture WithFailures(IEnumerable<string> failures) =>

@@ -2,7 +2,6 @@ using System.Globalization;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
-using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 
@@ -42,7 +41,7 @@ public sealed class SiteRenderer
     }
 
     /// <summary>A course of Markdown alone needs no browser program.</summary>
-    private bool HasNotebook => _course.Pages.Any(page => !SourcePlace.IsGuide(page.File));
+    private bool HasNotebook => _course.Pages.Any(page => !NotebookFile.IsMarkdown(page.File));
 
     private bool RunsCells => HasNotebook && _program.Exists;
 
@@ -102,7 +101,8 @@ public sealed class SiteRenderer
 
             _facts.Save(folder.Staging, lectures);
             folder.Publish();
-            // The next render tries again whatever is missing.
+            // A stamp lets the next render skip its work, so only a site that lacks nothing gets
+            // one.
             if (result.Failed == 0 && scriptWarnings.Count == 0 && writer.IsFlawless)
                 stamp.Save(lectures, pageWriter.Texts, result.LinkedFiles);
             _cache.DeleteUnused();
@@ -132,7 +132,7 @@ public sealed class SiteRenderer
         if (needsEarlySite)
         {
             var firstPage = EarlySite.Begin(folder, _course.Cover);
-            _options.Reader?.Invite?.Invoke(firstPage);
+            _options.Reader?.OnFirstPageWritten?.Invoke(firstPage);
         }
 
         var texts = CourseTexts.Read(_course);
@@ -164,10 +164,10 @@ public sealed class SiteRenderer
         $"{script} could not be fetched with npm or from jsDelivr, so {effect}; the next render tries again.";
 
     private static RenderProgress CreateBuildProgress(int notebooks) =>
-        new("pages", Done: 0, Count: 0, "building the browser runtime, once", Result: null)
+        new("pages", DoneCells: 0, CellCount: 0, "building the browser runtime, once", Result: null)
         {
-            Ended = notebooks,
-            Total = notebooks,
+            EndedNotebooks = notebooks,
+            TotalNotebooks = notebooks,
         };
 
     private async Task<PublishedProgram> FindProgramAsync(CancellationToken cancellationToken)

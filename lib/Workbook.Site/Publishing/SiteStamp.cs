@@ -36,15 +36,16 @@ internal sealed class SiteStamp(Course course, string site, SiteAddress address,
 
     private string? KeyOf(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts)
     {
-        if (lectures.Any(lecture => lecture.Key is null) || !SiteFolder.IsWhole(site)) return null;
+        if (lectures.Any(lecture => lecture.CacheKey is null) || !SiteFolder.IsWhole(site)) return null;
 
         List<string?> inputs = [ProgramVersion.Id, _repositoryHash, HashFileStamps(site), address.Url, texts.Version];
-        inputs.AddRange(lectures.Select(lecture => lecture.Key));
+        inputs.AddRange(lectures.Select(lecture => lecture.CacheKey));
         return TextHash.Of(string.Join(' ', inputs));
     }
 
     /// <summary>
-    /// Leaves out hidden files, npm's packages, and a project's <c>obj</c>, which builds touch.
+    /// Hashes the path, attributes, length and time of each file. It skips hidden files, npm's
+    /// packages, and a project's <c>obj</c>, which every build touches.
     /// </summary>
     private static string HashFileStamps(string folder, string? excludedFolder = null)
     {

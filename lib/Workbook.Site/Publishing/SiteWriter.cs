@@ -38,7 +38,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         var sources = new SourcePages(writer.Layout);
         WriteAssets();
         var runner = await WriteRunnerAsync(cancellationToken);
-        var pageWriter = writer with { Runner = runner };
+        var pageWriter = writer with { RunnerScripts = runner };
         var site = pageWriter.CreateSiteMap(lectures, runsCells: runner.Count > 0) with
         {
             WhyNoRunner = scripts.Program.Problem,

@@ -76,7 +76,7 @@ internal sealed partial class SourcePages(PageLayout layout)
             var (path, users) = files[index];
             var code = await File.ReadAllTextAsync(layout.Course.FullPathOf(path), token);
             var cards = users.Values.OrderBy(card => card.Name, StringComparer.Ordinal).ToArray();
-            var map = SourcePlace.IsGuide(path) ? minimalMap with { Lectures = site.Lectures } : minimalMap;
+            var map = NotebookFile.IsMarkdown(path) ? minimalMap with { Lectures = site.Lectures } : minimalMap;
             var linkedTexts = FindLinkedFiles(path).ToDictionary(file => file, ReadText);
 
             var userTitles = string.Join('\n', cards.Select(card => card.Name + " " + card.Title));
@@ -90,7 +90,8 @@ internal sealed partial class SourcePages(PageLayout layout)
                     cacheKey,
                     () => layout.LayOutSourceAsync(map, path, code, cards, linkedTexts));
             }
-            catch (SiteException error) when (error.InnerException is ArgumentException && SourcePlace.IsGuide(path))
+            catch (SiteException error)
+                when (error.InnerException is ArgumentException && NotebookFile.IsMarkdown(path))
             {
                 // Markdig refuses a text that is nested too deeply. Links to it get a warning.
                 pages[index] = new LaidOutPage("", Search: [], Mentions: []);
@@ -104,12 +105,12 @@ internal sealed partial class SourcePages(PageLayout layout)
     {
         var isNew = _usersByPath.TryAdd(path, new(StringComparer.Ordinal));
         if (!isNew) return;
-        foreach (var guide in FindLinkedFiles(path).Where(SourcePlace.IsGuide)) AddFile(guide);
+        foreach (var guide in FindLinkedFiles(path).Where(NotebookFile.IsMarkdown)) AddFile(guide);
     }
 
     private IEnumerable<string> FindLinkedFiles(string path)
     {
-        if (!SourcePlace.IsGuide(path)) return [];
+        if (!NotebookFile.IsMarkdown(path)) return [];
 
         var coursePages = layout.Course.Pages.Select(page => layout.Course.PublicPathOf(page.File));
         return GuideReader.FindLinkedFiles(path, ReadText(path))
@@ -121,7 +122,7 @@ internal sealed partial class SourcePages(PageLayout layout)
 
     /// <summary>A page may hold any link; only code and guides are shown.</summary>
     private bool IsSource(string path) =>
-        (Path.GetExtension(path) is ".cs" or ".js" or ".razor" or ".sol" || SourcePlace.IsGuide(path))
+        (Path.GetExtension(path) is ".cs" or ".js" or ".razor" or ".sol" || NotebookFile.IsMarkdown(path))
         && !Path.IsPathRooted(path)
         && SiteLinks.FindPublishProblem(layout.Course, path) is null;
 }

@@ -6,6 +6,11 @@ namespace Workbook.Site.Running;
 /// <summary>Explains why a cell process died, from what it left behind.</summary>
 internal static partial class ProcessDeath
 {
+    // The names of the errors that other code tells apart.
+    internal const string StackOverflowError = "StackOverflow";
+    internal const string OutOfMemoryError = "OutOfMemory";
+    internal const string CrashError = "Crash";
+
     private const int SignalExitCodeBase = 128;
 
     /// <param name="lastReport">
@@ -24,9 +29,9 @@ internal static partial class ProcessDeath
         }
 
         if (IsCrash(NativeOutput.StackOverflow))
-            return new("StackOverflow", $"The stack overflowed{DescribeRecursion(crashMessage, cells ?? [])}.", "");
+            return new(StackOverflowError, $"The stack overflowed{DescribeRecursion(crashMessage, cells ?? [])}.", "");
         if (IsCrash(NativeOutput.OutOfMemory))
-            return new("OutOfMemory", "The cell exceeded the notebook's memory limit.", "");
+            return new(OutOfMemoryError, "The cell exceeded the notebook's memory limit.", "");
         if (IsCrash(NativeOutput.FailFast))
         {
             var reason = QuoteFailFastReason(crashMessage);
@@ -36,7 +41,7 @@ internal static partial class ProcessDeath
         if (lastReport is ProcessExits exit)
             return new("Exit", $"The cell ended the process with Environment.Exit({exit.Code}).", "");
         if (IsCrash(NativeOutput.UnhandledException) || IsCrash(NativeOutput.FatalError))
-            return new("Crash", $"The runtime crashed: {crashMessage.Split('\n')[0].Trim()}", "");
+            return new(CrashError, $"The runtime crashed: {crashMessage.Split('\n')[0].Trim()}", "");
         if (exitCode > SignalExitCodeBase && !OperatingSystem.IsWindows())
             return new("Killed", $"The process was ended by {DescribeSignal(exitCode - SignalExitCodeBase)}.", "");
         return new("Exit", $"The process ended with exit code {exitCode}.", "");

@@ -8,6 +8,9 @@ namespace Workbook.Site.Running;
 /// </summary>
 internal sealed class RunLimits : IDisposable
 {
+    /// <summary>The name of the error for a cell that has started too many programs.</summary>
+    internal const string ProgramLimitError = "ProgramLimit";
+
     /// <summary>
     /// Extra bytes for memory outside the managed heap. The garbage collector enforces the limit on
     /// the heap itself.
@@ -103,7 +106,7 @@ internal sealed class RunLimits : IDisposable
         var startedPrograms = tree.Count - 1;
         if (startedPrograms <= _options.ProgramLimit) return null;
         var message = $"The cell was stopped: more than {_options.ProgramLimit} programs that it started were running.";
-        return new ErrorOutput("ProgramLimit", message, "");
+        return new ErrorOutput(ProgramLimitError, message, "");
     }
 
     private ErrorOutput CreateMemoryError(string subject) =>

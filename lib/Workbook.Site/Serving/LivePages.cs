@@ -83,7 +83,8 @@ internal sealed class LivePages(string folder, PageUpdates updates, Cancellation
                     var firstToEnd = await Task.WhenAny(nextUpdate, Task.Delay(KeepAliveInterval, cancellation.Token));
                     if (firstToEnd == nextUpdate) break;
 
-                    // A write is how a server learns that nobody listens.
+                    // This is an empty comment of the event stream. Only by writing does a server
+                    // learn that nobody listens.
                     await context.Response.WriteAsync(":\n\n", cancellation.Token);
                     await context.Response.Body.FlushAsync(cancellation.Token);
                 }
@@ -114,14 +115,14 @@ internal sealed class LivePages(string folder, PageUpdates updates, Cancellation
     }
 
     /// <summary>
-    /// A page that waits has no version. An early page has that of the finished one if only its
-    /// note differs, so that its reader is not interrupted.
+    /// A hash whose change makes an open page reload; empty for a waiting page. It ignores the note
+    /// that an unfinished site adds, so that the note's removal does not interrupt a reader.
     /// </summary>
     private static string VersionOf(string page)
     {
         if (WaitingPage.IsWaitingPage(page)) return "";
 
-        var pageWithoutNote = page.Replace(WaitingPage.Note, "", StringComparison.Ordinal);
+        var pageWithoutNote = page.Replace(WaitingPage.UnfinishedNote, "", StringComparison.Ordinal);
         return TextHash.Of(pageWithoutNote)[..16];
     }
 

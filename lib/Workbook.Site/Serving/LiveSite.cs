@@ -81,10 +81,10 @@ internal sealed class LiveSite(string folder, PageUpdates updates) : IAsyncDispo
     }
 
     /// <summary>
-    /// Keeps other sites from reading this one. A foreign site can point its name at this machine,
-    /// so only local names get an answer. Any page may also load scripts from elsewhere, such as
-    /// our search index with the notebooks' text. The header makes browsers refuse that, even for
-    /// other servers on this machine.
+    /// Keeps other sites from reading this one, in two ways. A foreign site can point its own name
+    /// at this machine (DNS rebinding), so only local names get an answer. A foreign page can also
+    /// load our scripts, such as the search index with the notebooks' text. The header makes
+    /// browsers refuse that, even for other servers on this machine.
     /// </summary>
     private static async Task RefuseOtherSitesAsync(HttpContext context, RequestDelegate next)
     {

@@ -114,7 +114,8 @@ public sealed class SiteServer : IAsyncDisposable
         {
             var notebooks = new ChangedNotebooks(CourseFolder.Read(_options.Render), _folder, changes);
             notices.AddRange(notebooks.Errors);
-            if (notebooks.NamesToRender.Count > 0 || notebooks.Errors.Count == 0)
+            var areAllUnreadable = notebooks.NamesToRender.Count == 0 && notebooks.Errors.Count > 0;
+            if (!areAllUnreadable)
             {
                 var reader = new WaitingReader(GetRequestedName: () => _updates.RequestedPage);
                 var options = _options.Render with

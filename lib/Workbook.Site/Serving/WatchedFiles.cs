@@ -15,8 +15,9 @@ namespace Workbook.Site.Serving;
 internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
 {
     /// <summary>
-    /// A cell creates its file in the first render, and writes the same bytes in the second. So the
-    /// third runs nothing, unless the bytes differ each time.
+    /// A cell that writes a data file triggers another render. It creates the file in the first
+    /// render, and writes the same bytes in the second, so the third comes from the cache. If data
+    /// still changes during the third, the renders would never end.
     /// </summary>
     private const int RendersToSettle = 3;
 
@@ -33,7 +34,10 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
         lock (_lock) _isDataPaused = true;
     }
 
-    /// <summary>Lets the changes since the pause count, unless each render brings more.</summary>
+    /// <summary>
+    /// Ends the pause. Data that changed during it triggers a render, unless that has happened <see
+    /// cref="RendersToSettle"/> times in a row; then the changes are dropped.
+    /// </summary>
     /// <returns>One of the files whose change is dropped; null if there is none.</returns>
     internal string? ResumeData()
     {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
-using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Sources;
 
@@ -45,8 +44,8 @@ internal sealed class SourceLinks
             : symbol as IMethodSymbol;
         var body = method is null ? null : documents.BodyOf(method.MetadataToken);
 
-        // The file that holds the code comes first, then the one named as the type: the others of a
-        // partial type may declare it, too.
+        // A partial type has several files. The one with the method's body is searched first, and
+        // then the one that is named after the type.
         var files = documents.FilesOf(type.MetadataToken)
             .OrderByDescending(file => file == body?.File)
             .ThenByDescending(file => Path.GetFileNameWithoutExtension(NormalizeSlashes(file)) == type.Name);
@@ -105,9 +104,6 @@ internal sealed record SourcePlace(string Path, int Line)
 
     /// <summary>The address of the line on the site, relative to the site's folder.</summary>
     public string Href => $"{PageOf(Path)}#L{Line}";
-
-    /// <summary>Whether a file is Markdown, whose page shows its text and not its lines.</summary>
-    public static bool IsGuide(string path) => NotebookFile.IsMarkdown(path);
 
     /// <summary>The address of a file's page, relative to the site's folder.</summary>
     public static string PageOf(string path) =>

@@ -35,7 +35,7 @@ internal sealed partial class Summaries
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or XmlException)
         {
-            // A library without documentation is shown without.
+            // The library has no readable documentation, so its names get no summaries.
         }
     }
 
@@ -88,6 +88,7 @@ internal sealed partial class Summaries
     {
         if (!_membersById.TryGetValue(member, out var documentation)) return null;
 
+        // A summary has no attribute "name", so it matches when the parameter is null.
         var candidates = documentation.Elements(parameter is null ? "summary" : "param");
         var element = candidates.FirstOrDefault(candidate => candidate.Attribute("name")?.Value == parameter);
         return element is null ? null : ReadFirstSentence(element);

@@ -55,7 +55,7 @@ public sealed class QuotedRunTests
         var rendered = await new LectureSource(options, course, cache, NotebookRunner.RunAsync)
             .RunAsync(text, new Progress<CellProgress>(), TestContext.Current.CancellationToken);
         Assert.Empty(rendered.Failures);
-        return rendered.Content!();
+        return rendered.ReadContent!();
     }
 
     private sealed record Quote(string Lecture, string CodeCell, string TextCell, string Claim);

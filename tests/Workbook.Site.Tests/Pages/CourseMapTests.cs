@@ -25,7 +25,7 @@ public sealed class CourseMapTests
     public void Lectures_stand_in_their_parts_with_what_they_build_on()
     {
         Assert.Equal(["One", "Two"], Map.Parts.Select(part => part.Name));
-        Assert.Equal(["0", "1", "5", "lab 2"], Map.Stops.Select(stop => stop.Card.Short));
+        Assert.Equal(["0", "1", "5", "lab 2"], Map.Stops.Select(stop => stop.Card.ShortName));
         Assert.Equal(
             ["01-mapreduce 05-raft", "05-raft lab-2-raft", "01-mapreduce lab-2-raft"],
             Map.ListEdges().Select(line => $"{line.From.Card.Name} {line.To.Card.Name}"));
@@ -34,7 +34,7 @@ public sealed class CourseMapTests
 
     [Fact]
     public void A_lab_without_a_number_is_called_by_its_subject() =>
-        Assert.Equal("lock lab", LectureReader.CreatePlaceholderCard("lab-lock").Short);
+        Assert.Equal("lock lab", LectureReader.CreatePlaceholderCard("lab-lock").ShortName);
 
     [Fact]
     public async Task The_first_page_explains_each_part_and_adds_up_the_hours_without_the_labs()

@@ -39,7 +39,7 @@ public sealed class EarlySiteTests : IDisposable
         Assert.Equal([true, true, false, false], Ready());
         Assert.Contains("old text of 01-one", _repository.ReadSite("01-one.html"));
         Assert.Contains("Title of 03-three", _repository.ReadSite("01-one.html"));
-        Assert.EndsWith(WaitingPage.Note, _repository.ReadSite("01-one.html"));
+        Assert.EndsWith(WaitingPage.UnfinishedNote, _repository.ReadSite("01-one.html"));
         await FinishAsync(second, render);
         Assert.Equal(Names, _repository.Order);
     }
@@ -89,7 +89,7 @@ public sealed class EarlySiteTests : IDisposable
 
         var early = _repository.ReadSite(source);
         Assert.Contains("Title of 01-one", early);
-        Assert.DoesNotContain(WaitingPage.Note, early);
+        Assert.DoesNotContain(WaitingPage.UnfinishedNote, early);
         await FinishAsync(third, render);
         Assert.All(Names[..2], name => Assert.Contains($"Title of {name}", _repository.ReadSite(source)));
     }
@@ -144,7 +144,7 @@ public sealed class EarlySiteTests : IDisposable
         Assert.Equal(["01-one", "02-two", "03-three"], _repository.Order);
         Assert.False(File.Exists(Path.Combine(_repository.Site, "02-two.html")));
         Assert.Contains("old text of 01-one", _repository.ReadSite("01-one.html"));
-        Assert.DoesNotContain(Files(), file => file.Contains(WaitingPage.Note, StringComparison.Ordinal));
+        Assert.DoesNotContain(Files(), file => file.Contains(WaitingPage.UnfinishedNote, StringComparison.Ordinal));
         Assert.Empty(Directory.GetFiles(_repository.Site, "*unfinished*", SearchOption.AllDirectories));
     }
 

@@ -257,9 +257,10 @@ public sealed class SiteRendererTests : IDisposable
 
         Assert.Equal(
             [("01-one", 1, 2), ("02-two", 2, 2)],
-            news.Where(entry => entry.Result is not null).Select(entry => (entry.Name, entry.Ended, entry.Total)));
-        Assert.All(news, entry => Assert.NotNull(entry.Left));
-        Assert.Equal(TimeSpan.Zero, news[^1].Left);
+            news.Where(entry => entry.Result is not null)
+                .Select(entry => (entry.Name, entry.EndedNotebooks, entry.TotalNotebooks)));
+        Assert.All(news, entry => Assert.NotNull(entry.TimeLeft));
+        Assert.Equal(TimeSpan.Zero, news[^1].TimeLeft);
     }
 
     [Fact]

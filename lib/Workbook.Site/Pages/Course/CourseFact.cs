@@ -10,7 +10,9 @@ namespace Workbook.Site.Pages;
 /// <see cref="Challenges"/>, <see cref="Opening"/> or <see cref="Protocol"/>.</param>
 /// <param name="Cell">The id of the cell's element in the lecture's page.</param>
 /// <param name="Plot">The id of the element of the cell that draws it; null when none does.</param>
-/// <param name="Json">The facts, as the value's formatter wrote them.</param>
+/// <param name="Json">
+/// The facts, as the value's formatter wrote them. For an <see cref="Opening"/>, this is HTML.
+/// </param>
 public sealed partial record CourseFact(string Kind, string Cell, string? Plot, string Json)
 {
     /// <summary>The drawing, as Plotly's JSON; null when no cell draws it.</summary>
@@ -29,8 +31,8 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
     public const string Comparison = "application/vnd.workbook.comparison+json";
 
     /// <summary>
-    /// The challenges of a stage that need a rule off. The stage's HTML holds them, because a MIME
-    /// type of their own would record all its runs once more.
+    /// The challenges of a stage that need a rule off. They are read from the stage's HTML. If they
+    /// had a MIME type of their own, the stage would record all its runs again to format it.
     /// </summary>
     public const string Challenges = "challenges";
 
@@ -40,7 +42,10 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
     /// </summary>
     public const string Opening = "text/html";
 
-    /// <summary>A protocol with that tag. The first page shows it with its switch.</summary>
+    /// <summary>
+    /// A protocol whose cell has the tag <see cref="CellTag.FirstPage"/>. The first page shows it
+    /// with a switch that turns its key line off.
+    /// </summary>
     public const string Protocol = "protocol";
 
     private static readonly string[] MimeKinds = [Rules, Comparison];
@@ -80,7 +85,10 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
         }
     }
 
-    /// <summary>The cell itself, or the one whose figure has the title in the JSON.</summary>
+    /// <summary>
+    /// The cell that plots a comparison: its own cell if that has a figure, or else the cell whose
+    /// figure has the title in the JSON's member <c>drawn</c>.
+    /// </summary>
     private static CellDisplays? FindPlotCell(CellDisplays cell, string json, List<CellDisplays> allCells)
     {
         if (cell.Figures.Any()) return cell;

@@ -1,9 +1,10 @@
 using Workbook.Site.Notebooks;
-using Workbook.Site.Sources;
 
 namespace Workbook.Site.Pages;
 
-/// <summary>A link that the first page offers: an example, or a way in.</summary>
+/// <summary>
+/// A link on the first page: an example, or a starting point for one kind of reader.
+/// </summary>
 /// <param name="Name">Its name: <c>Word count</c>.</param>
 /// <param name="Text">A sentence or two about it.</param>
 /// <param name="Href">Its address, relative to the site's folder.</param>
@@ -46,9 +47,10 @@ public sealed record CourseLink(string Name, string Text, string Href)
             var links = new PageLinks(lectureNames, course.IsWorkbook ? course : null) { Folder = "data/course" };
             var href = links.Rewrite(address);
             if (href == PageLinks.LeftOutHref) return "";
+            // Rewrite has recorded the link. It has a File only if its target is no course page.
             if (links.All is not [{ File: { } file }]) return href;
 
-            var hasPage = SourcePlace.IsGuide(file) && canPublish(file);
+            var hasPage = NotebookFile.IsMarkdown(file) && canPublish(file);
             return hasPage ? href : "";
         }
     }

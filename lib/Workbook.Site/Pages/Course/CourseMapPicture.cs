@@ -64,7 +64,8 @@ public static class CourseMapPicture
     private static string FormatLabel(LectureCard card)
     {
         var title = card.IsLab ? card.Title.Split('\n')[0] : card.Topic;
-        var text = card.Number is null ? title : $"{card.Short} {title}";
+        var text = card.Number is null ? title : $"{card.ShortName} {title}";
+        // The ellipsis takes one place itself, so a text that is one too long stays whole.
         return text.Length <= MaxTitleLength + 1 ? text : text[..MaxTitleLength].TrimEnd() + "…";
     }
 }

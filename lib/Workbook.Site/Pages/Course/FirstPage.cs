@@ -15,10 +15,10 @@ public sealed record FeaturedProtocol(PlaceInLecture Place, string Code, Protoco
 public sealed record FirstPage(CourseMap Map)
 {
     /// <summary>The stage at its top, as HTML; null when no cell has the tag for it.</summary>
-    public string? Story { get; init; }
+    public string? OpeningStage { get; init; }
 
-    /// <summary>The place where the story's lecture goes on; null without a story.</summary>
-    public PlaceInLecture? AfterStory { get; init; }
+    /// <summary>The place where that stage's lecture goes on; null without a stage.</summary>
+    public PlaceInLecture? AfterOpeningStage { get; init; }
 
     /// <summary>The protocol below the examples; null until one with the tag has run.</summary>
     public FeaturedProtocol? Protocol { get; init; }
@@ -33,7 +33,7 @@ public sealed record FirstPage(CourseMap Map)
     public IReadOnlyList<string> Complaints { get; init; } = [];
 
     /// <summary>The styles and scripts that the stages need, each once.</summary>
-    public IReadOnlyList<string> Shared { get; init; } = [];
+    public IReadOnlyList<string> HeadElements { get; init; } = [];
 
     /// <summary>The texts of those scripts, by their files relative to the site's folder.</summary>
     public IReadOnlyDictionary<string, string> Scripts { get; init; } = new Dictionary<string, string>();
@@ -48,20 +48,21 @@ public sealed record FirstPage(CourseMap Map)
     {
         var sharedParts = new SharedParts();
         var opening = facts.FirstOrDefault(entry => entry.Fact.Kind == CourseFact.Opening);
-        var story = opening.Fact is null ? null : sharedParts.ExtractFrom(opening.Fact.Json);
+        var openingHtml = opening.Fact?.Json;
+        var stage = openingHtml is null ? null : sharedParts.ExtractFrom(openingHtml);
         var protocol = facts.Where(entry => entry.Fact.Kind == CourseFact.Protocol)
             .Select(entry => ReadProtocol(entry.Lecture, entry.Fact, sharedParts, notebooks))
             .FirstOrDefault();
 
         return new FirstPage(map)
         {
-            Story = story,
-            AfterStory = story is null ? null : new PlaceInLecture(opening.Lecture, LecturePage.ReadOnId),
+            OpeningStage = stage,
+            AfterOpeningStage = stage is null ? null : new PlaceInLecture(opening.Lecture, LecturePage.ReadOnId),
             Protocol = protocol,
             Notes = [.. text.Parts.Where(part =>
                 part.Name is not (CourseLink.Examples or CourseLink.ExampleCode or CourseLink.Readers))],
             Complaints = text.Failure is { } failure ? [failure] : [],
-            Shared = sharedParts.HeadElements,
+            HeadElements = sharedParts.HeadElements,
             Scripts = sharedParts.Scripts,
         };
     }
@@ -73,7 +74,7 @@ public sealed record FirstPage(CourseMap Map)
         var caption = Pictures.GetValueOrDefault(card.Name)?.Caption;
         var isAmbiguous = Map.Stops.Any(stop => stop.Card != card && stop.Card.Topic == card.Topic);
         if (isAmbiguous) return (card.Title, caption ?? "");
-        return (card.Topic, caption ?? Capitalize(card.About ?? ""));
+        return (card.Topic, caption ?? Capitalize(card.Subtitle ?? ""));
 
         static string Capitalize(string line) => line.Length == 0 ? "" : char.ToUpperInvariant(line[0]) + line[1..];
     }

@@ -70,7 +70,10 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
         Glossary ReportFailure(string reason) => new([], reason, text.Version);
     }
 
-    /// <summary>Keeps only sources such as papers: another course has its own lecture 3.</summary>
+    /// <summary>
+    /// Removes our lectures and labs from each term's sources, and keeps the papers. In an
+    /// instructor's course, "lecture 3" would mean another lecture.
+    /// </summary>
     internal Glossary WithoutLectureSources() => this with { Terms = [.. Terms.Select(RemoveLectureSources)] };
 
     private static GlossaryTerm RemoveLectureSources(GlossaryTerm term)
@@ -130,7 +133,10 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
         return (term with { IsLocal = isLocal, Chinese = chinese }, "");
     }
 
-    /// <summary>Definitions have no links of their own: where a term is used is computed.</summary>
+    /// <summary>
+    /// The tags that are removed from a definition. The glossary's page computes its own links to
+    /// the places that use a term.
+    /// </summary>
     [GeneratedRegex("</?(?:a|img)\\b[^>]*>")]
     private static partial Regex LinkOrImageTagRegex();
 }

@@ -4,14 +4,14 @@ namespace Workbook.Site.Pages;
 
 /// <summary>The places of one page that use a term.</summary>
 /// <param name="Lecture">The page.</param>
-/// <param name="Places">Headings of it, with their texts; none where only its beginning
-/// does.</param>
+/// <param name="Places">The headings under which it uses the term, with their texts; empty if it
+/// uses the term only above its first section.</param>
 public sealed record TermUse(LectureCard Lecture, IReadOnlyList<(PlaceInLecture Place, string Text)> Places);
 
 /// <summary>A term, and where it is used.</summary>
 /// <param name="Term">The term.</param>
 /// <param name="Uses">The pages that use it, in reading order. Only pages about the term list
-/// their headings, and a quiet term lists no other pages.</param>
+/// their headings, and a very common ("quiet") term lists only those pages.</param>
 public sealed record GlossaryEntry(GlossaryTerm Term, IReadOnlyList<TermUse> Uses);
 
 /// <summary>The terms with one letter.</summary>

@@ -41,7 +41,7 @@ public sealed record RuleEntry(
     public string ReplayedSeed { get; init; } = "";
 
     /// <summary>The rule's name in plain words.</summary>
-    public string Words { get; init; } = Name;
+    public string PlainName { get; init; } = Name;
 
     /// <summary>
     /// One line that says what happened in the run; empty when there is no story.
@@ -73,12 +73,16 @@ public sealed record MistakeEntry(
 /// <param name="Id">The id of its heading.</param>
 /// <param name="Name">The system.</param>
 /// <param name="Rules">Its rules.</param>
-/// <param name="Control">
+/// <param name="ControlSentence">
 /// The result with all rules on, in one sentence; null when no cell tried that.
 /// </param>
 /// <param name="Places">The cells that found them.</param>
 public sealed record SystemRules(
-    string Id, string Name, IReadOnlyList<RuleEntry> Rules, string? Control, IReadOnlyList<PlaceInLecture> Places);
+    string Id,
+    string Name,
+    IReadOnlyList<RuleEntry> Rules,
+    string? ControlSentence,
+    IReadOnlyList<PlaceInLecture> Places);
 
 /// <summary>The atlas of failures: every rule that a lecture switched off.</summary>
 /// <param name="Systems">The systems, in reading order.</param>
@@ -107,13 +111,13 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
         .. from system in Systems
            from rule in system.Rules
            select CoursePage.Rules.CreateSearchRecord(
-               $"{system.Name}: {rule.Name}", rule.Id, $"{rule.Words}: {rule.Prevents}. {rule.Anomaly}"),
+               $"{system.Name}: {rule.Name}", rule.Id, $"{rule.PlainName}: {rule.Prevents}. {rule.Anomaly}"),
         .. Mistakes.Select(
             mistake => CoursePage.Rules.CreateSearchRecord(mistake.About.Name, mistake.Id, mistake.About.PlainText)),
     ];
 
     /// <summary>The styles of all drawings, each once.</summary>
-    public IReadOnlyList<string> Shared { get; init; } = [];
+    public IReadOnlyList<string> HeadElements { get; init; } = [];
 
     /// <summary>The scripts that hold the drawings, by file name.</summary>
     public IReadOnlyDictionary<string, string> Scripts { get; init; } = new Dictionary<string, string>();
@@ -155,7 +159,7 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
 
         return new RulesPage(systems, [.. complaints.Distinct()])
         {
-            Shared = sharedParts.HeadElements,
+            HeadElements = sharedParts.HeadElements,
             Scripts = sharedParts.Scripts,
             Mistakes = mistakeEntries,
         };
@@ -175,6 +179,8 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
 
     private static Row ToRow(string system, JsonElement rule, PlaceInLecture place)
     {
+        // A rule that only saves a cost has that cost in place of an anomaly. For other rules, a
+        // bad run was either found after a number of "seeds", or "replayed" from a recorded seed.
         var cost = rule.GetText("cost");
         var seeds = rule.GetNumber("seeds");
         var events = rule.GetNumber("events");
@@ -201,7 +207,7 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
         {
             System = system,
             ReplayedSeed = FormatNumber(replayedSeed),
-            Words = words.Length > 0 ? words : name,
+            PlainName = words.Length > 0 ? words : name,
             Headline = rule.GetText("headline"),
             Overview = rule.GetText("overview"),
         };

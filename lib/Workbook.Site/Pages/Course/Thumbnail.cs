@@ -13,7 +13,10 @@ public sealed partial record Thumbnail(string Svg, string? Caption)
         """<svg viewBox="0 0 160 96"><use href="#cast-server" transform="translate(80 80) scale(.8)"/></svg>""",
         Caption: null);
 
-    /// <summary>Reads an SVG file's text. The title moves out, or it would be a tooltip.</summary>
+    /// <summary>
+    /// Reads an SVG file's text. Its title becomes the caption, and is removed from the picture,
+    /// where a browser would show it as a tooltip.
+    /// </summary>
     internal static Thumbnail Of(string svg)
     {
         var title = TitleRegex().Match(svg);

@@ -29,7 +29,10 @@ internal static class LicenseText
         </footer>
         """;
 
-    /// <summary>License and notices in Markdown. The notices' title gets level 2.</summary>
+    /// <summary>
+    /// License and notices in Markdown. The extra <c>#</c> before the notices turns their title
+    /// into a heading of level 2.
+    /// </summary>
     public static string GetMarkdown(CourseCover cover) => $"""
         {(cover.IsWorkbook ? WorkbookNotice : CourseNotice)}
 

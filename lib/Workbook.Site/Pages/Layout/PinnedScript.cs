@@ -14,9 +14,9 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         "minisearch",
         "7.2.0",
         "dist/umd/index.js",
-        "KuHy7eg9MqWBVrMXJC0WN6q4d3+KBquZ3Htgex79A4REptrDvGOXfAgZ0VOJ1Mdx",
+        Sha384: "KuHy7eg9MqWBVrMXJC0WN6q4d3+KBquZ3Htgex79A4REptrDvGOXfAgZ0VOJ1Mdx",
         "minisearch-7.2.0.js",
-        86_348);
+        Bytes: 86_348);
 
     /// <summary>
     /// Typesets formulas, as it does in Jupyter. Version 3 has all its glyphs and extensions in one
@@ -26,9 +26,9 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         "mathjax",
         "3.2.2",
         "es5/tex-svg-full.js",
-        "4kE/rQ11E8xT9QgrCBTyvenkuPfQo8rXYQvJZuMgxyPOoUfpatjQPlgdv6V5yhUK",
+        Sha384: "4kE/rQ11E8xT9QgrCBTyvenkuPfQo8rXYQvJZuMgxyPOoUfpatjQPlgdv6V5yhUK",
         "mathjax-3.2.2.js",
-        2_275_113);
+        Bytes: 2_275_113);
 
     /// <summary>The element with which a page asks for the script.</summary>
     public string MetaTag =>

@@ -8,9 +8,8 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// Our own style and scripts, which live as files in the folder Assets and travel inside the
-/// assembly. Their names on a site are made from the sources, so a process that only lays out pages
-/// minifies nothing.
+/// Our own styles and scripts, which are embedded from the folder Assets. The hash in their names
+/// comes from the unminified sources, so a page can name them without minifying them.
 /// </summary>
 public static class SiteAssets
 {
@@ -53,7 +52,8 @@ public static class SiteAssets
     private static readonly string[] CourseStyles = ["first-page", "course", "atlas", "practice"];
 
     /// <summary>
-    /// The scripts of a page share its global scope. The later ones use the parts of the first.
+    /// Joins a script with the parts that it needs. All scripts of a page share one global scope,
+    /// so the later bundles use the parts of the first one, and don't repeat them.
     /// </summary>
     private static readonly Draw.ScriptJoiner PageScripts = new(ReadAsset);
 
@@ -82,8 +82,8 @@ public static class SiteAssets
     /// </summary>
     public static IReadOnlyDictionary<string, string> Sources { get; } = Bundles
         .Select(bundle => KeyValuePair.Create(AddressOf(bundle.Key), bundle.Value))
-        // A browser looks for a new service worker under the old name, and lets it see only the
-        // pages in its own folder and below.
+        // The service worker has no hash in its name, because a browser looks for updates under the
+        // old name. It lies beside the pages, because it controls only its folder and below.
         .Append(new(ServiceWorker, new Draw.ScriptJoiner(ReadAsset).Join("script/service-worker.js")))
         .ToDictionary();
 
@@ -120,8 +120,8 @@ public static class SiteAssets
     public static string SupportScript { get; } = ReadAsset("support.js");
 
     /// <summary>
-    /// The page that keeps the reader's progress where each file has its own storage. That storage
-    /// belongs to the file's path, so the name must never change.
+    /// The page that keeps the reader's progress in browsers that give each local file its own
+    /// storage. That storage belongs to the file's path, so the name must never change.
     /// </summary>
     public static (string Name, string Text) StoragePage { get; } = ("storage.html",
         "<!DOCTYPE html>\n<meta charset=\"utf-8\">\n<title>Storage</title>\n"
@@ -182,7 +182,10 @@ public static class SiteAssets
         return $"document.head.append(element('style', {{}}, \"{css}\"));\n";
     }
 
-    /// <summary>Joins the parts. The whole page gets the colors of a picture.</summary>
+    /// <summary>
+    /// Joins the parts. The engine's styles set their colors on the selector <c>.PICTURE</c>; on
+    /// the site, they apply to the whole page.
+    /// </summary>
     private static string JoinStyles(string[] parts) =>
         string.Join('\n', parts.Select(name => ReadAsset($"style/{name}.css").Replace(".PICTURE", ":root")));
 

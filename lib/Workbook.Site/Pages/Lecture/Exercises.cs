@@ -7,7 +7,8 @@ namespace Workbook.Site.Pages;
 
 /// <summary>
 /// A notebook's exercises. Each is a text cell with the tag <c>exercise</c>, and the code cells
-/// with that tag below it. The last of them is its check. "Write it yourself" follows its check.
+/// with that tag below it. The last of them is its check. A protocol's exercise "Write it yourself"
+/// is the exception: it uses the protocol's check, which is above it.
 /// </summary>
 internal sealed partial class Exercises
 {
@@ -47,8 +48,8 @@ internal sealed partial class Exercises
     public bool HasCheck(Cell text) => _checkIdByTextId.ContainsKey(text.Id);
 
     /// <summary>
-    /// Ties an exercise's code to its text. A check that the starter code fails is left out,
-    /// because the reader has not tried anything yet.
+    /// Ties an exercise's code to its text. If the starter code fails a check, the output is left
+    /// out, because the reader has not tried anything yet.
     /// </summary>
     public CodeCellBlock PrepareCode(Cell cell, CodeCellBlock code)
     {
@@ -68,7 +69,10 @@ internal sealed partial class Exercises
         return hasPassed ? code : code with { Outputs = [], IsUntried = true };
     }
 
-    /// <summary>A stage with the starter code would show nothing, so it is left out, too.</summary>
+    /// <summary>
+    /// Gives a cell its role and name in a lab's workbench. A stage's output is left out, because
+    /// with the starter code it would show nothing.
+    /// </summary>
     private static CodeCellBlock AssignWorkbenchRole(Cell cell, CodeCellBlock code, string? checkName)
     {
         if (code.HasStage) return code with { Workbench = ("stage", "Stage"), Outputs = [], IsUntried = true };

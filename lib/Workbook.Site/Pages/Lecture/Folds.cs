@@ -52,7 +52,7 @@ internal static partial class Folds
 
     private static string TitleOf(Cell code, CellRun? run)
     {
-        if (code.Source.StartsWith("// ", StringComparison.Ordinal)) return code.Source[3..].Split('\n')[0];
+        if (code.Source.StartsWith("// ", StringComparison.Ordinal)) return code.Source["// ".Length..].Split('\n')[0];
 
         var package = PackageRegex().Match(code.Source);
         if (package.Success) return $"An example with {package.Value}";

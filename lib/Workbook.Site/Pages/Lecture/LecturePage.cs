@@ -25,7 +25,7 @@ public sealed partial record LecturePage(
     internal const string ReadOnId = "read-on";
 
     /// <summary>Styles and scripts that several outputs need, each once.</summary>
-    public IReadOnlyList<string> Shared { get; init; } = [];
+    public IReadOnlyList<string> HeadElements { get; init; } = [];
 
     /// <summary>The texts of those scripts, by their files relative to the site's folder.</summary>
     public IReadOnlyDictionary<string, string> Scripts { get; init; } = new Dictionary<string, string>();
@@ -93,7 +93,10 @@ public sealed partial record LecturePage(
         _ => [block],
     };
 
-    /// <summary>Headings, and perhaps a paragraph in italics. Other text needs room.</summary>
+    /// <summary>
+    /// Text that is short enough for the title row above a stage: only headings, and perhaps a
+    /// paragraph in italics.
+    /// </summary>
     [GeneratedRegex(
         """
         \A (<h\d.*\n)+                              # the title
@@ -150,7 +153,10 @@ public sealed record PredictionBlock(string Id, string Cell, string Html, IReadO
     /// <summary>Whether something below is covered until it has been answered.</summary>
     public bool HasCover { get; init; }
 
-    /// <summary>Depends only on the right answer and the number of choices.</summary>
+    /// <summary>
+    /// Tells whether a reader's saved pick still fits the question. It changes only with the right
+    /// answer and the number of choices.
+    /// </summary>
     public string Version => $"{Answer} of {Choices.Count}";
 
     /// <summary>The id of what it covers.</summary>
@@ -168,7 +174,7 @@ public sealed record CoverBlock(string Id, string PredictionCellId, IReadOnlyLis
 /// <param name="Html">Its code in colors.</param>
 /// <param name="Lines">The number of lines of code.</param>
 /// <param name="IsInputFolded">Whether the author asked for the code to be folded.</param>
-/// <param name="Kind">As for text.</param>
+/// <param name="Kind">Its style, as in <see cref="TextBlock.Kind"/>.</param>
 /// <param name="Outcome">The way it ended.</param>
 /// <param name="Reason">One sentence when it did not succeed.</param>
 /// <param name="Elapsed">Its running time as text; null when that is too short to mention.</param>
@@ -257,7 +263,7 @@ public sealed record FoldBlock(string Summary, IReadOnlyList<PageBlock> Blocks) 
 /// <summary>A section after the lecture's main path, folded under its heading.</summary>
 /// <param name="Heading">The heading's element, as HTML.</param>
 /// <param name="Blocks">The cells.</param>
-/// <param name="Mark">Says whether MIT's lecture treats it; null if the notebook doesn't.</param>
+/// <param name="Mark">A label that says whether MIT's lecture covers it; null without one.</param>
 public sealed record DeeperBlock(string Heading, IReadOnlyList<PageBlock> Blocks, string? Mark) : PageBlock
 {
     /// <summary>Whether one of its cells failed. Such a fold is open from the start.</summary>

@@ -148,6 +148,7 @@ public static partial class LectureReader
         {
             var html = cell.Kind == CellKind.Code ? highlightedCells.Dequeue() : null;
             if (string.IsNullOrWhiteSpace(cell.Source)) continue;
+            // A cell has a Language only if it is not C#, and then it gets no colors.
             if (cell.Language is not null) html = WebUtility.HtmlEncode(cell.Source);
             else if (cell.WhyNotRun is not null) html = highlighter.ToHtml(cell.Source);
 
@@ -178,7 +179,7 @@ public static partial class LectureReader
         var pageBlocks = Predictions.CoverAnswers(MainPath.FoldTheRest(blocks));
         return new LecturePage(card, pageBlocks, markdown.Headings, run.Elapsed, Failure: null)
         {
-            Shared = sharedParts.HeadElements,
+            HeadElements = sharedParts.HeadElements,
             Scripts = sharedParts.Scripts,
             Symbols = symbols.Json,
             Search = search.ToArray(),
@@ -208,7 +209,10 @@ public static partial class LectureReader
 
     private static bool IsVisible(PageBlock block) => block is not CodeCellBlock { IsInputRemoved: true, Outputs: [] };
 
-    /// <summary>A cell's block, folded as its tags ask. A failure is never optional.</summary>
+    /// <summary>
+    /// A cell's block, folded as its tags ask. The tag <c>hide-cell</c> does not fold a failed
+    /// cell.
+    /// </summary>
     private static IEnumerable<PageBlock> FoldByTags(PageBlock block, Cell cell, CellRun? run)
     {
         if (cell.HasTag(CellTag.Solution)) return [new SolutionBlock([block])];

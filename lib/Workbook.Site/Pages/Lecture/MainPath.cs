@@ -55,7 +55,7 @@ internal static partial class MainPath
         return page;
     }
 
-    /// <summary>A text's HTML for a place outside its fold.</summary>
+    /// <summary>Removes the <see cref="Marks"/> from a text, to show it outside its fold.</summary>
     public static string WithoutMark(string html)
     {
         foreach (var mark in Marks) html = html.Replace(ToParagraph(mark), "", StringComparison.Ordinal);

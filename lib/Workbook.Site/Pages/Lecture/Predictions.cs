@@ -83,8 +83,8 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
     }
 
     /// <summary>
-    /// The level of the heading that a block begins with. A page's title is above its sections, and
-    /// ends none of them.
+    /// The level of the heading that a block begins with; null without one. A page's title counts
+    /// as a section's heading, so a cover below the title ends at the next section.
     /// </summary>
     private static int? LevelOf(PageBlock block) => block switch
     {

@@ -4,7 +4,10 @@ using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 
-/// <summary>The results of a protocol's check, with the key line and without it.</summary>
+/// <summary>
+/// The results of a protocol's check, with the key line and without it. The key line is the one
+/// line that a reader can switch off to see the protocol fail.
+/// </summary>
 /// <param name="Sources">The code of the page's cells, which ends with the protocol and the check.
 /// A cell that the check does not need is empty.</param>
 /// <param name="Check">The check's run.</param>

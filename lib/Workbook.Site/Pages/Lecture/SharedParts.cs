@@ -83,7 +83,10 @@ internal sealed partial class SharedParts
         return $"""<link rel="stylesheet" href="{styleFile}">""";
     }
 
-    /// <summary>A style inside an SVG is XML. Elsewhere, its escapes would break rules.</summary>
+    /// <summary>
+    /// Undoes the XML escapes of a style from an SVG. Outside the SVG nothing decodes them, and
+    /// they would break its CSS rules.
+    /// </summary>
     private static string UnescapeXml(string style) => style.Replace("&gt;", ">").Replace("&amp;", "&");
 
     private string AddFile(string text, string extension = "js")

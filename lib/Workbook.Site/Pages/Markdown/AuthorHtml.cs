@@ -42,7 +42,8 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
     {
         var name = tag.Groups["name"].Value;
         if (name.Length == 0 || tag.ValueSpan.ContainsAny('=', '/')) return false;
-        // These elements do nothing without attributes, so they are placeholders.
+        // These elements do nothing without attributes, so the author means a placeholder, as in
+        // "run <input>".
         if (name is "base" or "input" or "link" or "source") return true;
         // Authors often leave these open, and they do mean them as HTML.
         if (OptionalEndTagRegex().IsMatch(name) || name is "div" or "center" or "details") return false;
@@ -54,7 +55,8 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
     private string RewriteTag(Match tag)
     {
         var name = tag.Groups["name"].Value.ToLowerInvariant();
-        if (name.Length == 0) return "";
+        var isComment = name.Length == 0;
+        if (isComment) return "";
         if (IsFalseTag(tag, markdown)) return WebUtility.HtmlEncode(tag.Value);
 
         var html = AttributeRegex().Replace(tag.Groups["tag"].Value, attribute => RewriteAttribute(name, attribute));
@@ -108,6 +110,7 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
     [GeneratedRegex("""(?<name>[\w:-]+)\s*=\s*(?:"(?<value>[^"]*)"|'(?<value>[^']*)'|(?<value>[^\s>]+))""")]
     private static partial Regex AttributeRegex();
 
+    /// <summary>Each address in a <c>srcset</c>, such as <c>a.png 1x, b.png 2x</c>.</summary>
     [GeneratedRegex(@"(?<=^\s*|,\s*)[^\s,]\S*(?<!,)")]
     private static partial Regex AddressInSetRegex();
 

@@ -97,7 +97,10 @@ internal static partial class ForeignMarkup
         }
     }
 
-    /// <summary>Code and formulas may hold anything, so only a mark stands for code.</summary>
+    /// <summary>
+    /// An inline's text, for the search for directives. Code and formulas may hold anything, so
+    /// code shrinks to one backtick, and a formula to nothing.
+    /// </summary>
     private static string ToProse(MarkdownObject inline) => inline switch
     {
         LiteralInline literal => literal.Content.ToString(),
@@ -116,6 +119,7 @@ internal static partial class ForeignMarkup
         RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex DirectiveRegex();
 
+    /// <summary>Quarto's cell options (<c>#| echo: false</c>), and nbgrader's marks.</summary>
     [GeneratedRegex(@"^(?:(?://|#)\| .*|\s*(?://|#)[# ]*BEGIN (?:SOLUTION|HIDDEN TESTS))", RegexOptions.Multiline)]
     private static partial Regex CellOptionRegex();
 

@@ -35,6 +35,7 @@ internal sealed partial class Formulas : IMarkdownExtension
     public void Setup(MarkdownPipeline pipeline, IMarkdownRenderer renderer) =>
         renderer.ObjectRenderers.AddRange([new FormulaRenderer(), new LinesRenderer()]);
 
+    /// <summary><c>$$…$$</c>, <c>\\[…\\]</c>, or <c>\begin{name}…\end{name}</c>.</summary>
     [GeneratedRegex(
         """
         \A(?: \$\$ (?<tex>.+?) \$\$

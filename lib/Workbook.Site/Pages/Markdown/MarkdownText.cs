@@ -58,7 +58,8 @@ internal sealed partial class MarkdownText
     public bool HasFormula { get; private set; }
 
     /// <summary>
-    /// The HTML of one cell, or of one output, whose headings are not the page's.
+    /// The HTML of one text cell, or of one output. An output stays out of the page's contents, the
+    /// search and the glossary.
     /// </summary>
     /// <param name="markdown">The text.</param>
     /// <param name="isOutput">Whether a cell showed it.</param>
@@ -67,7 +68,7 @@ internal sealed partial class MarkdownText
     {
         using var writer = new StringWriter();
         var html = new AuthorHtml(markdown, _links);
-        CreateRenderer(writer, html).Render(Parse(markdown, isOutput, linksTerms));
+        CreateRenderer(writer, html).Render(Parse(markdown, isIndexed: !isOutput, linksTerms));
         return PageLinks.Unlink(writer + html.MissingEndTags);
     }
 
@@ -82,7 +83,7 @@ internal sealed partial class MarkdownText
         var html = new AuthorHtml(markdown, _links);
         var renderer = CreateRenderer(writer, html);
         int? level = null;
-        foreach (var block in Parse(markdown, isOutput: false))
+        foreach (var block in Parse(markdown, isIndexed: true))
         {
             // A cut inside an element, such as a fold, would end it.
             if (block is HeadingBlock heading && html.MissingEndTags.Length == 0)
@@ -115,7 +116,7 @@ internal sealed partial class MarkdownText
 
         // A backslash before the dot keeps a leading number from starting a list.
         var escapedMarkdown = ListNumberRegex().Replace(markdown, @"$0\");
-        renderer.Render(Parse(escapedMarkdown, isOutput: !isSearched, linksTerms: false));
+        renderer.Render(Parse(escapedMarkdown, isIndexed: isSearched, linksTerms: false));
         return PageLinks.Unlink(writer + html.MissingEndTags).Trim();
     }
 
@@ -123,18 +124,19 @@ internal sealed partial class MarkdownText
     [GeneratedRegex(@"\A\d+(?=\.(\s|\z))")]
     private static partial Regex ListNumberRegex();
 
-    private MarkdownDocument Parse(string markdown, bool isOutput, bool linksTerms = true)
+    /// <summary>Only an indexed text enters the contents, the search and the glossary.</summary>
+    private MarkdownDocument Parse(string markdown, bool isIndexed, bool linksTerms = true)
     {
         var document = GitHubMarkdown.Parse(markdown);
         HasFormula |= document.Descendants().Any(part => part is Formula or FencedCodeBlock { Info: "math" });
         foreach (var block in document.Descendants<LeafBlock>())
         {
-            if (block is HeadingBlock heading) RegisterHeading(heading, isOutput);
-            else if (!isOutput && FindTitle(block) is { } title) _headings.Add(new Heading(1, "top", title));
+            if (block is HeadingBlock heading) RegisterHeading(heading, isIndexed);
+            else if (isIndexed && FindTitle(block) is { } title) _headings.Add(new Heading(Level: 1, Id: "top", title));
         }
 
-        if (!isOutput && _search is not null) AddSearchText(document, _search);
-        if (!isOutput) _glossary.ScanDocument(document, linksTerms);
+        if (isIndexed && _search is not null) AddSearchText(document, _search);
+        if (isIndexed) _glossary.ScanDocument(document, linksTerms);
         return document;
     }
 
@@ -199,12 +201,12 @@ internal sealed partial class MarkdownText
     private static string Truncate(string text, int maxLength) =>
         text.Length <= maxLength ? text : text[..maxLength].TrimEnd() + "…";
 
-    private void RegisterHeading(HeadingBlock heading, bool isOutput)
+    private void RegisterHeading(HeadingBlock heading, bool isIndexed)
     {
         var text = GetHeadingText(heading);
         var id = _ids.Allocate(text);
         heading.GetAttributes().Id = id;
-        if (isOutput) return;
+        if (!isIndexed) return;
 
         var hasFormula = ListInlines(heading).OfType<Formula>().Any();
         var html = hasFormula ? string.Concat(ListInlines(heading).Select(RenderInline)) : null;

@@ -99,7 +99,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         var pageName = FindPageName(file, path);
         if (pageName == LeftOutHref) return new(url, LeftOutHref);
         if (pageName is not null) return new(url, $"{Uri.EscapeDataString(pageName)}.html{query}{escapedFragment}");
-        if (SourcePlace.IsGuide(file))
+        if (NotebookFile.IsMarkdown(file))
             return new(url, SourcePlace.PageOf(file) + (hasFragment ? escapedFragment : "#top"), file);
 
         var extension = Path.GetExtension(file);
@@ -122,7 +122,8 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         if (course?.Pages.FirstOrDefault(page => IsTarget(page.File)) is { } listedPage)
             return lectures.Contains(listedPage.Name) ? listedPage.Name : LeftOutHref;
 
-        // An instructor's copy of a lecture takes the place of ours.
+        // A link to a notebook without a page becomes plain text. But if the course has a page of
+        // the same name, such as an instructor's copy of our lecture, the link leads there.
         var leftOutFiles = course?.LeftOut ?? [];
         if (leftOutFiles.Any(other => IsTarget(other) && !lectures.Contains(course!.NameOf(other)))) return LeftOutHref;
 
@@ -153,7 +154,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     /// <summary>A path's segments from the repository's folder; null when it leaves that.</summary>
     private List<string>? ResolveSegments(string path)
     {
-        // As in Quarto, a slash stands for an instructor's folder.
+        // As in Quarto, a path with a leading slash starts at the instructor's course folder.
         var isInstructorPage = Folder.Split('/')[0] == Course.InstructorFolder;
         var isRooted = path[0] is '/' or '\\';
         if (isRooted && !isInstructorPage) return null;
@@ -176,6 +177,10 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     [GeneratedRegex("""<a [^>]*?href="(?<href>[^"]*)"[^>]*>(?<words>.*?)</a>""", RegexOptions.Singleline)]
     private static partial Regex LinkRegex();
 
+    /// <summary>
+    /// A URL's scheme, or a leading <c>//</c>. For embedded media it matches more, such as
+    /// <c>data:image/</c>, so that those are not refused like other <c>data:</c> addresses.
+    /// </summary>
     [GeneratedRegex("^(?://|data:(?:image|audio|video)/|[a-z][a-z0-9+.-]*:)", RegexOptions.IgnoreCase)]
     private static partial Regex SchemeRegex();
 }

@@ -1,16 +1,17 @@
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Sources;
 
 namespace Workbook.Site.Pages;
 
 /// <summary>Names a line for its author: <c>line 7</c>, or <c>text cell 2, line 7</c>.</summary>
 internal static class TextPlace
 {
-    /// <summary>Describes a cell's line, given from 0. Text and code count apart.</summary>
+    /// <summary>
+    /// Describes a cell's line, given from 0. Text cells and code cells are numbered separately.
+    /// </summary>
     public static string Describe(Notebook notebook, Cell cell, int line)
     {
-        if (SourcePlace.IsGuide(notebook.Path)) return $"line {line + 1}";
+        if (NotebookFile.IsMarkdown(notebook.Path)) return $"line {line + 1}";
 
         var cellsAbove = notebook.Cells.TakeWhile(other => other != cell);
         var number = cellsAbove.Count(other => other.Kind == cell.Kind) + 1;
@@ -24,7 +25,7 @@ internal static class TextPlace
         const string afterLinkOpening = """(?<=[(<"'=]|\]: *)""";
         const string beforeLinkClosing = """(?![^\s)>"'])""";
 
-        // The start of a private path has been cut off.
+        // PageLinks shortens a private path to "…/name", so only its end can be matched.
         var start = address.StartsWith('…') ? "" : afterLinkOpening;
         var linkPattern = new Regex(start + Regex.Escape(address.TrimStart('…')) + beforeLinkClosing);
         foreach (var cell in notebook.Cells.Where(cell => cell.Kind == CellKind.Markdown))

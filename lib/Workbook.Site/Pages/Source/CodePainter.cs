@@ -16,7 +16,7 @@ internal static class CodePainter
     /// <summary>Paints a part of a text.</summary>
     /// <param name="text">The whole text.</param>
     /// <param name="part">The part to paint.</param>
-    /// <param name="spans">The parts, in order. A name without a color has an empty one.</param>
+    /// <param name="spans">The tokens in order, each with a CSS class that may be empty.</param>
     /// <param name="marks">The known names, by start position.</param>
     /// <param name="isByLine">Whether each line must be well-formed HTML by itself.</param>
     public static string Paint(

@@ -43,7 +43,7 @@ internal static partial class GuideReader
     {
         var page = new SourcePage(path, Lines: [], Search: []);
         var links = new PageLinks(lectures.ToHashSet(StringComparer.Ordinal), course) { Folder = page.Folder };
-        var html = RenderGuide(text, links, page.Base, linkedTexts).Html;
+        var html = RenderGuide(text, links, page.PathToRoot, linkedTexts).Html;
         return page with { Guide = new(MarkdownText.FindTitleAndSummary([text]).Title, html) };
     }
 
@@ -54,8 +54,8 @@ internal static partial class GuideReader
 
     /// <summary>
     /// A guide keeps its links to sections, lectures, other sites and its linked files. A linked
-    /// drawing goes into the page, to take its colors. An instructor's pictures stay. Other links
-    /// and pictures become plain text.
+    /// SVG is inlined, so that it takes the page's colors. An instructor's pictures stay. Other
+    /// links and pictures become plain text.
     /// </summary>
     private static (string Html, IReadOnlyList<Heading> Headings) RenderGuide(
         string text, PageLinks links, string sitePath, Dictionary<string, string> linkedTexts)

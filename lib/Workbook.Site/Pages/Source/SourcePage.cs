@@ -46,7 +46,7 @@ public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadO
     public string Folder => Path[..^Name.Length];
 
     /// <summary>The path from the page's folder up to the site's.</summary>
-    internal string Base => string.Concat(Enumerable.Repeat("../", FolderDepth));
+    internal string PathToRoot => string.Concat(Enumerable.Repeat("../", FolderDepth));
 
     private int FolderDepth => SourcePlace.PageOf(Path).Count(character => character == '/');
 

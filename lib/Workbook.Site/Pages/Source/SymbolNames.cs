@@ -27,7 +27,8 @@ internal sealed partial class SymbolNames
             var library = SymbolTable.LibraryOf(assembly.GlobalNamespace, compilation);
             if (library is null || runtimeLibraries.Contains(library)) continue;
 
-            // A package beside the library has no documentation, and no text means its names.
+            // Third-party packages that only come along with a library are skipped, because texts
+            // don't refer to them. They are those without an #r line and without XML documentation.
             if (referencedLibraries.Contains(library) || File.Exists(Path.ChangeExtension(library, "xml")))
                 types.AddRange(ListPublicTypes(assembly.GlobalNamespace).Select(type => (type, library)));
         }
