@@ -33,8 +33,8 @@ internal static class BadArguments
         [root, .. root.Subcommands.SelectMany(ListCommandsFrom)];
 
     /// <summary>
-    /// Whether the command line can't be understood; commands whose exit codes mean something else
-    /// are left to the parser.
+    /// Whether the command line can't be understood. Always false for <c>node</c> and <c>check</c>,
+    /// which report such errors with other exit codes.
     /// </summary>
     public static bool HasParseError(ParseResult arguments)
     {
@@ -56,7 +56,8 @@ internal static class BadArguments
 
         var parent = command.Parents.First();
         var fullName = parent is RootCommand ? command.Name : $"{parent.Name} {command.Name}";
-        // An argument may have swallowed an unknown option, whose value then seems to be wrong.
+        // The parser may take an unknown option for a positional argument, and then complain about
+        // the option's value, too. The argument's error names the real mistake.
         var argumentError = arguments.Errors.FirstOrDefault(error => error.SymbolResult is ArgumentResult);
         var cause = argumentError ?? arguments.Errors[0];
         Console.Error.WriteLine($"{cause.Message} `workbook {fullName} --help` lists the options.");

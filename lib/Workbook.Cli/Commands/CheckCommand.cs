@@ -16,8 +16,8 @@ namespace Workbook.Cli.Commands;
 /// </remarks>
 internal static class CheckCommand
 {
-    public const int BadInput = 3;
-    private const int Undecided = 2;
+    public const int BadInputExitCode = 3;
+    private const int UndecidedExitCode = 2;
     private const string Name = "check";
     private const string StandardInputPath = "-";
 
@@ -146,7 +146,7 @@ internal static class CheckCommand
             areFilesWritten &= counterexampleFile.TryWrite(counterexample);
         }
 
-        return areFilesWritten ? ExitCodeOf(answer.Verdict) : BadInput;
+        return areFilesWritten ? ExitCodeOf(answer.Verdict) : BadInputExitCode;
 
         ResultFile? OpenResultFile(Option<string?> option, string? header) =>
             arguments.GetValue(option) is { } output ? ResultFile.Open(option.Name, output, input, header) : null;
@@ -165,7 +165,7 @@ internal static class CheckCommand
     {
         Verdict.Yes => 0,
         Verdict.No => ExitCodes.Failed,
-        _ => Undecided,
+        _ => UndecidedExitCode,
     };
 
     private static TimeSpan ParseTimeout(string text) =>
@@ -175,12 +175,12 @@ internal static class CheckCommand
     private static int ReportReadTimeout(string input, string limit)
     {
         Console.WriteLine($"unknown\n{input} could not be read within {limit}.");
-        return Undecided;
+        return UndecidedExitCode;
     }
 
     private static int ReportError(string sentence)
     {
         Console.WriteLine($"error {sentence}");
-        return BadInput;
+        return BadInputExitCode;
     }
 }

@@ -27,7 +27,10 @@ internal static class CleanCommand
         ? Path.GetRelativePath(".", Path.Combine(root, "notebooks"))
         : ".";
 
-    /// <summary>An empty folder stays in the list, so that it gets its error.</summary>
+    /// <summary>
+    /// A folder's notebooks, or the file itself. A folder without notebooks is returned like a
+    /// file, so that the attempt to clean it reports an error.
+    /// </summary>
     private static string[] NotebooksAt(string path)
     {
         if (!Directory.Exists(path)) return [path];

@@ -35,7 +35,7 @@ internal static class CourseArgument
         var cloneRoot = RepositoryRoot.FindOrNull(folder);
         var shouldSearchUpward = givenPath is null || folder == Path.Join(cloneRoot, "notebooks");
         var root = shouldSearchUpward ? CourseFolder.FindEnclosing(folder) : folder;
-        if (root == cloneRoot && InstalledTool.IsRunning)
+        if (root == cloneRoot && InstalledTool.IsThisProcess)
             throw new SiteException(
                 "A clone's lectures need the clone's own program: run "
                 + $"`dotnet run --project lib/Workbook.Cli -c Release -- {arguments.CommandResult.Command.Name}`.");
@@ -43,12 +43,13 @@ internal static class CourseArgument
         var options = new RenderOptions { Root = root };
         if (root == cloneRoot) return options;
 
-        // Reading throws if the folder has no course, before anything is unpacked there.
+        // The course is read here only as a check. If the folder has no pages, this throws before
+        // the tool unpacks its bundle into that folder.
         if (!File.Exists(Path.Combine(root, CourseFile.Name)))
             CourseFolder.Read(options with { Home = AppContext.BaseDirectory });
         return options with
         {
-            Home = InstalledTool.IsRunning
+            Home = InstalledTool.IsThisProcess
                 ? ToolBundle.Unpack(InstalledTool.BundlePath, root)
                 : RepositoryRoot.Find(AppContext.BaseDirectory),
         };

@@ -111,10 +111,10 @@ internal sealed class GradeCommand
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
-        // An interrupt is a cancellation only after the first await.
+        // The command-line library turns Ctrl-C into a cancellation only after the first await.
         await Task.Yield();
         var work = parsed.GetRequiredValue(_workPath);
-        var isClass = false;
+        var isWholeClass = false;
         try
         {
             if (parsed.GetValue(_merge))
@@ -126,8 +126,8 @@ internal sealed class GradeCommand
 
             var isOneStudent = parsed.GetValue(_oneStudent) || IsGiven(parsed, _gradescope);
             using var download = Download.Open(work, isOneStudent);
-            isClass = !download.IsOneStudent;
-            if (isClass) await GradeClassAsync(parsed, download, stop);
+            isWholeClass = !download.IsOneStudent;
+            if (isWholeClass) await GradeClassAsync(parsed, download, stop);
             else await GradeStudentAsync(parsed, download, stop);
             return 0;
         }
@@ -140,8 +140,9 @@ internal sealed class GradeCommand
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync(
-                isClass ? "Interrupted. Run the same command again, and it goes on where it was." : "Interrupted.");
+            await Console.Error.WriteLineAsync(isWholeClass
+                ? "Interrupted. Run the same command again, and it goes on where it was."
+                : "Interrupted.");
             return ExitCodes.Interrupted;
         }
     }

@@ -10,7 +10,8 @@ namespace Workbook.Cli.Commands;
 /// <summary><c>workbook mutate [SYSTEM…]</c>: says which mutants the scenarios catch.</summary>
 internal static class MutateCommand
 {
-    // The status of a mutant, as it is printed.
+    // The status of a mutant, as it is printed. "Set aside" means that set-aside.tsv excuses it.
+    // "Noted" means that it was not caught, but an assertion was false or a run left its script.
     private const string Invalid = "invalid";
     private const string Caught = "caught";
     private const string SetAside = "set aside";

@@ -72,8 +72,8 @@ internal static class RenderCommand
 
     private static async Task<int> RenderAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
-        // An interrupt is a cancellation only after the first await. Before that, it would end the
-        // program at once.
+        // The command-line library turns Ctrl-C into a cancellation only after the first await.
+        // Before that, Ctrl-C would end the program at once.
         await Task.Yield();
         var interruptMessage = "Interrupted; the site is unchanged.";
         try

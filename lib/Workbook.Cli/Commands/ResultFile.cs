@@ -90,7 +90,7 @@ internal sealed class ResultFile : IDisposable
     {
         var file = new FileInfo(path);
         if (file.Exists && file.ResolveLinkTarget(returnFinalTarget: true) is FileInfo target) file = target;
-        // A device or a pipe has no length either, and must not be read.
+        // A device or a pipe reports a length of 0, like an empty file, so it is never read below.
         if (!file.Exists || file.Length == 0) return true;
 
         var beginning = new byte[Encoding.UTF8.GetByteCount(header)];

@@ -50,7 +50,7 @@ internal static class RunCommand
         bool ownMachine,
         CancellationToken cancellationToken)
     {
-        // An interrupt is a cancellation only after the first await.
+        // The command-line library turns Ctrl-C into a cancellation only after the first await.
         await Task.Yield();
         try
         {

@@ -59,9 +59,8 @@ internal static class ServeCommand
         {
             var renderOptions = CourseArgument.Read(parsed);
             // Drafts and failures must not get into the site that an instructor publishes.
-            var previewFolder = renderOptions.Home is null
-                ? null
-                : Path.Combine(renderOptions.Root, ".workbook", "preview");
+            var isInstructorCourse = renderOptions.Home is not null;
+            var previewFolder = isInstructorCourse ? Path.Combine(renderOptions.Root, ".workbook", "preview") : null;
             renderOptions = renderOptions with { Output = output ?? previewFolder };
 
             var options = new ServeOptions { Render = renderOptions, Port = port };

@@ -9,6 +9,8 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class ZooKeeperCommand
 {
+    private const int StandardClientPort = 2181;
+
     private static readonly Option<string> Folder = new("--folder")
     {
         Description = "The folder for the log. Restart with the same folder to recover the state.",
@@ -19,7 +21,7 @@ internal static class ZooKeeperCommand
     {
         Description = "The port on 127.0.0.1 for clients; 0 picks a free port.",
         HelpName = "PORT",
-        DefaultValueFactory = _ => 2181,
+        DefaultValueFactory = _ => StandardClientPort,
     };
     private static readonly Option<int> Port = new("--listen")
     {

@@ -71,7 +71,10 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         typeof(SilentOutput).FullName!,
     ];
 
-    /// <summary>Outside a sandbox, the grader's pipe and the process's memory are files.</summary>
+    /// <summary>
+    /// File access, which is allowed only in a sandbox. Elsewhere, a submission could open the
+    /// grader's pipe or its own process's memory as a file, and forge its results.
+    /// </summary>
     private static readonly string[] FilePrefixes =
         Qualify("System.IO", "Directory Drive File RandomAccess StreamReader StreamWriter");
 
@@ -93,7 +96,8 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
                 throw CreateTamperingError(node, "extern");
             if (node is DestructorDeclarationSyntax) throw CreateTamperingError(node, "a finalizer");
 
-            // The compiler knows some types by their names alone, and would accept a home-made one.
+            // The compiler recognizes some types of System by name alone, so it would take a
+            // student's type of that name for the real one.
             if (node is BaseTypeDeclarationSyntax type)
             {
                 var name = FullNameOf(model.GetDeclaredSymbol(type)!);
@@ -139,8 +143,9 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         symbol.ContainingAssembly.Name.StartsWith(Sources.AssemblyName, StringComparison.Ordinal);
 
     /// <summary>
-    /// The compiler names no symbol for some valid code, such as <c>Delegate any = Method</c>. So
-    /// its candidates count, too, and so does the member that the bound code uses.
+    /// All symbols that a node may mean. For some valid code, such as <c>Delegate any = Method</c>,
+    /// Roslyn reports only candidates. So the list has those, too, and the member that the node's
+    /// operation uses.
     /// </summary>
     internal static IEnumerable<ISymbol?> FindReferencedSymbols(SemanticModel model, SyntaxNode node)
     {
@@ -214,7 +219,10 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
     private static bool IsInAllowedNamespace(ISymbol symbol) =>
         AllowedNamespaces.Contains(symbol.ContainingNamespace.ToDisplayString());
 
-    /// <summary>Such a member would turn a number into an address, or into an open file.</summary>
+    /// <summary>
+    /// Whether a member takes a pointer or a native integer. With it, a submission could use any
+    /// number as a memory address or a file handle.
+    /// </summary>
     private static bool TakesAddress(ISymbol symbol) => symbol switch
     {
         IMethodSymbol method => method.Parameters.Any(parameter => TakesAddress(parameter.Type)),

@@ -13,7 +13,7 @@ internal static class Archive
     private const int MaxEntries = 200_000;
     private const int CopyBufferBytes = 16 * 1024;
 
-    /// <summary>A name can be a bomb, too: it may have any length, and it packs well.</summary>
+    /// <summary>Without a limit, a huge name that compresses well could fill the memory.</summary>
     private const int MaxPathLength = 1000;
 
     /// <summary>Visits the entries. An entry can be opened only during its visit.</summary>
@@ -138,7 +138,10 @@ internal static class Archive
         }
     }
 
-    /// <summary>.NET doesn't compare the checksum, and damaged code must not be graded.</summary>
+    /// <summary>
+    /// Opens an entry after checking its CRC. .NET does not check it, and damaged code must not be
+    /// graded.
+    /// </summary>
     private static Stream VerifyAndOpen(ZipArchiveEntry entry)
     {
         if (entry.IsEncrypted) throw new InvalidDataException();

@@ -32,7 +32,8 @@ internal static partial class ClassCopies
             if (file.Kind == FileKind.Code) candidatesPerFile.Add(FindInCodeFile(name, file));
         }
 
-        // Several labs have a class with the same name, and the longest class is no skeleton.
+        // Several labs use the same class name, so files that fit this lab come first. Among those,
+        // the longest class comes first, because it is the least likely to be the bare skeleton.
         var candidates = candidatesPerFile
             .Where(inFile => inFile.Count > 0)
             .OrderByDescending(inFile => lab.ClassPattern.IsMatch(inFile[0].Class.ToString()))

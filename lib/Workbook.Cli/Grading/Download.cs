@@ -124,7 +124,10 @@ internal sealed partial class Download : IDisposable
         Path.GetExtension(file.Path) is ".csproj" or ".sln" or ".slnx"
         || (isInArchive && GradedLabs.ClassNames.Contains(FileEntry.StemOf(file.Path)));
 
-    /// <summary>A student who grades a notebook also means the files that it loads.</summary>
+    /// <summary>
+    /// The files that a notebook loads with <c>#load</c>, directly or not. They count as part of
+    /// the student's work.
+    /// </summary>
     private static List<FileEntry> FindLoadedFiles(FileEntry notebook, string path)
     {
         var notebookPath = Path.GetFullPath(path);
@@ -189,7 +192,7 @@ internal sealed partial class Download : IDisposable
     /// <summary>Null unless one folder holds all files, and it is not a student's.</summary>
     private static string? FindCommonFolder(List<FileEntry> files)
     {
-        // A path that leaves the archive lies in no folder.
+        // Bad entries don't count, because their paths may lead out of the archive.
         var topNames = files.Where(file => file.Problem is null).Select(file => file.TopName).Distinct().ToList();
         if (topNames is not [var topName]) return null;
 
@@ -198,7 +201,9 @@ internal sealed partial class Download : IDisposable
         return isStudentFolder || isFile ? null : topName;
     }
 
-    /// <summary>Unpacks a class. A bad entry spoils only its own submission.</summary>
+    /// <summary>
+    /// Unpacks a download into temporary files. A bad entry spoils only its own submission.
+    /// </summary>
     private List<FileEntry> Unpack(FileEntry archive)
     {
         List<FileEntry> files = [];

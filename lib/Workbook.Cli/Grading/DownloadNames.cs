@@ -29,7 +29,8 @@ internal sealed record Student(
 /// <param name="File">The name that the student gave the file; empty for a folder.</param>
 /// <param name="Attempt">The time of the attempt, where a download may have several.</param>
 /// <param name="Sender">
-/// Blackboard's name up to the user name's end. It tells <c>ann_li</c> from <c>wei_li</c>.
+/// For Blackboard, the file's name up to the end of the user name. It keeps <c>ann_li</c> and
+/// <c>wei_li</c> apart, although the pattern reads both user names as <c>li</c>.
 /// </param>
 internal sealed record DownloadName(Student Student, string File, string Attempt, string Sender = "");
 

@@ -22,7 +22,10 @@ internal sealed record SubmittedFile(string Name, [property: JsonConverter(typeo
     internal FileKind Kind => FileEntry.KindOf(Name);
 }
 
-/// <summary>JSON's escapes could make a text six times as long, and fill the memory.</summary>
+/// <summary>
+/// Writes a text as Base64. JSON's own escapes could make it six times as long, and fill the
+/// memory.
+/// </summary>
 internal sealed class Base64TextConverter : JsonConverter<string>
 {
     public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -24,7 +24,7 @@ internal sealed class FolderScanner(Func<string> newScratchPath)
         List<FileEntry> files = [];
         foreach (var (name, path, isFolder) in ListEntries(folder).OrderBy(entry => entry.Name, StringComparer.Ordinal))
         {
-            // At the top, these may be the names of students.
+            // A top-level folder "bin" or "obj" may be named after a student, and not by a build.
             var mayBeStudent = prefix.Length == 0 && name is "bin" or "obj";
             if (FileEntry.IsSkipped(name) && !mayBeStudent) continue;
 
@@ -68,8 +68,9 @@ internal sealed class FolderScanner(Func<string> newScratchPath)
     }
 
     /// <summary>
-    /// On Linux a name is any bytes, and <c>unzip</c> leaves GBK as it is. .NET can't spell such a
-    /// name, so the entry gets a link in the temporary folder.
+    /// Lists the entries whose names are not UTF-8, such as the Chinese GBK names that <c>unzip</c>
+    /// leaves on Linux. .NET can't open such a path, so each entry is reached through a symbolic
+    /// link in the temporary folder.
     /// </summary>
     private List<Entry> ListNonUtf8Entries(string folder)
     {

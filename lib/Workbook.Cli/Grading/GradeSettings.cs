@@ -22,7 +22,10 @@ internal sealed record GradedTest(string Part, string Name);
 internal sealed record GradeSettings(
     string Lab, IReadOnlyList<GradedPart> Parts, int Seeds, TimeSpan RunTime, long MemoryBytes, Guid Build)
 {
-    /// <summary>Enough to start and compile, or to shrink and draw a part's failures.</summary>
+    /// <summary>
+    /// Extra CPU time, counted in test runs. It is enough to start and compile, or to shrink and
+    /// draw a part's failures.
+    /// </summary>
     private const int SpareRuns = 30;
 
     private string PartNames => string.Join(", ", Parts.Select(part => part.Name));

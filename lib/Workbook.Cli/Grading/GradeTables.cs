@@ -60,7 +60,10 @@ internal sealed class GradeTables(GradeSettings settings, Points points, IReadOn
         };
     }
 
-    /// <summary>Each system finds its students by the number in its own files' names.</summary>
+    /// <summary>
+    /// One student's row. The course system identifies the student by the number that it put into
+    /// the names of the downloaded files.
+    /// </summary>
     private string[] BuildUploadRow(StudentResult result)
     {
         var student = result.Student;

@@ -278,8 +278,8 @@ internal static class GradedLabs
 
     private static TestResult ToTestResult(GradedPart part, LabOutcome outcome, int seeds)
     {
-        // The lab abandons such a run by the real clock, but its thread keeps running. Later
-        // results would then depend on the machine.
+        // When a run takes too much real time, the lab abandons it, but its thread keeps running.
+        // Later results would then depend on the machine, so grading stops here.
         if (outcome.Runs < seeds || outcome.Counterexample?.Failure is { IsAbandoned: true })
             throw new SubmissionException(
                 $"The submission never ends: in {outcome.Test.Name}, its code loops or blocks without awaiting.");

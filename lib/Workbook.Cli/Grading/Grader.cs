@@ -9,7 +9,10 @@ namespace Workbook.Cli.Grading;
 /// <param name="cache">Keeps finished results for a later run; or null.</param>
 internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCache? cache)
 {
-    /// <summary>Each copy costs a run of the tests.</summary>
+    /// <summary>
+    /// A submission may declare the graded class several times, as in a backup file. Each such copy
+    /// costs a run of the tests, so only this many are tried.
+    /// </summary>
     private const int MaxCopies = 5;
 
     /// <summary>
@@ -63,7 +66,10 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCach
         }
     }
 
-    /// <summary>Parts with other classes run apart, so one class can't spoil another.</summary>
+    /// <summary>
+    /// Grades all parts. Parts that test different classes of the student run in separate
+    /// processes, so that one broken class can't spoil the results of another.
+    /// </summary>
     private async Task<WorkResult> GradePartsAsync(GradeRequest request, CancellationToken stop)
     {
         List<WorkResult> results = [];

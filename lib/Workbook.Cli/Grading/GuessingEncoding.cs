@@ -29,7 +29,10 @@ internal sealed partial class GuessingEncoding : Encoding
 
     private const double MinLowercaseShare = 0.7;
 
-    /// <summary>An everyday character scores 1, and a rare one less.</summary>
+    /// <summary>
+    /// GBK, Shift JIS, Big5 and Korean, each with a score for a pair of bytes. An everyday
+    /// character scores 1, and a rare one less.
+    /// </summary>
     private static readonly (int CodePage, Func<byte, byte, double> ScorePair)[] DoubleByteCodePages =
     [
         (936, ScoreGbkPair),
@@ -92,6 +95,7 @@ internal sealed partial class GuessingEncoding : Encoding
     {
         var length = Math.Min(bytes.Length, SampleLength);
         var zeroOffsets = Enumerable.Range(0, length).Where(offset => bytes[offset] == 0).ToList();
+        // Pure ASCII would have a zero in every second byte. A quarter of that is enough.
         var threshold = length / 8;
         if (zeroOffsets.Count(int.IsOddInteger) > threshold) return Unicode;
         if (zeroOffsets.Count(int.IsEvenInteger) > threshold) return BigEndianUnicode;

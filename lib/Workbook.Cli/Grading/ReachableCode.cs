@@ -6,8 +6,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Workbook.Cli.Grading;
 
 /// <summary>
-/// The declarations that the graded classes can reach, member by member. All others are erased
-/// before the code is compiled and judged. So a mistake here can't let unjudged code run.
+/// The declarations that the graded classes can reach, member by member. All others are erased, and
+/// <see cref="AllowedCode"/> checks whatever is left. So a mistake in this search can't let
+/// unchecked code run.
 /// </summary>
 /// <remarks>
 /// This is a worklist search, like the marking of a garbage collector. Its roots are the graded
@@ -111,8 +112,8 @@ internal sealed class ReachableCode
         step.Nested.SelectMany(FindDeconstructors).Append(step.Method);
 
     /// <summary>
-    /// The first place beside the tests that sets a member of the graded code, and does not run
-    /// here: <c>new MyRaft(servers) { Beat = 100 }</c>. Null if there is none.
+    /// The first assignment that configures the graded code for the student's own test run, but
+    /// that the grader erases: <c>new MyRaft(servers) { Beat = 100 }</c>. Null if there is none.
     /// </summary>
     internal AssignmentExpressionSyntax? FindSkippedAssignment()
     {
@@ -218,7 +219,8 @@ internal sealed class ReachableCode
         {
             var model = _modelsByTree[member.SyntaxTree];
             var nodes = member.DescendantNodes(node => node == member || !IsDeclaration(node));
-            // A header counts only when its type has instances, and then it is scanned again.
+            // A type's base list and parameters matter only if it has instances. If that turns out
+            // later, MarkInstantiated queues the type again.
             if (member is TypeDeclarationSyntax type && FindUnusedHeader(type).Any())
                 nodes = type.AttributeLists.SelectMany(list => list.DescendantNodes());
 
@@ -280,8 +282,8 @@ internal sealed class ReachableCode
     }
 
     /// <summary>
-    /// The library and .NET call much of an instance without naming it: overrides, interfaces, and
-    /// the properties and constructors that turn it into text and back.
+    /// Notes that a type has instances, and keeps the members that the library or .NET may call
+    /// unseen: overrides, interface members, and the properties and constructors for serializing.
     /// </summary>
     private void MarkInstantiated(INamedTypeSymbol type)
     {

@@ -17,7 +17,10 @@ internal static class ReportLines
     private static readonly JsonSerializerOptions Options =
         new(GradeJson.Default.Options) { Converters = { new Base64TextConverter() } };
 
-    /// <summary>Uses no array of the shared pool, because a submission may have kept it.</summary>
+    /// <summary>
+    /// Writes one report. It avoids .NET's shared array pool: a submission may have kept a
+    /// reference to a pooled array, and could change the report through it.
+    /// </summary>
     internal static void Write(Stream stream, GradeReport report)
     {
         var line = new ArrayBufferWriter<byte>();
@@ -50,7 +53,10 @@ internal static class ReportLines
         }
     }
 
-    /// <summary>JSON's writer would escape a plain string in an array of the pool.</summary>
+    /// <summary>
+    /// Writes strings as Base64, because the JSON writer would borrow a pooled array to escape
+    /// them.
+    /// </summary>
     private sealed class Base64TextConverter : JsonConverter<string>
     {
         public override string Read(ref Utf8JsonReader json, Type type, JsonSerializerOptions options) =>

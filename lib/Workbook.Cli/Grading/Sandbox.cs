@@ -160,12 +160,14 @@ internal sealed class Sandbox
     }
 
     /// <summary>
-    /// Makes the same root as <see cref="UnshareScript"/>. The memory map is that of the
-    /// process which builds the root, so the command must take over that process: the first one.
+    /// Makes the same root as <see cref="UnshareScript"/>. The mounted <c>/proc/self/maps</c>
+    /// describes the process that builds the root, which is process 1. With <c>--as-pid-1</c>, the
+    /// command runs in that very process, and so sees its own memory map.
     /// </summary>
     private string[] BuildBubblewrapCommand()
     {
-        // Bubblewrap dies with the thread that started it. A shell's thread lasts; ours may not.
+        // Bubblewrap dies with the thread that started it, and a .NET thread may end early. So a
+        // shell starts it, and waits for it.
         List<string> command = ["/bin/sh", "-c", "\"$@\"; exit $?", "sandbox"];
         if (_hasOwnUser) command.AddRange(["setpriv", .. CreateUserOptions()]);
 
@@ -212,7 +214,10 @@ internal sealed class Sandbox
         return [$"--reuid={user}", $"--regid={user}", "--clear-groups"];
     }
 
-    /// <summary>On a cluster, users install programs into their own folders.</summary>
+    /// <summary>
+    /// Searches the user's own PATH, because users of a shared cluster install programs into their
+    /// own folders.
+    /// </summary>
     private static string FindOnPath(string program)
     {
         var searchPath = Environment.GetEnvironmentVariable("PATH") ?? "";

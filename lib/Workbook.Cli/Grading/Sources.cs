@@ -11,7 +11,10 @@ namespace Workbook.Cli.Grading;
 /// <param name="Files">The cells in their order, or the files of a project.</param>
 internal abstract partial record Sources(IReadOnlyList<SubmittedFile> Files)
 {
-    /// <summary>The library trusts some assemblies by name, so a student can't choose it.</summary>
+    /// <summary>
+    /// The name of a submission's assembly. A student can't choose it, because the library shows
+    /// its internals to assemblies with certain names.
+    /// </summary>
     internal const string AssemblyName = "Submission";
 
     protected static readonly CSharpCompilationOptions Options =
@@ -121,7 +124,8 @@ internal sealed record CellSources(IReadOnlyList<SubmittedFile> Files, IReadOnly
                 chain.Count == 0 ? references : null,
                 options.WithScriptClassName($"{AssemblyName}#{chain.Count}"),
                 returnType: typeof(object));
-            // Given the earlier cell at once, Roslyn would bind all of it, and refuse any error.
+            // The previous cell is attached afterwards. If CreateScriptCompilation got it, Roslyn
+            // would analyze that whole cell, and refuse it if it had any error.
             var scriptInfo = script.ScriptCompilationInfo!.WithPreviousScriptCompilation(chain.LastOrDefault());
             chain.Add(script.WithScriptCompilationInfo(scriptInfo));
         }

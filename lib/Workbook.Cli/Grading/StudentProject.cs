@@ -127,7 +127,10 @@ internal sealed class StudentProject
             .ThenBy(file => file.Name.Length);
     }
 
-    /// <summary>The declarations that a nearer file has, too, or that are the library's.</summary>
+    /// <summary>
+    /// The type declarations to erase: those that a file nearer to the main file has, too, and
+    /// those that the library has, if it is given. The sources are sorted nearest first.
+    /// </summary>
     private List<SyntaxNodeOrToken> FindRedundantTypes(ProjectSources sources, LabLibrary? library)
     {
         List<SyntaxNodeOrToken> redundantCode = [];

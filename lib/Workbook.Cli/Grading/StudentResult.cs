@@ -29,14 +29,17 @@ internal sealed record FailingRun(
 internal sealed record MissingRule(string Name, string Sentence);
 
 /// <summary>
-/// A report of a submission's process. It sends one with the copies that it found, one after
-/// compiling, and one after each part.
+/// A report of a submission's process. It sends one after finding the copies of the graded class,
+/// one after compiling, and one after each part.
 /// </summary>
 /// <param name="Tests">The tests that have run since the last report.</param>
 /// <param name="Rule">The missing rule, judged by all tests so far.</param>
 /// <param name="Problem">One sentence that says why grading stops here; null when it goes
 /// on.</param>
-/// <param name="Lines">The places of the copies in the first report; notes in the second.</param>
+/// <param name="Lines">
+/// In the first report, the places that declare the graded class. In the second, the notes from
+/// compiling.
+/// </param>
 internal sealed record GradeReport(
     IReadOnlyList<TestResult> Tests, MissingRule? Rule = null, string? Problem = null,
     IReadOnlyList<string>? Lines = null);
@@ -78,7 +81,7 @@ internal sealed record StudentResult(Student Student, WorkResult Work);
 /// <param name="Settings">The lab, the tests and their limits.</param>
 /// <param name="Files">The submission.</param>
 /// <param name="IsIsolated">Whether the process runs in a <see cref="Sandbox"/>.</param>
-/// <param name="Copy">The number of the copy to test, from 0.</param>
+/// <param name="Copy">Which copy of the graded class to test, from 0.</param>
 internal sealed record GradeRequest(
     GradeSettings Settings, IReadOnlyList<SubmittedFile> Files, bool IsIsolated, int Copy = 0);
 

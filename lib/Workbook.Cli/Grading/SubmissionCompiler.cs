@@ -30,7 +30,10 @@ internal sealed record CompiledWork(IReadOnlyDictionary<string, Type> Classes, I
 /// </remarks>
 internal sealed class SubmissionCompiler(GradeRequest request)
 {
-    /// <summary>A file that was cut from a cell may have statements after its classes.</summary>
+    /// <summary>
+    /// The error for a top-level statement after a class. It is ignored, because a cell allows that
+    /// order, and the file may have been copied from a cell.
+    /// </summary>
     private const string LateStatementErrorId = "CS8803";
 
     private static readonly MetadataReference[] References =
@@ -72,7 +75,8 @@ internal sealed class SubmissionCompiler(GradeRequest request)
 
     private CompiledWork LoadClasses(ClassCopy copy, List<string> names)
     {
-        var project = copy.Cells.Count == 0 ? new StudentProject(copy.File, request.Files, GradedLabs.Library) : null;
+        var isInCodeFile = copy.Cells.Count == 0;
+        var project = isInCodeFile ? new StudentProject(copy.File, request.Files, GradedLabs.Library) : null;
         var candidates = project is null ? [CreateCellSources(copy.Cells)] : ListCandidateSources(copy.File, project);
         var mainClass = names[0];
 
@@ -256,7 +260,10 @@ internal sealed class SubmissionCompiler(GradeRequest request)
             .FirstOrDefault(node => node is UsingDirectiveSyntax or ExternAliasDirectiveSyntax or AttributeListSyntax);
     }
 
-    /// <summary>The last cell that declares a class counts, or the nearest file.</summary>
+    /// <summary>
+    /// Each class's declaration. Of several, the one in the last cell counts; in a project, the one
+    /// nearest to the main file.
+    /// </summary>
     private static List<ClassDeclarationSyntax> FindGradedClasses(
         List<CSharpCompilation> chain, List<string> names)
     {

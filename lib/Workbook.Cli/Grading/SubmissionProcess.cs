@@ -47,12 +47,14 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         _request = request;
         _process = Process.Start(sandbox.CreateStartInfo(options))!;
         _reports = new BufferedStream(_process.StandardOutput.BaseStream);
+        // Only a crash message is wanted from standard error, so all other text is dropped.
         _errors = new NativeOutput(_process.StandardError.BaseStream, Guid.NewGuid().ToString(), _ => { });
         _limits = new RunLimits(() => ProcessTree.Of(_process), options, stop);
+        // RunLimits is made for notebooks. To it, the whole process is one long cell.
         _limitExceeded = _limits.BeginCell();
     }
 
-    /// <summary>Tests one copy. Whatever it does, there is a result.</summary>
+    /// <summary>Tests one copy of the graded class. Even a crash gives a result.</summary>
     /// <param name="request">The submission, and the copy's number.</param>
     /// <param name="scoreToBeat">The tests stop when no more than this many can pass.</param>
     /// <param name="sandbox">Starts the process.</param>
@@ -195,7 +197,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     {
         _limits.Stop.ThrowIfCancellationRequested();
         if (!_limitExceeded.IsCancellationRequested) return;
-        throw _limits.GetLimitError()?.Name == "ProgramLimit"
+        throw _limits.GetLimitError()?.Name == RunLimits.ProgramLimitError
             ? new SubmissionException($"The submission was stopped {phase}: it started too many programs.")
             : CreateMemoryError(phase);
     }
@@ -214,8 +216,9 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         var cause = ProcessDeath.Explain(lastReport: null, exitCode, lastOutput);
         return cause.Name switch
         {
-            "OutOfMemory" => CreateMemoryError(phase),
-            "StackOverflow" or "Crash" => new($"The submission crashed {phase}: {Uncapitalize(cause.Message)}"),
+            ProcessDeath.OutOfMemoryError => CreateMemoryError(phase),
+            ProcessDeath.StackOverflowError or ProcessDeath.CrashError =>
+                new($"The submission crashed {phase}: {Uncapitalize(cause.Message)}"),
             _ => new($"The submission's process ended {phase}, before the tests were over."),
         };
 

@@ -29,7 +29,8 @@ internal static class SubmissionProgram
         // A failed Debug.Assert would end the process. In a notebook, it does nothing.
         System.Diagnostics.Trace.Listeners.Clear();
         ExitWhenGraderExits(input);
-        // The lab would catch this exception, and blame whichever server happened to allocate last.
+        // A full heap ends the process at once. Otherwise the lab would catch the exception, and
+        // blame whichever server happened to allocate last.
         AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
         {
             if (thrown.Exception is OutOfMemoryException) Environment.Exit(OutOfMemoryExitCode);

@@ -9,7 +9,7 @@ namespace Workbook.Cli.Tool;
 internal static class InstalledTool
 {
     /// <summary>Whether this program came from the tool's package, and not from a build.</summary>
-    internal static bool IsRunning => File.Exists(Path.Combine(AppContext.BaseDirectory, "DotnetToolSettings.xml"));
+    internal static bool IsThisProcess => File.Exists(Path.Combine(AppContext.BaseDirectory, "DotnetToolSettings.xml"));
 
     /// <summary>
     /// The file <c>workbook</c> that has started this program; null if <c>dotnet</c> has. It keeps
@@ -42,7 +42,7 @@ internal static class InstalledTool
     /// </summary>
     internal static Command RequireClone(Command command)
     {
-        if (!IsRunning) return command;
+        if (!IsThisProcess) return command;
         var refusal = new Command(command.Name, "Needs a clone of the workbook's repository.")
         {
             TreatUnmatchedTokensAsErrors = false,
