@@ -45,6 +45,7 @@ internal static partial class BriefErrors
     {
         known = known.ToUpperInvariant();
         written = written.ToUpperInvariant();
+        // Very short words would resemble almost any name, so the rules are stricter for them.
         if (written.Length < 3) return known == written;
         if (written.Length > 3 && known.Contains(written, StringComparison.Ordinal)) return true;
 
@@ -63,6 +64,10 @@ internal static partial class BriefErrors
         return isOneLetter || isSwap;
     }
 
+    /// <summary>
+    /// A cell's class or a common namespace before a type's name, which only makes a message
+    /// longer.
+    /// </summary>
     [GeneratedRegex(
         @"(?<=['<( ])(?<!using )(Submission#\d+\.|Workbook\.\w+\.|System\.(Collections\.Generic|Threading\.Tasks)\.)")]
     private static partial Regex QualifierPattern();

@@ -31,7 +31,7 @@ internal sealed class CellHelp(CellEngine engine)
     /// <summary>Answers with JSON.</summary>
     /// <param name="json">
     /// The question: its kind, the code of all cells up to the edited one, and a position in that
-    /// cell or in the last list of offers.
+    /// cell. For "offer", the position is an index into the last list of completions.
     /// </param>
     internal string Answer(string json)
     {
@@ -82,6 +82,7 @@ internal sealed class CellHelp(CellEngine engine)
     {
         ["from"] = problem.Location.SourceSpan.Start,
         ["to"] = problem.Location.SourceSpan.End,
+        // The editor calls a warning a doubt.
         ["isDoubt"] = problem.Severity != DiagnosticSeverity.Error,
         ["words"] = BriefErrors.Of(model.Compilation, problem),
     };
@@ -97,6 +98,7 @@ internal sealed class CellHelp(CellEngine engine)
 
         return new JsonObject
         {
+            // "Heads" are whole signatures, which are offered after `override`.
             ["areHeads"] = overrides is not null,
             ["names"] = string.Join('\n', _lastCompletions.Select(completion => completion.Name)),
             ["colors"] = string.Concat(_lastCompletions.Select(ColorOf)),
@@ -191,6 +193,7 @@ internal sealed class CellHelp(CellEngine engine)
         }
 
         var editedSource = sources[^1];
+        // The last compilation can be reused only if it continues from the same earlier cell.
         var cached = _editedCell?.Previous == LastValidCell ? _editedCell : null;
         if (cached is not null && cached.Source == editedSource) return cached.Model;
 

@@ -28,7 +28,10 @@ public static partial class CellLine
     /// <summary>A loop reads the clock once in so many iterations.</summary>
     private const int IterationsPerClockCheck = 256;
 
-    /// <summary>Time alone proves nothing, because the machine may be busy or asleep.</summary>
+    /// <summary>
+    /// A loop counts as endless only after this many clock checks within one event. A timeout alone
+    /// is not enough, because the machine may have been busy or asleep.
+    /// </summary>
     private const int MinClockChecks = 40;
 
     private const string EndlessLoopMessage = "This loop does not end, and virtual time stands still meanwhile. "
@@ -48,7 +51,8 @@ public static partial class CellLine
     private static int _clockChecks;
 
     /// <summary>
-    /// Whether a replay wants to know the lines that run. Each statement asks, so it is a field.
+    /// Whether a replay wants to know the lines that run. Every traced statement reads this, so it
+    /// is a field, which is faster than a property.
     /// </summary>
 #pragma warning disable CA2211
     public static bool IsWatched;
@@ -96,13 +100,22 @@ public static partial class CellLine
         throw new InsufficientExecutionStackException(TooDeepMessage);
     }
 
-    /// <summary>An exception leaves a function. The innermost function names the place.</summary>
-    /// <returns>Whether this line is part of an endless recursion: the stack is full, and has the
-    /// line twice. The innermost function may be an innocent one.</returns>
+    /// <summary>
+    /// The exception filter of every traced function. It records the line of the innermost one.
+    /// </summary>
+    /// <returns>
+    /// Whether this line is part of an endless recursion, because it occurs twice on a full stack.
+    /// The function in which the stack filled up need not be recursive itself.
+    /// </returns>
     public static bool FilterException(Exception exception, int cell, int line)
     {
         if (exception.Data.Contains(PlaceKey)) return false;
-        if (exception is InsufficientExecutionStackException) return !LinesOnFullStack.Add((cell, line));
+        if (exception is InsufficientExecutionStackException)
+        {
+            var isFirstOccurrence = LinesOnFullStack.Add((cell, line));
+            return !isFirstOccurrence;
+        }
+
         RecordPlace(exception, cell, line);
         return false;
     }

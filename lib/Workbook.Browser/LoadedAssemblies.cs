@@ -27,7 +27,8 @@ internal sealed class LoadedAssemblies
     internal int ArrivalCount { get; private set; }
 
     /// <summary>
-    /// Keeps a part of this program until it is used. By then, the rest of its pack is here, too.
+    /// Keeps an assembly of this program, to load it on first use. By then, the other assemblies of
+    /// the same download (its pack) have arrived, too.
     /// </summary>
     internal void Add(string name, byte[] image)
     {
@@ -47,8 +48,8 @@ internal sealed class LoadedAssemblies
     internal Assembly? Find(string name) => _assembliesByName.GetValueOrDefault(name);
 
     /// <summary>
-    /// Any assembly that is here. The compiler asks for all that the library refers to, which is no
-    /// reason to fetch them.
+    /// Finds an assembly without reporting it as missing. The compiler asks for every assembly that
+    /// the library refers to, and a report would make the page download them all.
     /// </summary>
     /// <returns>Null if its pack has not arrived, or the trimmer has removed it.</returns>
     internal Assembly? FindForCompiler(string name)

@@ -29,6 +29,8 @@ internal sealed class TracedCell
         _model = cell.GetSemanticModel(cell.SyntaxTrees.Single());
         _source = _model.SyntaxTree.ToString();
         _cellNumber = number;
+        // The filter records the line and returns false, so the exception passes on. Only in an
+        // endless recursion does it return true, and then the handler replaces the exception.
         var filter = $"{Tracer}.{nameof(CellLine.FilterException)}(__thrown,{number},{LineVariable})";
         var handler = $"throw {Tracer}.{nameof(CellLine.CreateRecursionException)}({number},{LineVariable});";
         _epilogue = "}catch(global::System.Exception __thrown)when(" + filter + "){" + handler + "}}";
@@ -50,6 +52,7 @@ internal sealed class TracedCell
             rewriter.Visit(member, tracksLine: false);
         }
 
+        // Inserting nothing at the end copies the rest of the source.
         rewriter.Insert(rewriter._source.Length, "");
         return rewriter._output.ToString();
     }
@@ -64,10 +67,9 @@ internal sealed class TracedCell
             case ArrowExpressionClauseSyntax arrow:
                 VisitArrow(arrow);
                 break;
-            case ParenthesizedLambdaExpressionSyntax { ExpressionBody: { } body } lambda
-                when ReturnsValue(lambda) is { } hasValue:
+            case ParenthesizedLambdaExpressionSyntax { ExpressionBody: { } body } lambda when ShouldTrace(lambda):
                 Insert(body.SpanStart, BuildPrologue(body));
-                VisitResult(body, hasValue);
+                VisitResult(body, ReturnsValue(lambda));
                 Insert(body.Span.End, ";" + _epilogue);
                 break;
             case StatementSyntax statement when tracksLine:
@@ -86,7 +88,8 @@ internal sealed class TracedCell
 
     private void VisitBody(BlockSyntax body)
     {
-        // C# allows no `yield` inside a `try` that has a `catch`. The caller's line is named.
+        // C# allows no `yield` inside a `try` that has a `catch`. So an iterator gets no filter,
+        // and its exceptions are reported at the caller's line.
         var canCatch = !body.DescendantNodes(node => !IsFunction(node)).OfType<YieldStatementSyntax>().Any();
         Insert(body.SpanStart, canCatch ? BuildPrologue(body.Parent!) : "{" + CheckStackCall);
         VisitChildren(body, canCatch);
@@ -127,22 +130,39 @@ internal sealed class TracedCell
     }
 
     /// <summary>
-    /// Timers, properties and planned steps are lambdas without parameters, and no traced function
-    /// knows their lines. Other short lambdas are left alone, because asking for types takes time.
+    /// Whether to trace a lambda whose body is an expression. Finding its return type is slow, so
+    /// only callbacks without parameters are traced, such as timers and invariants. The simulator
+    /// calls those, so no traced caller could report a line for them.
     /// </summary>
-    /// <returns>Whether the lambda returns a value; null if it is left alone.</returns>
-    private bool? ReturnsValue(ParenthesizedLambdaExpressionSyntax lambda)
+    private bool ShouldTrace(ParenthesizedLambdaExpressionSyntax lambda)
     {
-        if (lambda.ParameterList.Parameters.Count > 0) return null;
-        var argumentList = lambda.Parent?.Parent;
-        var method = GetCalledMember(argumentList?.Parent)?.Name.Identifier.Text;
-        var isProperty = method is "Always" or "Eventually" or "Sometimes" or "WaitFor" or "RunUntil";
-        if (isProperty && lambda.Ancestors().Any(IsExploration)) return true;
+        if (lambda.ParameterList.Parameters.Count > 0) return false;
+        if (IsConditionInExploration(lambda)) return true;
+
         var isInClass = lambda.FirstAncestorOrSelf<TypeDeclarationSyntax>() is not null;
-        if (!isInClass && method is not ("At" or "When" or "Always" or "Eventually")) return null;
-        if (_model.GetSymbolInfo(lambda).Symbol is not IMethodSymbol action) return null;
-        var returnsPlainTask = action.IsAsync && action.ReturnType is INamedTypeSymbol { Arity: 0 };
-        return !action.ReturnsVoid && !returnsPlainTask;
+        var isSimulatorCallback = FindReceivingMethod(lambda) is "At" or "When" or "Always" or "Eventually";
+        return (isInClass || isSimulatorCallback) && _model.GetSymbolInfo(lambda).Symbol is IMethodSymbol;
+    }
+
+    private bool ReturnsValue(ParenthesizedLambdaExpressionSyntax lambda)
+    {
+        if (IsConditionInExploration(lambda)) return true;
+
+        var function = (IMethodSymbol)_model.GetSymbolInfo(lambda).Symbol!;
+        var returnsPlainTask = function.IsAsync && function.ReturnType is INamedTypeSymbol { Arity: 0 };
+        return !function.ReturnsVoid && !returnsPlainTask;
+    }
+
+    /// <summary>Such a lambda always returns a value, so the compiler need not be asked.</summary>
+    private static bool IsConditionInExploration(SyntaxNode lambda) =>
+        FindReceivingMethod(lambda) is "Always" or "Eventually" or "Sometimes" or "WaitFor" or "RunUntil"
+        && lambda.Ancestors().Any(IsExploration);
+
+    /// <summary>The name of the method to which the lambda is passed; or null.</summary>
+    private static string? FindReceivingMethod(SyntaxNode lambda)
+    {
+        var argumentList = lambda.Parent?.Parent;
+        return GetCalledMember(argumentList?.Parent)?.Name.Identifier.Text;
     }
 
     private static bool IsExploration(SyntaxNode node) =>
