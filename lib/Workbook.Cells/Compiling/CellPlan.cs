@@ -35,8 +35,8 @@ internal sealed class CellPlan
             earlier?._cells.Find(cell => cell.SyntaxTree.ToString() == source)
             ?? CSharpSyntaxTree.ParseText(source, ParseOptions).GetCompilationUnitRoot();
 
-        // A cell with a package counts only with the names that it declares. So only the cells that
-        // use its results depend on the package.
+        // For a cell that asks for a package, the names that it merely uses are ignored. Otherwise,
+        // all later cells that use one of those names would depend on the package, too.
         HashSet<string> FindSharedNames(CompilationUnitSyntax cell)
         {
             var names = ListDeclaredNames(cell).ToHashSet();
@@ -117,8 +117,8 @@ internal sealed class CellPlan
     }
 
     /// <summary>
-    /// The chart packages are a large download, so only a cell that draws needs their usings. For
-    /// each such line that it lacks, it needs the first cell that has the line.
+    /// The earlier cells whose <c>using</c> lines this cell needs to draw a chart. Cells without a
+    /// chart skip those lines, because the chart packages are a large download.
     /// </summary>
     private IEnumerable<int> FindCellsWithChartUsings(int number)
     {

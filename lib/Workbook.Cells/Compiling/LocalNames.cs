@@ -14,7 +14,7 @@ internal static class LocalNames
         MemberAccessExpressionSyntax access when access.Name == name => true,
         QualifiedNameSyntax qualified when qualified.Right == name => true,
         MemberBindingExpressionSyntax or NameColonSyntax => true,
-        // Types begin with a capital letter, and a variable or a member does not always hide one.
+        // A capitalized name may mean another cell's type, even if a variable has the same name.
         _ when name.IsMissing || char.IsUpper(name.Identifier.ValueText[0]) => false,
         _ => name.AncestorsAndSelf().SelectMany(ListVariablesInScope)
             .Any(local => local.ValueText == name.Identifier.ValueText),

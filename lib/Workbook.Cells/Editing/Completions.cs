@@ -45,7 +45,10 @@ internal sealed class Completions(SemanticModel model)
         .OrderBy(completion => RankOf(completion.Symbol))
         .ThenBy(completion => completion.Name, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Whether the reader chooses the word: a comment, a string or a new name.</summary>
+    /// <summary>
+    /// Whether no completion makes sense here, as in a comment, a string or a name that is being
+    /// declared.
+    /// </summary>
     internal bool IsFreeText(int position)
     {
         if (position == 0) return false;
@@ -198,6 +201,7 @@ internal sealed class Completions(SemanticModel model)
         { Name: "Equals" or "GetHashCode" or "ToString" or "Deconstruct" } => 5,
         INamespaceSymbol => 4,
         INamedTypeSymbol type when type.ContainingAssembly.Name.StartsWith("System", StringComparison.Ordinal) => 3,
+        // A completion without a symbol is a keyword.
         null or INamedTypeSymbol or IMethodSymbol { MethodKind: MethodKind.ReducedExtension } => 2,
         _ => 1,
     };

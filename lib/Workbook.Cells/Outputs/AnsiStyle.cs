@@ -131,14 +131,17 @@ internal sealed record AnsiColor(string? Name, string? Rgb)
         if (index < FirstCubeIndex) return FromBasicIndex(index);
         if (index >= FirstGrayIndex)
         {
+            // xterm's grays are 8, 18, …, 238.
             var gray = 8 + 10 * (index - FirstGrayIndex);
             return FromRgb(gray, gray, gray);
         }
 
+        // Red, green and blue are the three digits of this number in base 6.
         var cube = index - FirstCubeIndex;
         return FromRgb(IntensityOf(cube / 36), IntensityOf(cube / 6 % 6), IntensityOf(cube % 6));
     }
 
+    /// <summary>xterm's six levels of a color are 0, 95, 135, 175, 215 and 255.</summary>
     private static int IntensityOf(int step) => step == 0 ? 0 : 55 + 40 * step;
 
     private static AnsiColor FromRgb(int red, int green, int blue) =>

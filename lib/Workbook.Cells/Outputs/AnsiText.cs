@@ -99,6 +99,7 @@ internal static class AnsiText
     {
         for (; position < line.Length; position++)
         {
+            // The command ends with a bell, or with the two characters ESC and backslash.
             if (line[position] == Bell) return position + 1;
             if (line[position] == Escape) return Math.Min(position + 2, line.Length);
         }

@@ -48,6 +48,7 @@ internal static class OutputHtml
     private static string RenderMarkup(MarkupOutput output)
     {
         if (output.Rows <= MaxUnfoldedLines) return $"""<div class="output rich {output.Kind}">{output.Html}</div>""";
+        // The header row does not count.
         var rowCount = (output.Rows - 1).ToString("N0", CultureInfo.InvariantCulture);
         return $"""
             <div class="output rich {output.Kind} tall">{output.Html}</div>

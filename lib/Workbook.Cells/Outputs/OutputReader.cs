@@ -61,7 +61,7 @@ internal sealed partial class OutputReader(
     }
 
     /// <summary>
-    /// The library links to its files, as a notebook does. A site has a page for each.
+    /// Turns the library's links to source files into links to the site's pages for those files.
     /// </summary>
     private static string WithSourcePages(string html) => SourceLinkPattern().Replace(html, "href=\"source/$1.html#");
 

@@ -21,7 +21,10 @@ internal static class ValueForms
     private const string PlainMimeType = PlainTextFormatter.MimeType;
     private const string TooDeepReason = "the value contains itself, or is nested too deeply";
 
-    /// <summary>A table writes its summaries apart, so they need limits, too.</summary>
+    /// <summary>
+    /// The HTML formatter writes the one-line summary of a nested list to a writer of its own,
+    /// which has no limit. This registers a summary formatter with a limit.
+    /// </summary>
     static ValueForms()
     {
         const string summary = PlainTextSummaryFormatter.MimeType;
@@ -57,7 +60,8 @@ internal static class ValueForms
         {
             var isFigure = HasOwnFormatter(value, type);
             var form = FormatWithLimit(MaxLengthOf(type, isFigure), context => value.FormatTo(context, type));
-            // A table around a giant text is no better than that text.
+            // A huge form may be only a table around a huge text. So the form is left out if the
+            // value's plain text exceeds its limit.
             var isGiant = form.WhyCut is null && form.Text.Length > MaxTextLength;
             if (isGiant && !isFigure && value is not IHtmlContent)
                 form = form with { WhyCut = TryFormatPlainText(value)?.WhyCut };
@@ -152,6 +156,9 @@ internal static class ValueForms
     private static bool IsCut(Exception error) => error is CutException
         || (error is InsufficientExecutionStackException && error.TargetSite?.DeclaringType == typeof(RuntimeHelpers));
 
+    /// <summary>
+    /// A value's text in one MIME type. <c>WhyCut</c> is null if the text is complete.
+    /// </summary>
     private sealed record Form(string Text, string? WhyCut)
     {
         internal string TextWithNotice => WhyCut is null ? Text : $"{Text}\n… The rest is cut: {WhyCut}.";
@@ -161,7 +168,10 @@ internal static class ValueForms
 
     private sealed class LimitedWriter(int limit) : TextWriter(CultureInfo.InvariantCulture)
     {
-        /// <summary>The formatters limit the depth of objects, but not of lists.</summary>
+        /// <summary>
+        /// The formatters' recursion limit stops nested objects, but not nested lists. This writer
+        /// stops those when they are this many levels beyond that limit.
+        /// </summary>
         private const int ExtraDepth = 50;
 
         private readonly StringBuilder _text = new();

@@ -154,9 +154,11 @@ internal static partial class CellErrors
 
     private static bool IsCellEntryPoint(string method) => method is "<Initialize>" or "<Factory>" or ".ctor";
 
+    /// <summary>Finds <c>Run</c> in the compiler's <c>&lt;Run&gt;d__3</c>.</summary>
     [GeneratedRegex(@"^<(<?[^<>]*>?)>[a-z]__")]
     private static partial Regex GeneratedNamePattern();
 
+    /// <summary>Finds <c>Inner</c> in the compiler's <c>&lt;Run&gt;g__Inner|0_0</c>.</summary>
     [GeneratedRegex(@"^<.*>g__([^|]+)\|")]
     private static partial Regex LocalFunctionPattern();
 

@@ -12,7 +12,11 @@ public sealed class CellResult(object? result) : FormattedValue(PlainTextFormatt
 {
     internal object? Result => result;
 
-    /// <summary>The cell with so many of its final values wrapped, on the same lines.</summary>
+    /// <summary>
+    /// The cell's text, with the first <paramref name="count"/> candidates for its final value
+    /// wrapped in this class. The count lets the caller leave out a last expression of type
+    /// <c>void</c>. No line moves.
+    /// </summary>
     internal static string Wrap(SyntaxTree cell, int count)
     {
         var changes = FinalValue.FindCandidates(cell).Take(count)

@@ -8,14 +8,19 @@ namespace Workbook.Cells;
 /// </summary>
 internal static class CurrentSink
 {
+    /// <summary>
+    /// The sink of the cell that started the running code. The callback runs whenever this value
+    /// changes on a thread.
+    /// </summary>
     private static readonly AsyncLocal<ICellSink?> StartingCellSink = new(change =>
     {
         if (SynchronizationContext.Current is null) _drivingCellSink = change.CurrentValue;
     });
 
     /// <summary>
-    /// A simulation is no background work. It resumes its nodes through a synchronization context,
-    /// and they belong to the cell that drives it now, whichever cell started them.
+    /// This thread's last sink outside a simulation, which belongs to the cell that now runs the
+    /// simulation. Nodes print to that cell, whichever cell created them. Their code is recognized
+    /// by the synchronization context that a simulation sets.
     /// </summary>
     [ThreadStatic]
     private static ICellSink? _drivingCellSink;

@@ -18,7 +18,10 @@ public static class Interruption
         $"global::{typeof(CellLoops).FullName}.{nameof(CellLoops.CountIteration)}();";
     private static readonly string SuspendChecksClause = $"using({ClassName}.{nameof(SuspendChecks)}())";
 
-    /// <summary>Checks and passes a value on. A method would fail on a dynamic null.</summary>
+    /// <summary>
+    /// A switch expression that checks for an interrupt and then yields its operand. A method call
+    /// in its place would fail if the operand were a <c>dynamic</c> null.
+    /// </summary>
     private static readonly string CheckingSwitch =
         $" switch{{var __value when {ClassName}.{nameof(Check)}()=>__value}}";
 
@@ -44,7 +47,9 @@ public static class Interruption
         return suspension;
     }
 
-    /// <summary>Whether a check has thrown this. That is no error of a timer or a thread.</summary>
+    /// <summary>
+    /// Whether <see cref="Check"/> threw the exception, which then is no real error.
+    /// </summary>
     internal static bool IsInterrupt(Exception thrown) => thrown.GetBaseException() is InterruptedException;
 
     /// <summary>Makes the caller, and all tasks that it starts, obey an interrupt.</summary>

@@ -59,6 +59,7 @@ public static class Recursion
         List<string> reached = [from];
         for (var next = 0; next < reached.Count; next++)
         {
+            // Only a callee that makes calls itself can be part of a cycle.
             var newCallers = calleesByCaller[reached[next]].Where(calleesByCaller.Contains).Except(reached).ToList();
             reached.AddRange(newCallers);
         }
@@ -90,7 +91,10 @@ public static class Recursion
         _ => null,
     };
 
-    /// <summary>An exception would take minutes to pass through thousands of awaits.</summary>
+    /// <summary>
+    /// Async functions get no check, because its exception would take minutes to pass through
+    /// thousands of awaits.
+    /// </summary>
     private static bool IsAsync(SyntaxNode function) =>
         function.ChildTokens().Any(token => token.IsKind(SyntaxKind.AsyncKeyword));
 
