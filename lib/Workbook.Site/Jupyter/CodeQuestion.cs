@@ -3,7 +3,7 @@ using Workbook.Site.Running;
 
 namespace Workbook.Site.Jupyter;
 
-/// <summary>An editor's question about the code at its cursor, and the three replies.</summary>
+/// <summary>Answers an editor's request to complete, explain or check some code.</summary>
 internal sealed class CodeQuestion(KernelNotebook notebook, JsonObject request)
 {
     private readonly string _code = (string?)request["code"] ?? "";
@@ -46,7 +46,7 @@ internal sealed class CodeQuestion(KernelNotebook notebook, JsonObject request)
     }
 
     internal async Task<JsonObject> IsCompleteAsync() =>
-        await notebook.AskAsync<CodeJudged>(new JudgeCode(_code)) switch
+        await notebook.AskAsync<CompletenessChecked>(new CheckCompleteness(_code)) switch
         {
             null => new() { ["status"] = "unknown" },
             { IsComplete: false } => new() { ["status"] = "incomplete", ["indent"] = "" },

@@ -18,7 +18,8 @@ internal static class EditorFigures
         var html = forms.GetValueOrDefault(HtmlMimeType, "");
         // The library's figures bring their own loader.
         if (html.Contains("window.workbookPlotly ??=", StringComparison.Ordinal)) return forms;
-        // A cell's HTML may wait for this promise. Other libraries hand over only JSON.
+        // A cell's own HTML may await window.workbookPlotly, which the loader defines. Other
+        // libraries give only the figure's JSON, so they need all of the HTML.
         if (html.Contains("window.workbookPlotly", StringComparison.Ordinal))
             html = $"<script>{FigureHtml.LoaderScript}</script>{html}";
         else if (forms.TryGetValue(PlotlyMimeType, out var json) && PlotlyJson.Read(json) is { } figure)
@@ -26,7 +27,8 @@ internal static class EditorFigures
         else
             return forms;
 
-        // An editor that can draw the JSON would prefer it, and ignore its own theme.
+        // Remove the JSON form. An editor would prefer it to our HTML, and the figure would then
+        // ignore the editor's theme.
         return new(forms.Where(form => form.Key != PlotlyMimeType)) { [HtmlMimeType] = html };
     }
 }

@@ -18,7 +18,8 @@ internal sealed class KernelInput(Send send, MessageFormat format)
     /// <summary>Replaces any open question. The line is null for the end of the input.</summary>
     internal Task<string?> AskAsync(JupyterRequest cell, string prompt)
     {
-        // A front end has the same name on both channels, so the cell's route leads to it.
+        // A front end has the same identity on the shell and stdin channels. So the route by which
+        // its cell came also works for this request.
         var frames = format.Write(
             cell.Route, "input_request", cell, new() { ["prompt"] = prompt, ["password"] = false });
         var header = frames[^MessageFormat.JsonFrameCount];

@@ -28,7 +28,7 @@ internal static class AssemblyFiles
 
     /// <summary>
     /// The names of the assemblies that cells can use without <c>#r</c>. Cells see their
-    /// dependencies, too. This program is not among them, because it would bring its own engine.
+    /// dependencies, too. This program is left out, or cells would see its Workbook.Engine.
     /// </summary>
     internal static IEnumerable<string> ForCells => typeof(AssemblyFiles).Assembly.GetReferencedAssemblies()
         .Select(assembly => assembly.Name!).Where(name => OwnFilesByName.ContainsKey(name) && !IsKernelAssembly(name));
@@ -61,7 +61,10 @@ internal static class AssemblyFiles
         /// <summary>Roslyn's alias for an assembly that only other assemblies have named.</summary>
         private const string ImplicitAlias = "<implicit>";
 
-        /// <summary>The program's own copy may be older than the one beside the library.</summary>
+        /// <summary>
+        /// The engine is never taken from this program's files, because that copy may be older than
+        /// the one beside the library.
+        /// </summary>
         private const string EngineName = "Workbook.Engine";
 
         public override bool ResolveMissingAssemblies => true;

@@ -26,7 +26,10 @@ internal static class CellTag
     /// <summary>A question that the reader answers before the page shows what happens.</summary>
     internal const string Prediction = "prediction";
 
-    /// <summary>Practice shows this cell with the next question, not the cell above it.</summary>
+    /// <summary>
+    /// The practice page shows this cell as the context of the next question. Without the tag, it
+    /// shows the cell above the question.
+    /// </summary>
     internal const string Context = "context";
 
     /// <summary>A cell that uses packages from outside.</summary>
@@ -70,7 +73,10 @@ internal static class CellTag
     /// </summary>
     internal const string OwnFile = "own-file";
 
-    /// <summary>The first line of a solution's code. Editors show no tags, and send none.</summary>
+    /// <summary>
+    /// The first line of a solution's code. Editors neither show tags nor send them to the kernel,
+    /// so both readers and the kernel recognize a solution by this line.
+    /// </summary>
     internal const string SolutionLine = "// Solution";
 
     /// <summary>The tags whose code an editor should fold.</summary>

@@ -30,7 +30,9 @@ internal sealed partial class ChoiceOrder
 
         if (prediction.Answer is { } answer)
         {
-            // Chance alone would give some notebook five answers in the same place.
+            // By chance, a notebook could get many right answers at the same position. So rotate
+            // the choices until the answer's position was used at most once more than the rarest
+            // one.
             var minAnswerCount = Enumerable.Range(0, order.Count).Min(CountAnswersAt);
             while (!isNumeric && CountAnswersAt(order.IndexOf(answer)) > minAnswerCount + 1)
                 order = RotateLeft(order);

@@ -11,7 +11,10 @@ internal static partial class KernelSecret
 {
     private const string Prefix = "workbook-secret-";
 
-    /// <summary>A file's bytes as they may be published. Latin-1 keeps every other byte.</summary>
+    /// <summary>
+    /// A file's bytes without any secret. Latin-1 maps each byte to one character and back, so the
+    /// rest of the file stays intact in any encoding.
+    /// </summary>
     internal static byte[] RemoveFrom(byte[] file)
     {
         if (file.AsSpan().IndexOf(Encoding.Latin1.GetBytes(Prefix)) < 0) return file;

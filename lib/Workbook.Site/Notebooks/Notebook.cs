@@ -71,7 +71,10 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     /// <summary>Whether editors should fold the code: a tag says so, or it only sets up.</summary>
     internal bool IsCodeFolded => HasTag(CellTag.FoldingCode) || SetupLines.IsOnlySetup(Source);
 
-    /// <summary>The code for the kernel. A language in the metadata becomes a line.</summary>
+    /// <summary>
+    /// The code for the kernel. If only the metadata names a language, a first line such as
+    /// <c>#!html</c> is added.
+    /// </summary>
     internal string Submission => Language is null || Source.TrimStart().StartsWith("#!", StringComparison.Ordinal)
         ? CellLanguage.RemoveCSharpMagic(Source)
         : $"#!{Language}\n{Source}";
@@ -81,6 +84,7 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     {
         get
         {
+            // Besides C# (null), the kernel runs the magic commands #!html and #!value.
             if (Language is not (null or "html" or "value"))
             {
                 var title = CellLanguage.TitleOf(Language) ?? $"“{Language}”";

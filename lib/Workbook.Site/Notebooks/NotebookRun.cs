@@ -49,7 +49,10 @@ public sealed record CellRun(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateOnly? RecordedOn { get; init; }
 
-    /// <summary>A check's outputs when its protocol lacks the key line; or null.</summary>
+    /// <summary>
+    /// For the check of a <see cref="ProtocolSection"/>: its outputs when the protocol runs without
+    /// the line marked <c>// the key line</c>. Otherwise null.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CellOutput>? WithoutKeyLine { get; init; }
 }

@@ -32,11 +32,12 @@ internal sealed partial record OutsideCell(Cell Cell, IReadOnlyList<string> Serv
         return outsideCells;
     }
 
-    /// <summary>The notebook with only these cells, and the cells that they use.</summary>
+    /// <summary>The notebook with only its outside cells, and the cells that they use.</summary>
     public static Notebook CreateExcerpt(Notebook notebook)
     {
         var cells = notebook.ListCellsToRun();
-        // A plan ignores what a cell with a package uses, so this one must not see the packages.
+        // CellPlan ignores the names that a cell uses if the cell asks for a package. We need those
+        // dependencies, so the package lines are removed first.
         var plan = new CellPlan(cells.Select(cell => PackagePattern().Replace(cell.Source, "")));
         var needed = FindAll(notebook).Select(outside => cells.IndexOf(outside.Cell))
             .SelectMany(number => plan.For(number).Before.Append(number));

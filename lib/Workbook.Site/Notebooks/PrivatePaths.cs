@@ -12,8 +12,9 @@ namespace Workbook.Site.Notebooks;
 public sealed class PrivatePaths
 {
     /// <summary>
-    /// A path does not start within a word, base 64, a web address or a closing tag. It may follow
-    /// an escape of JSON or of the terminal.
+    /// Matches where a path may start: not within a word, base 64, a web address or a closing tag,
+    /// but after <c>file://</c> or an escape of JSON or of the terminal. The group <c>quoted</c>
+    /// captures an opening quote.
     /// </summary>
     private const string PathStart =
         @"(?<=(?<quoted>'|&#39;)?)(?:(?<![\w./~…<+-]|&lt;)|(?<=file:///?|\\[nt]|\\u00\w\w|\e\[[\d;]*m))";
@@ -25,7 +26,11 @@ public sealed class PrivatePaths
     private const string Name =
         $@"(?:{Apostrophe}|(?(quoted)(?!&#39;)[^\n\e/\\'""<>]|[^\s\e/\\'""“”<>&:;,()\[\]]))+";
 
+    /// <summary>
+    /// Keeps <c>/home/al</c> from matching <c>/home/alice</c> or <c>/home/al.old</c>.
+    /// </summary>
     private const string EndOfName = @"(?![\w-]|\.\w)";
+
     private static readonly string Slash = OperatingSystem.IsWindows() ? @"[\\/]+" : "/";
 
     private readonly Regex _repositoryPath;
@@ -79,6 +84,7 @@ public sealed class PrivatePaths
 
     private string HidePersonal(string text)
     {
+        // "<repository>/lib" becomes "lib", and the repository's folder alone becomes ".".
         var withRelativePaths = _repositoryPath.Replace(text, path => path.Groups["slash"].Success ? "" : ".");
         return _personalPath.Replace(withRelativePaths, KeepLastName);
     }

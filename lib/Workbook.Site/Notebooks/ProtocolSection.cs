@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Workbook.Site.Notebooks;
 
-/// <summary>A protocol and its check, from which a page derives switch and skeleton.</summary>
+/// <summary>
+/// A lecture's protocol and the cell that checks it. The page offers two variants: a switch removes
+/// the line marked <c>// the key line</c>, and a skeleton leaves methods for the reader to write.
+/// </summary>
 /// <param name="Protocol">A cell with the tag <c>protocol</c>.</param>
 /// <param name="Check">The next code cell, which calls <c>Play</c>.</param>
 /// <param name="Exercise">The text "Write it yourself" below the check; or null.</param>

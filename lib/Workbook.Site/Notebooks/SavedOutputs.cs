@@ -6,7 +6,10 @@ namespace Workbook.Site.Notebooks;
 /// <summary>Removes the traces of a run that an editor has saved in a notebook's file.</summary>
 internal static class SavedOutputs
 {
-    /// <summary>Bytes. A notebook that is too large to run can still be cleaned.</summary>
+    /// <summary>
+    /// This limit is higher than the one for running, so that a notebook with huge outputs can
+    /// still be cleaned.
+    /// </summary>
     private const long MaxFileBytes = 512 << 20;
 
     /// <summary>
@@ -18,7 +21,7 @@ internal static class SavedOutputs
     internal static bool Remove(string path)
     {
         var text = NotebookFile.Decode(path, NotebookFile.ReadBytes(path, MaxFileBytes));
-        // That format holds no outputs.
+        // A .dib file holds no outputs.
         if (DibFile.IsDib(path)) return false;
         var savedJson = NotebookJson.Parse(path, text);
         var cells = NotebookJson.ReadCells(path, savedJson);

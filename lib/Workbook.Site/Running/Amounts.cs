@@ -11,7 +11,10 @@ public static partial class ByteSize
     private const long GiB = 1L << 30;
     private const long MaxBytes = 1L << 62;
 
-    /// <summary>An amount in the largest unit that fits: <c>4 GiB</c>.</summary>
+    /// <summary>
+    /// An amount such as <c>4 GiB</c>. Small amounts with a fraction use the next smaller unit:
+    /// <c>1,536 MiB</c>.
+    /// </summary>
     public static string Format(long bytes) => bytes switch
     {
         < 10 * KiB => $"{bytes:N0} bytes",

@@ -7,7 +7,10 @@ namespace Workbook.Site.Running;
 /// <summary>A cell's outputs so far, in order. Several threads use it.</summary>
 internal sealed class CellRecord(RunOptions options)
 {
-    /// <summary>The cell's process should reach the limit first, so this one is higher.</summary>
+    /// <summary>
+    /// The cell's process enforces the output limit, too. This record allows a little more, so that
+    /// the process cuts the text first.
+    /// </summary>
     private const int ToleranceBytes = 1024;
 
     private readonly Lock _lock = new();
@@ -135,6 +138,9 @@ internal sealed class CellRecord(RunOptions options)
         _text.Clear();
     }
 
+    /// <summary>
+    /// Whether a notice belongs after the last output, so that no text may join that output.
+    /// </summary>
     private bool IsNoticeHere() =>
         _cutNoticeIndex == _outputs.Count || (_withheld.Values > 0 && _withheldNoticeIndex == _outputs.Count);
 }

@@ -11,7 +11,13 @@ namespace Workbook.Site.Running;
 internal sealed class HostProcess : IAsyncDisposable
 {
     private readonly Process _process;
+
+    /// <summary>
+    /// A unique name. The process's children inherit it in their environment, by which we find
+    /// them.
+    /// </summary>
     private readonly string _mark;
+
     private ProcessTree? _killedTree;
     private readonly MessagePipe<HostRequest, HostReport> _pipe;
     private readonly Channel<HostReport> _reports = Channel.CreateUnbounded<HostReport>();
@@ -51,6 +57,7 @@ internal sealed class HostProcess : IAsyncDisposable
     internal static async Task<HostProcess> StartAsync(
         string folder, RunOptions options, Action<bool, string> print, CancellationToken cancellationToken)
     {
+        // The name is kept short, because it becomes part of a Unix socket's path.
         var name = $"workbook-{Guid.NewGuid():N}"[..24];
         var server = OpenPipe(name);
         Process? process = null;

@@ -23,7 +23,7 @@ internal static class OtherPrograms
             return await command.WithValidation(CommandResultValidation.None)
                 .ExecuteBufferedAsync(Encoding.UTF8, limit.Token);
         }
-        // CliWrap throws the second kind when a killed program takes seconds to end.
+        // CliWrap throws a TimeoutException when a killed program takes seconds to end.
         catch (Exception error) when (error is OperationCanceledException or TimeoutException)
         {
             stop.ThrowIfCancellationRequested();
@@ -37,6 +37,8 @@ internal static class OtherPrograms
     /// </summary>
     internal static Command TieToThisProcess(this Command command)
     {
+        // The script starts the program, and a watcher that reads our pipe (descriptor 3). When the
+        // pipe closes, `end` freezes the program, ends its children in the same way, and kills it.
         const string script = """
             exec 3<&0
             "$@" & child=$!

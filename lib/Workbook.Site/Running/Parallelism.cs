@@ -6,7 +6,7 @@ public static class Parallelism
     /// <summary>Bytes for one process. A lecture's process holds 200 to 400 MB.</summary>
     private const long BytesPerJob = 400L << 20;
 
-    /// <summary>Bytes for the work beside them: layout, and the browser program's build.</summary>
+    /// <summary>Bytes kept free for laying out pages and building the browser program.</summary>
     private const long ReservedBytes = 1200L << 20;
 
     /// <summary>One job per core, or fewer if memory is short right now; at least 1.</summary>

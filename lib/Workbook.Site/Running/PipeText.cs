@@ -21,7 +21,7 @@ internal sealed class PipeText(Stream pipe)
         {
             var byteCount = await pipe.ReadAsync(_bytes);
             var characterCount = _decoder.GetChars(_bytes.AsSpan(0, byteCount), _characters, flush: byteCount == 0);
-            // The bytes may be only the start of a letter.
+            // If the bytes were only the start of a character, read more.
             if (characterCount > 0 || byteCount == 0) return _characters.AsMemory(0, characterCount);
         }
     }

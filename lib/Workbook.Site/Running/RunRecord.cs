@@ -19,7 +19,10 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     /// <summary>A cell's outputs so far.</summary>
     internal CellRecord RecordOf(int index) => _records[index];
 
-    /// <summary>A cell's number in messages, from 1. A copy has its original's number.</summary>
+    /// <summary>
+    /// A cell's number in messages, from 1. A cell that the render has copied (<see
+    /// cref="Cell.CopyOf"/>) has its original's number.
+    /// </summary>
     internal int NumberOf(int index)
     {
         var earlier = cells[index].CopyOf is { } id ? cells.TakeWhile(cell => cell.Id != id) : cells.Take(index);
@@ -66,7 +69,7 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     /// <summary>The cells after one that ended the process are not run.</summary>
     internal void SkipCellsAfter(int index)
     {
-        // No tag excuses the end of the process.
+        // A cell that ends the process fails, even if it has the tag raises-exception.
         _runs[index] = _runs[index] with { Outcome = CellOutcome.Failed };
         for (var laterIndex = index + 1; laterIndex < cells.Count; laterIndex++)
         {

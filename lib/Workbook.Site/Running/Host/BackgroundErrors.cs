@@ -12,14 +12,20 @@ namespace Workbook.Site.Running.Host;
 /// </summary>
 internal sealed class BackgroundErrors
 {
-    /// <summary>A task may still be in use just after its exception, so searches repeat.</summary>
+    /// <summary>
+    /// The number of calls of <see cref="SearchFailedTasks"/> that collect garbage after an
+    /// exception. One may be too few, because a task can still be referenced just after it fails.
+    /// </summary>
     private const int SearchesInEditor = 3;
 
-    /// <summary>The pause after a search grows with the time that the search took.</summary>
+    /// <summary>The pause after a search grows by this multiple of the search's duration.</summary>
     private const int DelayPerSearchTime = 10;
     private static readonly TimeSpan MinDelay = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>Handlers run outside the work's context, so each throw notes its cell.</summary>
+    /// <summary>
+    /// The cell in which each exception was thrown. It is recorded at the throw, because the
+    /// handlers for unhandled exceptions run where the cell is no longer known.
+    /// </summary>
     private readonly ConditionalWeakTable<Exception, CellSink> _sinksByException = [];
 
     private readonly ConcurrentQueue<(CellSink Sink, ErrorOutput Error)> _unobservedErrors = [];
@@ -42,7 +48,8 @@ internal sealed class BackgroundErrors
     internal void KeepSearching()
     {
         var previous = Interlocked.Exchange(ref _searchesPerThrow, SearchesInEditor);
-        if (previous == SearchesInEditor) return;
+        var isAlreadySearching = previous == SearchesInEditor;
+        if (isAlreadySearching) return;
         _ = SearchForeverAsync();
     }
 
@@ -85,9 +92,9 @@ internal sealed class BackgroundErrors
 
     private void RecordThrow(Exception thrown)
     {
-        // A simulation reports the exceptions of its nodes itself. Without memory, a note would
-        // throw again.
+        // A synchronization context means a simulation, which reports its nodes' exceptions itself.
         if (SynchronizationContext.Current is not null || CurrentSink.CallerSink is not CellSink sink) return;
+        // Recording it would need memory, and throw again.
         if (thrown is OutOfMemoryException) return;
         _sinksByException.AddOrUpdate(thrown, sink);
         if (thrown is not OperationCanceledException) _searchesLeft = _searchesPerThrow;
@@ -104,6 +111,7 @@ internal sealed class BackgroundErrors
         }
     }
 
+    /// <summary>Returns whether the exception is handled, so that the process may go on.</summary>
     private bool ReportUncaught(Exception thrown)
     {
         if (Interruption.IsInterrupt(thrown)) return true;

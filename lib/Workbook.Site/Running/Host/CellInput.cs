@@ -37,11 +37,13 @@ internal sealed class CellInput(bool mayAsk, CancellationToken interrupt)
             lock (_lines)
             {
                 if (WhyNoInput is null) ask();
+                // If the cell has ended or is interrupted, Take throws at once.
                 if (mayAsk) return _lines.Take(_cellEnd.Token);
             }
         }
         catch (OperationCanceledException)
         {
+            // An interrupt throws here. A cell that has merely ended gets null.
             Interruption.Check();
         }
 

@@ -15,7 +15,9 @@ internal sealed partial record CellPart(string? Magic, string Text, int Line)
     private static readonly string[] SupportedMagics =
         ["#!time", "#!who", "#!whos", "#!html", "#!value", "#!set", "#!share"];
 
-    /// <summary>The text behind empty lines, so that each line keeps its number.</summary>
+    /// <summary>
+    /// The text with empty lines in front, so that each line keeps its number in the cell.
+    /// </summary>
     internal string Code => new string('\n', Line - 1) + Text;
 
     /// <summary>A magic command's own line.</summary>
@@ -99,7 +101,10 @@ internal sealed partial record CellPart(string? Magic, string Text, int Line)
         return matches.FirstOrDefault(match => root.FindTrivia(match.Groups["name"].Index).IsDirective);
     }
 
-    /// <summary>Two commands take the lines up to the next command. The others have one.</summary>
+    /// <summary>
+    /// A magic command, which is usually one line. <c>#!html</c> and <c>#!value</c> also take the
+    /// lines up to the next command, unless a <c>--from-…</c> option supplies their content.
+    /// </summary>
     [GeneratedRegex(
         @"^[ \t]*((?<name>#!(html|value))(?!\S|.* --from-).*(\n(?!#!).*)*|(?<name>#!\S*|#i\b).*)\n?",
         RegexOptions.Multiline)]

@@ -20,9 +20,9 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
 
     private readonly Lock _lock = new();
     private readonly StringBuilder _buffer = new();
-    private readonly StartNotebook _limits = allSinks.Limits;
+    private readonly long _outputLimitBytes = allSinks.Settings.OutputLimitBytes;
     private readonly DisplayAllowance _allowance =
-        new(allSinks.Limits.DisplayLimit, allSinks.Limits.DisplayLimitBytes);
+        new(allSinks.Settings.DisplayLimit, allSinks.Settings.DisplayLimitBytes);
     private readonly Dictionary<long, long> _bytesByValueId = [];
     private bool _bufferIsError;
     private long _printedBytes;
@@ -33,7 +33,7 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
     private long _reportedWithheldValues;
     private long _errorCount;
 
-    public bool WithPlainText => _limits.WithPlainText;
+    public bool WithPlainText => allSinks.Settings.WithPlainText;
 
     internal CellInput Input => input;
 
@@ -74,12 +74,12 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
         lock (_lock)
         {
             var bytes = Encoding.UTF8.GetByteCount(text);
-            if (_printedBytes + bytes > _limits.OutputLimitBytes)
+            if (_printedBytes + bytes > _outputLimitBytes)
             {
-                var prefix = TakePrefix(text, _limits.OutputLimitBytes - _printedBytes);
+                var prefix = TakePrefix(text, _outputLimitBytes - _printedBytes);
                 _droppedBytes += bytes - Encoding.UTF8.GetByteCount(prefix);
                 text = prefix;
-                _printedBytes = _limits.OutputLimitBytes;
+                _printedBytes = _outputLimitBytes;
             }
             else
             {
@@ -116,7 +116,7 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
             if (!TryAdmitValue(id, data)) return;
 
             var caller = (CellSink)CurrentSink.Value;
-            allSinks.QueueUpdate(new ShownAgain(id, data) { Cell = caller.Cell });
+            allSinks.QueueUpdate(new ValueUpdated(id, data) { Cell = caller.Cell });
         }
     }
 
@@ -133,6 +133,7 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
 
         _withheldBytes += bytes;
         _withheldValues++;
+        // The first report fixes the notice's place in the output. Later totals wait for a flush.
         if (_reportedWithheldValues == 0) ReportWithheld();
         return false;
     }
@@ -141,7 +142,7 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
 
     private void ReportWithheld()
     {
-        Send(new Withheld(_withheldValues, _withheldBytes));
+        Send(new ValuesWithheld(_withheldValues, _withheldBytes));
         _reportedWithheldValues = _withheldValues;
     }
 
@@ -155,7 +156,7 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
 
         if (_droppedBytes != _reportedDroppedBytes)
         {
-            Send(new Dropped(_droppedBytes));
+            Send(new TextDropped(_droppedBytes));
             _reportedDroppedBytes = _droppedBytes;
         }
     }

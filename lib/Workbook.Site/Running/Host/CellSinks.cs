@@ -9,29 +9,31 @@ namespace Workbook.Site.Running.Host;
 /// </summary>
 internal sealed class CellSinks
 {
-    // An editor gets at most so much of a flood of updates. Only a value's latest update waits.
+    // Updates of shown values are throttled to these rates. If a value changes again while its
+    // update waits, only the latest update is sent.
     private const double UpdatesPerSecond = 500;
     private const double UpdateBytesPerSecond = 4 << 20;
     private static readonly TimeSpan SendInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<int, CellSink> _sinksByCellId = [];
-    private readonly Dictionary<long, ShownAgain> _updatesByValueId = [];
+    private readonly Dictionary<long, ValueUpdated> _updatesByValueId = [];
     private readonly Lock _updateLock = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private TimeSpan _updatesDue;
     private long _lastValueId;
 
-    internal CellSinks(Action<HostReport> send, StartNotebook limits)
+    internal CellSinks(Action<HostReport> send, StartNotebook settings)
     {
         Send = send;
-        Limits = limits;
-        // Output can't start a timer itself: a simulation would take that for an escape.
+        Settings = settings;
+        // One loop flushes all output. If printing started a timer instead, a node that prints
+        // would use a real timer, which a simulation reports as an error.
         _ = FlushForeverAsync();
     }
 
     internal Action<HostReport> Send { get; }
 
-    internal StartNotebook Limits { get; }
+    internal StartNotebook Settings { get; }
 
     /// <summary>Makes the sink of a cell that is about to run.</summary>
     internal CellSink Add(RunCell cell, CancellationToken interrupt)
@@ -47,7 +49,7 @@ internal sealed class CellSinks
     /// <summary>A new number for a shown value.</summary>
     internal long CreateValueId() => Interlocked.Increment(ref _lastValueId);
 
-    internal void QueueUpdate(ShownAgain update)
+    internal void QueueUpdate(ValueUpdated update)
     {
         lock (_updateLock)
         {

@@ -15,7 +15,8 @@ internal sealed partial record DraftPart(int? Cell, int Start, string Source)
         foreach (var part in CellPart.Of(source + "\n"))
         {
             if (part.Magic is null) yield return new(cell, blanks.Length, blanks + part.Text);
-            // Only a run finds the variable's type. The compiler allows any use of an unknown type.
+            // These commands declare a variable whose type is known only at run time. Declare it
+            // with a type that does not exist, because the compiler then accepts any use of it.
             var declaresVariable = part.Magic is "#!set" or "#!share";
             if (declaresVariable && SharedVariablePattern().Match(part.Text) is { Success: true } shared)
                 yield return new(Cell: null, Start: 0, $"TypeOfSharedValue {shared.Groups["name"].Value};");
@@ -23,6 +24,10 @@ internal sealed partial record DraftPart(int? Cell, int Start, string Source)
         }
     }
 
+    /// <summary>
+    /// The variable's name: after <c>--name</c> or <c>--as</c>, or else the argument of
+    /// <c>#!share</c>.
+    /// </summary>
     [GeneratedRegex(@"#!.*--(name|as) +\x22?(?<name>\w+)|#!share( +--\S+ +\S+)* +(?<name>\w+)")]
     private static partial Regex SharedVariablePattern();
 }

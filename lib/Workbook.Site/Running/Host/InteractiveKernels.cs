@@ -25,7 +25,7 @@ internal sealed partial class InteractiveKernels
     /// </summary>
     internal InteractiveKernels() => ConsoleOutput.Subscribe(_ => Disposable.Empty);
 
-    /// <summary>Most notebooks have no magic command, so these start on first use.</summary>
+    /// <summary>Most notebooks have no magic command, so this kernel starts on first use.</summary>
     private CompositeKernel MagicKernel => field ??= StartMagicKernel();
 
     /// <summary>Runs C#. If the code does not compile, the same state comes back.</summary>
@@ -35,7 +35,8 @@ internal sealed partial class InteractiveKernels
     {
         var command = new SubmitCode(code);
         using var context = KernelInvocationContext.GetOrCreateAmbientContext(command);
-        // The state has the result. An open context would also format exceptions, without a limit.
+        // Complete the context in advance, because we read the result from the script state. An
+        // open context would format the cell's exceptions, without a size limit.
         context.Complete(command);
         _csharp.ContinueFrom(state, options);
         try
@@ -69,7 +70,10 @@ internal sealed partial class InteractiveKernels
         return (csharp.ScriptState, error);
     }
 
-    /// <summary>The package's parser would end a value at a line such as <c>#r a</c>.</summary>
+    /// <summary>
+    /// The kernel's command for a magic. A value's body is sent directly, because .NET
+    /// Interactive's parser would end it at a line such as <c>#r a</c>.
+    /// </summary>
     private static KernelCommand CommandOf(CellPart magic)
     {
         if (magic.Body == "" || FindOption("--name") is not { } name) return new SubmitCode(magic.Text.Trim());
@@ -90,7 +94,10 @@ internal sealed partial class InteractiveKernels
         return kernel;
     }
 
-    /// <summary>The kernel counts lines from the command, so its place would mislead.</summary>
+    /// <summary>
+    /// The position before an error message. It is removed, because it counts lines from the
+    /// command and not from the top of the cell.
+    /// </summary>
     [GeneratedRegex(@"^\(\d+,\d+\): error \w+: ")]
     private static partial Regex ErrorPrefixPattern();
 }

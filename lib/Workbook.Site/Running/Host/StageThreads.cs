@@ -4,12 +4,13 @@ using Workbook.Cells;
 namespace Workbook.Site.Running.Host;
 
 /// <summary>
-/// Tells the library that an editor shows its outputs, so that it makes stages live. It plays them
-/// on its own threads, which get the console of the stage's cell and an interrupt here.
+/// Registers a callback by which the library knows that it runs in an editor, and makes its stages
+/// interactive. The library plays stages on threads of its own. The callback gives such a thread an
+/// interrupt, and the console of the cell that declared the stage.
 /// </summary>
 internal sealed class StageThreads
 {
-    /// <summary>The cell that loaded each compilation. A stage's name ends in such a key.</summary>
+    /// <summary>The cell that loaded each assembly, by the assembly's module version id.</summary>
     private readonly ConcurrentDictionary<string, CellSink> _sinksByCompilation = [];
 
     internal StageThreads()

@@ -11,8 +11,8 @@ internal sealed partial record PackageDirective(string Text, string Name, string
     private const string Prefix = "nuget:";
 
     /// <summary>
-    /// Whether the library takes this package's place. It has the chart packages, and draws their
-    /// charts, which is the job of the two extensions in Polyglot Notebooks.
+    /// Whether this is a chart package, which needs no restore. The library brings those packages,
+    /// and also does the job of the two <c>.Interactive</c> ones: it displays the charts.
     /// </summary>
     internal bool IsForCharts => Name.ToLowerInvariant()
         is "plotly.net" or "plotly.net.csharp" or "plotly.net.interactive"
