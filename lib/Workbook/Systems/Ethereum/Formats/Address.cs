@@ -22,6 +22,7 @@ public readonly struct Address : IEquatable<Address>, IComparable<Address>
     public static Address Of(PublicKey key)
     {
         ArgumentNullException.ThrowIfNull(key);
+        // Skip the first byte, which only marks the key as uncompressed.
         var coordinates = key.ToBytes(compressed: false).AsSpan(1);
         return new(Keccak256.Hash(coordinates));
     }

@@ -87,6 +87,7 @@ public sealed class MerkleTrie
             }
             else
             {
+                // A leaf or an extension has two items: its path, and its value or child.
                 var (nodePath, isLeaf) = UnpackPath(node.Items[0].Bytes);
                 if (!path.StartsWith(nodePath)) return null;
                 if (isLeaf) return path.Length == nodePath.Length ? ValueOf(node.Items[1]) : null;
@@ -94,6 +95,7 @@ public sealed class MerkleTrie
                 path = path[nodePath.Length..];
             }
 
+            // A child is empty, or embedded as a list, or the hash of the proof's next node.
             if (!child.IsList && child.Bytes.Length == 0) return null;
             node = child.IsList ? child : ReadProofNode(child.Bytes, proof, ref nextIndex);
         }

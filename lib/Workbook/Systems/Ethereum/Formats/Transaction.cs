@@ -97,6 +97,7 @@ public sealed record Transaction
         {
             if (Type != LegacyType) return Keccak256.Hash(EncodeWithType(EncodeFields()));
 
+            // EIP-155 signs the chain id and two zeros in the places of v, r and s.
             Rlp[] chainFields = ChainId is { } chain ? [chain, 0UL, 0UL] : [];
             return Keccak256.Hash(Rlp.List([.. EncodeFields(), .. chainFields]).ToBytes());
         }
@@ -170,6 +171,7 @@ public sealed record Transaction
         var isValidV = isLegacy ? IsValidLegacyV(v) : v <= 1;
         if (!isValidV) throw new FormatException($"The signature's v cannot be {v}.");
 
+        // The items are in the order of EncodeFields, followed by v, r and s.
         var hasTip = type >= DynamicFeeType;
         var nonceIndex = isLegacy ? 0 : 1;
         var feeIndex = nonceIndex + (hasTip ? 2 : 1);

@@ -359,10 +359,14 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
     }
 
     /// <summary>
-    /// The power modulo 2²⁵⁶, by repeated squaring for the exponent's lowest 64 bits. Its higher
-    /// bits m matter only for an odd number, whose 2⁶⁴-th power is 1 + u for a multiple u of 2⁶⁶.
-    /// So u⁴ is 0, and the binomial expansion of (1 + u)ᵐ has only four terms.
+    /// The power modulo 2²⁵⁶.
     /// </summary>
+    /// <remarks>
+    /// Split the exponent into low + 2⁶⁴·m. Repeated squaring gives the power for low, and also the
+    /// number's 2⁶⁴-th power. For an odd number, that is 1 + u, where u is a multiple of 2⁶⁶. The
+    /// missing factor is then (1 + u)ᵐ. Its binomial expansion has only four terms, because u⁴ is
+    /// 0 modulo 2²⁵⁶.
+    /// </remarks>
     public static UInt256 Pow(in UInt256 number, in UInt256 exponent)
     {
         // From the exponent 256 on, an even number's power is a multiple of 2²⁵⁶.
@@ -485,10 +489,13 @@ public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
         if (size == 1) return digit;
         while (true)
         {
+            // Knuth's step D3: lower the estimate while the divisor's second digit proves it too
+            // high.
             var high = Math.BigMul(digit, divisor[size - 2], out var low);
             if (high < remainder || (high == remainder && low <= window[size - 2])) return digit;
             digit--;
             remainder += topDigit;
+            // If the remainder has overflowed, it exceeds any product in the test above.
             if (remainder < topDigit) return digit;
         }
     }

@@ -50,9 +50,10 @@ internal sealed class BankCalls
         new TextView("No **gas** is counted, so nothing stops it.")));
 
     /// <param name="isAbandoned">Whether the block has left the chain.</param>
-    /// <param name="program">The bank's program, for which a deposit leaves room.</param>
+    /// <param name="program">A text about the bank's program, shown only for a deposit.</param>
     public PanelView Draw(bool isAbandoned, TextView program)
     {
+        // Only alice calls the bank directly. mallory calls the thief or the loop.
         var sender = _transaction.To == Bank ? Alice : Mallory;
         var finality = _receipt.Succeeded && !isAbandoned ? Finality.Final : Finality.Lost;
         var calls = DrawCalls(finality) with { Hue = HueOf(sender) };
@@ -81,6 +82,8 @@ internal sealed class BankCalls
         var hasCallEnded = result is not null;
         if (hasCallEnded) return;
 
+        // A withdrawal counts as paying nothing, until the bank makes the call that sends the
+        // money.
         var isWithdrawal = call.Self == Bank && call.Value.IsZero;
         if (isWithdrawal) _payments.Add(UInt256.Zero);
         if (call.Caller == Bank) _payments[^1] = call.Value;

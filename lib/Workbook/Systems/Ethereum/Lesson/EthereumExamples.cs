@@ -103,6 +103,8 @@ public static class EthereumExamples
             if (receipt.Output.Length == 0) return "no answer";
 
             var number = UInt256.Read(receipt.Output);
+            // A huge result means that the counter has incremented the address in the proxy's slot
+            // 0.
             return number.BitLength < 32 ? number.ToString() : "an address plus 1";
         }
     }

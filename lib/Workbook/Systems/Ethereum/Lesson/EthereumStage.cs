@@ -124,6 +124,9 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
         },
     ];
 
+    /// <summary>
+    /// The atlas of failures lists the bank's rule under its name in the rule table.
+    /// </summary>
     internal override string NameInAtlas(string rule) =>
         base.NameInAtlas(rule == ZeroBeforePaying ? "balance to 0 before the call" : rule);
 
@@ -174,7 +177,10 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
         return new MachineAppearance($"block\u00a0{head.Number}", emphasis).With("", pendingChips);
     }
 
-    /// <summary>The simulator halts a node in an endless loop. A real one runs on.</summary>
+    /// <summary>
+    /// The simulator halts a node that is in an endless loop. A real node would keep running, so it
+    /// is shown as stuck and not as crashed.
+    /// </summary>
     internal override MachineAppearance? AppearanceWhileDown(Node machine) =>
         machine.Halted is null ? null : new("stuck in the loop", Emphasis.Alarm);
 

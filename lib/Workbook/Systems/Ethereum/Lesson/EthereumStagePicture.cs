@@ -24,7 +24,7 @@ internal sealed class EthereumStagePicture
     /// <summary>The false state that a node has been offered since its last good block.</summary>
     private readonly Dictionary<NodeId, BlockHeader> _falseHeaderByNode = [];
     private KnownBlock _displayedHead;
-    private BankCalls? _calls;
+    private BankCalls? _callsPicture;
     private bool _isCallAbandoned;
     private StackView? _cachedPicture;
 
@@ -98,6 +98,9 @@ internal sealed class EthereumStagePicture
 
     private static int CountCoins(UInt256 wei) => (int)Math.Round(Ether.FromWei(wei));
 
+    /// <summary>
+    /// A stack of coins. All stacks have the same scale, and a shortfall floats above its stack.
+    /// </summary>
     private static StackView DrawAccount(string owner, UInt256 wei, TileView? shortfall = null) => StackView.Column(
         new CoinsView(CountCoins(wei)) { Room = 13, Loose = shortfall },
         new TileView(FormatEther(wei)) { Note = owner, Hue = owner == "bank" ? Hue.Gold : HueOf(owner) });
@@ -110,13 +113,13 @@ internal sealed class EthereumStagePicture
 
         var call = brokenProperty == Termination
             ? BankCalls.EndlessLoopPanel
-            : _calls?.Draw(_isCallAbandoned, _withdrawText);
+            : _callsPicture?.Draw(_isCallAbandoned, _withdrawText);
         call ??= new("The bank’s program", StackView.Column(DepositText, _withdrawText));
         var panels = StackView.Row(DrawAccounts(_displayedHead.State), call with { Weight = 1.1 });
         return StackView.Column(states, nodes, panels with { Weight = 1 });
     }
 
-    /// <summary>mallory has the most buttons.</summary>
+    /// <summary>mallory's column is wider, because she has the most buttons.</summary>
     private static double WidthOf(NodeId node) => node.Name == Mallory ? 1.4 : 1;
 
     /// <summary>Equal states have the same hash, and so the same color.</summary>
@@ -138,7 +141,10 @@ internal sealed class EthereumStagePicture
         return StackView.Column(stateTile, claimTile) with { Wraps = true, Weight = WidthOf(node) };
     }
 
-    /// <summary>A node that checks its blocks has computed the hash already.</summary>
+    /// <summary>
+    /// The true root of a block's state. If nodes check roots, the header's root is true, which
+    /// saves hashing the state again.
+    /// </summary>
     private UInt256 RootOf(KnownBlock block) => _rules.CheckStateRoot ? block.Block.Header.StateRoot : block.State.Root;
 
     private PanelView DrawAccounts(WorldState state)
@@ -165,14 +171,14 @@ internal sealed class EthereumStagePicture
         _displayedHead = head;
         var lastBlockWithCalls = head.Chain.FirstOrDefault(block => block.Receipts.Count > 0);
         var lastCallHeight = lastBlockWithCalls?.Number ?? 0;
-        var drawnBlock = _calls?.Block;
+        var drawnBlock = _callsPicture?.Block;
 
         _isCallAbandoned = drawnBlock is not null
             && lastCallHeight < drawnBlock.Number
             && HasCallOutsideChain(drawnBlock, head);
         if (_isCallAbandoned || lastBlockWithCalls is null) return;
 
-        if (lastBlockWithCalls.Block.Hash != drawnBlock?.Block.Hash) _calls = new(lastBlockWithCalls, _rules);
+        if (lastBlockWithCalls.Block.Hash != drawnBlock?.Block.Hash) _callsPicture = new(lastBlockWithCalls, _rules);
     }
 
     private static bool HasCallOutsideChain(KnownBlock block, KnownBlock head)

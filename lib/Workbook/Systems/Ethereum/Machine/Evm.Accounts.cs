@@ -30,6 +30,7 @@ internal sealed partial class Evm
         var key = frame.Pop();
         var newValue = frame.Pop();
         if (frame.Call.IsStatic) return ExitReason.Halted;
+        // The free gas that comes with a payment must never suffice for a write (EIP-2200).
         if (!fork.IsFrontier && frame.Gas <= GasCosts.CallStipend) return ExitReason.Halted;
 
         var currentValue = state.Load(self, key);
@@ -100,6 +101,7 @@ internal sealed partial class Evm
 
         if (frame.Gas < 0) return ExitReason.Halted;
 
+        // Such a request exceeds any real amount of gas, and may not fit in a long.
         var isUnlimited = requestedGas.BitLength > 62;
         var gasLimit = isUnlimited ? long.MaxValue : (long)requestedGas.W0;
         var gas = Math.Min(ForwardableGasOf(frame), gasLimit);
@@ -109,6 +111,8 @@ internal sealed partial class Evm
         var input = frame.MemoryAt(inputOffset, inputSize).ToArray();
         frame.OutputRange = outputSize.IsZero ? default : ((int)outputOffset.W0, (int)outputSize.W0);
 
+        // CALLCODE and DELEGATECALL run the other account's code on our own storage. DELEGATECALL
+        // also keeps our caller and value.
         var isDelegate = opcode == Opcode.DELEGATECALL;
         var target = isDelegate || opcode == Opcode.CALLCODE ? currentCall.Self : address;
         var caller = isDelegate ? currentCall.Caller : currentCall.Self;

@@ -249,6 +249,7 @@ internal sealed partial class Evm
             case Opcode.SELFBALANCE: frame.Push(state.BalanceOf(call.Self)); break;
             case Opcode.BASEFEE: frame.Push(block.BaseFee); break;
             case Opcode.BLOBBASEFEE: frame.Push(block.BlobBaseFee); break;
+            // The counter has already moved past this instruction.
             case Opcode.PC: frame.Push(frame.ProgramCounter - 1); break;
             case Opcode.MSIZE: frame.Push(frame.MemorySize); break;
             case Opcode.GAS: frame.Push((ulong)frame.Gas); break;
@@ -404,6 +405,7 @@ internal sealed partial class Evm
         var size = frame.Pop();
         var isPaid = frame.TryExpandMemory(targetOffset, size) && frame.ChargeGas(GasCosts.CopyWord * CountWords(size));
         if (isPaid) CopyWithPadding(frame.MemoryAt(targetOffset, size), source, sourceOffset);
+        // Negative gas makes the interpreter loop halt the call.
         else frame.Gas = -1;
     }
 

@@ -45,6 +45,7 @@ public sealed record BlockContext
     {
         get
         {
+            // The EIP calls this constant BLOB_BASE_FEE_UPDATE_FRACTION.
             var denominator = new UInt256(3338477);
             var sum = default(UInt256);
             var term = denominator;
@@ -87,7 +88,7 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
 
     public IReadOnlyList<UInt256> BlobHashes { get; init; } = [];
 
-    /// <summary>Called before each instruction.</summary>
+    /// <summary>Called before each instruction, with the number of running calls.</summary>
     public Action<Frame, int>? OnStep { get; init; }
 
     /// <summary>
@@ -103,6 +104,7 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
     /// <summary>Runs a call to its end.</summary>
     public CallResult Run(Call call)
     {
+        // The result of the call that has just ended; null while the newest frame has more to run.
         var result = BeginCall(call);
         while (true)
         {

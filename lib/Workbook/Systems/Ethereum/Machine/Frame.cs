@@ -16,8 +16,10 @@ internal sealed record Call(Address Caller, Address Self, Code Code, byte[] Inpu
     /// <summary>The address that the code comes from. It also identifies a precompile.</summary>
     public Address CodeAddress { get; init; } = Self;
 
+    /// <summary>False for DELEGATECALL, whose code sees a value that is not sent again.</summary>
     public bool MovesValue { get; init; } = true;
 
+    /// <summary>Whether the call is forbidden to change the state, as under STATICCALL.</summary>
     public bool IsStatic { get; init; }
 
     public bool IsCreation { get; init; }

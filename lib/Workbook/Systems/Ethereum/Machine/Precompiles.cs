@@ -16,17 +16,23 @@ internal sealed record Precompile(Func<byte[], long> ComputeGas, Func<byte[], by
 /// </summary>
 internal static class Precompiles
 {
+    /// <summary>
+    /// In the order of their addresses. Most have a fixed price in gas, plus a price per word of
+    /// input, or per 192-byte pair of points.
+    /// </summary>
     private static readonly Precompile[] All =
     [
         new(_ => 3000, RecoverSigner),
         new(input => 60 + (12 * CountWords(input)), SHA256.HashData),
         new(input => 600 + (120 * CountWords(input)), HashWithRipemd160),
+        // The identity function.
         new(input => 15 + (3 * CountWords(input)), input => [.. input]),
         new(ModularPower.ComputeGas, ModularPower.Run),
         new(_ => 150, AltBn128.Add),
         new(_ => 6000, AltBn128.Multiply),
         new(input => 45_000 + (34_000L * (input.Length / 192)), AltBn128.CheckPairing),
         new(Blake2.ComputeGas, Blake2.Run),
+        // The check of a blob's proof, which always halts here.
         new(_ => 50_000, _ => null),
     ];
 
@@ -103,6 +109,7 @@ internal static class ModularPower
         var tailBits = 8 * (exponentSize - headSize);
         var rounds = BigInteger.Max(1, headBits + tailBits);
 
+        // EIP-2565 prices a round as a schoolbook multiplication of 8-byte words, divided by 3.
         var words = (operandSize + 7) / 8;
         return (long)BigInteger.Clamp(words * words * rounds / 3, MinGas, long.MaxValue);
     }
@@ -112,8 +119,7 @@ internal static class ModularPower
         var (baseSize, exponentSize, modulusSize) = ReadSizes(input);
         if (modulusSize.IsZero) return [];
 
-        // The price bounds all three sizes, except the exponent's when the modulus is empty (see
-        // above).
+        // The casts are safe, because ComputeGas makes sizes above MaxNumberSize unaffordable.
         var exponentOffset = HeaderSize + (long)baseSize;
         var size = (int)modulusSize;
         var modulus = ReadNumber(input, exponentOffset + (long)exponentSize, size);

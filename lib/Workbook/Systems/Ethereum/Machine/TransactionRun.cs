@@ -191,6 +191,7 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
     {
         if (transaction.BlobHashes.Count is 0 or > MaxBlobs)
             return $"it has {transaction.BlobHashes.Count} blobs, and not 1 to {MaxBlobs}";
+        // The first byte of a blob's hash is its version (EIP-4844).
         if (transaction.BlobHashes.Any(hash => hash.ToBytes()[0] != 1)) return "a blob's hash begins with 01";
         if (transaction.To is null) return "a transaction with blobs makes no contract";
         if (transaction.MaxFeePerBlobGas < block.BlobBaseFee) return "it pays too little for its blobs";

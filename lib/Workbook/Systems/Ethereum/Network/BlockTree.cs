@@ -149,6 +149,7 @@ internal sealed class BlockTree
             Uncles = [.. uncles.Select(uncle => uncle.Hash)],
         };
         var block = Block.Mine(header, transactions, uncles);
+        // Add would refuse a forged block, so the cheating miner stores it directly.
         if (forgeState is not null) StoreBlock(new(block, parent, state, receipts) { IsForged = true });
         return block;
     }
@@ -178,12 +179,12 @@ internal sealed class BlockTree
         if (isTooOld || isTooYoung || !Block.MeetsTarget(uncle.Hash)) return false;
 
         var ancestors = parent.Chain.Take(MaxUncleAge + 1).ToList();
-        return ancestors.Exists(IsParentOfUncle) && !ancestors.Exists(HasRewardedUncle);
+        return ancestors.Exists(IsParentOfUncle) && !ancestors.Exists(IsOrIncludesUncle);
 
         bool IsParentOfUncle(KnownBlock ancestor) =>
             ancestor.Block.Hash == uncle.Parent && ancestor.Number + 1 == uncle.Number;
 
-        bool HasRewardedUncle(KnownBlock ancestor) =>
+        bool IsOrIncludesUncle(KnownBlock ancestor) =>
             ancestor.Block.Hash == uncle.Hash || ancestor.Block.Header.Uncles.Contains(uncle.Hash);
     }
 

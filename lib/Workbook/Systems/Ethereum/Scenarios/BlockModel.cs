@@ -25,6 +25,7 @@ internal sealed class BlockModel(KnownBlock knownBlock, IReadOnlyDictionary<UInt
     {
         foreach (var uncle in uncles)
         {
+            // An uncle's reward shrinks by an eighth of an ether per block of age.
             var age = header.Number - uncle.Number;
             yield return (uncle.Coinbase, 1.Ethers() / 8 * (8 - age));
         }
@@ -75,6 +76,7 @@ internal sealed class BlockModel(KnownBlock knownBlock, IReadOnlyDictionary<UInt
     private bool ApplyTransaction(Address sender, Transaction transaction, Receipt receipt)
     {
         _enteredContracts = [];
+        // The model does not count gas, so it accepts any failure of a call with a low gas limit.
         var mayLackGas = !receipt.Succeeded && transaction.GasLimit < Wallet.DefaultGas;
         if (callByHash.TryGetValue(transaction.Hash, out var call) && !mayLackGas)
         {
@@ -92,6 +94,9 @@ internal sealed class BlockModel(KnownBlock knownBlock, IReadOnlyDictionary<UInt
         return TryTransfer(sender, newContract, transaction.Value);
     }
 
+    /// <summary>
+    /// Does what <see cref="RelayCall.Contract"/> does, and returns whether the call succeeds.
+    /// </summary>
     private bool TryCall(Address caller, RelayCall call, bool isDelegated = false)
     {
         var savedBalances = _balances;
@@ -111,6 +116,7 @@ internal sealed class BlockModel(KnownBlock knownBlock, IReadOnlyDictionary<UInt
                 Opcode.CALL => TryCall(call.To, next),
                 Opcode.DELEGATECALL =>
                     TryCall(caller, next with { To = call.To, Amount = call.Amount }, isDelegated: true),
+                // A STATICCALL fails, because the contract always writes to its storage.
                 _ => false,
             };
             StoreSlot(RelayCall.ResultSlot, hasSucceeded ? 1 : 0);

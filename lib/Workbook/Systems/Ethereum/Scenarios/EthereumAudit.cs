@@ -4,7 +4,9 @@ using static Workbook.Ethereum.EthereumProperties;
 
 namespace Workbook.Ethereum;
 
-/// <summary>Checks the blocks that nodes have accepted. It uses none of their checks.</summary>
+/// <summary>
+/// Checks the blocks that nodes have accepted, independently of the nodes' own checks.
+/// </summary>
 internal sealed class EthereumAudit(EthereumRules rules)
 {
     /// <summary>The workload's calls, by the hashes of their transactions.</summary>

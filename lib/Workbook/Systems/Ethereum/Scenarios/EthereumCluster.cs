@@ -90,6 +90,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
         {
             var chainId = chainOf?.Invoke(index + 1) ?? 1;
             var peers = nodes.Except([name]);
+            // Each of n nodes needs n intervals for a block, so together they need one.
             var settings = new NodeSettings(genesis, [.. peers], interval * nodes.Count, chainId, rules)
             {
                 Lie = index == nodes.Count - 1 ? lie : null,
@@ -371,7 +372,8 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     {
         while (true)
         {
-            // A node takes a later nonce on trust, so the wallet must not promise more than it has.
+            // A node does not check the balance for a transaction that waits behind others. So the
+            // wallet itself makes sure that it can pay for all of them.
             var pendingCount = node.Pool.Count(transaction => transaction.RecoverSender() == payer.Address);
             const double MaxEtherWithFee = 1.1;
             var maxCost = (MaxEtherWithFee * (pendingCount + 1)).Ethers();
@@ -403,7 +405,7 @@ public sealed record AccountProof(Address Address, IReadOnlyList<byte[]> Nodes)
     public string Verify(string stateRoot)
     {
         ArgumentNullException.ThrowIfNull(stateRoot);
-        var root = UInt256.Read(Convert.FromHexString(stateRoot[2..]));
+        var root = UInt256.Read(Convert.FromHexString(stateRoot["0x".Length..]));
         var key = Keccak256.Hash(Address.ToBytes()).ToBytes();
         var account = MerkleTrie.Verify(root, key, Nodes);
         var balance = account is null ? "no such account" : Ether.Format(ReadBalance(account));

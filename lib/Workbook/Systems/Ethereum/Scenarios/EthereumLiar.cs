@@ -33,7 +33,8 @@ internal sealed class EthereumLiar
         var original = _random.Pick(candidates);
         var payment = AlterPayment(original) ?? original;
 
-        // An altered payment may be the only lie in its block.
+        // If the payment was altered, sometimes leave the rest of the block alone, so that nodes
+        // have no other reason to refuse it.
         var draft = ChooseDraft(node, candidates.Prepend(payment));
         var keepsDraft = payment != original && _random.Chance(0.5);
         var (header, transactions, uncles) = keepsDraft ? draft : _tamperer.Alter(draft);
@@ -90,7 +91,8 @@ internal sealed class EthereumLiar
         switch (value)
         {
             case Transaction transaction:
-                // Only the fields that its format has can reach another node.
+                // Encoding and parsing drops the fields that the type lacks, as a real network
+                // would.
                 transaction = transaction with { Type = Math.Clamp(transaction.Type, 0, Transaction.BlobType) };
                 if (_random.Chance(0.5)) transaction = transaction.Sign(Key);
                 return Transaction.Parse(transaction.ToBytes());

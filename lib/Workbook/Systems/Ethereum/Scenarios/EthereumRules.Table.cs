@@ -4,7 +4,10 @@ namespace Workbook.Ethereum;
 
 public sealed partial record EthereumRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source, the harm that it prevents, and a scenario that goes wrong
+    /// without it. "L21" means the notes of lecture 21.
+    /// </summary>
     public static RuleTable<EthereumRules> Table { get; } = new("Ethereum", isShrunk: false)
     {
         { nameof(AccountNonces), "white paper",

@@ -17,6 +17,7 @@ public static partial class EthereumScenarios
         {
             world.RunFor(1.Seconds());
             var tree = world["n1"].Tree;
+            // The chain must be long enough to have an uncle that is too old.
             for (var block = 0; block < 9; block++) world.Invoke<EthereumNode>("n1", node => node.FindBlock());
             for (var kind = 0; kind < FalseBlockKinds; kind++)
                 ExpectRefusal("breaks the rules", MineFalseBlock(world["n1"], kind, world.Mallory));

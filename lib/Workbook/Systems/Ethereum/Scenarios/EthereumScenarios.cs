@@ -11,7 +11,7 @@ public static partial class EthereumScenarios
 {
     private const int NodeCount = 3;
 
-    /// <summary>The number of kinds of false blocks.</summary>
+    /// <summary>The number of different flaws that <see cref="MineFalseBlock"/> can make.</summary>
     internal const int FalseBlockKinds = 9;
 
     /// <summary>alice pays bob one ether. bob sends her signed bytes fifty more times.</summary>
@@ -304,6 +304,9 @@ public static partial class EthereumScenarios
 
     private static ulong ChainOf(int node) => node <= 2 ? 1UL : 2;
 
+    /// <summary>
+    /// Plays a story. Clearing <c>IsSafety</c> keeps the shrinker from dropping its messages.
+    /// </summary>
     private static ScenarioRun Play(EthereumCluster world, Action<EthereumCluster> story) =>
         world.Play(story) with { IsSafety = false };
 
@@ -377,6 +380,7 @@ public static partial class EthereumScenarios
             4 => MineWithHeader(header with { GasUsed = header.GasUsed + 1 }),
             5 => MineWithHeader(header with { Uncles = [.. header.Uncles, head.Block.Hash] }),
             6 when header.Time > 0 => MineWithHeader(header with { Time = header.Time - 1 }),
+            // The cheater can't afford this payment.
             7 => MineWithTransaction(cheater.Sign(cheater.Address, data: [], 1_000_000.Ethers(), node)),
             _ => MineWithHeader(header with { StateRoot = head.State.Root }),
         };

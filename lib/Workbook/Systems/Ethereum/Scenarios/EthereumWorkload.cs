@@ -9,6 +9,7 @@ internal sealed class EthereumWorkload(EthereumCluster world, Rng random)
     private const int MaxTransactions = 25;
     private const int MaxDeployments = 1;
 
+    /// <summary>The addresses of two copies of <see cref="RelayCall.Contract"/>.</summary>
     private static readonly Address[] Relays = [new(1001), new(1002)];
 
     private int _transactionCount;

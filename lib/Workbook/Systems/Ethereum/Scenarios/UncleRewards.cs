@@ -71,7 +71,8 @@ public sealed record UncleRewards(
         {
             time += random.NextExponential(EthereumCluster.Interval.TotalSeconds);
 
-            // The large miner owns the first three tenths of the hash power.
+            // The large miner owns tenths 0 to 2 of the hash power. Tenths 3 to 9 belong to miners
+            // 1 to 7.
             var tenth = (int)(random.NextDouble() * 10);
             var miner = tenth < 3 ? LargeMiner : tenth - 2;
             var parent = FindBestBlock(allBlocks, miner, time, delay);

@@ -3,7 +3,8 @@ using Workbook.Draw;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// Tells a scenario by watching a few values. Each frame marks those that changed.
+/// Illustrates a scenario with a series of pictures (frames) of a few values. Each frame marks the
+/// values that have changed.
 /// </summary>
 /// <param name="world">The run that gets the frames.</param>
 /// <param name="title">The title of each picture.</param>

@@ -7,6 +7,8 @@ namespace Workbook.Ethereum;
 /// They are written in the language of <see cref="Assembly"/>. <c>arg(n)</c> is an argument of the
 /// call, and <c>at(m, key)</c> is the slot of a key in mapping m. <c>call</c> takes the gas, the
 /// receiver, the amount, and the offset and size of both its input and its output in memory.
+/// A call's input begins with the function's 4-byte selector, which <c>shl(224, …)</c> moves to the
+/// front of a word. "L21" marks the examples from the notes of lecture 21.
 /// </remarks>
 public static class Contracts
 {
