@@ -8,7 +8,7 @@ namespace Workbook.CertificateTransparency;
 /// the log has kept its promise.
 /// </summary>
 /// <param name="rules">The rules in force.</param>
-public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hours(), rules)
+public sealed class Browser(TransparencyRules rules) : LogWatcher(peer: "owner", checkInterval: 6.Hours(), rules)
 {
     private readonly TransparencyRules _rules = rules;
 
@@ -18,7 +18,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
     /// <summary>Whether the browser has accepted the forged certificate.</summary>
     public bool IsFooled { get; private set; }
 
-    /// <summary>Opens a page. M intercepts the request, and answers it.</summary>
+    /// <summary>Opens a page. The thief M intercepts the request, and answers it.</summary>
     /// <returns>A description of what the user sees.</returns>
     public async Task<string> Open(string name)
     {

@@ -34,7 +34,10 @@ public abstract class LogWatcher(NodeId peer, TimeSpan checkInterval, Transparen
     /// <summary>The last tree head that the log showed to this watcher.</summary>
     protected TreeHead? Head => _heads.LastOrDefault();
 
-    /// <summary>The records that must survive a crash.</summary>
+    /// <summary>
+    /// The records that must survive a crash. A tree head is stored as a <see cref="Gossip"/>
+    /// message.
+    /// </summary>
     private protected Journal<Message> Journal => new(Disk);
 
     /// <summary>Checks the log now. The watcher also does this regularly by itself.</summary>
@@ -76,7 +79,8 @@ public abstract class LogWatcher(NodeId peer, TimeSpan checkInterval, Transparen
         if (message is not Gossip gossip || !rules.Gossip || Head is not { } ownHead) return;
         Spawn(() => CompareHeads(gossip.Head, ownHead));
 
-        // A log may backdate an old tree by up to a day. Only an earlier head then gives it away.
+        // A cheating log may give an old tree a date up to a day ago, before our latest head. Only
+        // one of our earlier heads then proves that the tree was already larger.
         foreach (var earlierHead in _heads) CompareDates(gossip.Head, earlierHead);
     }
 
@@ -97,7 +101,7 @@ public abstract class LogWatcher(NodeId peer, TimeSpan checkInterval, Transparen
 
     private async Task CheckLatestHead()
     {
-        // The head's age counts up to the question, because a slow reply is not the log's fault.
+        // Measure the head's age at our request, because a slow reply is not the log's fault.
         var requestTime = Now.SinceStart;
         var reply = await CallUntilAnswered<GetTreeHeadReply>(Log, new GetTreeHead());
         var head = reply.Head;

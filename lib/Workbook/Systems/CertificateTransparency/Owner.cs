@@ -7,12 +7,15 @@ namespace Workbook.CertificateTransparency;
 /// The owner of a name, who searches the log for certificates that it did not request (§5.3).
 /// </summary>
 /// <param name="rules">The rules in force.</param>
-public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Hours(), rules)
+public sealed class Owner(TransparencyRules rules) : LogWatcher(peer: "browser", checkInterval: 24.Hours(), rules)
 {
     private readonly TransparencyRules _rules = rules;
     private readonly HashTree _tree = new();
 
-    /// <summary>Submits a genuine certificate for the owner's name to the log.</summary>
+    /// <summary>
+    /// Submits a genuine certificate for the owner's name to the log. A key is represented by its
+    /// holder's name, so a genuine certificate has the same name twice.
+    /// </summary>
     public Task<Promise> SubmitCertificate() =>
         CallUntilAnswered<Promise>(Log, new AddChain(new Certificate(TransparencyLog.Victim, TransparencyLog.Victim)));
 

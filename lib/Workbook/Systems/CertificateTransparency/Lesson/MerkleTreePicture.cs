@@ -8,16 +8,19 @@ namespace Workbook.CertificateTransparency;
 /// The top three levels of a Merkle tree, on a stage. In a tree with more than four entries, a tile
 /// at the bottom stands for several.
 /// </summary>
-/// <param name="name">A word that tells this tree's keys from another tree's.</param>
+/// <param name="name">A prefix for the ids of its views, since a stage may show two trees.</param>
 /// <param name="entries">At least three entries.</param>
 internal sealed class MerkleTreePicture(string name, LogEntry[] entries)
 {
     public const int FakeHue = 4;
 
-    /// <summary>An inclusion proof for the fake. Its hashes light up, with the path.</summary>
+    /// <summary>
+    /// An inclusion proof for the fake certificate. The picture highlights its hashes, and the path
+    /// from the fake to the root.
+    /// </summary>
     public IReadOnlyList<TreeHash> Proof { get; init; } = [];
 
-    /// <summary>Rings the fake.</summary>
+    /// <summary>Whether a ring marks the fake certificate.</summary>
     public bool IsFakeRinged { get; init; }
 
     /// <summary>The number of tiles at the bottom.</summary>
@@ -61,7 +64,10 @@ internal sealed class MerkleTreePicture(string name, LogEntry[] entries)
 
     private static StackView CreateGap(double weight) => StackView.Row() with { Weight = weight };
 
-    /// <summary>The key spans the whole subtree, so that links leave it downwards.</summary>
+    /// <summary>
+    /// The node's tile, centered in a row as wide as its subtree. Links attach to that row and not
+    /// to the tile, so they leave it downwards.
+    /// </summary>
     private StackView DrawInnerNode(Subtree node)
     {
         var width = node == WholeTree ? Width : node.Parts.Length;
@@ -118,7 +124,10 @@ internal sealed class MerkleTreePicture(string name, LogEntry[] entries)
 
     private readonly record struct Subtree(int Start, int Count)
     {
-        /// <summary>§2.1: the left part has the largest power of two. A leaf stays whole.</summary>
+        /// <summary>
+        /// The two children, or the leaf itself. The left child's size is the largest power of two
+        /// below the count (§2.1).
+        /// </summary>
         public Subtree[] Parts =>
             Count == 1 ? [this] : [new(Start, LeftCount), new(Start + LeftCount, Count - LeftCount)];
 

@@ -15,7 +15,10 @@ internal sealed class TransparencyJudge
     /// <summary>The entries behind each root hash that the log has signed.</summary>
     private readonly Dictionary<TreeHash, LogEntry[]> _entriesByRoot = [];
     private readonly Dictionary<NodeId, TreeHash> _lastRootByWatcher = [];
+
+    /// <summary>Whether the owner was sent a tree head while the log kept two trees.</summary>
     private bool _hasOwnerReadFork;
+
     private bool _isFakeSubmitted;
 
     /// <summary>Begins when both watchers have seen the log's current tree.</summary>
@@ -32,6 +35,7 @@ internal sealed class TransparencyJudge
         _entriesByRoot[root] = [.. cluster.Log.Entries];
     }
 
+    /// <summary>Whether the thief has received the log's promise.</summary>
     public bool HasThiefPromise { get; private set; }
 
     /// <summary>Whether the browser has trusted the fake.</summary>
@@ -51,19 +55,20 @@ internal sealed class TransparencyJudge
     public int LastTreeSizeForBrowser { get; private set; }
 
     /// <summary>Whether the owner has read the fake, and said nothing.</summary>
-    public bool IsOverlooked => _disabledRule == nameof(TransparencyRules.WatchNames) && HasFakeInLastTree("owner");
+    public bool HasOwnerOverlookedFake =>
+        _disabledRule == nameof(TransparencyRules.WatchNames) && HasFakeInLastTree("owner");
 
     /// <summary>
     /// Whether the fake has got past a check that should have exposed it. A cut link only delays
     /// gossip, so it does not count.
     /// </summary>
-    public bool IsHidden
+    public bool IsFakeHidden
     {
         get
         {
             if (IsFakeFound || IsLogCaught) return false;
             if (IsFooled && !_isFakeSubmitted) return true;
-            if (IsErasureUnnoticed || IsOverlooked) return true;
+            if (IsErasureUnnoticed || HasOwnerOverlookedFake) return true;
             return IsForkUnnoticed && IsGossipOff;
         }
     }
@@ -109,9 +114,11 @@ internal sealed class TransparencyJudge
                 _hasOwnerReadFork |= record.Peer == "owner" && IsForked;
                 break;
             case (TraceKind.Sent, Gossip gossip):
+                // A watcher sends its gossip as the last step of each check.
                 RecordCompletedCheck(record.Node, gossip.Head.Root);
                 break;
             case (_, Gossip) when record.Kind == TraceKind.Dropped || IsGossipOff:
+                // The gossip is lost or ignored, so nobody compares the two trees.
                 IsForkUnnoticed |= _hasOwnerReadFork && HasFakeInLastTree("browser") && AreBothWatchersUnaware();
                 break;
         }

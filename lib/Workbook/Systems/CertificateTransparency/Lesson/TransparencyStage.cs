@@ -30,7 +30,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
             var victims = (_judge.IsFooled ? "1" : "0", "fooled");
             var alarms = _judge.IsFakeFound || _judge.IsLogCaught ? ("1", "alarm") : ("0", "alarms");
-            return new("A fake can't stay hidden.", Holds: !_judge.IsHidden, victims, alarms);
+            return new("A fake can't stay hidden.", Holds: !_judge.IsFakeHidden, victims, alarms);
         }
     }
 
@@ -42,7 +42,10 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
     protected internal override string Links => "browser owner log, browser M, M log";
 
-    /// <summary>The parties act by themselves only after hours, so here the buttons lead.</summary>
+    /// <summary>
+    /// At this pace, only the reader's buttons cause events, because the parties' own timers take
+    /// hours.
+    /// </summary>
     protected internal override TimeSpan Pace => 10.Seconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
@@ -124,7 +127,8 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         var cluster = new TransparencyCluster(schedule, rules: rules);
         cluster.Run.Network.Options = new() { Delay = Delay.Constant(100.Milliseconds()) };
 
-        // The other sites submit their second certificate after five hours and ten minutes.
+        // The owner submits one certificate. Wait until the other sites have submitted two more,
+        // which takes five hours and ten minutes.
         cluster.Ask("owner", "log a certificate").RunFor(5.Hours() + 11.Minutes()).Ask("log", "take entries in");
         cluster.Ask("owner", "read the log").Ask("browser", "look at the log").RunFor(1.Seconds());
 

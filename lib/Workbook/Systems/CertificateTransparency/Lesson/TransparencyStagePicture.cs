@@ -14,7 +14,7 @@ internal sealed class TransparencyStagePicture
     private readonly TransparencyCluster _cluster;
     private readonly TransparencyJudge _judge;
 
-    /// <summary>A crashed log keeps its disk, so its trees stay here.</summary>
+    /// <summary>The log's last known entries, which stay in the picture while it is down.</summary>
     private LogSnapshot _log;
 
     /// <summary>The last inclusion proof, and the size of the tree that it is for.</summary>
@@ -70,7 +70,7 @@ internal sealed class TransparencyStagePicture
     private PanelView DrawBrowserPanel()
     {
         var earlierRoot = _judge.ErasedRoot is { } erasedRoot
-            ? new TileView(FormatHash(erasedRoot)) { Note = "before", Hue = FakeHue, IsRinged = _judge.IsHidden }
+            ? new TileView(FormatHash(erasedRoot)) { Note = "before", Hue = FakeHue, IsRinged = _judge.IsFakeHidden }
             : null;
         return new("The browser has", StackView.Row(earlierRoot, DrawRoot("browser"), DrawCertificate()));
     }
@@ -80,7 +80,7 @@ internal sealed class TransparencyStagePicture
         if (_certificate is null) return null;
 
         var hasLogCheated = _judge.ErasedRoot is not null || IsForked;
-        var isRinged = _judge.IsHidden && _judge.IsFooled && !hasLogCheated;
+        var isRinged = _judge.IsFakeHidden && _judge.IsFooled && !hasLogCheated;
         return _certificate with { Key = "certificate", From = "M", IsRinged = isRinged };
     }
 
@@ -92,12 +92,12 @@ internal sealed class TransparencyStagePicture
     private TileView DrawRoot(NodeId watcher)
     {
         var (count, root) = _judge.LastTreeOf(watcher);
-        var hasOverlookedFake = _judge.IsOverlooked && watcher == "owner";
+        var hasOverlookedFake = _judge.HasOwnerOverlookedFake && watcher == "owner";
         return new(FormatHash(root))
         {
             Note = _judge.ErasedRoot is null ? $"{count} entries" : "now",
             Hue = _judge.IsLogCaught ? Hue.Bad : Hue.Gray,
-            IsRinged = _judge.IsHidden && (IsForked || hasOverlookedFake),
+            IsRinged = _judge.IsFakeHidden && (IsForked || hasOverlookedFake),
         };
     }
 
@@ -107,7 +107,7 @@ internal sealed class TransparencyStagePicture
         MerkleTreePicture tree = new("tree", _log.ForBrowser)
         {
             Proof = showsProof ? _proof.Hashes : [],
-            IsFakeRinged = _judge.IsHidden && _judge.IsOverlooked,
+            IsFakeRinged = _judge.IsFakeHidden && _judge.HasOwnerOverlookedFake,
         };
         if (!IsForked) return new PanelView("The log's tree", tree.Draw(DrawEntryOutsideTree()));
 
@@ -117,11 +117,14 @@ internal sealed class TransparencyStagePicture
             new PanelView("For the owner", ownerTree.Draw()) { Weight = ownerTree.Width });
     }
 
-    /// <summary>An entry that is promised, or the fake where the tree should have it.</summary>
+    /// <summary>
+    /// The tile beside the tree. It shows the fake as lost if the log has erased it or never got
+    /// it, and otherwise an entry that waits for the next merge.
+    /// </summary>
     private TileView? DrawEntryOutsideTree()
     {
         if (!HasFake && (_hadFake || _judge.IsFooled))
-            return new("fake", Finality.Lost) { Hue = FakeHue, IsRinged = _judge.IsHidden };
+            return new("fake", Finality.Lost) { Hue = FakeHue, IsRinged = _judge.IsFakeHidden };
 
         var entry = _log.Waiting.LastOrDefault(TransparencyLog.IsForged) ?? _log.Waiting.LastOrDefault();
         if (entry is null) return null;

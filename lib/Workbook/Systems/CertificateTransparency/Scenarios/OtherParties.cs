@@ -6,7 +6,7 @@ namespace Workbook.CertificateTransparency;
 /// <summary>
 /// A thief who can persuade an authority to certify the thief's key as the shop's.
 /// </summary>
-/// <param name="attack">The trick decides whether the forgery is submitted to a log.</param>
+/// <param name="attack">Decides which certificate the thief submits to the log, if any.</param>
 internal sealed class ThiefServer(LogAttack attack) : Party
 {
     private Journal<Promise> Promises => new(Disk);

@@ -18,7 +18,10 @@ namespace Workbook.CertificateTransparency;
 [TypeFormatterSource]
 public sealed class TransparencyCluster : Cluster<TransparencyCluster>
 {
-    /// <summary>A merge, an old head and the owner's next look may each take a day.</summary>
+    /// <summary>
+    /// The merge may take a day, the log may show a day-old tree head, and the owner checks once a
+    /// day. Five days leave a margin.
+    /// </summary>
     private static readonly TimeSpan DetectionDeadline = 5 * TransparencyLog.MaxMergeDelay;
 
     private readonly List<LogEntry> _promisedEntries = [];
@@ -69,7 +72,10 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     /// <summary>The owner of shop.example.</summary>
     public Owner Owner => Run.Process<Owner>("owner");
 
-    /// <summary>Whether a liar has altered a reply. After that, no alarm is false.</summary>
+    /// <summary>
+    /// Whether <see cref="TransparencyLiar"/> has altered a reply. The log then no longer counts as
+    /// honest.
+    /// </summary>
     internal bool HasAlteredReply { get; set; }
 
     /// <summary>
@@ -132,7 +138,8 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     /// <summary>Reports an accusation against an honest log before any other violation.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun result)
     {
-        // Any forgery stays hidden if the shrinker drops the gossip, so it may remove only faults.
+        // Clearing IsSafety keeps the shrinker from dropping messages. It would drop the gossip,
+        // without which even a correct system can miss a forgery.
         if (result.Violation?.Property == TransparencyProperties.ForgeryDetection)
             result = result with { IsSafety = false };
         if (HasAlteredReply) return result;

@@ -23,6 +23,7 @@ internal sealed class TransparencyLiar
     {
         _random = random;
         _tamperer = new(random);
+        // Three of four liars never lie without need.
         _needlessLieChance = random.Pick([0, 0, 0, 0.1]);
         _sendsEmptyPaths = random.Fork("paths").Chance(0.4);
     }
@@ -50,7 +51,7 @@ internal sealed class TransparencyLiar
         var hasValidPromise = hello.Promise?.Entry.Certificate == hello.Certificate;
         if (hasValidPromise) return null;
 
-        // The thief has the key of no other certificate.
+        // The certificate must stay the same, because the thief has the key only for that one.
         return _tamperer.Alter(hello, lie => lie.Certificate == hello.Certificate);
     }
 

@@ -185,6 +185,7 @@ public static class TransparencyScenarios
             var isMissed = attack == LogAttack.TakenOut && isOwnerWatching && !HasOwnerFoundForgery();
             AddFrame(DescribeAttack(attack) + (isMissed ? " The owner looks once a day, and has missed it." : ""));
 
+            // With the 12 hours above, this makes five days since the visit.
             cluster.RunFor(108.Hours());
             var alarm = cluster.Owner.Complaint ?? cluster.Browser.Complaint;
             var watcher = cluster.Owner.Complaint is null ? "browser" : "owner";
