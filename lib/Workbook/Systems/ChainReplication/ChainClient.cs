@@ -47,6 +47,8 @@ public abstract class ConfiguredClient(NodeId master, Configuration initial, Cha
     {
         var server = PickServer(request);
         var call = Ask(server, request, atMost);
+
+        // Until the call ends, this loop runs once for each new configuration.
         while (await Task.WhenAny(call, _configurationChanged.Task) != call)
         {
             if (!Configuration.Has(server)) return null;

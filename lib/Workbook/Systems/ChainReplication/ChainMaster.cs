@@ -29,7 +29,7 @@ public sealed class ChainMaster(Configuration initial, IReadOnlyList<NodeId> cli
             if (Configuration.SuccessorOf(predecessor) == successor) continue;
             var lastReceived = await Call<LastReceived>(successor, new NewPredecessor(next), Options.FailureTimeout);
 
-            // Without an answer, the server before the gap resends all that it keeps.
+            // Without an answer the master reports update 0, so the predecessor resends all it has.
             Send(predecessor, new NewSuccessor(next, lastReceived?.Sequence ?? 0));
         }
 

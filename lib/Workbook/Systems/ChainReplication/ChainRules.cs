@@ -1,7 +1,8 @@
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// A chain's rules, all switched on. Switch one off and look for a run that goes wrong.
+/// A chain's rules, all switched on. Switch one off and look for a run that goes wrong. A § is a
+/// section of the paper, and L10 is lecture 10.
 /// </summary>
 public sealed partial record ChainRules
 {

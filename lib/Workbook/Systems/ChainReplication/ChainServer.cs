@@ -18,7 +18,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     private readonly SortedDictionary<string, string> _objects = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, StateChange> _lastUpdateByClient = new(StringComparer.Ordinal);
 
-    /// <summary>In order. It holds every update that a later server may still lack.</summary>
+    /// <summary>Every update that a later server may still lack, oldest first.</summary>
     private readonly List<StateChange> _sent = [];
     private readonly List<StateChange> _hist = [];
     private readonly List<(Get Query, Caller Client)> _waitingQueries = [];
@@ -133,8 +133,8 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
             && _lastUpdateByClient.TryGetValue(update.ClientId, out var known)
             && known.Number >= update.Sequence)
         {
-            // A duplicate. If its update is still in flight, the tail will reply. If the client has
-            // moved on, nobody waits for a reply.
+            // A duplicate. If its update is in flight, the tail will reply. If the client has moved
+            // on, nobody waits. (An update's Number is the Sequence of the client's request.)
             if (known.Number == update.Sequence && known.Sequence <= Acknowledged) Reply(client, known.Reply);
         }
         else if (ComputeOutcome(update) is { } outcome)
@@ -272,8 +272,9 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     }
 
     /// <summary>
-    /// A late copy from an earlier tail would roll this server back. After a reboot, only the
-    /// master can tell which copies are late, so no copy is fresh before the master's first reply.
+    /// Whether a copy is for a configuration that the master has yet to publish. An older copy
+    /// would roll this server back. Until the master's first reply after a boot, the published
+    /// number is null, so no copy counts as fresh.
     /// </summary>
     private bool IsFresh(Copy copy)
     {

@@ -162,6 +162,7 @@ public abstract class ConfigurationMaster(Configuration initial, IReadOnlyList<N
         if (Configuration.Number < next.Number) Publish(CreateConfiguration(Configuration.Servers));
     }
 
+    /// <summary>Finds a server that sends heartbeats, but is not in the configuration.</summary>
     private NodeId? FindNewServer()
     {
         foreach (var name in _lastHeartbeatByServer.Keys)

@@ -112,7 +112,8 @@ public abstract class ConfiguredServer(NodeId master, Configuration? initial, Ch
     }
 
     /// <summary>
-    /// Sends a heartbeat, and learns the configuration and the lease from the reply.
+    /// Sends a heartbeat, and learns the configuration and the lease from the reply. A server that
+    /// is not a member reports configuration 0.
     /// </summary>
     protected virtual async Task SendHeartbeat()
     {

@@ -74,7 +74,7 @@ public sealed record StateChange(
     long Number,
     Caller Client) : Message
 {
-    /// <inheritdoc/>
+    /// <summary>The key and the value, plus an assumed 48 bytes for all other fields.</summary>
     public override long WireBytes() => 48 + Key.Length + (Value?.Length ?? 0);
 }
 
@@ -91,7 +91,7 @@ public sealed record Heartbeat(long Configuration) : Message;
 /// <param name="Configuration">The newest configuration.</param>
 /// <param name="HasLease">
 /// Whether the server gets a lease. The master names no other tail or primary until the lease ends
-/// (L10).
+/// (lecture 10).
 /// </param>
 public sealed record HeartbeatReply(Configuration Configuration, bool HasLease) : Message;
 
@@ -119,13 +119,15 @@ public sealed record GetConfiguration : Message;
 public sealed record Extend(Configuration Next) : Message;
 
 /// <summary>All of the tail's data, for the new tail.</summary>
+/// <param name="Requests">Each client's last update, for detecting duplicates.</param>
+/// <param name="Sequence">The number of the last update that the copy includes.</param>
 public sealed record Copy(
     Configuration Next,
     IReadOnlyDictionary<string, string> Objects,
     IReadOnlyDictionary<string, StateChange> Requests,
     long Sequence) : Message
 {
-    /// <inheritdoc/>
+    /// <summary>The keys and values, plus an assumed 48 bytes for all other fields.</summary>
     public override long WireBytes() => 48 + Objects.Sum(entry => entry.Key.Length + entry.Value.Length);
 }
 
@@ -135,7 +137,7 @@ public sealed record TakeOver(Configuration Next, long Sequence) : Message;
 /// <summary>The new tail tells the master that it has everything.</summary>
 public sealed record CaughtUp(long Configuration) : Message;
 
-// Only primary/backup needs the last message.
+// Only primary/backup uses the message below.
 
 /// <summary>
 /// Before it names a new primary, the master tells a backup to stop accepting updates, and to

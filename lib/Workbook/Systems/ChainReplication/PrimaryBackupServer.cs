@@ -58,7 +58,7 @@ public sealed class PrimaryBackupServer(
                 CommitUpdates();
                 break;
             case Stop stop:
-                // A late copy of an earlier order must not undo a later one.
+                // A delayed Stop for an earlier configuration must not undo a later Stop.
                 _stoppedUntilConfiguration = Math.Max(_stoppedUntilConfiguration, stop.Configuration);
                 from.Reply(new LastReceived(LastSequence));
                 break;
@@ -82,7 +82,8 @@ public sealed class PrimaryBackupServer(
         else if (_lastUpdateByClient.TryGetValue(request.ClientId, out var lastUpdate)
             && lastUpdate.Number >= request.Sequence)
         {
-            // A duplicate. If its update is not committed yet, the client gets its reply later.
+            // A duplicate. (An update's Number is the client's Sequence for that request.) If the
+            // update is not committed yet, the client gets its reply later.
             if (lastUpdate.Number == request.Sequence && lastUpdate.Sequence <= Committed)
                 Reply(client, lastUpdate.Reply);
         }
@@ -152,8 +153,8 @@ public sealed class PrimaryBackupServer(
     }
 
     /// <summary>
-    /// Whether every backup has the key's current value. Its value when the query arrived is not
-    /// enough.
+    /// Whether every backup has the key's latest update. A waiting query will get the current
+    /// value, so this includes updates that came after the query. Update n is at index n - 1.
     /// </summary>
     private bool IsCommitted(string key)
     {
@@ -163,8 +164,8 @@ public sealed class PrimaryBackupServer(
     }
 
     /// <summary>
-    /// A new primary first brings the backups up to date. An old primary stops waiting for backups
-    /// that are gone.
+    /// A new primary assumes that its backups have nothing, and resends all updates. A primary that
+    /// stays in office stops waiting for backups that are gone.
     /// </summary>
     protected override void OnConfigurationChanged(Configuration? before)
     {

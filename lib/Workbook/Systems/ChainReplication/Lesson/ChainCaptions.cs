@@ -13,7 +13,10 @@ internal sealed class ChainCaptions
     /// <summary>The virtual time that passes in one second on the screen.</summary>
     public static readonly TimeSpan Pace = 20.Milliseconds();
 
-    /// <summary>A reader who holds a message has ten seconds before a client asks again.</summary>
+    /// <summary>
+    /// The timeouts are multiples of one second on the screen. So a student can hold a message back
+    /// for ten seconds before its client retries.
+    /// </summary>
     public static readonly ChainOptions Options = new()
     {
         HeartbeatInterval = 2 * Pace,
@@ -41,7 +44,7 @@ internal sealed class ChainCaptions
         _ => new(process.Self.Name == "c1" ? "writer" : "reader"),
     };
 
-    /// <summary>The role of a server that needs a lease, with the lease as a ring.</summary>
+    /// <summary>The role of a server that needs a lease, with a countdown of that lease.</summary>
     public static MachineAppearance AppearanceWithLeaseOf(ChainServer server) => server.HasLease
         ? AppearanceOf(server) with { Countdown = server.GetLease() }
         : new($"{AppearanceOf(server).Status}, no lease", Emphasis.Alarm);
@@ -80,6 +83,9 @@ internal sealed class ChainCaptions
         _ => null,
     };
 
+    /// <summary>
+    /// Explains an update that a server has sent before, but to another successor.
+    /// </summary>
     private string? ExplainResend(TraceRecord record, StateChange change)
     {
         var previousReceiver = _lastReceiverByUpdate.GetValueOrDefault((record.Node, change.Value), record.Peer);

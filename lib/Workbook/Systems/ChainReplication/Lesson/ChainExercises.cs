@@ -30,7 +30,8 @@ public static class ChainExercises
             return ExerciseResult.NotYet(string.Create(CultureInfo.InvariantCulture,
                 $"A clock that runs 20 % slow stretches the lease to {longestLease.TotalMilliseconds:0.#} ms."));
 
-        return ExerciseResult.Right(silence > 10 * longestLease
+        var isSilenceNeedlesslyLong = silence > 10 * longestLease;
+        return ExerciseResult.Right(isSilenceNeedlesslyLong
             ? "Safe. But after a crash the service stands still for all of that silence: shorter would do."
             : "Safe: when the slowest clock has counted the lease, the silence is not over yet.");
     }

@@ -34,6 +34,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override string People => "c1 Alice, c2 Bob";
 
+    /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string Links => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
 
     protected internal override TimeSpan Pace => ChainCaptions.Pace;
@@ -107,7 +108,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         nameof(ChainRules.ReplyFromTail) => "Only the tail says “done”",
         nameof(ChainRules.QueryAtTail) => "Send gets only to the tail",
         nameof(ChainRules.ResendSent) => "Resend updates that have no ack",
-        _ => "The tail answers only with a lease",
+        _ => "The tail answers only with a lease", // TailLease
     };
 
     protected override ChainCluster Boot(Schedule schedule, ChainRules rules)
@@ -115,7 +116,8 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         var chain = new ChainCluster(
             servers: 3, clients: 2, schedule, rules, ChainCaptions.Options, ChainCaptions.Network);
 
-        // An early “done” reaches c1 before a reader can catch the update that leaves s2 with it.
+        // Without ReplyFromTail, s2 sends “done” to c1 and the update to s3 at the same moment. A
+        // fast link lets “done” arrive first, while a student can still hold the update back.
         chain.Run.Network.SetDelay("s2", "c1", Delay.Constant(0.1.Milliseconds()));
         return chain.Do("c1", client => client.Put("x", "0")).RunFor(10.Milliseconds());
     }
@@ -131,6 +133,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override string? Explain(TraceRecord record)
     {
+        // A record that belongs to no machine has no node name.
         if (record.Node.Name is null) return null;
         ChainPicture.Observe(record);
         if (IsPutAnsweredByLoneServer(record)) _hasLoneServerFinishedPut = true;
@@ -146,11 +149,16 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         };
     }
 
-    /// <summary>A server's last updates. One update has the same height on all servers.</summary>
+    /// <summary>
+    /// Draws a server's last updates. All servers begin with the same update, if they have it, so
+    /// that their tiles line up.
+    /// </summary>
     private IEnumerable<TileView> DrawUpdates(ChainServer server)
     {
         var lastSequence = server.LastSequence;
         var firstVisible = ChainPicture.NewestSequence - MaxTiles + 1;
+
+        // The server has skipped an update if it has copied and applied too few for its number.
         var hasGap = Broken is not null && server.CopiedUpTo + server.Hist.Count < lastSequence;
         for (var sequence = Math.Clamp(firstVisible, 1, lastSequence); sequence < lastSequence; sequence++)
         {

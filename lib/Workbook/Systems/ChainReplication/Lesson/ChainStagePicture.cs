@@ -32,7 +32,9 @@ internal sealed class ChainStagePicture
     /// <summary>The finished put that the latest get contradicts, if any.</summary>
     private Answer? _contradictedPut;
 
-    /// <summary>Otherwise, the earlier get that the latest get contradicts, if any.</summary>
+    /// <summary>
+    /// The earlier get that the latest get contradicts, if it contradicts no put.
+    /// </summary>
     private Answer? _contradictedGet;
 
     /// <param name="run">The run, while all servers are still up.</param>
@@ -60,6 +62,8 @@ internal sealed class ChainStagePicture
         _servers[record.Node] = server;
 
         if (record is not { Kind: TraceKind.Sent, Message: KeyValueReply reply }) return;
+
+        // c1 only puts, and c2 only gets.
         var isReplyToPut = record.Peer.Name == "c1";
         var value = isReplyToPut ? NoValue : $"{reply.Value}";
         _senderByReply[(record.Peer, value)] = record.Node;
@@ -93,6 +97,7 @@ internal sealed class ChainStagePicture
     /// <param name="violation">The violation that has ended the run, if any.</param>
     public Scoreboard DrawScoreboard(Violation? violation)
     {
+        // If another property has broken, show that one instead.
         if (violation is not null && !IsLastGetOutdated) return new(violation.Property.Definition, Holds: false);
 
         var gets = ($"{_gets.Count}", _gets.Count == 1 ? "get" : "gets");
@@ -136,17 +141,19 @@ internal sealed class ChainStagePicture
     private static PanelView DrawCard(string title, IEnumerable<TileView> tiles) =>
         new(title, StackView.Column(tiles.TakeLast(2)) with { Wraps = true }) { Weight = 1 };
 
-    /// <summary>A lost tile keeps its shape, while other tiles take the whole width.</summary>
+    /// <summary>
+    /// Centers the tile of a lost value at its natural size. Other tiles fill the whole width.
+    /// </summary>
     private static StageView FitTile(TileView tile) =>
         tile.Finality == Finality.Lost ? StackView.Row(Spacer, tile with { Weight = 0 }, Spacer) : tile;
 
-    private static TileView DrawAnswer(Answer answer, string verb, bool isRinged)
+    private static TileView DrawAnswer(Answer answer, string suffix, bool isRinged)
     {
-        var note = answer.Sender is { } sender ? $"{sender}{verb}" : "done";
+        var note = answer.Sender is { } sender ? $"{sender}{suffix}" : "done";
         return DrawValue($"{answer.Value}", Finality.Final, note) with { IsRinged = isRinged };
     }
 
-    /// <summary>The master plays no part until a server fails.</summary>
+    /// <summary>Draws the master. The guided steps hide it until a server fails.</summary>
     private StackView DrawMaster(IReadOnlyList<NodeId> chain)
     {
         var areAllHealthy = _servers.Keys.All(server =>
@@ -157,6 +164,8 @@ internal sealed class ChainStagePicture
     private IEnumerable<TileView> DrawPuts(Answer? contradicted)
     {
         yield return DrawAnswer(contradicted ?? _lastFinishedPut, ": done", isRinged: contradicted is not null);
+
+        // The nth put writes the value n.
         if (IsWaiting("c1")) yield return DrawValue($"{_putCount}", Finality.Tentative, "waiting");
     }
 
@@ -184,6 +193,8 @@ internal sealed class ChainStagePicture
         var values = server.Objects.Count == 0 ? [] : tilesOf(server);
         var tiles = values.Select(tile => tile with
         {
+            // A new tile flies in from the predecessor's tile with the same value. Gray tiles are
+            // placeholders, whose text may repeat, so they get no key.
             Key = tile.Hue == Hue.Gray ? null : $"{tile.Text} on {name}",
             From = predecessor is null ? null : $"{tile.Text} on {predecessor}",
             Finality = isUp ? tile.Finality : Finality.Lost,

@@ -17,12 +17,14 @@ public static class Outage
     /// </summary>
     public static Comparison Compare()
     {
+        // Each outage names the server that fails, and the message whose arrival ends it.
         var headOutage = MeasureOutage(CreateChain(), "s1", message => message is Put);
         var middleOutage = MeasureOutage(CreateChain(losesUpdate: true), "s2", message => message is StateChange);
         var tailOutage = MeasureOutage(CreateChain(), "s3", message => message is Get);
         var primaryOutage = MeasureOutage(CreatePrimaryBackup(), "s1", message => message is Put);
         var backupOutage = MeasureOutage(CreatePrimaryBackup(), "s3", message => message is NewConfiguration);
 
+        // Each row has the paper's count, and then ours.
         return new Comparison(Throughput.Paper, "§4", "message delays from when the master knows until service goes on")
             .Row("chain, the head fails: updates", 2, headOutage)
             .Row("chain, the middle fails: updates", 4, middleOutage)
@@ -39,19 +41,21 @@ public static class Outage
     /// Measures the time from the master's decision until a surviving server gets a message that
     /// ends the outage.
     /// </summary>
-    private static double MeasureOutage<T>(StoreCluster<T> store, NodeId failedServer, Func<Message, bool> endsOutage)
+    private static double MeasureOutage<T>(StoreCluster<T> cluster, NodeId failedServer, Func<Message, bool> endsOutage)
         where T : StoreCluster<T>
     {
-        store.Do("c1", client => RepeatForever(() => client.Put("x", "1")))
+        cluster.Do("c1", client => RepeatForever(() => client.Put("x", "1")))
             .Do("c2", client => RepeatForever(() => client.Get("x")));
-        store.RunFor(50.Milliseconds()).Crash(failedServer).RunFor(200.Milliseconds());
+        cluster.RunFor(50.Milliseconds()).Crash(failedServer).RunFor(200.Milliseconds());
 
-        var detectedAt = store.Run.Trace.Records.First(record => record.Event is ServersTakenOut).Time;
-        var recovery = store.Run.Trace.Records.First(record =>
+        var detectedAt = cluster.Run.Trace.Records.First(record => record.Event is ServersTakenOut).Time;
+        var recovery = cluster.Run.Trace.Records.First(record =>
             record is { Kind: TraceKind.Delivered, Message: { } message }
             && record.Time > detectedAt
-            && store.Servers.Contains(record.Node)
+            && cluster.Servers.Contains(record.Node)
             && endsOutage(message));
+
+        // Every message takes 1 ms, so milliseconds are message delays.
         return Math.Round((recovery.Time - detectedAt).TotalMilliseconds);
     }
 
@@ -61,8 +65,8 @@ public static class Outage
     }
 
     /// <summary>
-    /// An update should be lost with the middle server, so its link to the tail is cut shortly
-    /// before it crashes.
+    /// Creates a chain of three. To lose an update, it cuts the link from the middle server to the
+    /// tail at 40 ms, shortly before that server crashes at 50 ms.
     /// </summary>
     private static ChainCluster CreateChain(bool losesUpdate = false)
     {

@@ -48,7 +48,7 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
         Recorder = ChainDiagrams.CreateRecorder(Run);
         Run.Always(() => ChainInvariants.Check(Run));
 
-        // With a rule off, only harm that a client sees counts.
+        // A run without a rule should show how clients suffer, so it skips this internal check.
         if (rules == ChainRules.All) WatchForSplitBrain(() => ChainInvariants.CheckOneTail(Run));
     }
 }

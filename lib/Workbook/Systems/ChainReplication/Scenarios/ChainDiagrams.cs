@@ -30,6 +30,9 @@ internal static class ChainDiagrams
     {
         var traceLimit = run.Schedule.Trace ?? TraceLimit.Unlimited;
         if (traceLimit != TraceLimit.Unlimited) return null;
+
+        // A landmark is a step that a reader can jump to. Each has a name, and then the field of
+        // ListFields whose change marks it.
         return new ReplayRecorder(run, ListFields)
             .Landmark("a server catches up", "copied up to")
             .Landmark("the chain changes", "chain");

@@ -40,8 +40,10 @@ internal static class ChainFaults
         string[] keys = random.Chance(0.5) ? ["x"] : ["x", "y"];
         cluster.Run.Operations = [.. keys.SelectMany(cluster.ListOperationsOn), .. extraOperations];
 
-        // The master allows for clocks that differ by a tenth.
-        return HardScenario.Play(cluster, new Swarm(4.Milliseconds(), 60.Milliseconds()) { ClockDrift = 0.045 });
+        // The master tolerates clock rates that differ by 10 %. One clock may be fast and another
+        // slow, so each may drift by a little under half of that.
+        var swarm = new Swarm(Request: 4.Milliseconds(), Timeout: 60.Milliseconds()) { ClockDrift = 0.045 };
+        return HardScenario.Play(cluster, swarm);
     }
 
     public static IReadOnlyList<PlannedFault> DrawSlowLinks(ulong seed) => new FaultProfile
@@ -65,6 +67,7 @@ internal static class ChainFaults
     /// </summary>
     public static IReadOnlyList<PlannedFault> DrawTwoFailovers(ulong seed)
     {
+        // “heirs” only names this stream of random numbers. The heirs are the next primaries.
         var random = new Rng(seed).Fork("heirs");
         var cutAt = random.Next(30.Milliseconds(), 150.Milliseconds());
         var firstCrashAt = cutAt + random.Next(5.Milliseconds(), 30.Milliseconds());

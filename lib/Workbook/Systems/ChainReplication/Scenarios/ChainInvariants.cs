@@ -69,7 +69,10 @@ internal static class ChainInvariants
         return CheckPrefix(predecessor, server) ?? CheckInprocessRequests(predecessor, server);
     }
 
-    /// <summary>While the chain changes, the two servers may not know of each other yet.</summary>
+    /// <summary>
+    /// Whether both servers know that they are neighbors. While the chain changes, one may not know
+    /// yet, or may know it only from an earlier chain in which they were neighbors, too.
+    /// </summary>
     private static bool AreNeighbors(ChainServer predecessor, ChainServer server) =>
         predecessor.Configuration?.SuccessorOf(predecessor.Self) == server.Self
         && server.Configuration?.PredecessorOf(server.Self) == predecessor.Self
@@ -97,6 +100,8 @@ internal static class ChainInvariants
     private static Violation? CheckPrefix(ChainServer predecessor, ChainServer server)
     {
         var update = server.Hist[^1];
+
+        // The predecessor's history lacks the updates that it got in a copy when it joined.
         if (predecessor.Hist.Count == 0 || update.Sequence < predecessor.Hist[0].Sequence) return null;
 
         var index = (int)(update.Sequence - predecessor.Hist[0].Sequence);

@@ -26,7 +26,9 @@ public static class ChainRaces
             chain.Add("s2").RunFor(RepairTime).Crash("s1").RunFor(RepairTime).Quiesce(["x"]);
         });
 
-    /// <summary>A server joins over links so slow that it hears old news of the master.</summary>
+    /// <summary>
+    /// A server joins over links so slow that the master's replies arrive out of date.
+    /// </summary>
     /// <inheritdoc cref="RetryAtNewServer"/>
     public static ScenarioRun SlowJoin(Schedule schedule)
     {
@@ -70,6 +72,7 @@ public static class ChainRaces
     public static ScenarioRun TailReturnsBriefly(Schedule schedule) =>
         new ChainCluster(servers: 3, clients: 1, schedule, options: LongLease).Play(chain =>
         {
+            // After 65 ms the master's timeout of 50 ms is over, but the lease of 100 ms is not.
             chain.Put("x", "1").Partition("s3").RunFor(65.Milliseconds()).Heal().RunFor(20.Milliseconds());
             chain.Partition("s3").Put("x", "2").Quiesce(["x"]);
         });
@@ -81,6 +84,8 @@ public static class ChainRaces
         {
             chain.RunFor(RepairTime);
             var network = chain.Run.Network;
+
+            // Hold only the first update. Its retransmission gets through.
             network.Hold(held => held.Message is StateChange && network.Held.Count == 0);
             chain.Do("c1", client => client.Put("x", "1")).Quiesce(["x"]);
         });

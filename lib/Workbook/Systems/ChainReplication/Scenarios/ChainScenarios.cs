@@ -94,6 +94,7 @@ public static class ChainScenarios
     {
         var network = new NetworkOptions
         {
+            // KeepOrder also stands for FIFO links. Without it, a tenth of the messages are late.
             Reordering = rules?.KeepOrder == false ? 0.1 : 0,
             ReorderDelay = Delay.Uniform(0.Milliseconds(), 10.Milliseconds()),
         };

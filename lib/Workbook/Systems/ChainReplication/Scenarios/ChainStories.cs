@@ -17,6 +17,8 @@ public static class ChainStories
         new PrimaryBackupCluster(servers: 2, rules: rules, network: ConstantDelayNetwork).Play(group =>
         {
             group.BeginStory("c1", "c2", "s1", "s2").CutOneWay("s1", "s2");
+
+            // A reply without a value acknowledges a write.
             group.HideMessages(message => message is KeyValueReply { Value: null });
             group.StartWrite().Do("c2", client => client.Get("x")).RunFor(3.Milliseconds());
             group.Crash("c1").Crash("s1").RunFor(100.Milliseconds()).Get("x", "c2");
@@ -142,7 +144,7 @@ public static class ChainStories
         chain.SlowOneWay("s1", "s2", 6.Milliseconds());
         chain.StartWrite();
 
-        // The link is fast again, so the next update overtakes the first.
+        // A negative delay undoes the slowdown, so the next update overtakes the first.
         chain.SlowOneWay("s1", "s2", -6.Milliseconds());
         chain.Put("x", "newer", "c2");
     });
@@ -176,7 +178,8 @@ public static class ChainStories
             chain.Partition("s1", "c1", "c3").RunFor(100.Milliseconds()).Put("x", "new", "c2").Heal();
             chain.CutOneWay(ChainCluster.Master, "s1");
 
-            // A write of y uses up the number that s2 has already given to “new”.
+            // s2 has given the number 2 to “new”, and would drop s1's update 2 as a duplicate. A
+            // write of y uses up that number at s1, so the append becomes update 3.
             chain.Do("c1", client => client.Put("y", "1")).RunFor(4.Milliseconds());
             chain.Do("c3", client => client.Append("x", "!")).RunFor(5.Milliseconds()).Get("x", "c2");
         });

@@ -111,6 +111,8 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         played = base.WithFinalChecks(played);
+
+        // A run has a message only if it has already broken a property.
         return played.Message is null ? played.WithViolation(_splitBrain) : played;
     }
 
@@ -120,14 +122,19 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         return new Simulation(seed ?? 1UL, network with { InOrder = inOrder });
     }
 
+    /// <summary>
+    /// Whether a member still has the data, or a new tail is about to join with a copy.
+    /// </summary>
     private bool CanRecover()
     {
         if (_master.DurableConfiguration.Servers.Any(HasData)) return true;
         return Run[Master].IsUp && _master.PendingExtension is { } next && IsCopied(next);
     }
 
+    /// <summary>A server that has lost its data has no configuration, either.</summary>
     private bool HasData(NodeId server) => Run[server].Process is TServer { Configuration: not null };
 
+    /// <summary>Says why the service has stopped, once no member has the data.</summary>
     private string DescribeLoss()
     {
         var outsider = RunningServers.FirstOrDefault(server => server.Configuration is not null);
@@ -137,6 +144,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
                 + "Nobody will answer again, because an empty server would hide the loss.";
         }
 
+        // An outsider that believes it is a member has not heard of its removal.
         var decision = outsider.IsMember ? "removed" : "not added";
         return $"The service has stopped for good, because all its members have crashed. {outsider.Self} has a copy, "
             + $"but the master has {decision} it, and can't know whether it has missed a write.";

@@ -34,7 +34,7 @@ public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluste
             initial => new PrimaryBackupServer(Master, initial, rules, options),
             initial => new PrimaryBackupClient(Master, initial, options));
 
-        // With a rule off, only harm that a client sees counts.
+        // A run without a rule should show how clients suffer, so it skips this internal check.
         if (rules == PrimaryBackupRules.All) WatchForSplitBrain(() => ChainInvariants.CheckOnePrimary(this));
     }
 }

@@ -5,8 +5,8 @@ namespace Workbook.ChainReplication;
 public sealed partial record PrimaryBackupRules
 {
     /// <summary>
-    /// Each rule, with a scenario that goes wrong without it. A number after the scenario is the
-    /// minimum number of seeds to explore.
+    /// Each rule, with its source (L10 is lecture 10) and a scenario that goes wrong without it. A
+    /// number after the scenario is the minimum number of seeds to explore.
     /// </summary>
     public static RuleTable<PrimaryBackupRules> Table { get; } = new(
         "Primary/backup", scripted: ChainStories.FindPrimaryBackupStory)

@@ -9,6 +9,7 @@ public static class Failures
 {
     private const int ServerCount = 24;
     private const int QueryClientCount = 10;
+    private const int PaperRepairMinutes = 30;
 
     private static readonly TimeSpan PhaseLength = 2.Minutes();
     private static readonly TimeSpan FailureDetectedAt = PhaseLength + 10.Seconds();
@@ -16,7 +17,7 @@ public static class Failures
     /// <summary>
     /// Runs ten clients that query and one that updates, on 24 servers, for six minutes. After two
     /// minutes some servers fail, and 10 s later they are out of all chains. Requests in flight to
-    /// a failing server are still answered, but there are at most eleven.
+    /// a failing server are still answered, which hardly matters: each client has at most one.
     /// </summary>
     /// <param name="failed">
     /// The number of servers that fail together, 0 to 2. A third failure could lose a volume.
@@ -55,9 +56,10 @@ public static class Failures
     public static PaperFigure Figure6(int failed = 1, ulong seed = 1)
     {
         var run = Run(failed, seed);
+        var beforeFailure = new PaperRates("before", Queries: 105, Updates: 10.3);
         PaperRates[] phases = failed == 1
-            ? [new("before", 105, 10.3), new("when it fails", 95), new("later", 104, 10.55)]
-            : [new("before", 105, 10.3), new("when they fail"), new("later", 102.7, 10.95)];
+            ? [beforeFailure, new("when it fails", Queries: 95), new("later", Queries: 104, Updates: 10.55)]
+            : [beforeFailure, new("when they fail"), new("later", Queries: 102.7, Updates: 10.95)];
 
         var queries = new List<PaperNumber>();
         var updates = new List<PaperNumber>();
@@ -69,8 +71,8 @@ public static class Failures
 
             // A point lies in the middle of its phase: at -1, 1 or 3 minutes.
             var minute = (2 * index) - 1;
-            queries.Add(new("queries", paper.Phase, "", paper.Queries, queryRate) { X = minute });
-            updates.Add(new("updates", paper.Phase, "", paper.Updates, updateRate) { X = minute });
+            queries.Add(new("queries", paper.Phase, Series: "", paper.Queries, queryRate) { X = minute });
+            updates.Add(new("updates", paper.Phase, Series: "", paper.Updates, updateRate) { X = minute });
         }
 
         var title = failed == 1 ? "one of 24 servers fails" : "two of 24 servers fail";
@@ -86,7 +88,8 @@ public static class Failures
                     + "Copies are made again here by eleven pairs of servers at a time.",
         };
         var repairTime = new Placement(Spread.Random, ServerCount, Volumes.Count).RepairTime;
-        return figure.WithQuotedNumber("copying what a server held", 30, Math.Round(repairTime.TotalMinutes), "min");
+        var repairMinutes = Math.Round(repairTime.TotalMinutes);
+        return figure.WithQuotedNumber("copying what a server held", PaperRepairMinutes, repairMinutes, "min");
     }
 
     /// <summary>A client's requests per second, where we could read them off the plot.</summary>

@@ -80,8 +80,8 @@ public sealed class Placement
     public IReadOnlyList<IReadOnlyList<int>> Chains { get; }
 
     /// <summary>
-    /// The chance, 0 to 1, that some chain is lost when as many servers fail together as a chain
-    /// has.
+    /// The chance, 0 to 1, that some chain loses all its k servers when k random servers fail
+    /// together. That is the share of all sets of k servers that hold a chain.
     /// </summary>
     public double ChainLossProbability
     {

@@ -120,7 +120,8 @@ public static class Throughput
             .Curve("chain", UpdatePercentages, chainRates)
             .Curve("primary/backup", UpdatePercentages, primaryBackupRates)
             .Curve("queries anywhere", UpdatePercentages, weakRates)
-            .WithQuotedNumber("updates from which the chain is faster than queries anywhere", 15, crossover, "%");
+            .WithQuotedNumber(
+                "updates from which the chain is faster than queries anywhere", paper: 15, crossover, "%");
 
         List<double> MeasureRates(Scheme scheme) =>
             [.. UpdatePercentages.Select(percent => Measure(scheme, replicas, percent / 100, seed).Rate)];
@@ -128,7 +129,7 @@ public static class Throughput
 
     /// <summary>
     /// Finds the percentage of updates at which the chain overtakes the weak scheme, by linear
-    /// interpolation between two measurements.
+    /// interpolation between the last measurement where it is behind and the first where it leads.
     /// </summary>
     private static double FindCrossover(List<double> chainRates, List<double> weakRates)
     {
