@@ -102,6 +102,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// <exception cref="ArgumentException">There is no such datacenter.</exception>
     public Task MoveTo(string datacenter) => RunInTurn(async () =>
     {
+        // RunInTurn needs a result, so this returns true, which nobody reads.
         Datacenter = _placement.CheckDatacenter(datacenter);
         if (!_rules.CheckContextAfterMove)
         {

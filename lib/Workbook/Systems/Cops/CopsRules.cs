@@ -28,8 +28,8 @@ public sealed partial record CopsRules
     public bool DependOnGets { get; init; } = true;
 
     /// <summary>
-    /// A version number is higher than any that the server has seen (§4.4, L17). Otherwise a write
-    /// from a fast clock beats the writes that follow it.
+    /// A version number is higher than any that the server has seen (§4.4, lecture 17). Otherwise a
+    /// write from a fast clock beats the writes that follow it.
     /// </summary>
     public bool LamportTime { get; init; } = true;
 
@@ -52,8 +52,8 @@ public sealed partial record CopsRules
     public bool RepeatWrites { get; init; } = true;
 
     /// <summary>
-    /// A client that moves waits until the new data center has its context (ours). Otherwise a user
-    /// who travels no longer finds what they have already seen.
+    /// A client that moves waits until the new data center has its context (not in the paper).
+    /// Otherwise a user who travels no longer finds what they have already seen.
     /// </summary>
     public bool CheckContextAfterMove { get; init; } = true;
 

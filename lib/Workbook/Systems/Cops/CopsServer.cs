@@ -30,8 +30,10 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
     private readonly HashSet<Dependency> _hiddenWrites = [];
     private readonly Dictionary<(string Client, int Number), Stamp> _versionByPut = [];
     private readonly List<(Dependency Needed, Caller Asker)> _pendingChecks = [];
-    private readonly bool _isRuleOff = rules != CopsRules.All;
+    private readonly bool _isAnyRuleOff = rules != CopsRules.All;
     private Journal<Shown>? _journal;
+
+    /// <summary>The Lamport clock, from which new versions get their times.</summary>
     private long _clock;
 
     /// <summary>The number of replicated writes that are not yet acknowledged.</summary>
@@ -109,7 +111,7 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
         var stored = new Stored(put.Value, new Stamp(_clock, Self.Name), dependencies);
 
         // A new write wins over every version that this server has seen (§4.4).
-        Assert(_isRuleOff || stored.Version.CompareTo(VersionOf(put.Key)) > 0);
+        Assert(_isAnyRuleOff || stored.Version.CompareTo(VersionOf(put.Key)) > 0);
         CommitVersion(new Shown(new Replicate(put.Key, stored, put.Nearest), put.Client, put.Number));
         return stored.Version;
     }
@@ -138,7 +140,7 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
         if (rules.LamportTime) _clock = Math.Max(_clock, version.Time);
         if (!_storedVersions.Contains(write))
         {
-            // The sender repeats a write for as long as it is hidden. One copy does the waiting.
+            // Drop a resent write if the handler of its first copy still waits for dependencies.
             if (!_hiddenWrites.Add(write)) return;
             if (rules.CheckDependencies) await Task.WhenAll(put.Nearest.Select(AwaitDependency));
             _hiddenWrites.Remove(write);
@@ -165,14 +167,14 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
     private void ConfirmDependency(Dependency needed, Caller asker)
     {
         if (!_storedVersions.Contains(needed)) Note($"confirms {needed}, but has only a later version");
-        Assert(_isRuleOff || HasStored(needed));
+        Assert(_isAnyRuleOff || HasStored(needed));
         Reply(asker, new Visible());
     }
 
     /// <summary>Persists a version before anybody can see it.</summary>
     private void CommitVersion(Shown entry)
     {
-        Assert(_isRuleOff || !HasStored(new Dependency(entry.Put.Key, entry.Put.Stored.Version)));
+        Assert(_isAnyRuleOff || !HasStored(new Dependency(entry.Put.Key, entry.Put.Stored.Version)));
         _journal!.Append([entry]);
         MakeVisible(entry);
     }

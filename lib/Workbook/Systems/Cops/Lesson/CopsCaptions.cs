@@ -8,13 +8,18 @@ namespace Workbook.Cops;
 /// <param name="disabledRule">The rule that is off; empty when all are on.</param>
 internal sealed class CopsCaptions(CopsCluster cops, string disabledRule)
 {
+    /// <summary>
+    /// The remote writes that have arrived, but whose storing has no caption yet.
+    /// </summary>
     private readonly List<(CopsServer Server, Replicate Put)> _pendingWrites = [];
     private readonly HashSet<Stamp> _delayedVersions = [];
     private readonly Dictionary<NodeId, Stamp> _albumVersionByServer = [];
     private readonly Dictionary<Stamp, string[]> _photosByAlbumVersion = [];
     private readonly HashSet<Stamp> _storedVersions = [];
 
-    /// <summary>Whether a server has replaced its album by one with the same number.</summary>
+    /// <summary>
+    /// Whether a server has replaced its album by one with the same Lamport time.
+    /// </summary>
     public bool HasBrokenTie { get; private set; }
 
     /// <summary>Whether a server has hidden a photo because an album was missing.</summary>
@@ -27,6 +32,7 @@ internal sealed class CopsCaptions(CopsCluster cops, string disabledRule)
     /// <summary>Follows one event, and returns its sentence, if it has one.</summary>
     public string? Explain(TraceRecord record)
     {
+        // A record that belongs to no machine has no node name.
         if (record.Node.Name is null || FindServer(record.Node) is not { } server) return null;
         if (record is { Kind: TraceKind.Delivered, Message: Replicate put } && !_pendingWrites.Contains((server, put)))
         {
@@ -53,6 +59,7 @@ internal sealed class CopsCaptions(CopsCluster cops, string disabledRule)
     {
         if (HasStored(server, put))
         {
+            // The server has stored it without waiting. It still needs its caption, but only once.
             var isFirstArrival = _storedVersions.Add(put.Stored.Version);
             if (isFirstArrival) _pendingWrites.Add((server, put));
             return null;
@@ -91,6 +98,8 @@ internal sealed class CopsCaptions(CopsCluster cops, string disabledRule)
         var winner = server.VersionOf(Album);
         var hadOwnAlbum = previousVersion.Server == name.Name;
         var previousPhotos = _photosByAlbumVersion.GetValueOrDefault(previousVersion, []);
+
+        // The albums conflict if the remote one lacks a photo that this server's own had.
         var isConflict = hadOwnAlbum && previousPhotos.Except(_photosByAlbumVersion[version]).Any();
         if (isConflict)
         {

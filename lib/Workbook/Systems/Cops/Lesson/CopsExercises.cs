@@ -27,7 +27,8 @@ public static class CopsExercises
     }
 
     /// <summary>
-    /// A causal history in which clients see the changes to a key in different orders.
+    /// Checks that a history is causal, and that its clients nevertheless see the changes to a key
+    /// in different orders.
     /// </summary>
     /// <param name="history">The history, as <see cref="CausalHistory.Parse"/> reads it.</param>
     public static ExerciseResult CheckDisagreement(string history)

@@ -37,6 +37,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected internal override string VisibleMachines => "A1 c1 A2 B1 B2 c2";
 
+    /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string Links => "A1 B1, A2 B2, c1 A1, c1 A2, c2 B1 B2";
 
     protected internal override TimeSpan Pace => 25.Milliseconds();
@@ -126,7 +127,10 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         return cops;
     }
 
-    /// <summary>The stage reports two winners in its own words, once all writes arrive.</summary>
+    /// <summary>
+    /// Ignores the cluster's report that two servers pick different winners. <see
+    /// cref="FindAlbumDisagreement"/> reports that in terms of albums, once all writes arrive.
+    /// </summary>
     protected internal override Violation? Judge()
     {
         if (_missingPhoto is not null) return _missingPhoto;
@@ -219,6 +223,8 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     /// <summary>A conflict needs a second write before the first has crossed the ocean.</summary>
     private string? ExplainMissedConflict()
     {
+        // A photo counts as used when its upload begins, and as added when the album lists it. The
+        // first photo was added during the boot.
         var isAddingPhoto = _addedPhotos.Count != _usedPhotoCount;
         if (_addedPhotos.Count <= 1 || isAddingPhoto || HasLostPhoto()) return null;
         if (GetSettledAlbums() is not { } albums || albums.America != albums.Europe) return null;
@@ -247,7 +253,9 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         return _addedPhotos.Except(PhotosIn(albums.America)).Any();
     }
 
-    /// <summary>The two albums, once each side has acknowledged all of the other's.</summary>
+    /// <summary>
+    /// The two albums; null until each side has acknowledged all of the other's writes.
+    /// </summary>
     private (string? America, string? Europe)? GetSettledAlbums()
     {
         if (FindServer("A2") is not { UnacknowledgedWrites: 0 } america) return null;

@@ -14,7 +14,9 @@ internal sealed class CopsStagePicture(CopsCluster cops, CopsCaptions captions)
 {
     private const int MaxPhotos = 3;
 
-    /// <summary>Each server's latest process. After a crash, it stands for the disk.</summary>
+    /// <summary>
+    /// Each server's latest process. After a crash, it shows what the disk holds.
+    /// </summary>
     private readonly Dictionary<NodeId, CopsServer> _servers =
         cops.Run.Nodes.Select(node => node.Process).OfType<CopsServer>().ToDictionary(server => server.Self);
 
@@ -47,6 +49,8 @@ internal sealed class CopsStagePicture(CopsCluster cops, CopsCaptions captions)
     public Scoreboard DrawScoreboard(Violation? violation)
     {
         var isIntact = violation is null;
+
+        // If another property has broken, show that one instead.
         if (violation is not null && _missingPhoto is null) return new(violation.Property.Definition, isIntact);
 
         var listedCount = ($"{_latestView.Length}", "listed");
@@ -60,9 +64,12 @@ internal sealed class CopsStagePicture(CopsCluster cops, CopsCaptions captions)
         var albumsDiffer = violation?.Property == CopsProperties.SameWinner;
         var america = DrawDatacenter("America", photoServer: "A1", albumServer: "A2", user: "c1", albumsDiffer);
         var europe = DrawDatacenter("Europe", photoServer: "B1", albumServer: "B2", user: "c2", albumsDiffer);
+
+        // A strait is two lands with a sea between them.
         return new StraitView(america, europe);
     }
 
+    /// <summary>A photo's value is its own name, so this works for both kinds of server.</summary>
     private static IEnumerable<string> VisiblePhotosAt(CopsServer server) =>
         server.Values.SelectMany(stored => PhotosIn(stored.Value));
 
@@ -71,7 +78,10 @@ internal sealed class CopsStagePicture(CopsCluster cops, CopsCaptions captions)
 
     private static TileView WithIcon(TileView tile) => tile with { Icon = tile.Text };
 
-    /// <summary>The newest tiles. A ringed one stays in sight, however old it is.</summary>
+    /// <summary>
+    /// The newest tiles. A ringed tile, which marks the missing photo, sorts last, so it stays in
+    /// sight however old it is.
+    /// </summary>
     private static IEnumerable<TileView> TakeNewest(IEnumerable<TileView> tiles) =>
         tiles.OrderBy(tile => tile.IsRinged).ThenBy(tile => Array.IndexOf(Photos, tile.Text)).TakeLast(MaxPhotos);
 

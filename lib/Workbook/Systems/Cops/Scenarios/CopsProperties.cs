@@ -17,7 +17,10 @@ internal static class CopsProperties
         "The data centers never agree",
         PropertyKind.Liveness);
 
-    /// <summary>No delay explains two servers that have the same writes and disagree.</summary>
+    /// <summary>
+    /// Two servers that have the same writes must pick the same winner. Waiting would not repair a
+    /// disagreement, so this part of convergence is a safety property.
+    /// </summary>
     internal static readonly Property SameWinner = Convergence with { Kind = PropertyKind.Safety };
 
     internal static readonly Property Durability = new(
@@ -32,6 +35,7 @@ internal static class CopsProperties
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
     public static ScenarioRun Judge(ScenarioRun run, Causality causality)
     {
+        // Without an anomaly, the nodes' last three notes in the trace serve as the explanation.
         if (causality.Verdict != Verdict.No)
             return run.WithExplanation(trace => trace.FindRemarks().DistinctBy(remark => remark.Text).TakeLast(3));
 
@@ -50,6 +54,8 @@ internal static class CopsProperties
         var earlierSteps = chain.SkipLast(1).SelectMany(step => FindArrivals(trace, step).Take(1)).ToList();
         var values = chain.Select(step => step.Values[0].Value).ToList();
 
+        // The cause is a note about these values or machines. A node writes it while handling a
+        // message, so it may be the record just after the last arrival.
         var lastTwoSenders = lastStep.Concat(earlierSteps.TakeLast(1)).Select(arrival => arrival.Peer.Name);
         List<string> machines = [.. lastTwoSenders, .. chain.Select(step => step.Session)];
         var endIndex = lastStep.Concat(earlierSteps).Select(record => record.Index).DefaultIfEmpty().Max();
@@ -62,7 +68,10 @@ internal static class CopsProperties
         return [.. lastStep, .. disagreement, .. cause, .. earlierSteps.Take(2), .. earlierSteps.TakeLast(1)];
     }
 
-    /// <summary>The remarks about these values or machines, the most relevant first.</summary>
+    /// <summary>
+    /// The remarks (notes in the trace) about these values or machines. The most relevant come
+    /// first, and among equals the latest.
+    /// </summary>
     private static IEnumerable<TraceRecord> RankCauses(
         List<TraceRecord> trace, List<string?> values, List<string> machines) =>
         from remark in trace.FindRemarks().Reverse()

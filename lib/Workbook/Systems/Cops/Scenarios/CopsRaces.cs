@@ -21,14 +21,20 @@ internal static class CopsRaces
         });
         cops.Run.Network.SetDelay("A1", "B1", Delay.Constant(100.Milliseconds()));
         cops.Put("photo", "cat", "c1").Put("y", "tag", "c1").Put("album", "cat", "c1");
+
+        // u shares a server with y. Writing it advances B2's clock, so that c2's y wins.
         cops.Put("u", "1", "c2").Put("y", "other", "c2").RunFor(60.Milliseconds());
         cops.Get("album", "c2");
         cops.Get("photo", "c2");
     });
 
-    /// <summary>Each client writes to a busy server first, and then to an idle one.</summary>
+    /// <summary>
+    /// Each client writes first to a server whose Lamport clock is ahead, and then to one whose
+    /// clock is behind.
+    /// </summary>
     public static ScenarioRun CrossedWrites(CopsRules? rules) => BootTwoDatacenters(rules).Play(cops =>
     {
+        // These writes advance the clocks: z shares a server with x, and u with y.
         cops.Put("z", "1", "c1").Put("u", "1", "c2").DrawFromNow();
         cops.Explain(record => (record.Kind, record.Message) switch
         {

@@ -6,7 +6,11 @@ namespace Workbook.Cops;
 
 public sealed partial record CopsRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source and a scenario that goes wrong without it. L17 is lecture 17, and
+    /// “ours” is not in the paper. A number after the scenario is the minimum number of seeds to
+    /// explore.
+    /// </summary>
     public static RuleTable<CopsRules> Table { get; } = new("COPS", scripted: FindScriptedStory)
     {
         { nameof(CheckDependencies), "§4.4",

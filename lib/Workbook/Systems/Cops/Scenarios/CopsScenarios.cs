@@ -38,7 +38,7 @@ public static class CopsScenarios
     public static ScenarioRun Albums(Schedule schedule, CopsRules? rules = null)
     {
         const int WriterCount = 3;
-        var network = new NetworkOptions { Delay = Delay.LongTail(0.2.Milliseconds(), 1) };
+        var network = new NetworkOptions { Delay = Delay.LongTail(0.2.Milliseconds(), shape: 1) };
         var cops = new CopsCluster(datacenters: 1, servers: 4, clients: 6, schedule, rules, network: network);
         return cops.Play(_ =>
         {
@@ -51,8 +51,9 @@ public static class CopsScenarios
     }
 
     /// <summary>
-    /// Four users each write a key of their own, and compete for a shared one. No rival's write can
-    /// then hide a missing cause. Some servers replicate much more slowly than others.
+    /// Four users each write a key of their own, and compete for a shared one. If a write of an own
+    /// key is missing, readers notice, because no other user's write can stand in for it. Some
+    /// servers replicate much more slowly than others.
     /// </summary>
     /// <inheritdoc cref="Users"/>
     public static ScenarioRun OwnKeys(Schedule schedule, CopsRules? rules = null)
@@ -61,6 +62,7 @@ public static class CopsScenarios
         var cops = new CopsCluster(datacenters: 2, servers: 5, clients: 4, schedule, rules);
         foreach (var server in cops.Placement.All)
         {
+            // One server in three is slow.
             var delay = Delay.Uniform(1.Milliseconds(), random.Pick([2, 2, 100]).Milliseconds());
             foreach (var other in cops.Placement.RemoteReplicas(server))
                 cops.Run.Network.SetDelay(server, other, delay);
@@ -77,6 +79,7 @@ public static class CopsScenarios
         {
             while (cops.Run.Now.SinceStart < Duration / 4)
             {
+                // Of eight operations, three put the shared key and three get it.
                 var operation = user.ScriptRandom.Next(8) switch
                 {
                     0 => user.Put(ownKey, user.NewValue()),
@@ -103,7 +106,7 @@ public static class CopsScenarios
             RepeatAfter = 100.Milliseconds(),
             KeepOldFor = random.Pick([5, 50, 5000]).Milliseconds(),
         };
-        var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), 1) };
+        var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), shape: 1) };
         var datacenters = random.Next(1, 4);
         var servers = random.Next(1, 4);
         var clients = random.Next(2, 6);
@@ -168,6 +171,7 @@ public static class CopsScenarios
     {
         while (cops.Run.Now.SinceStart < Duration / 2)
         {
+            // Read all keys, or all but the first.
             var firstIndex = client.ScriptRandom.Next(2);
             await client.GetTransaction(Keys[firstIndex..]);
         }
@@ -181,6 +185,8 @@ public static class CopsScenarios
         {
             await client.Sleep(random.Next(TimeSpan.Zero, 15.Milliseconds()));
             var key = random.Pick(Keys);
+
+            // 40 % are puts, 30 % gets, 20 % get transactions, and 3 % moves.
             switch (random.Next(10))
             {
                 case < 4:
