@@ -102,7 +102,10 @@ public sealed record PnCounter(VectorClock Up, VectorClock Down)
         ? new(VectorClock.Parse(up), VectorClock.Parse(down))
         : throw new FormatException($"“{text}” is no counter: write one like [c1:5] - [c2:1].");
 
-    /// <summary>Adds any amount. A writer must start from its own last result.</summary>
+    /// <summary>
+    /// Adds any amount. This counter must include all earlier additions of that writer, or else a
+    /// merge would lose some of them.
+    /// </summary>
     /// <exception cref="ArgumentException">The writer's total would pass 10¹⁵.</exception>
     public PnCounter Add(NodeId writer, long amount) => amount >= 0
         ? this with { Up = IncreaseTotal(Up, writer, amount) }

@@ -32,7 +32,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         _rules = rules;
         _report = report;
 
-        // A node may wait for each replica in turn, and then for fallback nodes.
+        // A node may wait for each of N replicas in turn. Two more timeouts cover fallback nodes.
         _timeout = options.Timeout * (options.N + 2);
     }
 
@@ -51,8 +51,9 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
 
     /// <summary>
     /// Writes a value, which replaces the versions that this client has last read or written. It
-    /// asks one node after another, until one succeeds. If the client's last put met a version that
-    /// it had not read, that put stays as a sibling until the client has read the key again.
+    /// asks one node after another, until one succeeds. There is one exception. If the coordinator
+    /// of the client's last put had made a version that the client had not read, this put does not
+    /// replace that put: they become siblings, unless a get comes between them.
     /// </summary>
     public Task Put(string key, string value) => WriteKey(key, value, SeenVersionsOf(key), NextPutName());
 
@@ -135,7 +136,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         if (reply is not Written { Version: var version }) return false;
         _report(new PutAcknowledged(put));
 
-        // A clock with a gap would also cover versions that this client has never seen.
+        // With a gap, the clock covers unread versions, which the next put must not replace.
         if (!version.HasGap) _seenByKey[key] = new Siblings([version]);
         return true;
     }

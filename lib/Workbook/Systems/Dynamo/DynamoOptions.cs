@@ -15,9 +15,9 @@ public sealed record DynamoOptions
     public int W { get; init; } = 2;
 
     /// <summary>
-    /// The number of random tokens per node, 1 to 1,024. By default, each of the first nodes has
-    /// one token, and they are evenly spaced. The keys “cart” and “x” then live on the first N
-    /// nodes.
+    /// The number of random tokens (positions on the ring) per node, 1 to 1,024. By default, the
+    /// nodes that the cluster boots with have one token each, evenly spaced. The keys “cart” and
+    /// “x” then live on the first N nodes.
     /// </summary>
     public int? Tokens { get; init; }
 

@@ -16,8 +16,9 @@ public sealed partial record DynamoRules
     public bool KeepSiblings { get; init; } = true;
 
     /// <summary>
-    /// A version keeps its own counter apart from its writer's context (ours). Otherwise it has the
-    /// paper's single clock, and the second of two puts at one coordinator erases the first.
+    /// Each version has a dot: its coordinator's name and counter, kept apart from the clock that
+    /// its writer had read. The paper has a single clock instead. With that, the second of two puts
+    /// at one coordinator erases the first.
     /// </summary>
     public bool DotPerWrite { get; init; } = true;
 

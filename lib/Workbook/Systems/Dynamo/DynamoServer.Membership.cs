@@ -30,7 +30,7 @@ public sealed partial class DynamoServer
         ApplyChanges(initialRing.Concat(RingFile.Read()));
         if (_history.Count == initialRing.Count) return;
 
-        // A crash may have come after a change was logged, but before the hints followed it.
+        // The ring has changed. This node may have crashed before it updated its hints for that.
         var handoffCopies = Copies.Where(copy => copy.Hints.Count > 0 || !ReplicasOf(copy.Key).Contains(Self));
         foreach (var copy in handoffCopies.ToList()) RefreshHints(copy.Key);
     }

@@ -26,7 +26,8 @@ public sealed partial class DynamoServer
         if (hasChanged || replies.All(reply => reply is null)) return;
         List<NodeId> remainingHints = [.. copy.Hints.Where((_, index) => replies[index] is null)];
 
-        // A node keeps a key that it has coordinated, or it could use the same dot twice.
+        // A coordinator keeps its copy, whose clock holds its counter. Otherwise it would count
+        // from 1 again, and two writes would get the same dot.
         var hasCoordinated = copy.Siblings.Context[Self] > 0;
         if (remainingHints.Count > 0 || hasCoordinated) SaveCopy(copy with { Hints = remainingHints });
         else DeleteCopy(copy.Key);
@@ -34,7 +35,8 @@ public sealed partial class DynamoServer
 
     /// <summary>
     /// Anti-entropy (§4.7): compares Merkle trees with a peer, level by level. It descends only
-    /// where the hashes differ, and then both nodes merge the keys under those leaves.
+    /// where the hashes differ, and then both nodes merge the keys under those leaves. A place is
+    /// the index of a hash in the tree.
     /// </summary>
     private async Task CompareWithNextPeer()
     {

@@ -26,8 +26,10 @@ public sealed partial class DynamoServer
     }
 
     /// <summary>
-    /// Stores a new version, and sends it on with all its siblings. Otherwise a reader could get a
-    /// context that covers an earlier write of this node, without getting that write.
+    /// Stores a new version, and sends it on with all its siblings. Its clock covers this node's
+    /// earlier writes, too. If it traveled alone, a client could read it, and then replace those
+    /// writes without having seen them. A coordinator that is no replica stores the version with a
+    /// hint for the first replica, and serves as the first fallback node.
     /// </summary>
     private async Task CoordinatePut(ClientPut put, Caller client)
     {

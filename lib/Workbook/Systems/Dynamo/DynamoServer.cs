@@ -135,7 +135,9 @@ public sealed partial class DynamoServer(
 
     private IReadOnlyList<NodeId> ReplicasOf(string key) => Ring.ReplicasOf(key, options.N);
 
-    /// <summary>Repeats a background task. Each node has its own rhythm.</summary>
+    /// <summary>
+    /// Repeats a background task. The pause varies by 10 %, so nodes get out of step.
+    /// </summary>
     private void RunPeriodically(TimeSpan pause, Func<Task> task) => Spawn(async () =>
     {
         while (true)

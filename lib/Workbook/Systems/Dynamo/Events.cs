@@ -24,5 +24,7 @@ internal sealed record KeyRead(NodeId Client, string Key, Siblings Seen) : Clien
 internal sealed record AmountAdded(string Writer, string Key, Siblings Seen, long Amount, PnCounter Result)
     : ClientEvent;
 
-/// <summary>A client tells its program that an amount has been added.</summary>
+/// <summary>
+/// A client's addition to a counter has ended, so its caller believes it is stored.
+/// </summary>
 internal sealed record AmountConfirmed(AmountAdded Added) : ClientEvent;

@@ -14,7 +14,8 @@ public readonly record struct Token(double Position, NodeId Node);
 public sealed class HashRing
 {
     /// <summary>
-    /// Any seed would do. This one puts the keys “cart” and “x” at the top of the ring.
+    /// Any seed would do. This one puts the keys “cart” and “x” near position 0, which pictures
+    /// draw at the top of the ring.
     /// </summary>
     private const ulong HashSeed = 7665;
 
@@ -49,7 +50,7 @@ public sealed class HashRing
 
     /// <summary>
     /// Random tokens for a node. Each is a <em>virtual node</em>, and many of them even out the
-    /// load. A higher count keeps the tokens of a lower one.
+    /// load. Raising the count adds tokens, and moves none.
     /// </summary>
     public static IReadOnlyList<Token> RandomTokens(NodeId node, int count, ulong seed = 0)
     {
@@ -67,6 +68,7 @@ public sealed class HashRing
         CheckPosition(position);
         if (!_rules.ConsistentHashing)
         {
+            // Turn the position back into a whole hash, and take it modulo the number of nodes.
             var hash = (long)(position * uint.MaxValue);
             return Nodes.Select((_, step) => Nodes[(int)((hash + step) % Nodes.Count)]);
         }
@@ -92,7 +94,8 @@ public sealed class HashRing
         var shares = Nodes.ToDictionary(node => node, _ => 0.0);
         foreach (var (index, position) in _positions.Index())
         {
-            // All keys between a token and the one before it have the same replicas.
+            // All keys between a token and the one before it have the same replicas. Before the
+            // first token comes the last one, a full turn earlier.
             var previousPosition = index == 0 ? _positions[^1] - 1 : _positions[index - 1];
             var arc = position - previousPosition;
             foreach (var replica in PreferenceList(position).Take(replicaCount)) shares[replica] += arc;

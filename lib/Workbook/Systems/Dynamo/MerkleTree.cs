@@ -22,7 +22,7 @@ internal sealed class MerkleTree
     {
         _leafCount = leaves;
 
-        // The first leaf's place equals the number of leaves.
+        // The leaves have the places from _leafCount on. A key's position, from 0 to 1, picks one.
         _keysByLeaf = keys.ToLookup(stored => leaves + (int)(HashRing.PositionOf(stored.Key) * leaves));
     }
 

@@ -23,8 +23,8 @@ public sealed record DataVersion(string Value, VectorClock Context, Dot Dot, str
     public VectorClock Clock => Context.With(Dot.Node, Dot.Counter);
 
     /// <summary>
-    /// Whether the coordinator has made versions that this writer had not read. Then
-    /// <see cref="Clock"/> claims too much.
+    /// Whether the coordinator has made versions that this writer had not read. Then <see
+    /// cref="Clock"/> covers those versions, too, as if the writer had read them.
     /// </summary>
     public bool HasGap => Context[Dot.Node] < Dot.Counter - 1;
 

@@ -52,6 +52,7 @@ public static class DynamoExercises
             select $"The three laws hold. But a writer counted to {old} and then to {latest}, "
                 + $"and the merge says {merge(old, latest)}.";
 
+        // A law that holds gives null, which OfType leaves out.
         var mistake = brokenLaws.OfType<string>().Concat(wrongTotals).FirstOrDefault();
         return mistake is not null
             ? ExerciseResult.NotYet(mistake)

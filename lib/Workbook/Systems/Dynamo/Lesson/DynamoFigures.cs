@@ -56,6 +56,8 @@ public static class DynamoFigures
         const int Leaves = 4;
         var (mine, theirs) = BuildDifferingTrees(Leaves, keys: 8);
         var comparedPlaces = ListComparedPlaces(mine, theirs);
+
+        // Places are numbered as in a binary heap: the root is 1, and the parent of p is p / 2.
         var places = Enumerable.Range(MerkleTree.Root, 2 * Leaves - 1);
         var linksToParents = places.Skip(1).Select(place => new DiagramLink($"{place}", $"{place / 2}"));
         return new("Two replicas differ in one key", places.Select(DrawBox), linksToParents)
@@ -68,7 +70,8 @@ public static class DynamoFigures
             var level = int.Log2(place);
             var indexInLevel = place - (1 << level);
             var leavesBelow = Leaves >> level;
-            var centerColumn = (indexInLevel + 0.5) * leavesBelow - 0.5;
+            var firstColumn = indexInLevel * leavesBelow;
+            var centerColumn = firstColumn + (leavesBelow - 1) / 2.0;
             var shortHash = $"{mine[place]}"[..4];
             var keys = string.Join(" ", mine.KeysAt([place]).Select(stored => stored.Key));
             var box = new DiagramBox($"{place}", centerColumn, level) { Label = shortHash, Detail = keys };
@@ -90,12 +93,13 @@ public static class DynamoFigures
     internal static double MeasureEfficiency(int tokens)
     {
         // Rings with few tokens vary more, so more of them are averaged.
-        var ringCount = Math.Clamp(2048 / tokens, 2, 40);
+        const int TokensPerNodeInAllRings = 2048;
+        var ringCount = Math.Clamp(TokensPerNodeInAllRings / tokens, min: 2, max: 40);
         return Enumerable.Range(1, ringCount).Select(MeasureRing).Average();
 
         double MeasureRing(int seed)
         {
-            var nodes = DynamoCluster.MakeNodeNames(30);
+            var nodes = DynamoCluster.MakeNodeNames(nodes: 30);
             var ring = new HashRing(nodes.SelectMany(node => HashRing.RandomTokens(node, tokens, (ulong)seed)));
             var shares = ring.ComputeShares(n: 3).Values;
             return shares.Average() / shares.Max();
@@ -107,7 +111,7 @@ public static class DynamoFigures
     {
         const int Rounds = 300;
         var options = new DynamoOptions { N = quorum.N, R = quorum.R, W = quorum.W, Timeout = 1.Seconds() };
-        var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), 1.5) };
+        var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), shape: 1.5) };
         var untraced = Schedule.FromSeed(1) with { Trace = TraceLimit.Off };
         var dynamo = new DynamoCluster(
             nodes: Math.Max(1, quorum.N), clients: 2, untraced, rules: null, options, network);
@@ -131,6 +135,7 @@ public static class DynamoFigures
         return new(totalPutTime.TotalMilliseconds / Rounds, totalGetTime.TotalMilliseconds / Rounds, staleGets);
     }
 
+    /// <summary>Builds two trees that differ only in the version of the last key.</summary>
     private static (MerkleTree Mine, MerkleTree Theirs) BuildDifferingTrees(int leaves, int keys)
     {
         return (BuildTree(lastCounter: 1), BuildTree(lastCounter: 2));

@@ -13,6 +13,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
     private const string SplitMove = "split the network";
     private const string HealMove = "heal the network";
     private const int NodeCount = 5;
+    private const int MinQuorumSize = 1;
     private const int MaxLabelLength = 26;
 
     private static readonly string[] OneToFive = ["1", "2", "3", "4", "5"];
@@ -43,6 +44,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
 
     protected internal override string VisibleMachines => "A B C D E c1 c2";
 
+    /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string Links => "A B C D E, c1 A, c2 C";
 
     protected internal override TimeSpan Pace => 25.Milliseconds();
@@ -129,7 +131,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
 
     private IReadOnlyList<NodeId> Replicas => _picture.Replicas;
 
-    /// <summary>Whether no link between the two sides works.</summary>
+    /// <summary>Whether A and B have no working link to any other node.</summary>
     private bool IsSplit
     {
         get
@@ -178,6 +180,9 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
         return new("");
     }
 
+    /// <summary>
+    /// Gossip is not drawn. A message with an empty label is drawn without words.
+    /// </summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         Gossip or GossipReply => null,
@@ -199,7 +204,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
         return $"The new version's context lacks {record.Node}'s last dot, so both versions stay.";
     }
 
-    private int ReadSlider(string name, int defaultValue) => ReadInput(name, defaultValue, 1, NodeCount);
+    private int ReadSlider(string name, int defaultValue) => ReadInput(name, defaultValue, MinQuorumSize, NodeCount);
 
     /// <summary>Splits or heals the network, as a move of the first client that is up.</summary>
     private ButtonView DrawNetworkButton()
@@ -215,7 +220,8 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
         return StackView.Row(DrawSlider("N", options.N), DrawSlider("R", options.R), DrawSlider("W", options.W));
     }
 
-    private static SliderView DrawSlider(string name, int value) => new(name, name, value, 1, OneToFive);
+    /// <summary>The name serves both as the script's input and as the label.</summary>
+    private static SliderView DrawSlider(string name, int value) => new(name, name, value, MinQuorumSize, OneToFive);
 
     private static ClientOperation MakeRemoveButton(NodeId name, string item) =>
         DynamoCluster.MakeOperation(name, $"remove {item}", client => client.RemoveFromCart(item));

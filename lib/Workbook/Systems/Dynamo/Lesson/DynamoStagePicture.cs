@@ -14,7 +14,7 @@ internal sealed class DynamoStagePicture(DynamoCluster dynamo)
     private const int MaxCards = 3;
     private const int MaxGenerations = 3;
 
-    // The positions on the ring at which a split is drawn.
+    // A network split is drawn as two cracks in the ring, at these fractions of a full turn.
     private const double CrackBeforeA = 0.97;
     private const double CrackAfterB = 0.4;
 
@@ -71,6 +71,7 @@ internal sealed class DynamoStagePicture(DynamoCluster dynamo)
         var hasWrongCart = violation?.Property == DynamoProperties.Cart;
         var view = new RingView
         {
+            // The cart lies just before the first token, so the first tokens are its replicas.
             Arcs = [new(cartPosition, tokens[Replicas.Count - 1].Position, Hue.Gold)],
             Pointer = new(CartKey, cartPosition),
             Cracks = isSplit ? [CrackBeforeA, CrackAfterB] : [],
@@ -88,7 +89,9 @@ internal sealed class DynamoStagePicture(DynamoCluster dynamo)
 
     private static MachineView DrawMachine(NodeId node) => new(node.Name) { Size = 56 };
 
-    /// <summary>A cart's items, and its marks: <c>eggs, −milk</c>.</summary>
+    /// <summary>
+    /// A cart's items, and with a minus those marked as removed: <c>eggs, −milk</c>.
+    /// </summary>
     private static string DescribeCart(DataVersion version)
     {
         var cart = ObservedRemoveSet.Parse(version.Value);

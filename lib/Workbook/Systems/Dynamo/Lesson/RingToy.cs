@@ -18,12 +18,14 @@ public sealed class RingToy : Toy
     /// <summary>The tokens of this seed are uneven, and far enough apart to be read.</summary>
     private const ulong TokenSeed = 405;
 
-    private static readonly double[] Keys =
+    private static readonly double[] KeyPositions =
         [.. Enumerable.Range(1, 1000).Select(key => HashRing.PositionOf($"k{key}"))];
     private static readonly int[] TokenCounts = [1, 2, 4, 8, 16, 32, 64];
 
     private HashRing _ring = null!;
     private IReadOnlyDictionary<NodeId, double> _shares = null!;
+
+    /// <summary>Each key's first replica, before and after the latest change.</summary>
     private (NodeId Before, NodeId Now)[] _owners = [];
     private NodeId[] _replicas = [];
 
@@ -73,6 +75,7 @@ public sealed class RingToy : Toy
     {
         get
         {
+            // A slider takes its input's name, a label, its value, its lowest value, and its texts.
             var tokenChoices = TokenCounts.Select(count => $"{count} each");
             var tokenSlider = new SliderView("tokens", "Tokens", _tokenCountIndex, 0, [.. tokenChoices]);
             var copySlider = new SliderView("copies", "Copies", _replicaCount, 1, ["N = 1", "N = 2", "N = 3"]);
@@ -87,6 +90,8 @@ public sealed class RingToy : Toy
     /// <inheritdoc/>
     protected internal override IEnumerable<StageScenario> Scenarios =>
     [
+        // The input “tokens” is an index into TokenCounts, so 6 means 64 tokens. “ring 0” selects
+        // the modulo rule.
         new("Add a node",
             MakeStep("", "set ring 0", "Four nodes share the keys.",
                 "Each dot is a key, placed by its hash, in the color of its node. The obvious rule picks that node "
@@ -126,6 +131,8 @@ public sealed class RingToy : Toy
                 + "Virtual nodes spread them over everybody.",
             Solution = "seed 1; set nodes ACD-D",
         },
+
+        // The scoreboard rounds to one decimal, so it shows less than 1.3 only below 1.25.
         new("get six nodes below a top load of 1.3×", () => _usesRing && _nodes.Length == 6 && TopLoad < 1.25)
         {
             Start = "seed 1",
@@ -135,7 +142,7 @@ public sealed class RingToy : Toy
         },
     ];
 
-    private double MovedShare => _owners.Count(owner => owner.Before != owner.Now) / (double)Keys.Length;
+    private double MovedShare => _owners.Count(owner => owner.Before != owner.Now) / (double)KeyPositions.Length;
 
     private double KeyPosition => _keyDegrees / 360.0;
 
@@ -177,7 +184,7 @@ public sealed class RingToy : Toy
         _ring = BuildRing(_nodes);
         _shares = _ring.ComputeShares(Math.Min(_replicaCount, _nodes.Length));
         _replicas = [.. _ring.PreferenceList(KeyPosition).Take(_replicaCount)];
-        _owners = [.. Keys.Select(key => (OwnerOf(key, oldRing), OwnerOf(key, _ring)))];
+        _owners = [.. KeyPositions.Select(key => (OwnerOf(key, oldRing), OwnerOf(key, _ring)))];
     }
 
     /// <summary>Sets the nodes and the change from a text such as <c>ABCD+E</c>.</summary>
@@ -210,7 +217,8 @@ public sealed class RingToy : Toy
         var previousTokens = tokens.Prepend(tokens[^1]);
         var arcs = previousTokens.Zip(tokens, DrawArc);
         var marks = tokens.Select(token => new RingMark(token.Position, HueOf(token.Node), token.Node.Name));
-        var dots = Keys.Zip(_owners, (key, owner) => new RingDot(key, HueOf(owner.Now), owner.Before != owner.Now));
+        var dots = KeyPositions
+            .Zip(_owners, (key, owner) => new RingDot(key, HueOf(owner.Now), owner.Before != owner.Now));
         double? lastReplicaPosition = _usesRing ? PassedTokens[^1].Position : null;
 
         var heading = new TextView(_replicas.Length == 1 ? "The key's replica" : "The key's replicas");

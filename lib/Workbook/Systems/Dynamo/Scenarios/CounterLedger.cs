@@ -2,7 +2,10 @@ using Workbook.Sim;
 
 namespace Workbook.Dynamo;
 
-/// <summary>Checks counts without a CRDT. Its counter is a set of numbered additions.</summary>
+/// <summary>
+/// Checks the clients' counts independently of <see cref="PnCounter"/>. It numbers every addition,
+/// and tracks which additions each stored value includes. A count must be their sum.
+/// </summary>
 internal sealed class CounterLedger
 {
     /// <summary>Each addition's amount. An addition's number is its index here.</summary>

@@ -19,9 +19,11 @@ public sealed partial class DynamoCluster
     /// <summary>Waits for the nodes that are up to agree, and repairs nothing.</summary>
     internal DynamoCluster AwaitConvergence()
     {
+        // Gossip picks its peers at random, so it gets a generous number of rounds.
         var gossipTimeout = 40 * Options.GossipEvery;
         Run.Eventually(DynamoProperties.OneRing, DescribeOutdatedRing, gossipTimeout).RunToDeadlines();
 
+        // A node compares keys with one peer per round. This lets it meet every peer twice.
         var repairRound = Options.CompareEvery + Options.HandOffEvery + Options.Timeout;
         var repairTimeout = 2 * _servers.Count * repairRound;
         Run.Eventually(DynamoProperties.Convergence, DescribeDisagreement, repairTimeout).RunToDeadlines();

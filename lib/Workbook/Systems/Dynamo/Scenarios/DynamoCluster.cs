@@ -19,7 +19,7 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     private readonly List<RingChange> _changes = [];
     private readonly DynamoRules _rules;
 
-    /// <summary>Each node's latest process. After a crash, it stands for the disk.</summary>
+    /// <summary>Each node's latest process. After a crash, it shows what the disk holds.</summary>
     private readonly Dictionary<NodeId, DynamoServer> _latestProcessByNode = [];
 
     /// <summary>Boots the nodes A, B, C… and the clients c1, c2…, at virtual time 0.</summary>
@@ -100,7 +100,7 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     /// <summary>Runs a script on a client until it ends.</summary>
     /// <param name="clientName">The client; c1 by default.</param>
     /// <param name="via">
-    /// The node that the client asks first from now on; by default, as before.
+    /// The node that the client asks first from now on; null keeps its current contact.
     /// </param>
     /// <exception cref="TimeoutException">It had not ended after 10 s of virtual time.</exception>
     private T AwaitResult<T>(NodeId? clientName, NodeId? via, Func<DynamoClient, Task<T>> script)
@@ -172,6 +172,9 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
             throw new ArgumentException($"There is already a machine {node}: give the new node another name.");
 
         var isNew = !_servers.Contains(node);
+
+        // A new node may take its own order. It has not booted yet, so ChooseReceiver would refuse
+        // it.
         var receiver = via == node && isNew ? node : ChooseReceiver(via);
         if (isNew) Boot(node, initialRing: []);
         return SubmitRingChange(receiver, node, PickTokenPositions(node));
@@ -181,7 +184,9 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
 
     /// <summary>Removes a node from the ring. It keeps running, to hand over its keys.</summary>
     /// <inheritdoc cref="Join" path="/param"/>
-    /// <exception cref="ArgumentException">The node is not in the ring, or N need it.</exception>
+    /// <exception cref="ArgumentException">
+    /// The node is not in the ring, or fewer than N nodes would remain.
+    /// </exception>
     public DynamoCluster Leave(NodeId node, NodeId? via = null)
     {
         if (!Ring.Nodes.Contains(node))

@@ -34,6 +34,7 @@ internal static class DynamoDiagrams
     /// <summary>A value as its user sees it: a cart without its tags.</summary>
     public static string FormatValue(string value)
     {
+        // A cart's entries look like milk@c1/1.
         var isCart = value == "" || value.Split(' ').All(entry => entry.Contains('@') && entry.Contains('/'));
         return isCart ? FormatItems(ObservedRemoveSet.Parse(value).Items) : value;
     }

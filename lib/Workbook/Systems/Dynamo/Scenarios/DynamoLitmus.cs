@@ -41,6 +41,7 @@ internal sealed class DynamoLitmus : LitmusSystem
 
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
+        // The timeout outlasts a slow link in both directions, plus the delay of a late copy.
         var options = new DynamoOptions { Timeout = 3 * MaxLinkDelay + RequestTime };
         var dynamo = new DynamoCluster(
             nodes: 5, clients: question.Test.Programs.Count, schedule, question.CreateRules<DynamoRules>(), options);
@@ -48,7 +49,8 @@ internal sealed class DynamoLitmus : LitmusSystem
         var random = new Rng(schedule.Seed).Fork("late copies");
         var hasLateCopies = false;
 
-        // A slow link delays gets as much as puts. A get that overtakes a put needs a late copy.
+        // A slow link delays gets as much as puts, so no get would overtake a put on its way to a
+        // replica. To allow that, delay some Store messages individually.
         var lateShare = random.Pick([0, 0.5, 1]);
         run.Network.Hold(held =>
         {

@@ -66,8 +66,8 @@ internal static class DynamoProperties
     }
 
     /// <summary>
-    /// The events that explain a lost put: its acknowledgment, a get that claims it without having
-    /// it, and the put that then replaces it.
+    /// The events that explain a lost put: its acknowledgment, a get whose context covers the put
+    /// although its values lack it, and the put that then replaces it.
     /// </summary>
     public static IEnumerable<TraceRecord> ExplainLoss(List<TraceRecord> trace, ClientPut lostPut)
     {
@@ -92,7 +92,10 @@ internal static class DynamoProperties
         bool IsLostPutCoveredBy(VectorClock context) => context[dot.Node] >= dot.Counter;
     }
 
-    /// <summary>The violation for a read that has an item too many, or too few.</summary>
+    /// <summary>
+    /// The violation for a read of the cart. The mistake is an add if the read has an item too
+    /// many, and a remove if it lacks one.
+    /// </summary>
     public static Violation ReportWrongCart(NodeId client, CartChange mistake)
     {
         if (!mistake.IsAdd)

@@ -4,7 +4,10 @@ namespace Workbook.Dynamo;
 
 public sealed partial record DynamoRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source and a scenario that goes wrong without it. “ours” is not in the
+    /// paper, and “Shapiro” is the report on CRDTs. Failing runs are shown without shrinking.
+    /// </summary>
     public static RuleTable<DynamoRules> Table { get; } = new("Dynamo", isShrunk: false)
     {
         { nameof(KeepSiblings), "§4.4",

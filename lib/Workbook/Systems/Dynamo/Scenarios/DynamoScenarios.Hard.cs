@@ -7,6 +7,10 @@ namespace Workbook.Dynamo;
 public static partial class DynamoScenarios
 {
     private static readonly string[] PlainKeys = ["x", "y", "z"];
+
+    /// <summary>
+    /// One name begins with the other, which catches a cart that matches by prefix.
+    /// </summary>
     private static readonly string[] Items = ["milk", "milkshake"];
 
     /// <summary>
@@ -29,10 +33,12 @@ public static partial class DynamoScenarios
             CompareEvery = random.Pick([100, 500]).Milliseconds(),
             GossipEvery = random.Pick([50, 300]).Milliseconds(),
         };
-        var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), 1) };
+        var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), shape: 1) };
         var nodes = n + random.Next(4);
         var clients = random.Next(2, 4);
         var dynamo = new DynamoCluster(nodes, clients, schedule, rules, options, network);
+
+        // A node named “new” runs outside the ring, until an operation adds it.
         dynamo.Boot("new", initialRing: []);
 
         // The first N nodes stay, so the ring is never too small.
@@ -44,6 +50,8 @@ public static partial class DynamoScenarios
         ];
         dynamo.Run.SometimesInTheEnd("a client merges siblings", () =>
             dynamo.Ledger.Entries.Any(put => put.Seen.Versions.Count > 1));
+
+        // After all handoffs, such a node keeps a key only if it has coordinated a put of it.
         dynamo.Run.SometimesInTheEnd("a node that is not a replica has coordinated a put", () =>
             dynamo.Servers.Any(HoldsKeyAsFallback));
         dynamo.Run.SometimesInTheEnd("a new node has joined", () => dynamo.Ring.Nodes.Contains("new"));
@@ -59,6 +67,7 @@ public static partial class DynamoScenarios
     private static ClientOperation MakeRingOperation(DynamoCluster dynamo, NodeId receiver, NodeId node) =>
         new(receiver, $"add or remove {node}", _ =>
         {
+            // A change without token positions removes the node.
             var positions = dynamo.Ring.Nodes.Contains(node) ? [] : dynamo.PickTokenPositions(node);
             var run = dynamo.Run;
             var change = dynamo.RecordRingChange(node, positions);
@@ -99,6 +108,7 @@ public static partial class DynamoScenarios
 
         static Task PutRandomValue(DynamoClient client, string key)
         {
+            // Values may be unique, repeated or empty.
             var value = client.ScriptRandom.Pick([client.NewValue(), "same", ""]);
             return client.ScriptRandom.Chance(0.2) ? client.TryPut(key, value) : client.Put(key, value);
         }

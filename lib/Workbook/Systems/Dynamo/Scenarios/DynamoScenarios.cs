@@ -142,7 +142,10 @@ public static partial class DynamoScenarios
             var sentence = $"{DynamoDiagrams.FormatPercent(movedShare)} of the keys have got a new first replica.";
             var bars = DynamoDiagrams.DrawBars("The keys", [("move", movedShare), ("stay", 1 - movedShare)]);
             dynamo.AddFrame(sentence, bars);
-            dynamo.Run.Judge(DynamoProperties.FewMoves, movedShare > 0.4 ? "E needs only a fifth of them." : null);
+
+            const double FairShare = 0.2;
+            var haveTooManyMoved = movedShare > 2 * FairShare;
+            dynamo.Run.Judge(DynamoProperties.FewMoves, haveTooManyMoved ? "E needs only a fifth of them." : null);
         });
 
     /// <summary>Thirty nodes pick their tokens at random. Each key has one copy.</summary>
@@ -251,6 +254,8 @@ public static partial class DynamoScenarios
             dynamo.RunFor(10.Milliseconds()).Partition("A", "B", "c1").AddToCounter("x", 3, "c1");
             dynamo.AddToCounter("x", -2, "c2");
             dynamo.Heal().AwaitConvergence();
+
+            // Without an amount, this only reads the counter.
             var count = dynamo.AddToCounter("x", client: "c2");
             dynamo.Run.Judge(DynamoProperties.Counter, count == 6 ? null : $"c2 reads {count}, but 5 + 3 − 2 is 6.");
         });
@@ -267,6 +272,8 @@ public static partial class DynamoScenarios
         return new DynamoCluster(nodes: 3, clients: 1, schedule, rules, options).Play(dynamo =>
         {
             string? acknowledgedValue = null;
+
+            // The names k1 to k6 serve as six distinct values of x.
             foreach (var value in MakeKeys(6))
             {
                 var via = random.Pick(dynamo.Servers);
@@ -281,6 +288,8 @@ public static partial class DynamoScenarios
                 }
 
                 var isStored = dynamo.TryPut("x", value, via: via);
+
+                // A failed put may still replace the old value, so then no value is certain.
                 acknowledgedValue = isStored ? value : null;
                 Check(!isStored || upCount >= options.W, $"A put succeeds with {upCount} of W = {options.W} nodes.");
                 foreach (var node in downNodes) dynamo.RunFor(10.Milliseconds()).Restart(node);

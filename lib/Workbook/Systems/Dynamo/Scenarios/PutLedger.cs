@@ -18,7 +18,10 @@ internal sealed class PutLedger
     /// <summary>All puts, in the order in which they began.</summary>
     public IReadOnlyList<Entry> Entries => _entries;
 
-    /// <summary>The first item that a read wrongly added or left out; null for none.</summary>
+    /// <summary>
+    /// The first item that a read got wrong; null for none. It counts as an add if the read should
+    /// not have had it, and as a remove if the read lacked it.
+    /// </summary>
     public (NodeId Client, CartChange Wrong)? WrongCart { get; private set; }
 
     /// <summary>The first wrong result of a get or a counter; null for none.</summary>
@@ -26,7 +29,9 @@ internal sealed class PutLedger
 
     public Entry this[string put] => _entriesByName[put];
 
-    /// <summary>The number of puts that began before this version's.</summary>
+    /// <summary>
+    /// The number of puts that began before this version's; 0 for an unrecorded put.
+    /// </summary>
     public int IndexOf(DataVersion version) =>
         Math.Max(0, _entries.FindIndex(entry => entry.Put.Name == version.Put));
 
@@ -80,7 +85,7 @@ internal sealed class PutLedger
     }
 
     /// <summary>
-    /// An item must be in the cart exactly if no remove has seen one of its adds.
+    /// An item belongs in the cart if, and only if, it has an add that no remove has seen.
     /// </summary>
     private void CheckCart(NodeId client, Siblings seen, IReadOnlyList<string> items)
     {
@@ -129,7 +134,7 @@ internal sealed class PutLedger
 
         foreach (var version in versions)
         {
-            // A put that was sent by hand has no entry.
+            // A put that did not come from a DynamoClient has no entry.
             if (!_entriesByName.TryGetValue(version.Put, out var entry)) continue;
             past |= entry.Past;
             canceledAdds |= entry.Canceled;

@@ -35,6 +35,7 @@ internal sealed class SiblingModel : ConsistencyModel
         LitmusTest.SiblingSeparator,
         values.OrderBy(Formula.ParseNumber).ThenBy(value => value, StringComparer.Ordinal));
 
+    /// <summary>The sets of puts that a get might return: every subset of the key's puts.</summary>
     public override IEnumerable<LitmusStep[]> ListReadSources(LitmusTest test, string key)
     {
         List<LitmusStep[]> subsets = [[]];
@@ -47,6 +48,7 @@ internal sealed class SiblingModel : ConsistencyModel
         return subsets;
     }
 
+    /// <summary>No serial order explains a get that returns siblings.</summary>
     public override IReadOnlyList<LitmusStep>? FindSerialOrder(Execution execution) =>
         execution.Gets.Any(get => execution.WritesSeenBy(get).Length > 1) ? null : base.FindSerialOrder(execution);
 
