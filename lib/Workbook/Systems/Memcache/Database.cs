@@ -47,8 +47,8 @@ public sealed class Database(
 
     /// <summary>
     /// Recovers from the journal. The database does not persist who has heard of each change, so it
-    /// tells the caches and the follower again. It leaves markers alone, because one may belong to
-    /// a later write.
+    /// tells the caches and the follower again. These deletes keep the remote markers (§5), because
+    /// a marker may belong to a later write that has not arrived here yet.
     /// </summary>
     protected override void Start()
     {
@@ -117,6 +117,7 @@ public sealed class Database(
     {
         if (rules.DeletesFollowData) return caches;
 
+        // Without the rule, the master deletes in both regions. Only it is given remote caches.
         var isMaster = remoteCaches.Count > 0;
         return isMaster ? [.. caches, .. remoteCaches] : [];
     }

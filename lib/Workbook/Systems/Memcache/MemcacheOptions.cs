@@ -49,7 +49,8 @@ public sealed record MemcacheOptions
     public TimeSpan HoldOff { get; init; } = 2.Seconds();
 
     /// <summary>
-    /// The time for which the gutter keeps a value. The paper gives no number. The default is 10 s.
+    /// The time for which the gutter, a spare cache that stands in for a dead one, keeps a value.
+    /// The paper gives no number. The default is 10 s.
     /// </summary>
     public TimeSpan GutterFor { get; init; } = 10.Seconds();
 }

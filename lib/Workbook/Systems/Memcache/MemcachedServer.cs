@@ -18,9 +18,19 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
 
     private readonly SortedDictionary<string, (Row Row, Instant ExpiresAt)> _items = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (ulong Token, Instant IssuedAt)> _leases = [];
+
+    /// <summary>
+    /// After a delete, a cold cache refuses copies of the key until this time (§4.3).
+    /// </summary>
     private readonly Dictionary<string, Instant> _holdOffEndByKey = [];
+
+    /// <summary>
+    /// The keys with a remote marker: this region's database may lack their write (§5).
+    /// </summary>
     private readonly HashSet<string> _markers = [];
-    private readonly bool _isRuleOff = rules != MemcacheRules.All;
+    private readonly bool _isAnyRuleOff = rules != MemcacheRules.All;
+
+    /// <summary>The end of the hold-off for keys that have none of their own.</summary>
     private Instant _defaultHoldOffEnd;
 
     /// <summary>The cached values that have not expired.</summary>
@@ -68,6 +78,9 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
         }
     }
 
+    /// <summary>
+    /// Looks up a key. A miss grants a lease, unless a cold cluster only wants a copy.
+    /// </summary>
     private Message OnLeaseGet(LeaseGet get)
     {
         var key = get.Key;
@@ -89,7 +102,7 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
         if (!isAllowed) return false;
 
         // A delete cancels the lease, so a fill with a lease has seen no delete (§3.2.1).
-        Assert(_isRuleOff || fill.Token is null || _leases.ContainsKey(fill.Key));
+        Assert(_isAnyRuleOff || fill.Token is null || _leases.ContainsKey(fill.Key));
         var expiresAt = isGutter && rules.ExpireInGutter ? Now + options.GutterFor : Never;
         _items[fill.Key] = (fill.Row, expiresAt);
         _leases.Remove(fill.Key);

@@ -13,8 +13,9 @@ public sealed record Row(string Value, long Version);
 /// A web server looks into a cache. The answer is a <see cref="Hit"/>, a <see cref="Miss"/>, or
 /// <see cref="Wait"/>.
 /// </summary>
-/// <param name="IsForCopy">Whether another cluster asks, which will not fill this cache
-/// (§4.3).</param>
+/// <param name="IsForCopy">
+/// Whether a cold cluster asks for a copy (§4.3). It will not fill this cache, so it gets no lease.
+/// </param>
 public sealed record LeaseGet(string Key, bool IsForCopy = false) : Message;
 
 /// <summary>The key is cached.</summary>
@@ -79,4 +80,5 @@ public sealed record Committed(Row Row) : Message;
 public sealed record Change(Write Write, Row Row);
 
 /// <summary>The master database sends its new log entries to the follower.</summary>
+/// <param name="From">The log index of the first of these entries.</param>
 public sealed record Replicate(int From, IReadOnlyList<Change> Changes) : Message;

@@ -102,10 +102,14 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         OpenRequests--;
     }
 
-    /// <summary>Deletes a key from the cache. Returns false if the cache stays silent.</summary>
+    /// <summary>
+    /// Deletes a key from the cache, and returns false only if the cache stays silent. With either
+    /// of two rules off, a writer sends no delete. Then no answer is missing, so this returns true.
+    /// </summary>
     private async Task<bool> TryInvalidate(string key)
     {
-        if (!_rules.DeleteInOwnCluster || !_rules.DeleteRatherThanSet) return true;
+        var skipsDelete = !_rules.DeleteInOwnCluster || !_rules.DeleteRatherThanSet;
+        if (skipsDelete) return true;
         return await TryCallCache(new Delete(key));
     }
 
@@ -115,6 +119,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     /// </summary>
     private async Task<bool> TryCallCache(Message message)
     {
+        // This ties the attempts together, so that a late reply to an earlier one still counts.
         var attempts = new RetriedCall();
         for (var timeouts = 0; timeouts < MaxTimeouts; timeouts++)
         {
@@ -146,6 +151,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
                 case Miss miss:
                     return await FillAfterMiss(cache, key, miss);
                 case Wait:
+                    // This request has its answer. The next one must not accept its late replies.
                     attempts = new RetriedCall();
                     await Sleep(_options.AskAgainAfter);
                     break;

@@ -34,6 +34,7 @@ internal sealed class MemcacheCaptions(MemcacheCluster site, Func<int> countWrit
         if (record.Message is Committed committed) _versionByValue[committed.Row.Value] = committed.Row.Version;
         if (record.Message is Delete delete && from == MemcacheCluster.West)
         {
+            // A retry sends the very same object. A new delete would only be equal.
             if (ReferenceEquals(_lastDeleteByCache.GetValueOrDefault(to), delete)) RepeatedDelete = record;
             _lastDeleteByCache[to] = delete;
         }
@@ -99,6 +100,9 @@ internal sealed class MemcacheCaptions(MemcacheCluster site, Func<int> countWrit
             + "so that the next read there fetches it.";
     }
 
-    /// <summary>Returns false if the topic was already explained on this occasion.</summary>
+    /// <summary>
+    /// Returns false if the topic was already explained on this occasion. An occasion is any value
+    /// that changes when the topic deserves a new caption, such as the number of writes.
+    /// </summary>
     private bool TryMarkExplained(string topic, object occasion) => _explainedTopics.Add((topic, occasion));
 }

@@ -15,7 +15,10 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
 
     private static readonly NodeId[] Caches = ["X", "Y"];
 
-    /// <summary>The log is read so late that a reader can get a move in before it.</summary>
+    /// <summary>
+    /// The database reads its log so late that a student has time to act between a write and the
+    /// database's deletes.
+    /// </summary>
     private static readonly MemcacheOptions Options = new()
     {
         QueryTakes = 1.Milliseconds(),
@@ -123,6 +126,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
             if (Broken is not null && Broken.Property != MemcacheCluster.Convergence)
                 return new(Broken.Property.Definition, isIntact);
 
+            // Show the stale cache if there is one, or else the first cache that has a value.
             var filledCache = Caches.FirstOrDefault(cache => CachedRowAt(cache) is not null, Caches[0]);
             var cachedRow = CachedRowAt(StaleCache ?? filledCache);
             var cachedPhoto = cachedRow is null ? "–" : PhotoOf(cachedRow.Value);
@@ -137,6 +141,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
 
     protected internal override string VisibleMachines => "c1 c2 c3 X west Y";
 
+    /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string Links => "c1 X west, c2 X west, c3 Y west";
 
     protected internal override TimeSpan Pace => 10.Milliseconds();
@@ -148,6 +153,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
         nameof(MemcacheRules.DeleteFromCommitLog),
         nameof(MemcacheRules.RepeatLostDeletes));
 
+    /// <summary>The stage shows only the first three of the four web servers.</summary>
     protected internal override IEnumerable<ClientOperation> Buttons =>
         Cluster.WebServers.Take(3).SelectMany(server => new ClientOperation[]
         {
@@ -212,6 +218,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
         },
     ];
 
+    /// <summary>A cache that checks no tokens is presented as one without leases.</summary>
     private bool HasLeases => Without != nameof(MemcacheRules.CheckTokenOnSet);
 
     /// <summary>A cache whose value is older than the database's, if there is one.</summary>

@@ -12,6 +12,7 @@ namespace Workbook.Memcache;
 /// <param name="showsLeases">False where the caches ignore their leases.</param>
 internal sealed class MemcacheStagePicture(MemcacheCluster site, bool showsLeases)
 {
+    /// <summary>The database, which is named after its region.</summary>
     private static readonly NodeId West = MemcacheCluster.West;
     private static readonly string[] Animals = ["cat", "dog", "owl", "bee", "pig", "elk", "ram", "eel"];
     private static readonly TileView EmptyTile = new("empty") { Hue = Hue.Gray, IsLarge = true, Weight = 1 };
@@ -49,6 +50,7 @@ internal sealed class MemcacheStagePicture(MemcacheCluster site, bool showsLease
     /// <param name="staleCache">The cache whose value clashes with the database's, if any.</param>
     public StageView Draw(NodeId? staleCache)
     {
+        // c3 is Carol. The guided steps hide her and her cache Y until she makes a request.
         var isCarolIdle = site.Run.Requests.All(request => request.Operation.Client != "c3");
         var carol = DrawPerson("c3") with { WaitsForFreePlay = isCarolIdle };
         var people = StackView.Row(DrawPerson("c1"), DrawPerson("c2"), carol);
@@ -99,6 +101,8 @@ internal sealed class MemcacheStagePicture(MemcacheCluster site, bool showsLease
             case (TraceKind.Delivered, Delete):
                 if (_leaseByCache.TryGetValue(node, out var lease))
                     _leaseByCache[node] = lease with { Finality = Finality.Lost, Note = "canceled" };
+
+                // Several deletes in a row are listed as one.
                 var lastArrival = _arrivals.FindLast(arrival => arrival.Cache == node);
                 if (lastArrival is not { IsDelete: true })
                     _arrivals.Add(new(node, $"{peer} **deleted** k.", IsDelete: true));
@@ -126,6 +130,7 @@ internal sealed class MemcacheStagePicture(MemcacheCluster site, bool showsLease
 
     private static TileView DrawPhoto(NodeId place, Row row, NodeId? source) => new(PhotoOf(row.Value))
     {
+        // The icon of “cat 2” is “cat”.
         Icon = PhotoOf(row.Value).Split(' ')[0],
         Hue = (int)row.Version,
         Key = $"{row.Value} at {place}",

@@ -38,8 +38,10 @@ public static class RealMemcached
         using var writer = new StreamWriter(connection.GetStream()) { AutoFlush = true, NewLine = "\r\n" };
         var lines = new List<Exchange>();
 
-        // The commands are mg (get), ms (set) and md (delete). The flag v asks for the value, and
-        // c for its token. N30 takes a lease for 30 s on a miss, and I marks the value as stale.
+        // The commands are mg (get), ms (set) and md (delete). The flag v asks for the value, and c
+        // for its token. N30 takes a lease for 30 s on a miss. I marks the value as stale, and T30
+        // keeps it for 30 s. The 3 in a set is the length of the value. First, delete whatever an
+        // earlier run has left.
         writer.WriteLine("md k");
         reader.ReadLine();
 
@@ -68,7 +70,9 @@ public static class RealMemcached
         }
     }
 
-    /// <summary>Extracts the token from a miss, in the form that a set needs.</summary>
+    /// <summary>
+    /// Extracts the token from a miss, <c>c12</c>, as the flag for a set: <c>C12</c>.
+    /// </summary>
     private static string ExtractToken(string answer)
     {
         var tokenFlag = answer.Split(' ').First(word => word.StartsWith('c'));

@@ -29,7 +29,10 @@ internal sealed class AnswerLedger
         };
     }
 
-    /// <summary>Finds harm that no delay explains. A database that is down is null.</summary>
+    /// <summary>
+    /// Finds a lost, repeated or invented write. Unlike a stale value, these are wrong at any
+    /// moment. Pass null for a database that is down.
+    /// </summary>
     public Violation? FindViolation(Database? master, Database? follower)
     {
         if (_ignoredWrite is not null) return _ignoredWrite;

@@ -46,7 +46,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// <param name="hasGutter">Whether a gutter server takes over when X's cache fails.</param>
     /// <param name="judgesOwnWrites">
     /// Whether users must always see their own writes. This is not checked with a gutter, because
-    /// nobody deletes from it.
+    /// writers send their deletes only to the regular cache.
     /// </param>
     /// <param name="seed">
     /// Decides every random choice. A schedule may also decide the order of events. The default is
@@ -111,8 +111,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
             Run.Add(West, () => new Database(caches: ["X", "Y"], follower: null, remoteCaches: [], rules, options));
         }
 
-        // One web server from each cluster comes first, because servers of one cluster share a
-        // cache.
+        // List the operations of c1, c3, c2, c4…, so that the first ones use different caches.
         var interleavedServers = WebServers.Index().OrderBy(server => server.Index % webServers);
         Run.Operations = [.. interleavedServers.SelectMany(server => OperationsOf(server.Item))];
         Run.Always(CheckOwnWrites);
@@ -182,7 +181,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
         // The gutter's values expire by then, unless that rule is off.
         RunFor(2 * _gutterFor).AwaitAgreement();
 
-        // The web servers of a scenario do their own final reads.
+        // The base class adds final reads. Scripts do their own, and leave Run.Requests empty.
         return Run.Requests.Count > 0 ? base.Quiesce().AwaitAgreement() : this;
     }
 
@@ -191,6 +190,8 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     {
         if (played.Property == OwnWrites.Name && MissedWrite is { } read)
             return played.WithExplanation(read.ExplainOrigin);
+
+        // A run has a message only if it has already broken a property.
         if (played.Message is null) return played.WithViolation(FindDatabaseViolation());
 
         // A stale value stays forever only if all nodes are up and have nothing left to send.
@@ -199,7 +200,8 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
         if (FindStaleValues().FirstOrDefault() is not { } stale) return played;
         var violation = new Violation(Convergence, $"{stale}, and no further delete will come.");
 
-        // Shrinking must not take deletes away: that would leave stale values of its own.
+        // Shrinking drops messages only from runs that are marked as safety violations. Here it
+        // must not, because a dropped delete would cause a stale value by itself.
         return played.WithViolation(violation).WithExplanation(stale.ExplainOrigin) with { IsSafety = false };
     }
 

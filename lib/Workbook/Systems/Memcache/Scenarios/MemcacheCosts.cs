@@ -25,7 +25,10 @@ internal static class MemcacheCosts
         return site.Database.Queries - queriesBefore;
     }
 
-    /// <summary>A site in which c1 reads one key at the given rate. A query takes 10 ms.</summary>
+    /// <summary>
+    /// A site in which c1 reads one key at the given rate. A refill after a miss takes about 10 ms:
+    /// 6 ms in the database, and four messages.
+    /// </summary>
     private static MemcacheCluster BootBusySite(double readsPerSecond, MemcacheRules? rules, bool hasGutter)
     {
         var options = new MemcacheOptions
@@ -44,6 +47,8 @@ internal static class MemcacheCosts
             while (true)
             {
                 await server.Sleep(server.ScriptRandom.NextExponential(meanPauseMilliseconds).Milliseconds());
+
+                // Start the read without waiting for it, so that slow reads do not lower the rate.
                 server.Do(reader => reader.Read("k"));
             }
         });

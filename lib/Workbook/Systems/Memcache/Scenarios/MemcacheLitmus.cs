@@ -8,7 +8,8 @@ namespace Workbook.Memcache;
 internal sealed class MemcacheLitmus : LitmusSystem
 {
     /// <summary>
-    /// A short lag lets the same pauses hit the races within a region and between them.
+    /// The lag between the regions is about as short as the delays within one. So the pauses
+    /// between a test's steps can hit both kinds of race.
     /// </summary>
     private static readonly MemcacheOptions Options = new() { Lag = 30.Milliseconds() };
 
@@ -55,6 +56,9 @@ internal sealed class MemcacheLitmus : LitmusSystem
         };
     }
 
+    /// <summary>
+    /// A cluster is cold only if the question switches off the rule for cold clusters.
+    /// </summary>
     private static bool IsCold(LitmusQuestion question) => !question.CreateRules<MemcacheRules>().HoldOffInColdCluster;
 
     private static async Task<string?> RunStep(Process process, LitmusStep step)

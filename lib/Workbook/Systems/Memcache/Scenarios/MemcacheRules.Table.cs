@@ -5,7 +5,10 @@ namespace Workbook.Memcache;
 
 public sealed partial record MemcacheRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. A number after the scenario is the
+    /// minimum number of seeds to explore.
+    /// </summary>
     public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", scripted: FindScriptedStory)
     {
         { nameof(CheckTokenOnSet), "§3.2.1",

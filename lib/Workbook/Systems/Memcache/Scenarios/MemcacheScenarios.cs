@@ -79,13 +79,14 @@ public static class MemcacheScenarios
     public static ScenarioRun Load(Schedule schedule, MemcacheRules? rules = null) =>
         new MemcacheCluster(isCold: true, hasGutter: true, seed: schedule, rules: rules).Play(site =>
         {
-            ExpectQueries(1, "a", "c3", "c4");
-            ExpectQueries(0, "a", "c3");
-            ExpectQueries(0, "a", "c1");
+            // c3 and c4 use the warm cache Y. c1 and c2 use the cold cache X, which copies from Y.
+            ExpectQueries(maxQueries: 1, key: "a", "c3", "c4");
+            ExpectQueries(maxQueries: 0, key: "a", "c3");
+            ExpectQueries(maxQueries: 0, key: "a", "c1");
 
             // The cold cluster looks into Y, but takes no lease there.
-            ExpectQueries(1, "b", "c1");
-            ExpectQueries(1, "b", "c3", "c4");
+            ExpectQueries(maxQueries: 1, key: "b", "c1");
+            ExpectQueries(maxQueries: 1, key: "b", "c3", "c4");
 
             site.Write("a", "new", "c3");
             var read = site.Read("a", "c3");
@@ -95,10 +96,10 @@ public static class MemcacheScenarios
             // A lease ends although its holder has crashed.
             site.Do("c4", server => server.Read("c")).RunFor(4.Milliseconds()).Crash("c4").Restart("c4");
             site.RunFor(new MemcacheOptions().LeaseFor);
-            ExpectQueries(1, "c", "c3", "c4");
+            ExpectQueries(maxQueries: 1, key: "c", "c3", "c4");
 
             site.Crash("X");
-            ExpectQueries(1, "a", "c1", "c2");
+            ExpectQueries(maxQueries: 1, key: "a", "c1", "c2");
             site.Quiesce();
 
             void ExpectQueries(int maxQueries, string key, params string[] readers)
@@ -155,6 +156,7 @@ public static class MemcacheScenarios
             {
                 if (!eastServers.Contains(read.Holder)) return false;
 
+                // The shared keys are k, k0, k1…, and a server's own keys begin with its name.
                 var isSharedKey = read.Key[0] == 'k';
                 var hasCacheCrashed = site.Run["Z"].Process != originalCache;
                 return isSharedKey || hasCacheCrashed;
@@ -170,8 +172,9 @@ public static class MemcacheScenarios
         new() { Loss = 0.003, Reordering = 0.03, ReorderDelay = Delay.Uniform(TimeSpan.Zero, 80.Milliseconds()) };
 
     /// <summary>
-    /// All web servers share the key k, and a key that changes five times a second. A cold cluster
-    /// copies only keys that nobody has deleted yet.
+    /// All web servers share the key k, and a “latest key” whose name changes five times a second.
+    /// Fresh keys are needed because the hold-off never ends in this run, so a cold cluster copies
+    /// only keys that nobody has deleted yet.
     /// </summary>
     private static IEnumerable<ClientOperation> ListOperations(NodeId name)
     {
@@ -194,6 +197,9 @@ public static class MemcacheScenarios
         static async Task<string> WriteAndRead(WebServer server, string key)
         {
             var random = server.ScriptRandom;
+
+            // Most values are unique. The others are edge cases: the initial value, or an empty
+            // one.
             var value = random.Chance(0.8) ? server.NewValue() : random.Pick([Database.InitialRow.Value, ""]);
             await server.Write(key, value);
             return await server.Read(key);
@@ -226,6 +232,8 @@ public static class MemcacheScenarios
         for (var count = 1; site.Run.Now.SinceStart < Duration; count++)
         {
             await server.Sleep(server.ScriptRandom.Next(0.Milliseconds(), 60.Milliseconds()));
+
+            // The value is unique: c3's seventh write is 307.
             await server.Write(key, $"{serverNumber}{count:00}");
             await server.Read(key);
 

@@ -9,10 +9,12 @@ internal sealed record StaleValue(NodeId Holder, string Key, Row Old, Row New)
     private const string EastCache = "Z";
 
     /// <summary>
-    /// Picks the messages that carried the old row, and the write and delete that it outlived.
+    /// Picks the messages that carried the old row, the write of the new row, and the delete that
+    /// should have removed the old one.
     /// </summary>
     public IEnumerable<TraceRecord> ExplainOrigin(List<TraceRecord> trace)
     {
+        // The last hop brought the old row to the holder. Earlier hops brought it to that sender.
         var oldRowArrivals = trace.FindArrivals(HasOldRow).ToList();
         var lastHop = oldRowArrivals.FindLast(record => record.Node == Holder);
         var earlierHops = oldRowArrivals.Where(record => record.Node == lastHop.Peer && record.Index < lastHop.Index);

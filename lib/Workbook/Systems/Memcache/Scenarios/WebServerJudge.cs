@@ -20,6 +20,8 @@ internal sealed class WebServerJudge(NodeId server, bool judgesOwnWrites, Answer
         return row =>
         {
             answers.RecordRead(key, row);
+
+            // An older row with the same value does no harm, because a user can't tell them apart.
             if (row.Value == ownWrite?.Value) return;
             if (judgesOwnWrites && row.Version < ownWrite?.Version)
                 MissedWrite = new(server, key, row, ownWrite);
