@@ -39,7 +39,7 @@ public sealed class Administrator : GroupClient<Administrator>
     public Task<Configuration> Move(int shard, GroupId group) =>
         AskController(new Move(UniqueName, TakeNextSequence(), shard, group));
 
-    /// <summary>The configuration of that number; the latest when left out.</summary>
+    /// <summary>The configuration of that number. The default, -1, asks for the latest.</summary>
     public Task<Configuration> Query(long num = -1) => AskController(new Query(num));
 
     private long TakeNextSequence() => ++_sequence;

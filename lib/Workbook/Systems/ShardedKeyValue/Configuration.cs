@@ -6,7 +6,7 @@ namespace Workbook.ShardedKeyValue;
 /// The number of a server group. It has its own type because it is easily mistaken for a shard
 /// number.
 /// </summary>
-/// <param name="Number">1 or more; 0 is nobody.</param>
+/// <param name="Number">1 or more; 0 stands for no group.</param>
 public readonly record struct GroupId(int Number)
 {
     /// <summary>The owner of any shard that no group owns.</summary>
@@ -57,6 +57,8 @@ public sealed record Configuration(long Num, IReadOnlyList<GroupId> Shards, IRea
     {
         var ownerBytes = sizeof(int) * ShardCount;
         var groupBytes = Groups.Sum(group => sizeof(int) + group.Servers.Sum(server => server.Name.Length));
+
+        // The long is the configuration's number.
         return sizeof(long) + ownerBytes + groupBytes;
     }
 }

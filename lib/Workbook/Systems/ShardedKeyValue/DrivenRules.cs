@@ -1,14 +1,17 @@
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>The rules of the driven design, all on.</summary>
+/// <summary>
+/// The rules of the driven design (the lab of 2025), in which a <see cref="ShardMover"/> tells the
+/// groups to move shards. All are on.
+/// </summary>
 public sealed partial record DrivenRules
 {
     /// <summary>All rules.</summary>
     public static readonly DrivenRules All = new();
 
     /// <summary>
-    /// Groups remember the highest number that they have obeyed, and refuse lower ones. Otherwise
-    /// a late order takes away a shard in use.
+    /// A mover's orders carry a configuration number. Groups remember the highest one that they
+    /// have obeyed, and refuse lower ones. Otherwise a late order takes away a shard in use.
     /// </summary>
     public bool FenceByNumber { get; init; } = true;
 

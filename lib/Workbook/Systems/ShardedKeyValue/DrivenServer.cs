@@ -13,8 +13,10 @@ namespace Workbook.ShardedKeyValue;
 public sealed record DrivenServerState(IReadOnlyList<StoredShard> Shards, IReadOnlyList<long> HighestNum);
 
 /// <summary>
-/// A server of a group in the driven design. It knows no configuration: it serves a shard from the
-/// order to install it to the order to freeze it. Orders go through the log, like requests.
+/// A server of a group in the driven design (the lab of 2025), in which a <see cref="ShardMover"/>
+/// tells the groups to move shards. The server knows no configuration. It starts to serve a shard
+/// on an order to install it, and stops on an order to freeze it. Orders go through the log, like
+/// requests.
 /// </summary>
 public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerState>
 {
@@ -37,7 +39,7 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
         _highestNumByShard = [.. initial.Shards.Select(_ => initial.Num)];
     }
 
-    /// <summary>The ten shards, as far as they are here.</summary>
+    /// <summary>All ten shards. The state of each says whether this group serves it.</summary>
     public IReadOnlyList<Shard> Shards => _shards;
 
     /// <summary>
@@ -74,6 +76,8 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
         FreezeShard freeze => ExecuteOrder(freeze, freeze.Shard, freeze.Num),
         InstallShard install => ExecuteOrder(install, install.Shard, install.Num),
         DeleteShard delete => ExecuteOrder(delete, delete.Shard, delete.Num),
+
+        // No other entries occur in this design, so any refusal will do.
         _ => NotLeader(),
     };
 

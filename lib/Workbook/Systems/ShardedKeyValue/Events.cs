@@ -51,7 +51,7 @@ internal sealed record ShardFrozen(int Shard, long Num) : MoveStep([Shard], Num)
     protected override string Verb => "freezes";
 }
 
-/// <summary>The driven design: a server gets an order to install that it has obeyed.</summary>
+/// <summary>The driven design: a server gets the same order to install a second time.</summary>
 internal sealed record RepeatIgnored : TraceEvent
 {
     public override string Text => "ignores the repeat";

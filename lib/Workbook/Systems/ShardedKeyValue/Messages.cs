@@ -70,8 +70,10 @@ public sealed record ShardContents(
     public override long WireBytes()
     {
         const int HeaderBytes = 8;
-        var dataBytes = Data.Sum(pair => 8L + pair.Key.Length + pair.Value.Length);
-        var sessionBytes = Sessions.Sum(pair => 16L + pair.Key.Length);
+        const long OverheadPerKey = 8;
+        const long OverheadPerSession = 16;
+        var dataBytes = Data.Sum(pair => OverheadPerKey + pair.Key.Length + pair.Value.Length);
+        var sessionBytes = Sessions.Sum(pair => OverheadPerSession + pair.Key.Length);
         return HeaderBytes + dataBytes + sessionBytes;
     }
 }
@@ -91,8 +93,8 @@ public sealed record ReleaseShard(int Shard, long Num) : ShardEntry;
 public sealed record Released(int Shard, long Num) : ShardEntry;
 
 /// <summary>
-/// The driven design: a mover tells the old owner to stop serving a shard. The reply holds the
-/// shard's contents.
+/// Only for the driven design (the lab of 2025), in which a <see cref="ShardMover"/> tells the
+/// groups to move shards. The old owner must stop serving the shard, and reply with its contents.
 /// </summary>
 public sealed record FreezeShard(int Shard, long Num) : ShardEntry;
 

@@ -13,9 +13,20 @@ namespace Workbook.ShardedKeyValue;
 public class ShardClient : StoreClient
 {
     private readonly ShardedKeyValueOptions _options;
+
+    /// <summary>
+    /// Sends each query to one of the controller's servers, and moves on if that fails.
+    /// </summary>
     private readonly Groups _controller;
     private Configuration _configuration = Configuration.First;
+
+    /// <summary>
+    /// The unanswered query to the controller. It lasts from one attempt to the next, so that a
+    /// late reply still counts.
+    /// </summary>
     private RetriedCall? _pendingQuery;
+
+    /// <summary>Modulo the group's size, this picks the server to ask.</summary>
     private int _serverIndex;
     private int _wrongLeaderCount;
 
@@ -44,6 +55,7 @@ public class ShardClient : StoreClient
             if (_wrongLeaderCount % servers.Count != 0) return null;
         }
 
+        // Pause before asking the controller, unless a timeout has already made us wait.
         if (reply is not null || servers.Count == 0) await Sleep(LimitToDeadline(_options.Backoff));
 
         _pendingQuery ??= new(answer => answer is Configuration);

@@ -51,7 +51,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     {
         while (true)
         {
-            // Read in this order: there is no later “next” before this one has become “current”.
+            // Read “next” first. Otherwise other movers could advance it by two between our reads.
             var next = await ReadConfiguration(ConfigurationStore.NextKey);
             var current = await ReadConfiguration(ConfigurationStore.CurrentKey);
             if (next.Num <= current.Num) return current;
@@ -61,8 +61,9 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     }
 
     /// <summary>
-    /// Makes one change at a time. Changes that waited would all repeat the same orders, and could
-    /// fill a group's log faster than it commits.
+    /// Refuses a change while another is running. Each change begins by finishing the pending one,
+    /// so concurrent changes would repeat its orders, and could fill a group's log faster than it
+    /// commits.
     /// </summary>
     private async Task<bool> ChangeConfigTo(Change change)
     {
@@ -139,7 +140,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
             ? new CompareAndSet(Self.Name, NoSequence, key, RecordText.Of(expected), text)
             : new Put(Self.Name, NoSequence, key, text);
         var reply = await CallWithRetry<KeyValueReply>(store, put, RetryAfter);
-        var isStored = reply.Value != "false";
+        var isStored = reply.Value != "false"; // Only a failed compare-and-set answers “false”.
 
         // An earlier attempt may have done it, and its answer got lost.
         return isStored || RecordText.Of(await ReadConfiguration(key)) == text;

@@ -11,8 +11,8 @@ public sealed record ShardedKeyValueOptions
     public static readonly ShardedKeyValueOptions Lab = new() { Raft = RaftOptions.Lab };
 
     /// <summary>
-    /// Raft's timing and rules. Followers answer other groups too, and so are told at once
-    /// what is committed.
+    /// Raft's timing and rules. A follower may hand a shard to another group once it has applied
+    /// the configuration. So by default, leaders announce each commit at once.
     /// </summary>
     public RaftOptions Raft { get; init; } = new() { TellCommitsAtOnce = true };
 

@@ -57,8 +57,8 @@ public sealed partial record ShardedKeyValueRules
     public bool KeepUntilInstalled { get; init; } = true;
 
     /// <summary>
-    /// Among groups with the same number of shards the lowest number decides. Otherwise the
-    /// controller's servers differ.
+    /// When the controller must choose among groups with equally many shards, it takes the lowest
+    /// group number. Otherwise its servers compute different configurations.
     /// </summary>
     public bool BreakTiesByNumber { get; init; } = true;
 

@@ -26,8 +26,8 @@ public sealed class VersionClient(NodeId store, DrivenRules? rules = null) : Sha
     }
 
     /// <summary>
-    /// A put that finds a new version may have been done by its own earlier attempt, so the client
-    /// cannot know and answers <see cref="Err.Maybe"/>.
+    /// A retried put that finds a new version can't tell whether its own earlier attempt or another
+    /// client has made it. So the client answers <see cref="Err.Maybe"/>.
     /// </summary>
     protected override async Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
     {

@@ -82,6 +82,8 @@ internal sealed class ShardCaptions(ShardStage stage, ShardedKeyValueCluster clu
             (_, false) => $"{name} is still waiting for x, so it sends c1 away.",
             _ when isRepeated && stage.Broken is null =>
                 $"{name} sees that #{request.Sequence} is done, and skips it.",
+
+            // The normal case is explained only for the student's first request.
             _ when cluster.Run.Requests.Count == 1 =>
                 $"{name} serves {request.Key} by itself. The other group is free to do other work at the same time.",
             _ => null,

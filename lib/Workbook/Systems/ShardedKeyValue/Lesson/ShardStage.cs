@@ -44,6 +44,7 @@ public sealed class ShardStage()
 
     protected internal override string People => "c1 Alice";
 
+    /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string Links => "c1 s1 1a 2a, admin s1";
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
@@ -165,6 +166,9 @@ public sealed class ShardStage()
     protected internal override string? LabelOf(Message message) => message switch
     {
         KeyValueRequest or KeyValueReply => AppendedLetters.LabelOf(message),
+
+        // Group 2's only server is 2a. A query with a negative number asks for the latest
+        // configuration.
         Move move => $"x to {move.Group}a",
         Query { Num: < 0 } => "who has what?",
         Configuration answer when !IsOldNews(answer) => $"{OwnerOf(answer, X)} owns x",
@@ -183,6 +187,7 @@ public sealed class ShardStage()
             Broken ??= new(NeverLost, $"x is gone forever: {record.Peer} deleted it, and {record.Node} never got it.");
         }
 
+        // A record that belongs to no machine has no node name.
         if (record.Node.Name is null || Run[record.Node].Process is not Replica replica) return null;
         if (replica.Service is ShardServer server)
         {
@@ -232,7 +237,11 @@ public sealed class ShardStage()
 
     private static NodeId OwnerOf(Configuration configuration, string key) => configuration.ServersOf(key)[0];
 
-    /// <summary>Whether a group has asked for a configuration that does not exist yet.</summary>
+    /// <summary>
+    /// Whether the controller's answer tells nothing new, and so needs no label. That is so before
+    /// the student's first request, and if the query just received asks for a configuration that
+    /// does not exist yet.
+    /// </summary>
     private bool IsOldNews(Configuration answer)
     {
         if (Run.Requests.Count == 0) return true;

@@ -25,6 +25,10 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
     private readonly Dictionary<NodeId, string> _lastValueByServer = [];
     private Configuration _latestConfiguration = cluster.Latest;
     private string _lastLetter = AppendedLetters.FirstLetter;
+
+    /// <summary>
+    /// The count begins with the put that stores the first letter during the boot.
+    /// </summary>
     private int _writeCount = 1;
 
     /// <summary>Whether each group waits for the other one to send x.</summary>
@@ -48,6 +52,9 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
         }
 
         if (record.Node.Name is null || cluster.Run[record.Node].Process is not Replica replica) return;
+
+        // A rebooted server is at configuration 0 until it has replayed its log. Until then, keep
+        // drawing the old process.
         if (replica.Service is ShardServer { Current.Num: > 0 } server) _servers[record.Node] = server;
         if (replica.Service is not ShardController { Configurations: [.., var latest] }) return;
         if (latest.Num > _latestConfiguration.Num) _latestConfiguration = latest;
@@ -138,7 +145,7 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
     {
         if (IsAppendRepeated(violation)) return new($"one {_lastLetter}") { Note = "sent" };
 
-        // A missing value lacks every letter that was acknowledged.
+        // This lists the acknowledged letters that a value lacks. For null, that is all of them.
         var acknowledgedLetters = letters.FindMissingLetters(null);
         return new($"x={Shorten(acknowledgedLetters)}", Finality.Final) { Note = "done" };
     }

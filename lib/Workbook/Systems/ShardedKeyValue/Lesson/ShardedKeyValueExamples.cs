@@ -12,7 +12,8 @@ public static class ShardedKeyValueExamples
     /// </summary>
     public static IReadOnlyList<int> CountAnswersWithDeadOwner(ShardedKeyValueRules? rules = null)
     {
-        // Each round of gets needs ten idle clients. The last client writes.
+        // A client whose get has no answer stays busy, so each of the three rounds needs ten new
+        // clients. The 31st client writes the keys.
         var store = new ShardedKeyValueCluster(groups: 2, clients: 31, rules: rules).Join(1, 2);
         for (var key = 0; key < 10; key++) store.Put($"{key}", "1", "c31");
 

@@ -41,7 +41,7 @@ public static class ShardedKeyValueFigures
         Route[] routes = [.. owners.Select(group => new Route("request").To($"group {group}", 1.Milliseconds()))];
         var load = new ClosedLoop(clients: 500, client => client.Random.Pick(routes)).Run(12.Seconds());
 
-        // After 4 s, nearly all clients are waiting at the fullest group.
+        // Skip the first 4 s, in which the queue builds up at the group with the most shards.
         return load.Between(4.Seconds(), 12.Seconds())["request"].Rate;
     }
 }

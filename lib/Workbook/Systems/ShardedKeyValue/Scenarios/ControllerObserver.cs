@@ -25,7 +25,10 @@ internal sealed class ControllerObserver
     private Violation? _firstWrongAnswer;
     private Violation? _firstCostlyAnswer;
 
-    /// <summary>The first wrong answer, or else the first costly one; null for none.</summary>
+    /// <summary>
+    /// The first wrong answer, or else the first that is unbalanced or moves too many shards; null
+    /// for none.
+    /// </summary>
     public Violation? Violation => _firstWrongAnswer ?? _firstCostlyAnswer;
 
     public void Observe(Delivery delivery)
@@ -86,7 +89,8 @@ internal sealed class ControllerObserver
         var largestShare = shares[^1];
         if (largestShare > smallestShare + 1) _firstCostlyAnswer ??= new(Balance, $"One has {largestShare} shards.");
 
-        // The most shards stay if the groups that had the largest shares get the largest again.
+        // A group can keep the smaller of its old and new share. The sum of those is highest if the
+        // largest old share is paired with the largest new one, and so on.
         var maxUnmovedCount = CountSortedShares(_latest).Zip(shares, Math.Min).Sum();
         var unmovedCount = _latest.Shards.Zip(next.Shards).Count(owners => owners.First == owners.Second);
         if (unmovedCount < maxUnmovedCount)

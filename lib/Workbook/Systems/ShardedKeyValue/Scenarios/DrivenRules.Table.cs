@@ -5,7 +5,10 @@ namespace Workbook.ShardedKeyValue;
 
 public sealed partial record DrivenRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with a scenario that goes wrong without it. Failing runs are shown without
+    /// shrinking.
+    /// </summary>
     public static RuleTable<DrivenRules> Table { get; } = new(
         "Sharded key/value store with movers",
         isShrunk: false,

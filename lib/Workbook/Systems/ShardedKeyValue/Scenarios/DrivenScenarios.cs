@@ -6,7 +6,8 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// Movers die, are cut off, or compete, while clients write to x, which is in shard 0.
+/// Movers die, are cut off, or compete, while clients write to x, which is in shard 0. A value
+/// begins with its version, as in “1 old”.
 /// </summary>
 public static class DrivenScenarios
 {
@@ -47,7 +48,7 @@ public static class DrivenScenarios
             store.Run.RunUntil(() => network.Held.Count > 0, 5.Seconds());
             store.RunMover("m2", mover => mover.Move(ShardOfX, group: 1));
 
-            // This value alone fills the log.
+            // This value alone reaches the log's limit of 4,000 bytes, and so causes a snapshot.
             store.CompareAndSet(Key, "1 old", $"2 {new string('x', 4000)}");
             store.RunFor(100.Milliseconds());
             foreach (var server in store.Groups[0].Servers) store.Crash(server).Restart(server);
@@ -97,9 +98,9 @@ public static class DrivenScenarios
     }
 
     /// <summary>
-    /// The <see cref="HardScenario"/>, with three movers that compete. No message arrives twice, as
-    /// in the lab: a client could not know that the copy of its first attempt had changed the
-    /// version.
+    /// The <see cref="HardScenario"/>, with three movers that compete. As in the lab, the network
+    /// duplicates no message. If it did, one copy of a put could succeed and the other be refused.
+    /// The client, which has sent only one, would then wrongly report a failure.
     /// </summary>
     /// <inheritdoc cref="DeposedMover"/>
     public static ScenarioRun Hard(Schedule schedule, DrivenRules? rules = null)
@@ -164,6 +165,9 @@ public static class DrivenScenarios
             var mover = random.Pick(store.Movers);
             var group = random.Pick(store.Groups);
             var shard = random.Next(2) == 0 ? ShardOfX : OtherShard;
+
+            // A quarter of the changes are joins, up to a quarter are leaves, and the rest are
+            // moves. Group 1 never leaves, so some group is always there.
             var changeKind = random.Next(4);
             store.Restart(mover).StartMover(mover, process => changeKind switch
             {

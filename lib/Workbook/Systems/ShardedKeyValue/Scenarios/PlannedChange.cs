@@ -8,8 +8,8 @@ namespace Workbook.ShardedKeyValue;
 /// </summary>
 /// <param name="At">The time of the request.</param>
 /// <param name="Draw">
-/// The seed that picks the change. A group that is outside joins; a group that is inside leaves or
-/// gets a shard.
+/// The seed that picks a group and a change. A group that has not joined yet joins. Any other group
+/// leaves, or gets a shard.
 /// </param>
 public sealed record PlannedChange(TimeSpan At, ulong Draw) : PlannedFault(At)
 {

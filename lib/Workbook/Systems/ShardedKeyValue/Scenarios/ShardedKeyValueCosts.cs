@@ -32,6 +32,7 @@ internal static class ShardedKeyValueCosts
     /// </summary>
     public static int CountKeysStillServed(ShardedKeyValueRules rules)
     {
+        // Ten clients will get one key each. The eleventh writes the keys.
         var store = new ShardedKeyValueCluster(groups: 2, clients: 11, rules: rules).Join(1, 2);
         for (var key = 0; key < 10; key++) store.Put($"{key}", "1", "c11");
         store.CrashGroup(1).Leave(1).RunFor(500.Milliseconds());

@@ -47,10 +47,12 @@ internal static class ShardedKeyValueDiagrams
         ],
     };
 
-    private static bool IsMarked(TraceRecord record) => record.Event is MoveStep || IsReaderNote(record);
+    private static bool IsMarked(TraceRecord record) => record.Event is MoveStep || IsStudentNote(record);
 
-    /// <summary>A note without a type comes from a reader's own server.</summary>
-    private static bool IsReaderNote(TraceRecord record) => record is { Kind: TraceKind.Note, Event: null };
+    /// <summary>
+    /// Whether a student's own server wrote this note. Ours always attach an event.
+    /// </summary>
+    private static bool IsStudentNote(TraceRecord record) => record is { Kind: TraceKind.Note, Event: null };
 
     private static bool IsConfigurationKey(string key) =>
         key is ConfigurationStore.CurrentKey or ConfigurationStore.NextKey;
@@ -93,11 +95,12 @@ internal static class ShardedKeyValueDiagrams
     {
         if (result.Violation is not { } violation) return result;
 
-        // Cut the trace after the wrong answer, if there is one.
+        // The last record that the violation explains is the wrong answer. Cut the trace there.
         var trace = result.Run.Trace.Records.ToList();
         var answer = trace.FindLast(record => violation.Explains?.Invoke(record) is not null);
         if (answer != default) trace.RemoveAll(record => record.Index > answer.Index);
 
+        // That client's last request names the key. Without a wrong answer, there is no key.
         var request = trace.FindLast(record => record.Node == answer.Node && record.Message is KeyValueRequest);
         var key = (request.Message as KeyValueRequest)?.Key;
         var shard = key is null ? stuckShard : Configuration.ShardOf(key);

@@ -25,6 +25,8 @@ public static class ShardedKeyValueStories
             var nextNum = store.Latest.Num + 1;
             store.DrawFromNow(["c1", .. leaders]).Explain(record => ExplainLatePut(record, leaders[0], nextNum));
 
+            // Keep group 1's leader from committing the new configuration until the put has
+            // arrived.
             network.Hold(held => held.From == leaders[0] && held.Message is AppendEntries { Entries.Count: > 0 });
             store.Move(shard: 0, group: 2);
             store.Run.RunUntil(() => network.Held.Count > 0, 1.Seconds());
@@ -163,6 +165,7 @@ public static class ShardedKeyValueStories
             store.Run.Eventually(ShardedKeyValueCluster.Migration, store.DescribePendingMove, 2.Seconds());
         });
 
+    /// <summary>The leader of each group, group 1's first.</summary>
     private static NodeId[] FindLeaders(ShardedKeyValueCluster store) =>
         [.. store.Groups.SelectMany(group => group.Servers)
             .Where(server => store.Run.Process<Replica>(server).Raft.GetState().IsLeader)];
