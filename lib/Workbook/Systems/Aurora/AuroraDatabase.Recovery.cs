@@ -46,6 +46,8 @@ public sealed partial class AuroraDatabase
         var annulledRanges = states.SelectMany(state => state.Annulled).Distinct().ToList();
         var (end, records) = FindEndOfLog(states, annulledRanges);
         NoteRecovery(states, end, records);
+
+        // An old writer may have issued up to Allocation numbers beyond the highest known one.
         var highestKnownLsn = annulledRanges.Select(range => range.To).Append(end.Lsn).Max();
         _annulledRanges = [.. annulledRanges, new LsnRange(end.Lsn + 1, highestKnownLsn + options.Allocation, epoch)];
 
@@ -62,7 +64,7 @@ public sealed partial class AuroraDatabase
         IsWriter = true;
         _isPointTentative = false;
         RecordEvent(new BecameWriter(epoch));
-        StreamToReplicas(_lsn, []);
+        StreamToReplicas(_lsn, records: []);
     }
 
     /// <summary>
@@ -78,19 +80,21 @@ public sealed partial class AuroraDatabase
         var emptyRanges =
             annulledRanges.FindAll(range => !recordsByLsn.Keys.Any(lsn => lsn >= range.From && lsn <= range.To));
 
+        // Records that storage has folded into pages are final, so the search begins after them.
         var foldedLsn = states.SelectMany(state => state.Copies).Max(copy => copy.Folded);
         var end = foldedLsn;
         for (var lsn = foldedLsn + 1; ; lsn++)
         {
-            // An interrupted recovery leaves a range that later writers have never seen, and it may
-            // cover their records. So only the newest range that begins here bridges a gap, and
-            // none in which a later recovery has kept a record.
             if (recordsByLsn.TryGetValue(lsn, out var record))
             {
                 if (record.IsCpl || !rules.TruncateAtConsistencyPoint) end = lsn;
                 continue;
             }
 
+            // A missing record ends the log, unless an earlier recovery has annulled a range that
+            // begins here. An interrupted recovery may have left a range that later writers never
+            // saw, and have written into. So only a range without records is skipped, and only the
+            // newest such range.
             var skippedRange = emptyRanges.Where(range => range.From == lsn).MaxBy(range => range.Epoch);
             if (skippedRange is null) break;
             lsn = skippedRange.To;

@@ -36,7 +36,8 @@ public sealed partial class AuroraDatabase
             ClearCache();
         }
 
-        // Another writer has overtaken this database's own recovery.
+        // Another writer has overtaken this database's own recovery, so the recovered point is
+        // void. A replica counts no acknowledgments, so its marks need no quorum.
         if (_isPointTentative)
         {
             Point = stream.Durable;
@@ -73,6 +74,8 @@ public sealed partial class AuroraDatabase
     private async Task ServeRead(ReplicaRead request, Caller client)
     {
         var point = Point;
+
+        // The tails end at the durable point (VDL). Only a missing rule lets a read go beyond it.
         if (point.Lsn > point.Tails.Max()) Note(new ReadPastVdl(IsComplete: rules.ReplicaStopsAtVdl));
         _activeReadLsns.Add(point.Lsn);
 

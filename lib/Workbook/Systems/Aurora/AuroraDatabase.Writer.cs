@@ -9,6 +9,10 @@ public sealed partial class AuroraDatabase
 {
     private readonly Dictionary<NodeId, long> _oldestReadByReplica = [];
     private readonly List<PendingReply> _pendingReplies = [];
+
+    /// <summary>
+    /// Only a writer counts acknowledgments, so a replica's marks have no quorum.
+    /// </summary>
     private LogMarks _marks = new(quorum: 0, new ReadPoint(0, []));
     private IReadOnlyList<LsnRange> _annulledRanges = [];
 
@@ -24,7 +28,7 @@ public sealed partial class AuroraDatabase
     /// <summary>A reply that waits until a group's record is durable.</summary>
     private readonly record struct PendingReply(int Group, long Lsn, bool IsRead, Action Send);
 
-    /// <summary>The marks on its log.</summary>
+    /// <summary>How far the log is complete (VCL), and how far it is durable (VDL).</summary>
     public LogMarks Marks => _marks;
 
     /// <summary>The writer's own records have higher numbers than this.</summary>
@@ -42,7 +46,9 @@ public sealed partial class AuroraDatabase
         return Task.CompletedTask;
     });
 
-    /// <summary>Runs one statement at a time. A statement's turn ends before its commit.</summary>
+    /// <summary>
+    /// Runs one statement at a time. The next one need not wait until this one is durable.
+    /// </summary>
     private async Task RunSerially(Func<Task> statement)
     {
         var previousStatement = _lastStatement;
@@ -157,12 +163,13 @@ public sealed partial class AuroraDatabase
 
     private void SendToStorage(int group, IReadOnlyList<LogRecord> records)
     {
+        // Storage may drop the versions before the minimum read point. Point 0 keeps them all.
         var mustKeepVersions = rules.KeepVersionsInUse && _oldestReadByReplica.Values.Any(lsn => lsn < Point.Lsn);
         var minReadPoint = mustKeepVersions ? new ReadPoint(0, new long[LogRecord.GroupCount]) : Point;
         var annulledRanges = rules.AnnulLateRecords ? _annulledRanges : [];
         var write = new WriteRecords(Epoch, group, records, annulledRanges, minReadPoint);
 
-        // A late answer is as good as a quick one.
+        // The timeout is long, because even a late acknowledgment counts toward the quorum.
         foreach (var node in storage) Spawn(() => TrySendToNode(node, write, 10 * options.RetryAfter));
     }
 

@@ -26,6 +26,8 @@ public sealed partial class AuroraDatabase(
 
     /// <summary>The numbers of the cached pages, least recently used first.</summary>
     private readonly List<int> _lruOrder = [];
+
+    /// <summary>Whether any rule is switched off. The assertions need not hold then.</summary>
     private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Instant _leaseUntil;
 

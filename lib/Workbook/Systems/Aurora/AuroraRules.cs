@@ -1,7 +1,9 @@
 namespace Workbook.Aurora;
 
 /// <summary>
-/// Aurora's rules, all switched on. Switch one off and look for a run that goes wrong.
+/// Aurora's rules, all switched on. Switch one off and look for a run that goes wrong. Sections are
+/// those of the 2017 paper, “2018” is the second Aurora paper, and “ours” marks a rule that we have
+/// added.
 /// </summary>
 public sealed partial record AuroraRules
 {

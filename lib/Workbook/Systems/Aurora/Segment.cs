@@ -19,7 +19,10 @@ public sealed class Segment(int group, AuroraRules rules)
     /// </summary>
     public long Complete { get; private set; }
 
-    /// <summary>Versions older than this point are gone.</summary>
+    /// <summary>
+    /// The records up to this LSN are folded, that is, applied to their pages for good. Older
+    /// versions of the pages are gone.
+    /// </summary>
     public long Folded { get; private set; }
 
     /// <summary>The records that are not yet folded into pages.</summary>
@@ -71,8 +74,8 @@ public sealed class Segment(int group, AuroraRules rules)
         if (rules.ReadWhereComplete && Complete < point.Tails[group]) return null;
         if (rules.KeepVersionsInUse && point.Lsn < Folded) return null;
 
-        // A copy that has missed a recovery may have annulled records after its group's tail. Only
-        // a database with a rule off reads beyond the last tail.
+        // Stop at the group's tail: a copy that missed a recovery may hold annulled records after
+        // it. If a rule is off, the point may lie beyond all tails, and is then taken as it is.
         var lastLsn = point.Lsn > point.Tails.Max() ? point.Lsn : point.Tails[group];
         return Records.Where(record => record.Page == page && record.Lsn <= lastLsn)
             .Aggregate(GetFoldedPage(page), (version, record) => version.Apply(record));

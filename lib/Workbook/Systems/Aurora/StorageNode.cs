@@ -26,6 +26,8 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
     private readonly Segment[] _copies =
         [.. Enumerable.Range(0, LogRecord.GroupCount).Select(group => new Segment(group, rules))];
     private readonly List<LsnRange> _annulledRanges = [];
+
+    /// <summary>Whether any rule is switched off. The assertions need not hold then.</summary>
     private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Journal<StorageEntry>? _journal;
 

@@ -98,6 +98,7 @@ public sealed record Page(long Lsn)
     /// </summary>
     internal static Page CreateInitial(int number) => number switch
     {
+        // Each pair is a leaf's lowest key and its page number. The accounts are on pages 2 and 3.
         Root => Empty with { Leaves = Empty.Leaves.Add("", 2).Add(Accounts[1], 3).Add("a", 4).Add("e", 5) },
         2 => Empty with { Keys = Empty.Keys.Add(Accounts[0], "50") },
         3 => Empty with { Keys = Empty.Keys.Add(Accounts[1], "50") },

@@ -16,6 +16,7 @@ namespace Workbook.Aurora;
 internal sealed class AuroraCaptions(
     AuroraCluster cluster, int quorum, Func<string, object?, bool> isFirstMention, AuroraStagePicture picture)
 {
+    /// <summary>Whether only one storage node was up when the latest page arrived.</summary>
     private bool _isPageFromLastNode;
 
     /// <summary>Whether the latest recovery has kept a record that was on only one disk.</summary>
@@ -91,6 +92,7 @@ internal sealed class AuroraCaptions(
                 : null;
         }
 
+        // db1 is not the writer yet, so this write comes from its recovery.
         if (!isFirstMention("end", write.Epoch)) return null;
         IsRescuingRecord = picture.CopiesOf(last.Lsn) == 1;
         return $"The newest record in these answers is x = {ValueOf(last)}, so db1 ends the log "
@@ -101,6 +103,8 @@ internal sealed class AuroraCaptions(
     {
         if (writer.Marks.Open.FirstOrDefault() is not { } openRecord) return null;
         var copies = CountAcknowledgments(writer, openRecord);
+
+        // The put is stuck only once every node that db1 can reach has answered.
         if (copies < CountReachableNodes()) return null;
         return isFirstMention("stuck", openRecord.Lsn)
             ? $"db1 has heard from only {copies} of the 6 nodes. It needs {quorum}, so the put has to wait."

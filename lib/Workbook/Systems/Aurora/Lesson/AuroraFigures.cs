@@ -90,6 +90,7 @@ public static class AuroraFigures
 
         double DrawLatency()
         {
+            // A disk takes at least 0.5 ms, and 1 ms on average.
             var usualMilliseconds = 0.5 + random.NextExponential(0.5);
             var stallMilliseconds = random.Chance(0.01) ? 50 * random.NextDouble() : 0;
             return usualMilliseconds + stallMilliseconds;

@@ -159,10 +159,14 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         _ => new("client"),
     };
 
-    /// <summary>The volume has a second protection group, which stays empty and hidden.</summary>
+    /// <summary>
+    /// A message without a label is hidden, such as those of the volume's second protection group,
+    /// which stays empty.
+    /// </summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         WriteRecords when IsLogCutBefore(_captions.AnsweredUpTo) => null,
+        // On this stage, only a recovery's write has read point 0. It carries the whole log.
         WriteRecords { Records: [.., var last] } write => write.MinReadPoint.Lsn == 0 ? "log" : $"x = {ValueOf(last)}",
         WriteRecordsReply { Complete: > 0 } => "ok",
         ReadPage read => read.Page == PageOfX ? "page of x?" : "index page?",

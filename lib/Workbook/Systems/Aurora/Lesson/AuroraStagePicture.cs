@@ -26,7 +26,9 @@ internal sealed class AuroraStagePicture
     /// <summary>The records that have reached each disk. A crash does not take them away.</summary>
     private readonly Dictionary<NodeId, HashSet<long>> _lsnsByNode = [];
 
-    /// <summary>The first nodes that sent their logs after db1's crash. A put clears it.</summary>
+    /// <summary>
+    /// The first three nodes that sent their logs after db1's crash. The next put clears the list.
+    /// </summary>
     private readonly List<NodeId> _readQuorumNodes = [];
 
     /// <summary>The records that the latest recovery has left out of the log.</summary>
@@ -77,6 +79,8 @@ internal sealed class AuroraStagePicture
         {
             case (TraceKind.Sent, WriteRecords { Records.Count: > 0 } write):
                 foreach (var logRecord in write.Records) _changesByLsn[logRecord.Lsn] = (SetKey)logRecord.Change;
+
+                // A recovery sends all the records that it keeps, so it has dropped the others.
                 if (Database is { IsWriter: false })
                     _droppedLsns = [.. _changesByLsn.Keys.Except(write.Records.Select(logRecord => logRecord.Lsn))];
                 break;

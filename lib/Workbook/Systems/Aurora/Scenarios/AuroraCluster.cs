@@ -34,6 +34,8 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         PropertyKind.Liveness);
 
     private readonly Dictionary<int, Recovery> _recoveriesByEpoch = [];
+
+    /// <summary>The newest records that replicas have included in their answers to reads.</summary>
     private readonly SortedSet<long> _shownLsns = [];
     private readonly Dictionary<long, (LogRecord Record, NodeId Node)> _copiesByLsn = [];
     private readonly bool _hasAllRules;
@@ -154,6 +156,8 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
             var end = checkedRun.FindViolationTime?.Invoke() ?? Run.Now.SinceStart;
             trace.RemoveAll(record => record.Time.SinceStart > end);
             var serverRecords = trace.FindAll(record => Servers.Contains(record.Node));
+
+            // The servers' two latest notes of different kinds.
             var remarks = serverRecords.FindRemarks().Reverse().DistinctBy(remark => remark.Event?.GetType()).Take(2);
             return [.. remarks, .. serverRecords.FindCrashes().TakeLast(1), .. FindEvidence(trace, violation)];
         });
@@ -202,6 +206,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         var isNewWriter = database.IsWriter && !_recoveriesByEpoch.ContainsKey(database.Epoch);
         if (isNewWriter) _recoveriesByEpoch[database.Epoch] = new(database.Self, database.Point.Lsn, database.BaseLsn);
 
+        // Shown is the LSN of the newest record that this replica's answers have included.
         var hasShownNewRecord = _shownLsns.Add(database.Shown);
         return hasShownNewRecord || isNewWriter ? FindAnnulledRead() : null;
     }
@@ -222,8 +227,8 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     }
 
     /// <summary>
-    /// A replica must show each key as the log has it at the read point. A rule that is off is left
-    /// to show its own harm.
+    /// A replica must show each key as the log has it at the read point. This check is skipped
+    /// while a rule is off, so that the run goes on until that rule's typical harm shows.
     /// </summary>
     private Violation? CompareWithLog(AuroraAuditor auditor)
     {

@@ -21,6 +21,7 @@ public static class AuroraRaces
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     public static ScenarioRun LongRead(Schedule schedule)
     {
+        // Half of the seeds have no cache, and the others have room for every page.
         var options = new AuroraOptions { CachedPages = schedule.Seed % 2 == 0 ? 0 : 9 };
         return new AuroraCluster(seed: schedule, options: options).Play(db =>
         {
@@ -109,6 +110,9 @@ public static class AuroraRaces
     {
         db.Put("a", "1");
         var network = db.Run.Network;
+
+        // db1's record (epoch 1) reaches only A1. db2's recovery (epoch 2) reads the first three
+        // nodes, A1 among them, and none of its writes arrives.
         network.Hold(held => held.Message switch
         {
             WriteRecords write => write.Epoch == 2 || (write.Epoch == 1 && held.To != "A1"),

@@ -5,7 +5,11 @@ namespace Workbook.Aurora;
 
 public sealed partial record AuroraRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source, its harm, and a scenario that goes wrong without it. A source is
+    /// a section of the 2017 paper, "2018" for the second Aurora paper, or "ours" for a rule that
+    /// we have added.
+    /// </summary>
     public static RuleTable<AuroraRules> Table { get; } = new("Aurora", scripted: FindScriptedStory)
     {
         { nameof(WriteQuorumOfFour), "§2.1",

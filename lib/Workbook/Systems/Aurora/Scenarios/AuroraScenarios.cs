@@ -182,7 +182,8 @@ public static class AuroraScenarios
         if (random.Chance(0.5)) db.Run.Plan(DrawCompetingRecoveries(db.Databases, random));
         db.Run.SometimesInTheEnd("a fourth writer", () => db.Run["db1"].Process is AuroraDatabase { Epoch: >= 4 });
 
-        // A lease of 30 ms must end within the control plane's 50 ms of silence.
+        // Even with this clock drift, a lease of 30 ms ends before the control plane has waited its
+        // 50 ms and appoints another writer.
         var swarm = new Swarm(Request: 4.Milliseconds(), Timeout: 80.Milliseconds()) { ClockDrift = 0.2 };
         return HardScenario.Play(db, swarm);
 
