@@ -33,6 +33,8 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
     /// <summary>Leases whose locks are unknown after a reboot. They block all grants.</summary>
     private readonly HashSet<int> _unreportedLeases = [];
+
+    /// <summary>Whether any rule is switched off. The assertions need not hold then.</summary>
     private readonly bool _isRuleOff = rules != FrangipaniRules.All;
     private Journal<TableEntry>? _journal;
     private int _lastLeaseNumber;
@@ -61,6 +63,9 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
         public Instant Ends { get; set; }
 
+        /// <summary>
+        /// Whether the server has noticed the lease's end, and has begun the recovery.
+        /// </summary>
         public bool IsExpired { get; set; }
     }
 

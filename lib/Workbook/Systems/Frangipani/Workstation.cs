@@ -24,6 +24,8 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     private readonly SortedDictionary<int, Inode> _cache = [];
     private readonly HashSet<int> _dirtyBlocks = [];
     private readonly List<MetadataRecord> _unloggedRecords = [];
+
+    /// <summary>Whether any rule is switched off. The assertions need not hold then.</summary>
     private readonly bool _isRuleOff = rules != FrangipaniRules.All;
     private Task _lastSave = Task.CompletedTask;
 
@@ -260,7 +262,9 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         }
     }
 
-    /// <summary>Also drops the locks and the cache, if it finds that the lease has ended.</summary>
+    /// <summary>
+    /// Whether the lease is not lost. If it has just ended, this drops the locks and the cache.
+    /// </summary>
     private bool HasLease()
     {
         if (_lease > 0 && Now >= _leaseEnds) AbandonLease();
@@ -392,6 +396,8 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
 
         // A lock is released only when no operation uses it, and its block is on the disk (§5).
         Assert(_isRuleOff || (heldLock.UseCount == 0 && !_dirtyBlocks.Contains(revoke.Lock)));
+
+        // A block without names is a file.
         if (_cache.GetValueOrDefault(revoke.Lock) is { Names: null } file)
         {
             if (_dirtyBlocks.Contains(file.Number)) Note(new ReleasedUnsaved(file.Text));

@@ -22,10 +22,12 @@ internal sealed class DirectoryJudge(FrangipaniCluster cluster, TimeSpan margin)
     /// <summary>The newest version of the directory that has ever been on the disk.</summary>
     public Inode NewestSaved { get; private set; } = new(SharedDirectory, Version: 1, new Dictionary<string, int>());
 
-    /// <summary>A program has missed the latest change; null until then.</summary>
+    /// <summary>The violation if a program has missed the latest change; null until then.</summary>
     public Violation? StaleRead { get; private set; }
 
-    /// <summary>An old write or a replay has undone a saved change; null until then.</summary>
+    /// <summary>
+    /// The violation if an old write or a replay has undone a saved change; null until then.
+    /// </summary>
     public Violation? UndoneChange { get; private set; }
 
     /// <summary>Whether the last outdated write took longer than the margin.</summary>

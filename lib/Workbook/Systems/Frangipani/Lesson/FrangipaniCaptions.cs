@@ -28,6 +28,7 @@ internal sealed class FrangipaniCaptions(FrangipaniCluster cluster, DirectoryJud
         if (record is { Kind: TraceKind.Sent, Message: WriteBlock { Inode.Number: SharedDirectory } })
             _sendTimesByMessageId[record.MessageId] = record.Time;
 
+        // Some records belong to no node.
         var process = name.Name is null ? null : cluster.Run[name].Process;
         return (record.Kind, record.Message, process) switch
         {

@@ -14,12 +14,13 @@ public static class FrangipaniFigures
     /// </summary>
     public static Comparison CompareOneFile()
     {
-        // Log, data, inode, and reading the inode: 11 ms each; 4 ms more for the data, and four
-        // messages of half a millisecond.
+        // A handover writes the log, the data and the inode, and reads the inode: four disk
+        // accesses of 11 ms each. The data takes 4 ms more, and four messages take 0.5 ms each.
         const double handoverMilliseconds = (4 * 11) + 4 + (4 * 0.5);
         const double megabytesPerWrite = 64 / 1024.0;
+        const double paperMegabytesPerSecond = 1;
         return new Comparison(Paper, "§9.4", "all write the same file, MB/s")
-            .Row("two or more writers", 1, megabytesPerWrite / handoverMilliseconds * 1000)
+            .Row("two or more writers", paperMegabytesPerSecond, megabytesPerWrite / handoverMilliseconds * 1000)
             .Because(
                 "The paper says “a little over 1”. "
                 + "That writing to the shared disk takes as long as reading, 11 ms, is our assumption.");

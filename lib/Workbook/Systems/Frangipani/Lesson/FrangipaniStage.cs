@@ -141,7 +141,9 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         _ => new("shared disk"),
     };
 
-    /// <summary>The file's own lock and block are hidden: the story is the directory's.</summary>
+    /// <summary>
+    /// Only messages about the directory are shown, and none about the file's own block or lock.
+    /// </summary>
     protected internal override string? LabelOf(Message message) => message switch
     {
         Acquire { Lock: SharedDirectory } request => request.Mode == LockMode.Write ? "write lock?" : "read lock?",
@@ -174,7 +176,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     private static string DescribeDirectory(Inode directory) =>
         HasFile(directory) ? $"v{directory.Version}: f" : $"v{directory.Version}: empty";
 
-    /// <summary>The ring is the lease of the lock's holder.</summary>
+    /// <summary>The lock server shows a countdown to the end of the lock holder's lease.</summary>
     private static MachineAppearance GetLockServerAppearance(LockServer server)
     {
         var leaseEnds = server.HoldersOf(SharedDirectory).Select(holder => holder.Ends).ToList();

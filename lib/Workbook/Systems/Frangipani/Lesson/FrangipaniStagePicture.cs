@@ -16,6 +16,10 @@ internal sealed class FrangipaniStagePicture(
     FrangipaniCluster cluster, DirectoryJudge judge, IReadOnlyDictionary<string, int> logLeases)
 {
     private const int MaxLogEntries = 2;
+
+    /// <summary>
+    /// The keys of the two tiles from which a workstation's lock and copy fly in.
+    /// </summary>
     private const string LockAtServer = "lock at the server";
     private const string DirectoryOnDisk = "directory on the disk";
 
@@ -25,7 +29,9 @@ internal sealed class FrangipaniStagePicture(
     private readonly Dictionary<NodeId, Inode> _lastCopies = [];
     private readonly Dictionary<NodeId, Request> _lastRequests = [];
 
-    /// <summary>The disk's latest process. It keeps its blocks in a crash.</summary>
+    /// <summary>
+    /// Petal's latest process, from which the blocks can still be drawn while Petal is down.
+    /// </summary>
     private Petal _disk = cluster.Disk;
     private Request? _lastChange;
     private Request? _lastRead;

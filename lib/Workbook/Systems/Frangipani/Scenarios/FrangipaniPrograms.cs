@@ -10,7 +10,7 @@ namespace Workbook.Frangipani;
 /// </summary>
 internal sealed class FrangipaniPrograms(Simulation run)
 {
-    // The search is bounded in steps, so that every machine reaches the same verdict.
+    // The search is bounded in steps rather than time, so that fast and slow computers agree.
     private static readonly SearchLimits Limits = new() { Steps = 2_000_000, Time = 1.Hours(), Workers = 1 };
 
     private readonly HistoryRecorder _recorder = new(run);
@@ -56,7 +56,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     public void IgnoreFile(int directory, string name)
     {
         _ignoredPaths.Add(PathOf(directory, name));
-        if (_createdNames.Contains(name)) _ignoredPaths.Add(PathOf(directory, ""));
+        if (_createdNames.Contains(name)) _ignoredPaths.Add(PathOf(directory));
     }
 
     /// <summary>Writes an existing file.</summary>
@@ -87,7 +87,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     {
         var name = $"{workstation.Self}-{_createdNames.Count + 1}";
         _createdNames.Add(name);
-        var (number, call) = BeginCall(workstation, FunctionNames.Add, PathOf(directory, ""), name);
+        var (number, call) = BeginCall(workstation, FunctionNames.Add, PathOf(directory), name);
         await workstation.Create(directory, name);
         EndCall(workstation, number, call);
         return name;
@@ -99,7 +99,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     /// </summary>
     public async Task<IReadOnlyList<string>> List(Workstation workstation, int directory)
     {
-        var (number, call) = BeginCall(workstation, FunctionNames.Read, PathOf(directory, ""));
+        var (number, call) = BeginCall(workstation, FunctionNames.Read, PathOf(directory));
         var names = await workstation.List(directory);
         EndCall(workstation, number, call, string.Join(' ', names.Where(_createdNames.Contains)));
         return names;
@@ -118,10 +118,13 @@ internal sealed class FrangipaniPrograms(Simulation run)
         run[workstation.Self].Process != workstation || workstation.IsLost
         || workstation.GetLeaseEnd() <= run[workstation.Self].Clock.Now;
 
+    /// <summary>
+    /// A directory is modeled as a set, with add and read. A file has put and get.
+    /// </summary>
     private static bool IsOnDirectory(Operation operation) =>
         operation.Function is FunctionNames.Add or FunctionNames.Read;
 
-    private static string PathOf(int directory, string name) =>
+    private static string PathOf(int directory, string name = "") =>
         $"{Inode.NameOf(directory)}/{name}";
 
     private (int Number, HistoryRecorder.Call Call) BeginCall(

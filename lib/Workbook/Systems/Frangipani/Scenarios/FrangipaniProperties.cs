@@ -46,6 +46,7 @@ internal static class FrangipaniProperties
     /// <summary>Reports a history that is not linearizable, as a stale read if possible.</summary>
     public static ScenarioRun ReportStaleRead(ScenarioRun played, Linearizability result)
     {
+        // The core is the small part of the history that proves the anomaly.
         var read = result.Core.Where(operation => operation.Function == FunctionNames.Get).MaxBy(get => get.Returned);
         var write = result.Core.Where(put => put.Function == FunctionNames.Put && put.Argument != read?.Result)
             .MaxBy(put => put.Returned);

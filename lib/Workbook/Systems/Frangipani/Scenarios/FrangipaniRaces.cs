@@ -5,7 +5,7 @@ namespace Workbook.Frangipani;
 
 /// <summary>
 /// Runs in which a message or a crash comes at the worst moment, which random faults rarely hit.
-/// The seed draws only the delays of messages.
+/// Each has a cluster of 2 or 3 workstations, and its seed draws only the delays of messages.
 /// </summary>
 public static class FrangipaniRaces
 {
@@ -93,6 +93,8 @@ public static class FrangipaniRaces
             var network = fs.Run.Network;
             network.Hold(held => held.Message is Released);
             fs.Do("ws2", machine => machine.Remove(Photos, "f")).RunFor(20.Milliseconds());
+
+            // Only the first of the two to get the lock finds the file, and removes it.
             var isOvertaken = false;
             fs.Do("ws3", async machine => isOvertaken = await machine.Remove(Photos, "f")).RunFor(20.Milliseconds());
             network.ReleaseAll();

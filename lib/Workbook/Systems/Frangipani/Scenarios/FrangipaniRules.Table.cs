@@ -5,7 +5,10 @@ namespace Workbook.Frangipani;
 
 public sealed partial record FrangipaniRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source, its harm, and a scenario that goes wrong without it. A source is
+    /// a section of the paper, or "L12" for lecture 12.
+    /// </summary>
     public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", scripted: FindScriptedStory)
     {
         { nameof(FlushBeforeRelease), "§5",

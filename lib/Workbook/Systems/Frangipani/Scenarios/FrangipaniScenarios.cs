@@ -145,6 +145,8 @@ public static class FrangipaniScenarios
             Reordering = random.Pick([0, 0.02, 0.2]),
             ReorderDelay = Delay.Uniform(TimeSpan.Zero, random.Pick([0.01, 2, 14]).Seconds()),
         };
+
+        // Messages to Petal must keep the margin, so it is synchronous, and no message straggles.
         var swarm = new Swarm(Request: 10.Milliseconds(), Timeout: options.Lease) { Synchronous = ["petal"] };
         var wasLeaseLost = false;
         ScheduleRemount();
@@ -202,6 +204,8 @@ public static class FrangipaniScenarios
         {
             foreach (var workstation in fs.Workstations)
                 fs.Do(workstation, machine => CreateAndDeleteFiles(machine, allowedStates, fs, until, ReportDangling));
+
+            // This outlasts the workload, and leaves four leases' time for the recoveries.
             fs.RunFor(80.Seconds() + (4 * new FrangipaniOptions().Lease));
             if (fs.Run.IsTruncated) return;
 

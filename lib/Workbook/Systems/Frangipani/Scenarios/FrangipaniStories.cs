@@ -13,6 +13,8 @@ public static class FrangipaniStories
     {
         const int versionAfterDelete = 3;
         var replayRequest = fs.Run.Trace.Records.First(record => record.Message is Recover);
+
+        // The picture blames the last write of a block, which is the replay's.
         fs.Run.View = fs.Run.View with { IsFatal = record => record.Message is WriteBlock };
         fs.Explain(record => (record.Kind, record.Message) switch
         {
@@ -67,7 +69,11 @@ public static class FrangipaniStories
                 (TraceKind.Sent, "ws2", WriteBlock) => "ws2 finishes the job from ws1's log.",
                 _ => null,
             });
+
+            // A message takes 0.5 ms, so ws1 crashes before its first write is acknowledged.
             fs.Do("ws1", ws1 => ws1.Sync()).RunFor(0.75.Milliseconds()).Crash("ws1").RunFor(35.Seconds());
+
+            // The picture blames the reply that carries ws1's log.
             fs.Run.View = fs.Run.View with { IsFatal = record => record.Message is LogRead };
 
             var photos = fs.Disk[FrangipaniCluster.Photos]!;

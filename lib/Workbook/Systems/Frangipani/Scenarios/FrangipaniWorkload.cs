@@ -19,6 +19,7 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
 
     public IEnumerable<ClientOperation> ListOperations(NodeId name) =>
     [
+        // One move in three has the same directory as source and target, to test that case.
         DefineOperation(name, "move the ball to trash", machine =>
             machine.Move(machine.ScriptRandom.Pick([Photos, Photos, Trash]), Trash, Ball)),
         DefineOperation(name, "move the ball to photos", machine =>
