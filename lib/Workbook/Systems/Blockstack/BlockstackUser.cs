@@ -62,7 +62,7 @@ internal sealed record UserSettings(NodeId Server, IReadOnlyList<NodeId> Atlas, 
 /// <summary>
 /// The program on a user's own machine, which is the only place that has the keys (§4.3, lecture
 /// 20). It writes to the user's lockers, and verifies the files that it reads from other users'
-/// lockers.
+/// lockers. A locker is a folder at a storage provider, and only one key may write to it.
 /// </summary>
 public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
 {
@@ -159,6 +159,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
             return GiveUp(_settings.Server, reason);
         }
 
+        // The first four digits are the same in every owner's script.
         AddStep(
             _settings.Server,
             $"owner {lookup.Owner[4..8]}…, file {lookup.ZoneFileHash[..4]}…",

@@ -66,7 +66,9 @@ public sealed record ZoneFile(string Name, string Hub, string Locker)
         return words.Length > 1 && uriParts.Length == 3 ? new ZoneFile(words[1], uriParts[0], uriParts[1]) : null;
     }
 
-    /// <summary>The text of the zone file.</summary>
+    /// <summary>
+    /// The text of the zone file. 10 and 1 are the DNS record's priority and weight.
+    /// </summary>
     public override string ToString() => $"$ORIGIN {Name}\n_http._tcp URI 10 1 \"{Hub}/{Locker}/profile\"\n";
 }
 

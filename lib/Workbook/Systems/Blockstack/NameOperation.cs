@@ -39,6 +39,7 @@ public sealed record NameOperation(NameOperationKind Kind)
     public const int MaxNameLength = 37;
 
     private const int HeaderBytes = 3;
+    private const long BasePrice = 25_000;
     private const int ShortHashBytes = 16;
     private const int LongHashBytes = Ripemd160.Size;
     private const byte KeepZoneFileFlag = (byte)'>';
@@ -106,7 +107,7 @@ public sealed record NameOperation(NameOperationKind Kind)
         // Each letter that is missing from seven makes a name four times as expensive.
         var word = WithoutEnding(name);
         var missingLetters = Math.Max(0, 7 - word.Length);
-        var price = 25_000L << (2 * missingLetters);
+        var price = BasePrice << (2 * missingLetters);
         var isPlainWord = word.All(char.IsLetter) && word.AsSpan().ContainsAny("aeiouy");
         return isPlainWord ? price : price / 10;
     }

@@ -19,7 +19,7 @@ public static class NameProof
 {
     private const int ConsensusHashBytes = 16;
 
-    /// <summary>Follows the last height of a proof.</summary>
+    /// <summary>Stands for the next height once the proof has reached its target block.</summary>
     private const int NoNextBlock = -1;
 
     /// <summary>An untrusted server's report about a block.</summary>
@@ -96,6 +96,7 @@ public static class NameProof
                 return block.Accepted.Contains(txid) ? null : $"Block {height} has accepted no such operation.";
             }
 
+            // The hash from 2^n blocks earlier is at index n.
             var jumpIndex = BitOperations.Log2((uint)(height - next));
             if (jumpIndex >= earlierHashes.Count)
                 return $"Block {height} has no hash of {height - next} blocks before.";

@@ -246,6 +246,7 @@ public sealed class NameTable
 
     private Rejection Reject(SentOperation sent, string reason) => new(Height, sent.Txid, reason);
 
+    /// <summary>The blocks whose consensus hash an operation may name.</summary>
     private IEnumerable<NameBlock> BlocksInWindow =>
         _rules.CheckConsensusHash ? _blocks.Skip(_blocks.Count - RecentBlocks) : _blocks;
 

@@ -78,7 +78,7 @@ public sealed class TodoList
         }
     }
 
-    /// <summary>The machines underneath.</summary>
+    /// <summary>The naming system under the app: Bitcoin peers, name servers and storage.</summary>
     public BlockstackCluster Names { get; }
 
     /// <summary>A user adds an item.</summary>

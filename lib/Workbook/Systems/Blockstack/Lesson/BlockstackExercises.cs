@@ -15,7 +15,9 @@ public static class BlockstackExercises
     public static ExerciseResult CheckConfirmations(int confirmations)
     {
         if (confirmations < 0) return ExerciseResult.NotYet("Give 0 or more.");
-        var chance = DoubleSpendRace.ExactSuccess(0.3, confirmations);
+
+        const double poolShare = 0.3;
+        var chance = DoubleSpendRace.ExactSuccess(poolShare, confirmations);
         var percent = BlockstackFigures.FormatPercent(chance);
         if (chance >= 0.01) return ExerciseResult.NotYet($"The pool undoes it in {percent} of all cases.");
         if (confirmations >= NameTable.RecentBlocks)

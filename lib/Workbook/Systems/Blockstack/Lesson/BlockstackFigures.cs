@@ -21,7 +21,10 @@ public static class BlockstackFigures
         ("after 6 blocks", share => FormatPercent(DoubleSpendRace.ExactSuccess(share, 6))),
         ("after 10", share => FormatPercent(DoubleSpendRace.ExactSuccess(share, 10))));
 
-    /// <summary>The time from a preorder to a confirmed registration.</summary>
+    /// <summary>
+    /// The time from a preorder to a confirmed registration. Both must get their confirmations, one
+    /// after the other.
+    /// </summary>
     public static Table ShowWaitingTimes() => Table.Of("From the preorder to the name", [6, 10],
         ("confirmations", depth => depth),
         ("blocks", depth => 2 * depth),

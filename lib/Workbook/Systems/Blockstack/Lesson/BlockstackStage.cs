@@ -39,6 +39,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override string People => "ann Ann, bob Bob, eve Eve";
 
+    /// <summary>Every pair of these three has a link.</summary>
     protected internal override string Links => "ann eve bob";
 
     protected internal override TimeSpan Pace => 6.Seconds();
@@ -121,7 +122,8 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         _contest = new(cluster);
         _picture = new(cluster, _contest);
 
-        // A violation ends the run, so it waits until the news has reached the others.
+        // A violation ends the run. So a theft is reported only when no message is in flight, and
+        // the other peers have had their chance to see it.
         cluster.Run.Always(() => _contest.FindTheft() is { } theft && cluster.Run.ListInFlight() is [] ? theft : null);
         return cluster;
     }

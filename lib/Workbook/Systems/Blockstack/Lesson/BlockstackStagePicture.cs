@@ -68,7 +68,9 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
 
     private static long CountFeeCoins(NodeId person) => FeeOf(person) / BitcoinWallet.DefaultFee;
 
-    /// <summary>A preorder's hash follows three bytes that name the kind of operation.</summary>
+    /// <summary>
+    /// The first two bytes of a preorder's hash, which follows a header of three bytes.
+    /// </summary>
     private static string HashOf(NameClaim preorder) => Hex.Of(preorder.Bytes.Span[3..5]);
 
     private static TileView DrawClaim(NameClaim claim, Finality finality, bool isSmall)
@@ -153,12 +155,13 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
 
     private BlockView DrawBlock(StageBlock block, Finality finality, Property? brokenProperty)
     {
+        // One block stands for the chain from before the stage began.
         if (block.MinedBlock is null) return new(height: 0, [new("money") { Note = "no names", Hue = Hue.Gray }]);
 
         // A claim counts once the table of somebody on this branch covers its block.
         var table = Users.Where(person => _lanes.TipOf(person).Chain.Contains(block))
             .Select(person => _tablesByPerson[person]).MaxBy(names => names.Height);
-        var isRead = table is not null && contest.ToBlockNumber(table.Height) >= block.Number;
+        var isConfirmed = table is not null && contest.ToBlockNumber(table.Height) >= block.Number;
 
         List<NameClaim> claims =
             [.. block.Payments.Take(MaxClaims).Select(payment => contest.ClaimsByTxid[payment.Txid])];
@@ -167,8 +170,8 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
 
         TileView DrawMinedClaim(NameClaim claim)
         {
-            var isIgnored = isRead && table!.Rejected.Any(rejection => rejection.Txid == claim.Txid);
-            var state = isRead ? Finality.Final : Finality.Tentative;
+            var isIgnored = isConfirmed && table!.Rejected.Any(rejection => rejection.Txid == claim.Txid);
+            var state = isConfirmed ? Finality.Final : Finality.Tentative;
             if (finality == Finality.Lost || isIgnored) state = Finality.Lost;
 
             var showsViolation = brokenProperty == FirstCome || (brokenProperty == StableOwnership && !isIgnored);

@@ -38,6 +38,7 @@ internal sealed class NameContest(BlockstackCluster cluster)
     /// <summary>Follows one event, and returns its sentence, if it has one.</summary>
     public string? Explain(TraceRecord record)
     {
+        // A peer's state in the trace is the tip of its chain.
         if (record.Kind == TraceKind.State) return DescribeNameChanges(cluster[record.Node]);
         if (record is { Kind: TraceKind.Delivered, Message: TransactionMessage message })
         {
@@ -62,6 +63,7 @@ internal sealed class NameContest(BlockstackCluster cluster)
 
     private string DescribeNewBlock(BitcoinPeer miner)
     {
+        // The first transaction is the miner's reward.
         var payments = miner.Chain.Tip.Block!.Transactions.Skip(1);
         var claims = payments.Select(payment => ClaimsByTxid[payment.Txid]).ToList();
         _peopleWithMinedClaim.UnionWith(claims.Where(claim => !IsPreorder(claim)).Select(claim => claim.Peer.Name));
@@ -89,7 +91,8 @@ internal sealed class NameContest(BlockstackCluster cluster)
 
         foreach (var rejection in cluster.Server(peer.Self).Names.Rejected)
         {
-            if (!_ignoredTxids.Add(rejection.Txid)) continue;
+            var isNewRejection = _ignoredTxids.Add(rejection.Txid);
+            if (!isNewRejection) continue;
 
             var loser = ClaimsByTxid[rejection.Txid].Peer.Name;
             HasPaidInVain |= Preorders.ContainsKey(loser) && OwnerAt(peer) is { } winner && winner != loser;

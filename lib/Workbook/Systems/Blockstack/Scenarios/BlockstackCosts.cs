@@ -37,6 +37,8 @@ internal static class BlockstackCosts
             return Enumerable.Range(0, nameCount).Count(_ =>
             {
                 var registrationYear = random.NextDouble();
+
+                // One key in 20 is lost per year, so a key lasts 20 years on average.
                 var keyLifetimeYears = random.NextExponential(20);
                 if (registrationYear + keyLifetimeYears >= years) return true;
 

@@ -17,6 +17,7 @@ internal static class BlockstackDiagrams
         Shows = message => LabelOf(message) is not null,
         Label = message => LabelOf(message) ?? message.GetType().Name,
         Mark = _ => null,
+        // The picture of a failed run blames the last file that a reader has received.
         IsFatal = record => record is { Kind: TraceKind.Delivered, Message: GetFileReply },
         Describes = record => record.Message switch
         {

@@ -4,7 +4,10 @@ namespace Workbook.Blockstack;
 
 public sealed partial record BlockstackRules
 {
-    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
+    /// <summary>
+    /// Each rule, with its source, its harm, and a scenario or a measurement that shows the harm.
+    /// "L20" is lecture 20, and "wire format" is Blockstack's specification of its operations.
+    /// </summary>
     public static RuleTable<BlockstackRules> Table { get; } = new("Blockstack", isShrunk: false)
     {
         { nameof(PreorderFirst), "§4.4",

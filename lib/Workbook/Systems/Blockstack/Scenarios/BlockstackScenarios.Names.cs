@@ -39,6 +39,9 @@ public static partial class BlockstackScenarios
 
             NameClaim TryAllOperations(string actor, NameClaim claim, bool shouldSucceed)
             {
+                // The actor's name serves as the new zone file. CheckEffect first replaces claim
+                // with the one that was just sent, so each expected record is computed from that
+                // one.
                 CheckEffect("update", cluster.Update(claim, actor), () => expected with
                 {
                     ZoneFileHash = NameOperation.HashOf(actor),

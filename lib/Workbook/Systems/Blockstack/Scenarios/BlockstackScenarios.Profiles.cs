@@ -21,6 +21,8 @@ public static partial class BlockstackScenarios
             var hub = new ProfileLiar();
             var key = PrivateKey.FromText("liar");
             cluster.Run.Add("liar", () => hub);
+
+            // A chain with one miner never forks.
             cluster["p2"].HashRate = 0;
             var rtm = cluster.AddUser("rtm", "p1");
             cluster.AddUser("ann", "p2");

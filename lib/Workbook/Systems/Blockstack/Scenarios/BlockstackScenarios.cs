@@ -358,6 +358,7 @@ public static partial class BlockstackScenarios
         if (record.Kind != TraceKind.Delivered) return null;
         return (Receiver: record.Node.Name, Sender: record.Peer.Name, record.Message) switch
         {
+            // rtm has saved two versions, so the provider refuses the thief's first two.
             (_, "thief", PutFile { File.Version: > 2 }) => "A thief uses the old phone's key to write to gaia1.",
             ("gaia2", _, PutFile { Name: ItemsFile }) =>
                 "rtm loses a phone, and moves the list to gaia2 with new keys.",
@@ -366,6 +367,7 @@ public static partial class BlockstackScenarios
                 $"rtm signs and saves version {file.Version} of the list: “{file.Text}”.",
             (_, var atlas, _) when trick == Trick.OldZoneFile && IsOldZoneFileReply(record) =>
                 $"{atlas} gives ann the old zone file, which points to gaia1. Its hash no longer matches the chain.",
+            // A file that names the app is the profile, which needs no caption.
             ("ann", var hub, GetFileReply { File: { } file }) when !file.Text.Contains(TodoApp) =>
                 $"{hub} sends ann “{file.Text}” as version {file.Version}.",
             _ => null,
@@ -471,7 +473,7 @@ public static partial class BlockstackScenarios
         }
         catch (TimeoutException) when (cluster.Run.IsTruncated)
         {
-            return new ScenarioRun(null, cluster.Run);
+            return new ScenarioRun(Message: null, cluster.Run);
         }
 
         if (!isHonest) AlterFiles(cluster.Run, new Rng(schedule.Seed).Fork("lies"));

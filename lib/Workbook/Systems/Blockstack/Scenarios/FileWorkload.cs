@@ -26,6 +26,8 @@ internal sealed class FileWorkload(string owner, (string App, string Name)[] fil
         var text = $"{write.Number}";
         _writesByText[text] = write;
         var isAccepted = await user.Save(file.App, file.Name, text);
+
+        // The provider refuses a write that a newer version has overtaken.
         if (!isAccepted) return "late";
 
         _acceptedWrites.Add(write);

@@ -76,6 +76,7 @@ internal sealed class NameAudit(BnsServer server, BlockstackRules rules)
             { Kind: NameOperationKind.Update } => current with { ZoneFileHash = requested.ZoneFileHash },
             { Kind: NameOperationKind.Transfer, KeepsZoneFile: true } => current with { Owner = requested.Owner },
             { Kind: NameOperationKind.Transfer } => current with { Owner = requested.Owner, ZoneFileHash = "" },
+            // The other cases are renewals. One without a zone file keeps the old file.
             { ZoneFileHash: "" } => requested with { ZoneFileHash = current.ZoneFileHash },
             _ => requested,
         };
