@@ -12,6 +12,7 @@ namespace Workbook.Labs;
 /// </summary>
 internal sealed class CommitHarness : PacketHarness
 {
+    /// <summary>The coordinator's node, <c>tc</c>. Here its group is a single machine.</summary>
     public static readonly NodeId Coordinator = TransactionCoordinator.Group;
 
     /// <summary>Every record before the first transaction.</summary>
@@ -92,7 +93,8 @@ internal sealed class CommitHarness : PacketHarness
     }
 
     /// <summary>
-    /// Fails the test unless the transaction has committed, and lets its locks go.
+    /// Fails the test unless the transaction has committed. Then waits until the participants have
+    /// had time to release its locks.
     /// </summary>
     public async Task RequireCommit(LabTransaction transaction)
     {
@@ -146,6 +148,8 @@ internal sealed class CommitHarness : PacketHarness
         await Sleep(20.Milliseconds());
 
         var keys = Keys.Where(Log.UsedKeys.Contains).ToList();
+
+        // Record z is on the refuser, so a transaction that uses it could never commit.
         if (HasRefuser) keys.Remove("z");
         await RunWithRetry("auditor", [.. keys.Select(key => new Step(Verb.Get, key))]);
         if (alsoWrites) await RunWithRetry("auditor", [.. keys.Select(key => new Step(Verb.Add, key, 1))]);
@@ -158,7 +162,8 @@ internal sealed class CommitHarness : PacketHarness
         Run.Add(Coordinator, () => RequireInstance(_bank.Coordinator(), "coordinator"));
         foreach (var server in Machines.Skip(1)) Run.Add(server, () => CreateParticipant(server));
 
-        // The network asks this after the trace has the message, so the crash is drawn after it.
+        // This filter holds no message back. It serves as a hook that runs just after a message is
+        // traced, so that a picture shows the sender's crash after its message.
         Run.Network.Hold(sent =>
         {
             if (!Machines.Contains(sent.From)) return false;

@@ -7,7 +7,8 @@ namespace Workbook.Labs;
 
 /// <summary>
 /// Watches the safety of two-phase commit, from the messages alone. It judges each decision and
-/// each read as it arrives, and the whole history whenever a transaction commits.
+/// each read as it arrives, and the whole history whenever a transaction commits. Each failure gets
+/// a kind, such as "Dirty read", by which the table of symptoms finds a hint.
 /// </summary>
 internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder history)
 {
@@ -47,10 +48,13 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
 
     public void OnArrival(Packet packet)
     {
-        if (packet.Arrivals.Count > 1 || TransactionOf(packet) is not { } name) return;
+        var isDuplicate = packet.Arrivals.Count > 1;
+        if (isDuplicate || TransactionOf(packet) is not { } name) return;
 
         if (packet.Message is Executed answer && packet.Request?.Message is Execute execute)
             CheckStep(packet, execute, answer);
+
+        // A decision is true for commit, false for abort, and null in every other message.
         if (DecisionOf(packet) == true) CheckCommit(packet, name);
         if (DecisionOf(packet) == false && packet.Message is Decide)
         {
@@ -79,6 +83,7 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
             return;
         }
 
+        // A dirty read needs a value that another transaction wrote. A put reads no value.
         var writer = answer.Before.Writer;
         if (step.Verb == Verb.Put || writer is null || writer == name) return;
         if (!IsSentBefore(Log.FindDecision(writer, commit: true), reply))
@@ -220,6 +225,9 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
     private void ReportWrongValue(RecordAccess access, RecordAccess? write, bool isOld)
     {
         var server = access.Reply.From;
+
+        // This is the transaction whose steps went wrong. If the value is outdated, the reader has
+        // missed its own write. Otherwise, the value's writer has left a wrong one.
         var writer = isOld ? access.Transaction : access.Answer.Before.Writer;
         var steps = Log.PacketsOf(writer)
             .Where(packet => packet.To == server && packet.ArrivedAt is not null)
@@ -314,7 +322,10 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
         };
     }
 
-    /// <summary>The events at the server between the change and the step say why.</summary>
+    /// <summary>
+    /// Finds out why a step has missed a change, from the server's crashes, votes and decisions
+    /// around those two events.
+    /// </summary>
     /// <param name="access">The step.</param>
     /// <param name="write">The change that it has missed.</param>
     /// <param name="commit">The change's commit, if it reached the server before the step.</param>
@@ -352,7 +363,8 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
 
         if (IsSentBefore(writerVote, access.Reply)) return new("Unlocked after yes", writerVote);
         if (IsSentBefore(write.Reply, access.Reply)) return new("Lock is ignored");
-        return new(access.Answer.Result == access.Answer.Before ? "Read has no lock" : "Write has no lock");
+        var isRead = access.Answer.Result == access.Answer.Before;
+        return new(isRead ? "Read has no lock" : "Write has no lock");
     }
 
     private IEnumerable<Packet> FindCommits(string? name, NodeId server) =>

@@ -83,7 +83,8 @@ public static partial class CommitLab
     }
 
     /// <summary>
-    /// Repeats keep a transaction from looking idle, so a deadlock needs its own timeout.
+    /// A waiting client keeps repeating its step, so its transaction never looks idle. The timeout
+    /// for idle transactions therefore can't end the deadlock in this test.
     /// </summary>
     private static async Task TestRepeatsWhileWaiting(CommitHarness harness)
     {
@@ -124,7 +125,10 @@ public static partial class CommitLab
         }
     }
 
-    /// <summary>The copy makes A's count of steps right again. Only the session differs.</summary>
+    /// <summary>
+    /// Server A loses c1's get in a crash, and then executes a late copy of it. Its count of steps
+    /// matches c1's again, so only the new session reveals the crash.
+    /// </summary>
     private static async Task TestCrashAndLateCopy(CommitHarness harness)
     {
         var reader = await harness.OpenTransaction("c1", Get("x"));
@@ -158,7 +162,7 @@ public static partial class CommitLab
         await transfer;
     }
 
-    /// <summary>The coordinator restarts, too, so that it knows only what it must.</summary>
+    /// <summary>The coordinator restarts, too, and keeps only what it has saved.</summary>
     private static async Task TestCrashAfterAck(CommitHarness harness)
     {
         harness.CrashAfter("B after its acknowledgment", 5 * ShortDelay,

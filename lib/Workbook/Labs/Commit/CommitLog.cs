@@ -3,7 +3,10 @@ using Workbook.Transactions;
 
 namespace Workbook.Labs;
 
-/// <summary>The messages of a run by transaction, and the crashes. It words the captions.</summary>
+/// <summary>
+/// Records a run's crashes, and its messages by transaction. It also turns them into captions for a
+/// picture.
+/// </summary>
 internal sealed class CommitLog
 {
     private readonly Dictionary<string, List<Packet>> _packetsByTransaction = [];
@@ -13,7 +16,10 @@ internal sealed class CommitLog
     /// <summary>The records that clients have asked for.</summary>
     public HashSet<string> UsedKeys { get; } = [];
 
-    /// <summary>A message's transaction. Most replies have only that of their request.</summary>
+    /// <summary>
+    /// The name of a packet's transaction. Most replies carry no name, so their request supplies
+    /// it.
+    /// </summary>
     public static string? TransactionOf(Packet packet) =>
         TransactionOf(packet.Message) ?? TransactionOf(packet.Request?.Message);
 
@@ -22,6 +28,7 @@ internal sealed class CommitLog
         Begin => "begin",
         Begun begun => $"named {begun.Transaction}",
         Acknowledged => "ack",
+        // A student's reply may lack the parts that the usual label needs.
         Executed { Request: null } or Executed { Result: null } => nameof(Executed),
         _ => TransactionDiagrams.View.Label(message),
     };

@@ -84,7 +84,10 @@ internal sealed class CommitProgress(CommitHarness harness)
         return lastRequest.ToCaption($"{transaction.Name} waits for {execute.Step.Key}.");
     }
 
-    /// <summary>The last transaction that got the record probably still holds its lock.</summary>
+    /// <summary>
+    /// Reports a record that stays locked. The access is the last reply that gave the record to a
+    /// transaction, which probably still holds the lock.
+    /// </summary>
     private void ReportHeldLock(Packet access, string key, string sentence)
     {
         var server = access.From;

@@ -14,7 +14,8 @@ internal sealed record ExecutedStep(Step Step, Executed Answer, Packet Reply);
 internal sealed class LabTransaction(CommitHarness harness, NodeId client, TransactionRecorder history)
 {
     /// <summary>
-    /// The session and the number of steps at each server, which it checks to vote.
+    /// This transaction's session and number of steps at each server. Before a server votes, it
+    /// compares them with its own, to detect steps that it has lost in a crash.
     /// </summary>
     private readonly Dictionary<NodeId, Share> _sharesByServer = [];
     private TransactionRecorder.Open? _historyEntry;
@@ -71,6 +72,7 @@ internal sealed class LabTransaction(CommitHarness harness, NodeId client, Trans
                 return;
             }
 
+            // The first reply sets the session. If a later one differs, null records the mismatch.
             var isSameSession = share.Operations == 1 || share.Session == execution.Session;
             _sharesByServer[server] = share with { Session = isSameSession ? execution.Session : null };
             Steps.Add(new ExecutedStep(step, execution, LatestPacket!));
@@ -128,6 +130,8 @@ internal sealed class BankClient(bool resends) : Process
     public async Task<Message?> SendRequest(NodeId server, Message request, Func<Message, bool> isAccepted)
     {
         var deadline = Now + Timeout;
+
+        // All attempts share this object, so that a late reply to an earlier one still counts.
         var attempts = new RetriedCall(isAccepted);
         while (Now < deadline)
         {

@@ -15,6 +15,8 @@ public abstract class ClerkHarness : GroupHarness
     /// </summary>
     public static readonly TimeSpan RequestTimeout = 15.Seconds();
 
+    private const int MaxValueLength = 40;
+
     private readonly HistoryRecorder _history;
     private readonly List<StoreClerk> _clerks = [];
     private readonly Queue<OpenRequest> _openRequests = [];
@@ -42,7 +44,8 @@ public abstract class ClerkHarness : GroupHarness
     /// <summary>
     /// Shortens a value to fit in a sentence. It keeps the end, which has the latest appends.
     /// </summary>
-    internal static string Abbreviate(string value) => value.Length > 40 ? "…" + value[^40..] : value;
+    internal static string Abbreviate(string value) =>
+        value.Length > MaxValueLength ? "…" + value[^MaxValueLength..] : value;
 
     /// <summary><c>get(x)</c>, or <c>append(x, “1”)</c></summary>
     internal static string FormatCall(string function, string key, string? argument) =>
@@ -87,7 +90,8 @@ public abstract class ClerkHarness : GroupHarness
     }
 
     /// <summary>
-    /// Checks the requests of a reader's clerk or server for changes after they were sent.
+    /// Returns the process. If it is a student's, this first switches on the check that no message
+    /// is changed after it was sent.
     /// </summary>
     private protected T GuardMessagesOf<T>(T process)
         where T : Process

@@ -32,18 +32,21 @@ public abstract class GroupHarness : Harness
     {
         Run.View = KeyValueDiagrams.View;
         _servers = [.. groups.SelectMany(group => group)];
-        var keepsStates = options.Trace == TraceLimit.Unlimited;
+        var recordsReplay = options.Trace == TraceLimit.Unlimited;
         foreach (var (number, group) in groups.Index())
         {
+            // The group's servers and its checker share this list, which BootServers fills.
             var nodes = new List<Node>();
             foreach (var server in group) _groupByServer.Add(server, (number, nodes));
-            if (options.Figure3 != Figure3Mode.Off || keepsStates) _safetyCheckers.Add(new RaftSafety(nodes));
+            if (options.Figure3 != Figure3Mode.Off || recordsReplay) _safetyCheckers.Add(new RaftSafety(nodes));
         }
 
-        if (!keepsStates) return;
+        if (!recordsReplay) return;
 
         var logs = new StudentLogs(Run);
         var recorder = RaftDiagrams.CreateRecorder(Run, process => ProcessFields.Of(process, logs));
+
+        // A replay can jump to each step in which a server becomes the leader.
         Recorder = recorder.Landmark("leader", step => step.Changes.Any(
             change => change.Field == ProcessFields.RoleField && change.View is ReplayText { IsLeader: true }));
     }
@@ -182,7 +185,10 @@ public abstract class GroupHarness : Harness
         return replica;
     }
 
-    /// <summary>Draws the answer of a reader's peer, which may not label its own roles.</summary>
+    /// <summary>
+    /// Writes a peer's answer to GetState into the trace, so that pictures show it. The library's
+    /// peer needs no such note, because it traces its own changes of role.
+    /// </summary>
     private void NoteAnswer(NodeId server, string answer)
     {
         if (PeerOf(server) is not RaftServer) Run[server].Host?.Note(TraceKind.Note, answer);

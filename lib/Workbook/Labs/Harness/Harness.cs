@@ -29,8 +29,13 @@ public abstract class Harness
     /// </summary>
     private const long MaxEventsInOneSecond = 100_000;
 
-    /// <summary>The search for a warning ends at this event: long logs make it slow.</summary>
+    /// <summary>
+    /// A monitor that only looks for warnings stops after this many events, because long logs make
+    /// it slow.
+    /// </summary>
     private const long MaxEventsForWarning = 5000;
+
+    private const int NoOwnerThread = 0;
 
     private readonly ScriptContext _context;
     private LabFailure? _failure;
@@ -188,6 +193,7 @@ public abstract class Harness
     /// <summary>Plays the test to its end.</summary>
     internal LabRun Play(LabTest test)
     {
+        // The first use creates the recorder, which must exist before the servers boot.
         var recorder = Recorder;
         try
         {
@@ -209,7 +215,7 @@ public abstract class Harness
         }
         finally
         {
-            Run.OwnerThreadId = 0;
+            Run.OwnerThreadId = NoOwnerThread;
             ReleaseResources();
         }
 
@@ -221,7 +227,7 @@ public abstract class Harness
     internal ICluster BootForStage()
     {
         var cluster = new StageCluster(Run, Recorder);
-        Run.OwnerThreadId = 0;
+        Run.OwnerThreadId = NoOwnerThread;
         BootServers();
         Run.AfterEach += AfterEvent;
         return cluster;
@@ -233,7 +239,8 @@ public abstract class Harness
 
         public ScenarioRun RunToCompletion(Action<Simulation> story) => ScenarioRun.Play(Run, story);
 
-        public ScenarioRun Verdict() => new(null, Run) { CreateReplay = Recorder is null ? null : Recorder.ToReplay };
+        public ScenarioRun Verdict() =>
+            new(Message: null, Run) { CreateReplay = Recorder is null ? null : Recorder.ToReplay };
     }
 
     /// <summary>
@@ -383,7 +390,8 @@ public abstract class Harness
         };
 
     /// <summary>
-    /// Whether the test takes all its steps. A check that relies on them is void in a shrunk run.
+    /// Whether the test takes all its steps. A shrunk run leaves some out, and must then skip the
+    /// checks that rely on them.
     /// </summary>
     internal bool TakesAllSteps => Options.LeftOut.Count == 0;
 
@@ -409,6 +417,8 @@ public abstract class Harness
         {
             if (!_disconnected.Contains(server) || !ShouldTakeStep($"connect {server}")) continue;
             _disconnected.Remove(server);
+
+            // This is the name that Run.Isolate gave the partition.
             Run.Network.Heal($"{server} alone");
         }
     }
@@ -462,6 +472,8 @@ public abstract class Harness
     internal async Task<List<HeldMessage>> CaptureMessages(Func<Task> action)
     {
         List<HeldMessage> sent = [];
+
+        // This filter only looks at each message, and holds none back.
         Run.Network.Hold(message =>
         {
             sent.Add(message);

@@ -2,7 +2,9 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>The way in which a lab's test treats the properties of Figure 3.</summary>
+/// <summary>
+/// The way in which a lab's test treats the safety properties in Figure 3 of the Raft paper.
+/// </summary>
 public enum Figure3Mode
 {
     /// <summary>

@@ -11,6 +11,7 @@ namespace Workbook.Labs;
 public sealed class LabPart<TMake> : IDisplay
     where TMake : class
 {
+    /// <summary>The C# that names this part, such as <c>Lab2.A</c>.</summary>
     private readonly string _partExpression;
     private readonly TMake _libraryFactory;
     private readonly IReadOnlyList<LabScript<TMake>> _scripts;

@@ -17,12 +17,18 @@ internal static class LabRunner
     /// </summary>
     private const long MinExpectedEvents = 10_000;
 
-    /// <summary>The same everywhere, and so small that endless recursion ends soon.</summary>
+    /// <summary>
+    /// A thread's stack has the same size on every platform. It is small, so that endless recursion
+    /// ends soon.
+    /// </summary>
     private const int StackBytes = 1 << 20;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A poll takes longer only if the computer stalls, and that does not count.</summary>
+    /// <summary>
+    /// One poll counts as at most this much time. A longer one means that the whole computer has
+    /// stalled, which is not the run's fault.
+    /// </summary>
     private static readonly TimeSpan MaxPollTime = 5 * PollInterval;
 
     private static readonly List<Thread> AbandonedThreads = [];
@@ -41,8 +47,9 @@ internal static class LabRunner
     }
 
     /// <summary>
-    /// A page has no watchdog, so its loops watch themselves (<c>Browser/CellLine.cs</c>). This
-    /// tells them which event of a lab's run is under way, or that none is.
+    /// A browser has no watchdog thread, so a cell's loops check their own running time
+    /// (<c>Browser/CellLine.cs</c>). This publishes a function that tells them which event of a
+    /// lab's run is under way, if any.
     /// </summary>
     public static void PublishCurrentEvent() =>
         AppContext.SetData("Workbook.CurrentEvent", new Func<object?>(IdentifyCurrentEvent));
@@ -91,6 +98,8 @@ internal static class LabRunner
         if (SynchronizationContext.Current is not SimulatedHost host) return null;
 
         var run = host.Node.Simulation;
+
+        // Only a lab's harness captures the printed lines.
         var isLabRun = run.PrintedLines is not null;
         return isLabRun ? (run, run.Events) : null;
     }
@@ -232,9 +241,9 @@ internal static class LabRunner
         }
 
         /// <summary>
-        /// On a busy machine, the player's thread may just not have been scheduled. So this thread
-        /// computes, too. Once it has had its share of the cores, the player has had a similar
-        /// share.
+        /// Whether the run stays in one event although it gets CPU time. On a busy computer, its
+        /// thread may just not have been scheduled. So this thread does a known amount of work, and
+        /// assumes that the run's thread has had a similar share of the cores meanwhile.
         /// </summary>
         private bool IsStuck(Harness harness, long events)
         {

@@ -11,6 +11,7 @@ namespace Workbook.Labs;
 /// <param name="What">A description of the step: <c>crash s1</c>.</param>
 public sealed record LabStep(TimeSpan At, int Number, string What) : PlannedFault(At)
 {
+    /// <summary>Does nothing, because the test's own script carries out the step.</summary>
     internal override void Apply(Simulation run)
     {
     }

@@ -43,7 +43,7 @@ public sealed class LabTest
     {
         "Lock" => LockLab.Number,
         "Commit" => CommitLab.Number,
-        _ => Part[0] - '0',
+        _ => Part[0] - '0', // The digit of "2A".
     };
 
     internal Func<ulong, string> FormatReproCode { get; }
@@ -72,12 +72,15 @@ public sealed class LabTest
     /// </summary>
     internal ScenarioRun TrySmallerRun(ShrinkSearch search, HarnessOptions options)
     {
-        // The final run, which is drawn, is always played.
+        // Only the search's final run keeps a trace. It gets drawn, so the budget does not apply.
         if (search.IsBudgetSpent && options.Trace.MaxRecords == 0) return NoFailure;
 
         var run = LabRunner.Play(this, options with { ShrinkSearch = search });
         search.ChargeBudget(run);
         if (!search.IsAcceptable(run)) return NoFailure;
+
+        // A failure such as "no leader" may come from a missing step. Correct servers then fail,
+        // too.
         if (!run.Failure!.IsCertain)
         {
             var referenceHarness =
@@ -91,5 +94,6 @@ public sealed class LabTest
         return run.Scenario;
     }
 
-    private static ScenarioRun NoFailure { get; } = new(null, new Sim.Simulation(0));
+    /// <summary>An empty run that passed. It makes the shrinker reject an attempt.</summary>
+    private static ScenarioRun NoFailure { get; } = new(Message: null, new Sim.Simulation(0));
 }

@@ -14,6 +14,8 @@ internal static class MessageShape
 {
     private const int MaxDepth = 8;
     private const int WordBytes = 8;
+    private const ulong InitialHash = 17;
+    private const ulong GoldenRatioMultiplier = 0x9E3779B97F4A7C15;
 
     private const BindingFlags DeclaredInstanceFields =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
@@ -35,7 +37,7 @@ internal static class MessageShape
     public static ulong ComputeFingerprint(Message message)
     {
         if (IsImmutable(message.GetType())) return 0;
-        var hash = 17UL;
+        var hash = InitialHash;
         AddToHash(message, depth: 0, ref hash);
         return hash == 0 ? 1 : hash;
     }
@@ -45,7 +47,7 @@ internal static class MessageShape
         null => 1,
         string text => text.Length,
         NodeId node => node.Name?.Length ?? 0,
-        // These lead into the simulator.
+        // These count as a pointer, because their fields would lead into the whole simulator.
         IHost or Process or TimerHandle or Task or Delegate => WordBytes,
         _ when depth > MaxDepth || value.GetType().IsPrimitive || value is Enum => WordBytes,
         IEnumerable items => items.Cast<object?>().Sum(item => EstimateBytes(item, depth + 1)),
@@ -75,7 +77,7 @@ internal static class MessageShape
         }
     }
 
-    private static ulong CombineHash(ulong hash, ulong value) => (hash ^ value) * 0x9E3779B97F4A7C15 + 1;
+    private static ulong CombineHash(ulong hash, ulong value) => (hash ^ value) * GoldenRatioMultiplier + 1;
 
     /// <summary>All fields of a type's objects, inherited and private ones too.</summary>
     public static FieldInfo[] FieldsOf(Type type) => FieldsByType.GetOrAdd(type, CollectFields);

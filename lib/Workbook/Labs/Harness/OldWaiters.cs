@@ -55,6 +55,8 @@ internal static class OldWaiters
         await network.TryElect(leader, others, 4 * Harness.ElectionTimeout);
         network.Heal();
         await pendingWrite;
+
+        // These writes fill the indices at which the waiters' lost entries were.
         for (var count = 0; count < 8; count++) await write();
         ChangeWaiterLinks(group, harness.Run.HealOneWay);
         await answers;

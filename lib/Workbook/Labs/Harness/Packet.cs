@@ -8,7 +8,10 @@ namespace Workbook.Labs;
 /// <param name="Time">The virtual time.</param>
 internal sealed record Moment(long Order, long Record, Instant Time)
 {
-    /// <summary>Whether this comes first. Everything comes before what has not happened.</summary>
+    /// <summary>
+    /// Whether this moment comes first. Null stands for an event that has not happened yet, so
+    /// every moment is before null.
+    /// </summary>
     public bool IsBefore(Moment? other) => other is null || Order < other.Order;
 }
 

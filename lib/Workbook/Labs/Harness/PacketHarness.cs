@@ -11,18 +11,24 @@ namespace Workbook.Labs;
 /// </summary>
 internal abstract class PacketHarness : Harness
 {
-    /// <summary>A report draws 40 events, and an arrow has two. The rest are remarks.</summary>
+    /// <summary>
+    /// A report draws 40 events. Each arrow takes two of them, its send and its arrival, and this
+    /// limit leaves room for the remarks beside the nodes' lines.
+    /// </summary>
     private const int MaxArrows = 16;
     private const int MaxRemarks = 3;
 
     /// <summary>A message with more attempts than this is not drawn as context.</summary>
     private const int MaxAttemptsDrawn = 3;
 
+    /// <summary>Each client numbers its steps in a range of its own, of this size.</summary>
     private const int StepNumbersPerClient = 1000;
 
     private readonly List<Packet> _packets = [];
     private readonly Dictionary<long, Packet> _packetsById = [];
     private readonly Dictionary<(NodeId Caller, NodeId Callee, long Call), Packet> _requestsByCall = [];
+
+    /// <summary>The trace indices of the remarks that the harness itself has written.</summary>
     private readonly HashSet<long> _ownRemarks = [];
     private Func<Packet, bool>? _lossFilter;
     private long _momentCount;
@@ -111,8 +117,7 @@ internal abstract class PacketHarness : Harness
     }
 
     /// <summary>
-    /// Fails the test, and reduces its picture to the failure's own messages. Shrinking takes away
-    /// only steps, because a picture with retries but without their lost messages would puzzle.
+    /// Fails the test, and reduces its picture to the messages that explain the failure.
     /// </summary>
     /// <param name="kind">The kind of failure. Finer kinds give surer hints.</param>
     /// <param name="violation">The broken property, the headline, and one sentence.</param>
@@ -130,6 +135,9 @@ internal abstract class PacketHarness : Harness
         var sentenceByRecord = new Dictionary<long, string>();
         foreach (var caption in distinctCaptions) sentenceByRecord.TryAdd(caption.At.Record, caption.Sentence);
         var verdict = violation with { Explains = record => sentenceByRecord.GetValueOrDefault(record.Index) };
+
+        // A failure that is not marked as certain is shrunk by leaving out steps, never messages. A
+        // picture with retries but without their lost messages would puzzle the student.
         ReportFailure(kind, violation.Message, isCertain: false, verdict);
     }
 
@@ -219,6 +227,7 @@ internal abstract class PacketHarness : Harness
             Begins = start.Time.SinceStart,
             Shows = contextMessages.Contains,
             Mark = record => markedRecords.Contains(record.Index) ? record.Text : null,
+            // The picture rings the last event with a caption as the one that broke the run.
             IsFatal = record => record.Index == end.Record,
         };
     }

@@ -5,8 +5,9 @@ namespace Workbook.Labs;
 /// <param name="events">The events of the run that failed.</param>
 internal sealed class ShrinkSearch(LabFailure failure, long events)
 {
-    // A safety failure's picture is worth some time. For a liveness failure, each attempt also
-    // needs a run that passes, and the picture shows little.
+    // The number of events that all attempts together may play. A certain failure breaks safety,
+    // and its picture is worth some time. Any other failure gets less, because each attempt also
+    // needs a run of correct servers, and the picture shows little.
     private readonly long _eventBudget = failure.IsCertain ? 1_000_000 : 150_000;
 
     private long _eventsSpent;

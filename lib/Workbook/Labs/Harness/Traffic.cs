@@ -12,6 +12,9 @@ public sealed class Traffic
     private const int MaxMessagesPerEvent = 10_000;
     private const int RingSize = 64;
 
+    /// <summary>The fingerprint of a message that can't change, and needs no check.</summary>
+    private const ulong NoFingerprint = 0;
+
     private readonly Harness _harness;
 
     /// <summary>A ring of the latest mutable messages, which receivers may still change.</summary>
@@ -34,6 +37,7 @@ public sealed class Traffic
     /// </summary>
     public long Bytes { get; private set; }
 
+    /// <summary>From now on, a message that is changed after it was sent fails the test.</summary>
     internal void GuardMessages()
     {
         _harness.Run.Network.Sending = delivery =>
@@ -70,8 +74,9 @@ public sealed class Traffic
     private void OnArrival(Delivery delivery)
     {
         CheckUnchanged(delivery);
-        if (delivery.Fingerprint == 0) return;
+        if (delivery.Fingerprint == NoFingerprint) return;
 
+        // Each message is checked twice more: at the next arrival, and when it leaves the ring.
         var latestSlot = (_nextSlot + RingSize - 1) % RingSize;
         if (_recentDeliveries[_nextSlot] is { } oldest) CheckUnchanged(oldest);
         if (_recentDeliveries[latestSlot] is { } latest) CheckUnchanged(latest);
@@ -82,8 +87,9 @@ public sealed class Traffic
 
     private void CheckUnchanged(Delivery delivery)
     {
-        if (delivery.Fingerprint == 0 || MessageShape.ComputeFingerprint(delivery.Message) == delivery.Fingerprint)
-            return;
+        if (delivery.Fingerprint == NoFingerprint) return;
+        if (MessageShape.ComputeFingerprint(delivery.Message) == delivery.Fingerprint) return;
+
         _harness.ReportFailure(
             "Changed message",
             $"the {delivery.Message.GetType().Name} from {delivery.From.Id} to {delivery.To.Id} "

@@ -13,7 +13,7 @@ public sealed record Diagnosis(string Rule, string Message)
     /// <summary>A known mistake must be this much like the results, from 0 to 1.</summary>
     private const double MinSimilarity = 0.7;
 
-    /// <summary>Every other mistake must be this much less like them.</summary>
+    /// <summary>The best match's similarity must exceed the runner-up's by this much.</summary>
     private const double MinLead = 0.12;
 
     /// <summary>
@@ -88,7 +88,8 @@ public sealed record Diagnosis(string Rule, string Message)
         var breach = BreachOf(example);
         var bestRule = breach.Rules.First(IsBest);
 
-        // A special rule needs the support of the table, or of half of the failed tests.
+        // A breach lists specific mistakes first, and one general rule last. A specific mistake is
+        // named only if the table agrees, or if half of the failed tests point to it.
         var isSupported = isTableConfirmed || 2 * maxCount >= failedTests.Count;
         if (bestRule != breach.GeneralRule && !isSupported) return null;
         return FromFact(bestRule, example.Test, example.Counterexample!.Seed, breach.Fact);
@@ -143,6 +144,8 @@ public sealed record Diagnosis(string Rule, string Message)
         var knownFailures = new FailureVector();
         foreach (var failure in row.Failures.Where(failure => tests.Contains(failure.Test)))
             knownFailures.Add(failure.Test, failure.Kind, failure.Runs, row.Seeds);
+
+        // Each squared weight is a share of failed runs, so their sum is the failures per seed.
         return new Candidate(row.Rule, observedFailures.MeasureSimilarity(knownFailures), knownFailures.SquaredLength);
     }
 

@@ -26,10 +26,11 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
     /// <summary>A worker calls Map with a file, or Reduce with a key.</summary>
     public void OnComputeStart(NodeId worker, bool isMap, string item)
     {
-        if (IsOver) return;
+        if (HasStoppedWatching) return;
 
+        var isFirstReduce = !isMap && _attempts.TrueForAll(other => other.IsMap);
         if (isMap) CheckMapIsNew(worker, item);
-        else if (_attempts.TrueForAll(other => other.IsMap)) CheckMapsAreDone(worker);
+        if (isFirstReduce) CheckMapsAreDone(worker);
 
         // A map task makes one call, and a reduce task makes one call per key.
         var attempt = LiveAttemptOf(worker);
@@ -48,7 +49,7 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
 
     public void OnAppend(NodeId worker, string file, string text)
     {
-        if (IsOver || string.IsNullOrEmpty(text) || LiveAttemptOf(worker) is not { } attempt) return;
+        if (HasStoppedWatching || string.IsNullOrEmpty(text) || LiveAttemptOf(worker) is not { } attempt) return;
 
         _writersByFile.TryAdd(file, []);
         var writers = _writersByFile[file];
@@ -87,6 +88,7 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
         var earlier = _attempts.FindLast(attempt => attempt.IsMap && attempt.Items.Contains(file));
         if (earlier is null) return;
 
+        // A message takes about 1 ms, so a report of this age has surely reached the coordinator.
         var hasReportArrived = earlier.ReportedAt < Run.Now - 20.Milliseconds();
         var interval = Words.Time(Run.Now - earlier.StartedAt);
         AddSuspicion([JobFailures.TooManyMaps],
@@ -107,9 +109,9 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
 
     private void CheckTaskIsReissued(Attempt openAttempt)
     {
-        if (!openAttempt.Host.IsOver) return;
+        if (!openAttempt.HasCrashed) return;
         var lastAttempt = _attempts.FindLast(openAttempt.IsSameTask);
-        if (lastAttempt is null || !lastAttempt.Host.IsOver) return;
+        if (lastAttempt is null || !lastAttempt.HasCrashed) return;
 
         var fact = $"{lastAttempt} is still open, because {lastAttempt.Worker} has crashed in it";
         if (harness.Workers.All(harness.HasExited))
@@ -135,7 +137,7 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
         _attempts.Exists(other => other.ReportedAt is not null && other.IsSameTask(attempt));
 
     private Attempt? LiveAttemptOf(NodeId worker) =>
-        _lastAttemptByWorker.GetValueOrDefault(worker) is { Host.IsOver: false } attempt ? attempt : null;
+        _lastAttemptByWorker.GetValueOrDefault(worker) is { HasCrashed: false } attempt ? attempt : null;
 
     private bool IsUnmapped(string file) =>
         !_attempts.Exists(attempt => attempt is { IsMap: true, IsComputing: false } && attempt.Items.Contains(file));
@@ -156,7 +158,7 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
     {
         public NodeId Worker => worker;
 
-        public SimulatedHost Host => host;
+        public bool HasCrashed => host.IsOver;
 
         public bool IsMap => isMap;
 

@@ -31,9 +31,13 @@ internal sealed partial class RaftMonitor
         server.LastApplied = index;
     }
 
+    /// <summary>
+    /// A follower's reply reaches a leader. This updates the right matchIndex, and also the wrong
+    /// ones that common mistakes would give.
+    /// </summary>
     private void CountCopies(Server server, NodeId follower, RaftMessage request, RaftMessage reply)
     {
-        if (!_knowsLogs || server.Leadership is not { } leadership || reply.Term > leadership.Term) return;
+        if (!_tracksLogs || server.Leadership is not { } leadership || reply.Term > leadership.Term) return;
 
         // Copies from its own term prove a commit even to a leader that has stepped down since.
         var isSuccessInOwnTerm = request.Term == leadership.Term && reply is AppendEntriesReply { Success: true };
@@ -160,13 +164,15 @@ internal sealed partial class RaftMonitor
 
     private void CheckAppliedEntries(Server server)
     {
-        if (_knowsLogs && server.NewlyApplied.Count > 0 && server.IsLeader)
+        if (_tracksLogs && server.NewlyApplied.Count > 0 && server.IsLeader)
             CheckCommit(server, server.NewlyApplied[^1].Index);
 
         foreach (var (index, command) in server.NewlyApplied)
         {
             var expectedIndex = server.LastApplied + 1;
             var isSkippingNoOp = _firstNoOp == expectedIndex && index > expectedIndex;
+
+            // The comparisons with _firstNoOp are false as long as no leader has added a no-op.
             if (_firstNoOp <= index && !harness.WasSubmitted(command))
                 ReportBreach(
                     $"{server} applies an entry at index {index} that did not come from Start", "LeaveOutNoOp");
@@ -176,7 +182,7 @@ internal sealed partial class RaftMonitor
             else if (index != expectedIndex)
                 ReportBreach($"{server} applies index {index} when its service is at index {server.LastApplied}",
                     ChooseOrderRule(server, index));
-            else if (_knowsLogs)
+            else if (_tracksLogs)
                 CheckAppliedEntry(server, index, command);
 
             server.LastApplied = index;

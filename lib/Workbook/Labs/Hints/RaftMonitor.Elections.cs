@@ -10,6 +10,9 @@ internal sealed partial class RaftMonitor
     /// <summary>The labs allow ten heartbeats per second, so no timeout may be shorter.</summary>
     private static readonly TimeSpan HeartbeatInterval = 100.Milliseconds();
 
+    /// <summary>A server that hears no leader for this long should start an election.</summary>
+    private static readonly TimeSpan MaxQuietTime = 3.Seconds();
+
     private (long Term, NodeId Candidate, Instant At) _lastCampaign;
     private int _simultaneousCampaigns;
 
@@ -17,7 +20,8 @@ internal sealed partial class RaftMonitor
     {
         if (kind != RaftFailures.NoLeader || _lastCampaign.Term == 0) return;
 
-        if (_simultaneousCampaigns >= 5 && Run.Now - _lastCampaign.At < 2.Seconds())
+        var doElectionsKeepColliding = _simultaneousCampaigns >= 5 && Run.Now - _lastCampaign.At < 2.Seconds();
+        if (doElectionsKeepColliding)
             AddSuspicion(
                 [kind], $"servers have started an election at the same instant {_simultaneousCampaigns} times",
                 "RandomizedTimeouts");
@@ -26,12 +30,13 @@ internal sealed partial class RaftMonitor
         if (connectedServers.Count == 0) return;
 
         var quietTime = Run.Now - connectedServers.Max(server => server.Campaign?.At ?? default);
-        if (quietTime > 3.Seconds() && !connectedServers.Exists(HasRecentLeader))
+        if (quietTime > MaxQuietTime && !connectedServers.Exists(HasRecentLeader))
             AddSuspicion([kind],
                 $"nobody leads, and no connected server has started an election for {Words.Time(quietTime)}",
                 "KeepTimerRunning");
 
-        bool HasRecentLeader(Server server) => server.LastContact is { } contact && Run.Now - contact.At <= 3.Seconds();
+        bool HasRecentLeader(Server server) =>
+            server.LastContact is { } contact && Run.Now - contact.At <= MaxQuietTime;
     }
 
     private void OnCampaign(Server server, RequestVote request)
@@ -49,7 +54,9 @@ internal sealed partial class RaftMonitor
         CheckTimer(server);
         CheckLastEntry(server, request);
 
-        var hadVotes = server.Campaign is { } previous && (previous.Voters.Count > 1 || previous.HadVotesBefore);
+        // A candidate is always among its own voters, so only a second voter counts here.
+        var hadVotes = server.Campaign is { } previous
+            && (previous.Voters.Count > 1 || previous.HadVotesInEarlierTerms);
         server.Campaign = new Campaign(request.Term, Run.Now, hadVotes) { Voters = { server.Id } };
         RecordVote(server, server.Id, request.Term);
 
@@ -107,6 +114,7 @@ internal sealed partial class RaftMonitor
 
     private void CheckVoteReply(Server server, NodeId candidate, RequestVote request, RequestVoteReply reply)
     {
+        // A student may send -1 as the last term of an empty log.
         var candidateLogEnd = (Term: Math.Max(0, request.LastLogTerm), Index: request.LastLogIndex);
         var voterLogEnd = server.LastEntry;
         var isCandidateBehind = candidateLogEnd.CompareTo(voterLogEnd) < 0;
@@ -123,14 +131,14 @@ internal sealed partial class RaftMonitor
             // A voter may repeat its vote, although its log has grown since.
             var isRepeated = server.Vote is { } vote && vote.Term == request.Term && vote.Candidate == candidate;
             RecordVote(server, candidate, request.Term);
-            if (_knowsLogs && !isRepeated && isCandidateBehind)
+            if (_tracksLogs && !isRepeated && isCandidateBehind)
                 ReportBreach($"{server} votes for {candidate}, whose log is older. {comparison}",
                     RuleIf(server.IsSnapshotEnd(server.LastIndex), "RememberLastIncluded"),
                     "ElectionRestriction");
             return;
         }
 
-        if (!_knowsLogs || isCandidateBehind || CanRefuseVote(server, request, reply)) return;
+        if (!_tracksLogs || isCandidateBehind || CanRefuseVote(server, request, reply)) return;
         if (reply.Term < request.Term)
         {
             AddSuspicion(
@@ -170,14 +178,14 @@ internal sealed partial class RaftMonitor
                 + $"after its vote for {vote.Candidate} in that term";
             if (vote.BootCount != server.BootCount)
                 ReportBreach($"{fact}, with a restart in between", "PersistVote", "OneVotePerTerm");
-            else if (server.HasHeardSinceVote)
+            else if (server.HasHeardLeaderSinceVote)
                 ReportBreach($"{fact}, with a leader's request in between", "KeepVoteForTerm", "OneVotePerTerm");
             else
                 ReportBreach(fact, "OneVotePerTerm");
         }
 
         server.Vote = new CastVote(term, candidate, server.BootCount);
-        server.HasHeardSinceVote = false;
+        server.HasHeardLeaderSinceVote = false;
     }
 
     private void CountVote(Server server, NodeId voter, long term, RequestVoteReply reply)
@@ -205,7 +213,8 @@ internal sealed partial class RaftMonitor
         if (server.Leadership?.Term >= term) return;
         if (server.Campaign is not { } campaign || campaign.Term < term)
         {
-            // A class that holds no elections at all is not finished.
+            // A Raft that holds no elections at all is just unfinished. Losing track of it
+            // suppresses the breach below.
             if (server.Campaign is null) HasLostTrack = true;
             ReportBreach($"{server} acts as the leader of term {term}, but it was never a candidate in that term",
                 RuleIf(server.Leadership is null || server.Campaign is { IsWon: false }, "IgnoreOldVotes"), "StepDown");
@@ -219,7 +228,8 @@ internal sealed partial class RaftMonitor
             ReportBreach(
                 $"{server} leads term {term} with {votes} of {_servers.Count} votes from that term, counting its own",
                 RuleIf(isByOldVotes, "IgnoreOldVotes"),
-                RuleIf(!isByOldVotes && !isByRefusal && campaign.HadVotesBefore, "CountVotesAnew"), "WinByMajority");
+                RuleIf(!isByOldVotes && !isByRefusal && campaign.HadVotesInEarlierTerms, "CountVotesAnew"),
+                "WinByMajority");
         }
         else
         {
@@ -238,19 +248,20 @@ internal sealed partial class RaftMonitor
     {
         public CastVote? Vote { get; set; }
 
-        public bool HasHeardSinceVote { get; set; }
+        public bool HasHeardLeaderSinceVote { get; set; }
 
         /// <summary>Its latest election.</summary>
         public Campaign? Campaign { get; set; }
     }
 
     /// <summary>One candidate's election, and the replies that have reached it.</summary>
-    private sealed record Campaign(long Term, Instant At, bool HadVotesBefore)
+    private sealed record Campaign(long Term, Instant At, bool HadVotesInEarlierTerms)
     {
         public HashSet<NodeId> Voters { get; } = [];
 
         public Instant LastVoteAt { get; set; }
 
+        /// <summary>The granted votes that answer its requests of earlier terms.</summary>
         public int OldVotes { get; set; }
 
         public int Refusals { get; set; }

@@ -12,7 +12,7 @@ internal sealed partial class RaftMonitor
         ["CommitOnlyOwnTerm", "PersistLog", "IgnoreOldReplies", "IgnoreEarlierTerms", "IgnoreOldSnapshots"];
 
     /// <summary>False once a server stores or numbers its entries in a way of its own.</summary>
-    private bool _knowsLogs = true;
+    private bool _tracksLogs = true;
 
     private bool _hasSeenEntries;
 
@@ -29,7 +29,7 @@ internal sealed partial class RaftMonitor
     public void AfterStart(NodeId id, string command, long index, bool isLeader) => RunCheck(() =>
     {
         var server = _servers[id];
-        if (!_knowsLogs || !Run[id].IsUp) return;
+        if (!_tracksLogs || !Run[id].IsUp) return;
         if (!isLeader && !server.IsLeader)
         {
             if (!server.Log.Exists(HasCommand) && FindLogs(server).Any(list => list.Any(HasCommand)))
@@ -37,7 +37,7 @@ internal sealed partial class RaftMonitor
             return;
         }
 
-        if (isLeader != server.IsLeader) _knowsLogs = false;
+        if (isLeader != server.IsLeader) _tracksLogs = false;
         else if (!HasLog(server, server.Log))
             GiveUpLogs($"after Start, no list in {server}'s fields ends with an entry with that Term and Command");
         else if (index != server.LastIndex)
@@ -59,14 +59,14 @@ internal sealed partial class RaftMonitor
 
     private void GiveUpLogs(string obstacle)
     {
-        _knowsLogs = false;
+        _tracksLogs = false;
         Obstacle = obstacle;
     }
 
     /// <summary>A leader may add a no-op (§8), if it hides that entry from its service.</summary>
     private void LookForNoOp(Server leader, long term, IEnumerable<LogEntry> sentEntries)
     {
-        if (!_knowsLogs) return;
+        if (!_tracksLogs) return;
 
         var candidates = sentEntries;
         if (leader.LastEntry.Term < term)
@@ -83,8 +83,9 @@ internal sealed partial class RaftMonitor
 
     private void CheckLastEntry(Server server, RequestVote request)
     {
+        // A student may send -1 as the last term of an empty log.
         var claimedEnd = (Term: Math.Max(0, request.LastLogTerm), Index: request.LastLogIndex);
-        if (!_knowsLogs || claimedEnd == server.LastEntry) return;
+        if (!_tracksLogs || claimedEnd == server.LastEntry) return;
         if (server.LastIndex == 0)
         {
             GiveUpLogs($"{server}'s log is empty, but its LastLogIndex or LastLogTerm is not 0");
@@ -107,7 +108,7 @@ internal sealed partial class RaftMonitor
         var request = message as AppendEntries;
         var entries = request?.Entries ?? [];
         LookForNoOp(server, message.Term, entries);
-        if (!_knowsLogs || server.Leadership?.Term != message.Term || server.Term > message.Term) return;
+        if (!_tracksLogs || server.Leadership?.Term != message.Term || server.Term > message.Term) return;
 
         // Both kinds of request name one entry of the leader's log.
         var index = request?.PrevLogIndex ?? ((InstallSnapshot)message).LastIncludedIndex;
@@ -120,8 +121,9 @@ internal sealed partial class RaftMonitor
         }
         else if (index > server.LastIndex)
         {
+            var hasLedBefore = server.Leadership.MatchIfNotReset is not null;
             ReportBreach($"{server} sends entries after index {index}, but its log {DescribeLogEnd(server.LastEntry)}",
-                server.Leadership.MatchIfNotReset is null ? numberingRule : "ResetLeaderState");
+                hasLedBefore ? "ResetLeaderState" : numberingRule);
         }
         else if (Math.Max(0, term) != expectedTerm)
         {
@@ -139,7 +141,9 @@ internal sealed partial class RaftMonitor
             CheckLeaderCommit(server, server.Leadership, request.LeaderCommit);
         }
 
-        // A leader may send entries before it stores them, so only a failed run makes that suspect.
+        // A correct leader may send entries before it stores them, and then lose them in a crash.
+        // So sent entries count as promised only while the monitor explains a failed run.
+        // Otherwise, only the applied ones do.
         var promisedIndex = index + entries.Count;
         if (!harness.Options.IsMonitored) promisedIndex = Math.Min(promisedIndex, server.LastApplied);
         server.PromisedIndex = Math.Max(server.PromisedIndex, promisedIndex);
@@ -156,7 +160,7 @@ internal sealed partial class RaftMonitor
 
     private void CheckAppendReply(Server server, AppendEntries request, AppendEntriesReply? reply)
     {
-        if (!_knowsLogs) return;
+        if (!_tracksLogs) return;
 
         var prevIndex = request.PrevLogIndex;
         var endIndex = prevIndex + request.Entries.Count;
@@ -172,7 +176,7 @@ internal sealed partial class RaftMonitor
             // A follower may delete an entry as soon as it knows that it conflicts.
             if (HasLog(server, server.Log)) return;
             if (!isConsistent && prevIndex <= server.LastIndex) server.TruncateAfter(prevIndex - 1);
-            _knowsLogs = HasLog(server, server.Log);
+            _tracksLogs = HasLog(server, server.Log);
         }
         else if (!isConsistent)
         {
@@ -263,7 +267,7 @@ internal sealed partial class RaftMonitor
     private void CheckInstalledSnapshot(Server server, InstallSnapshot request)
     {
         var index = request.LastIncludedIndex;
-        if (!_knowsLogs || index <= server.SnapshotIndex) return;
+        if (!_tracksLogs || index <= server.SnapshotIndex) return;
         server.IsTrimmed = null;
         if (server.EntryAt(index)?.Term == request.LastIncludedTerm)
         {
@@ -278,7 +282,7 @@ internal sealed partial class RaftMonitor
         // The entries after a conflict should go, but keeping them does no harm.
         if (index > _appliedEntries.Count || (server.LastIndex > index && HasEntry(server, server.Log[^1])))
         {
-            _knowsLogs = false;
+            _tracksLogs = false;
             return;
         }
 
@@ -287,13 +291,13 @@ internal sealed partial class RaftMonitor
         server.PromisedIndex = index;
 
         // A server may install a snapshot later, or piece by piece.
-        if (server.RestoredIndex != index) _knowsLogs = false;
+        if (server.RestoredIndex != index) _tracksLogs = false;
     }
 
     private void CheckLogAfterSnapshot(Server server, List<LogEntry>? expectedLog = null)
     {
         expectedLog ??= server.Log;
-        if (_knowsLogs && !HasLog(server, expectedLog))
+        if (_tracksLogs && !HasLog(server, expectedLog))
             ReportBreach($"{server} takes a snapshot up to index {server.SnapshotIndex}, and no longer has entries "
                 + $"{server.SnapshotIndex + 1} to {expectedLog.Count}", "CountFromSnapshot");
     }
@@ -301,8 +305,8 @@ internal sealed partial class RaftMonitor
     private void CheckLogAfterBoot(Server server)
     {
         // A snapshot that did not reach the disk is left to the table of symptoms.
-        if (server.RestoredIndex < server.SnapshotIndex) _knowsLogs = false;
-        if (!_knowsLogs) return;
+        if (server.RestoredIndex < server.SnapshotIndex) _tracksLogs = false;
+        if (!_tracksLogs) return;
 
         // A leader may lose entries of which it has told nobody.
         while (!HasLog(server, server.Log) && server.LastIndex > Math.Max(server.PromisedIndex, server.SnapshotIndex))

@@ -27,7 +27,7 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
     private RaftMessage? _reply;
 
     protected override IReadOnlyList<string> WatchedRules =>
-        ["IgnoreOldVotes", "CountVotesAnew", "KeepVoteForTerm", "PersistVote", .. _knowsLogs ? LogRules : []];
+        ["IgnoreOldVotes", "CountVotesAnew", "KeepVoteForTerm", "PersistVote", .. _tracksLogs ? LogRules : []];
 
     private int Majority => (_servers.Count / 2) + 1;
 
@@ -45,10 +45,11 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
     }
 
     /// <summary>
-    /// The other rules are about how entries are numbered and stored. In a run that passes, their
-    /// breach more likely means that the monitor has misread the server's fields.
+    /// A breach of these rules is a mistake even if the test passes. The rules that are not listed
+    /// are about how entries are numbered and stored. In a run that passes, their breach more
+    /// likely means that the monitor has misread the server's fields.
     /// </summary>
-    protected override bool IsCertain(string rule) => rule is "WinByMajority" or "StepDown" or "OneVotePerTerm"
+    protected override bool DeservesWarning(string rule) => rule is "WinByMajority" or "StepDown" or "OneVotePerTerm"
         or "RefuseOldTerms" or "ElectionRestriction" or "PersistVote" or "PersistLog" or "ConsistencyCheck"
         or "TruncateOnlyOnConflict" or "CommitOnlyOwnTerm" or "CommitByMajority" or "CommitOnlyCheckedEntries"
         or "SkipEntriesInSnapshot" or "KeepLogAfterSnapshot" or "RememberLastIncluded" or "SendSnapshotAtBorder"
@@ -131,7 +132,8 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         if (server.IsBooting && term < server.HighestSentTerm)
             ReportBreach($"{server} restarts in term {term}, but it has sent messages in term {server.HighestSentTerm}",
                 "PersistVote");
-        if (!IsOver && server.Campaign?.Term > term) GiveUp($"{server} asks for votes in a term that it has not begun");
+        if (!HasStoppedWatching && server.Campaign?.Term > term)
+            GiveUp($"{server} asks for votes in a term that it has not begun");
 
         if (isLeader)
         {
@@ -146,8 +148,9 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         else if (server.HasNewSnapshot) CheckLogAfterSnapshot(server);
         CheckAppliedEntries(server);
 
-        if (_knowsLogs && server.SnapshotIndex > 0)
+        if (_tracksLogs && server.SnapshotIndex > 0)
         {
+            // A student's list may begin with one dummy entry, which stands for the snapshot.
             var trimmedLengthWithDummy = server.LastIndex - server.SnapshotIndex + 1;
             server.IsTrimmed ??= FindLogs(server).All(list => list.Count <= trimmedLengthWithDummy);
         }
@@ -178,7 +181,7 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         if (request.Term >= server.Term)
         {
             server.LastContact = new LeaderContact(sender, request.Term, Run.Now);
-            server.HasHeardSinceVote = true;
+            server.HasHeardLeaderSinceVote = true;
             if (request is AppendEntries entries) CheckAppendReply(server, entries, _reply as AppendEntriesReply);
             else CheckInstalledSnapshot(server, (InstallSnapshot)request);
         }
@@ -188,7 +191,7 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
                 $"{server} is in term {server.Term}, but accepts {sender}'s AppendEntries of term {request.Term}",
                 "RefuseOldTerms");
         }
-        else if (_knowsLogs && !HasLog(server, server.Log))
+        else if (_tracksLogs && !HasLog(server, server.Log))
         {
             ReportBreach($"{server} is in term {server.Term}, but changes its log for a request of term {request.Term}",
                 "RefuseOldTerms");

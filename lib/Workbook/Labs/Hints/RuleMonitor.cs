@@ -23,6 +23,7 @@ internal sealed record Breach(string Fact, IReadOnlyList<string> Rules, Instant 
 /// </summary>
 internal abstract class RuleMonitor
 {
+    /// <summary>Possible breaches, each with the kinds of failure that would confirm it.</summary>
     private readonly List<(string[] Kinds, Breach Breach)> _suspicions = [];
     private Breach? _firstBreach;
 
@@ -35,8 +36,9 @@ internal abstract class RuleMonitor
         };
     }
 
-    /// <summary>The first breach, if it is certain even without a failure.</summary>
-    public Breach? Warning => _firstBreach is not null && IsCertain(_firstBreach.GeneralRule) ? _firstBreach : null;
+    /// <summary>The first breach, if it deserves a warning although the test has passed.</summary>
+    public Breach? Warning =>
+        _firstBreach is not null && DeservesWarning(_firstBreach.GeneralRule) ? _firstBreach : null;
 
     /// <summary>Something in the reader's code that the monitor could not follow.</summary>
     public string? Obstacle { get; protected set; }
@@ -44,7 +46,7 @@ internal abstract class RuleMonitor
     protected Simulation Run { get; }
 
     /// <summary>Whether the monitor has found a breach, or has lost track of the servers.</summary>
-    protected bool IsOver => _firstBreach is not null || HasLostTrack;
+    protected bool HasStoppedWatching => _firstBreach is not null || HasLostTrack;
 
     /// <summary>The rules whose breach it would have noticed in this run.</summary>
     protected abstract IReadOnlyList<string> WatchedRules { get; }
@@ -71,7 +73,7 @@ internal abstract class RuleMonitor
         return failure with
         {
             Breach = _firstBreach ?? _suspicions.Find(suspicion => suspicion.Kinds.Contains(failure.Kind)).Breach,
-            Cause = CauseOf(failure),
+            FailureAsBreach = CauseOf(failure),
             // An exception ends a handler before its mistake can show.
             KeptRules = HasLostTrack || failure.Kind == LabFailures.Exception ? [] : WatchedRules,
         };
@@ -83,7 +85,7 @@ internal abstract class RuleMonitor
     /// </summary>
     protected void RunCheck(Action check)
     {
-        if (IsOver) return;
+        if (HasStoppedWatching) return;
         try
         {
             check();
@@ -96,8 +98,8 @@ internal abstract class RuleMonitor
         }
     }
 
-    /// <summary>Whether no correct solution seems to break this rule.</summary>
-    protected virtual bool IsCertain(string rule) => false;
+    /// <summary>Whether a breach of this rule is a mistake even in a run that passes.</summary>
+    protected virtual bool DeservesWarning(string rule) => false;
 
     /// <summary>
     /// The only rules that can explain this kind of failure, likeliest first; empty if many can.
@@ -125,7 +127,7 @@ internal abstract class RuleMonitor
 
     protected void ReportBreach(Breach? breach)
     {
-        if (!IsOver) _firstBreach = breach;
+        if (!HasStoppedWatching) _firstBreach = breach;
     }
 
     /// <summary>Notes something that counts only if the test fails in one of these ways.</summary>
@@ -134,7 +136,7 @@ internal abstract class RuleMonitor
 
     protected void AddSuspicion(string[] kinds, Breach breach)
     {
-        if (!IsOver) _suspicions.Add((kinds, breach));
+        if (!HasStoppedWatching) _suspicions.Add((kinds, breach));
     }
 
     /// <summary>A breach at the present time. Rules that are null are left out.</summary>

@@ -72,13 +72,16 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
         if (!IsInOwnersLog(getEntry)) return ExplainWrongOwner(getEntry, fact);
         if (_earlyAdoption is not null) return _earlyAdoption;
 
-        // The group has gained the key with the last configuration before which it did not own it.
+        // Find the entry with which the group gained the key: the last adoption before the get at
+        // which the group was not yet the key's owner.
         var (gainEntry, _) = _adoptions
             .Where(adoption => adoption.Entry.Group == group && adoption.Entry.Index < getEntry.Index)
             .LastOrDefault(adoption => !IsOwnerAt(adoption.Entry, write.Key));
         var snapshotRule = RuleIf(HasRestored(group, gainEntry.AppliedAt), "MovesInSnapshot");
         var log = LogOf(group);
         var entriesSinceGain = log[(int)gainEntry.Index..(int)(getEntry.Index - 1)];
+
+        // An entry without a client's operation holds a configuration, a shard or the like.
         var internalEntries = entriesSinceGain.FindAll(entry => entry.Operation is null);
         var prefix = $"{fact}. Group {IdOf(group)}";
 
@@ -144,7 +147,8 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
     {
         if (!_announcementsByNum.TryGetValue(configuration.Num, out var first))
         {
-            // Inside another record, the text lacks the record's name.
+            // A record's text begins with its name and a comma. A log entry nests the configuration
+            // in another record, where that name is left out.
             var textWithoutName = RecordText.Of(configuration).Split(',', 2)[1];
             var copy = configuration with { Shards = [.. configuration.Shards] };
             _announcementsByNum[configuration.Num] = new Announcement(copy, textWithoutName, controller);
@@ -159,7 +163,10 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
         }
     }
 
-    /// <summary>The group has adopted the configuration after this one.</summary>
+    /// <summary>
+    /// The group has moved on to configuration num + 1. This checks that it had received the shards
+    /// that it gained in configuration num.
+    /// </summary>
     private void CheckShardsArrived(int group, long num)
     {
         var (adoptionEntry, configuration) =

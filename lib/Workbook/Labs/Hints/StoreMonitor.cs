@@ -11,6 +11,10 @@ namespace Workbook.Labs;
 /// </summary>
 internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 {
+    // An unanswered operation looks stuck if it has gone to one server, or into the log, so often.
+    private const int MaxRepeatsToOneServer = 20;
+    private const int SuspiciousCommitCount = 10;
+
     private readonly Dictionary<NodeId, Operation> _openCallByClerk = [];
     private readonly Dictionary<string, List<Operation>> _writesByKey = [];
     private readonly Dictionary<(string Client, long Sequence), Operation> _writeByNumber = [];
@@ -34,6 +38,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         if (raft is not RaftServer) GiveUp("the servers run on a Raft of your own");
         raft.Applying = (index, command) => RunCheck(() =>
         {
+            // Only the first server that applies an entry adds it to the group's log.
             if (index != LogOf(group).Count + 1) return;
             var operation = _operationByProposal.GetValueOrDefault((group, index, command));
             var entry = new Entry(group, index, command, Run.Events, operation);
@@ -48,7 +53,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
     {
         var operation = new Operation(clerk, function, key, argument, Run.Events);
         _openCallByClerk[clerk] = operation;
-        if (argument is null) return;
+        if (operation.IsGet) return;
 
         _writesByKey.TryAdd(key, []);
         _writesByKey[key].Add(operation);
@@ -60,7 +65,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         operation.ReturnedAt = Run.Events;
         operation.EarlyReturn = ExplainEarlyReturn(operation);
         if (operation.EarlyReturn is { } breach) AddSuspicion([StoreFailures.ProgressInMinority], breach);
-        if (operation.Value is null && _writesByKey.TryGetValue(operation.Key, out var writes))
+        if (operation.IsGet && _writesByKey.TryGetValue(operation.Key, out var writes))
             CheckValue(operation, value ?? "", writes);
     });
 
@@ -73,7 +78,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 
         _operationByMessageId[delivery.MessageId] = (operation, Run.Events);
         operation.AskedServers.Add(delivery.To.Id);
-        if (delivery.Message is KeyValueRequest request && operation.Value is not null)
+        if (delivery.Message is KeyValueRequest request && !operation.IsGet)
             CheckRequestNumber(operation, request);
     }
 
@@ -138,7 +143,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         {
             var lastServer = operation.AskedServers.LastOrDefault();
             var repeats = Enumerable.Reverse(operation.AskedServers).TakeWhile(server => server == lastServer).Count();
-            if (repeats <= 20) continue;
+            if (repeats <= MaxRepeatsToOneServer) continue;
             AddSuspicion([LabFailures.NoAnswer],
                 $"{operation} has gone to {lastServer} {repeats} times in a row",
                 "TryOtherServers");
@@ -146,7 +151,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 
         foreach (var operation in _openCallByClerk.Values)
         {
-            if (operation.Entries.Count < 10 || operation.WasAnswered) continue;
+            if (operation.Entries.Count < SuspiciousCommitCount || operation.WasAnswered) continue;
             AddSuspicion([LabFailures.NoAnswer],
                 $"{operation} has been committed {operation.Entries.Count} times, and still has no answer",
                 "AnswerEachEntry");
@@ -207,6 +212,10 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         }
     }
 
+    /// <summary>
+    /// Looks for a write that the get's value lacks, or has twice. The first such write ends the
+    /// watch, even if the monitor can't explain it.
+    /// </summary>
     private void CheckValue(Operation get, string value, List<Operation> writes)
     {
         var requiredWrites = FindRequiredWrites(get.BeganAt, key => key == get.Key);
@@ -292,7 +301,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         // Some servers collect requests, and put them into the log later.
         if (_operationByProposal.Count == 0 || operation.Proposals.Count > 0) return null;
         return CreateBreach($"{server} has answered {operation} without putting it into the log",
-            operation.Value is null ? "ConfirmGets" : "ApplyEachWrite");
+            operation.IsGet ? "ConfirmGets" : "ApplyEachWrite");
     }
 
     private sealed record Arrival(Operation Operation, NodeId Server, long LastIndexBefore);
@@ -316,6 +325,8 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         /// <summary>The value that it writes; null for a get.</summary>
         public string? Value => value;
 
+        public bool IsGet => value is null;
+
         public long BeganAt => beganAt;
 
         public long ReturnedAt { get; set; } = long.MaxValue;
@@ -334,7 +345,10 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         /// <summary>Whether a server has said more than “ask another server”.</summary>
         public bool WasAnswered { get; set; }
 
-        /// <summary>Whether the answer was not sent when its first entry was applied.</summary>
+        /// <summary>
+        /// Whether its answer replies to a retry: the clerk has asked more than once, and the
+        /// answer was sent later than the event that first applied the operation.
+        /// </summary>
         public bool IsRetried =>
             Entries is [var first, ..] && AskedServers.Count > 1 && Answer?.SentAt > first.AppliedAt;
 

@@ -31,6 +31,7 @@ internal static class StudentRecords
     {
         // The monitor needs neither the sender's name nor a snapshot's data.
         var sender = default(NodeId);
+        const string NoData = "";
 
         var lastLogIndex = ReadNumber(message, "LastLogIndex");
         var lastLogTerm = ReadNumber(message, "LastLogTerm");
@@ -50,7 +51,7 @@ internal static class StudentRecords
         var snapshotIndex = ReadNumber(message, "LastIncludedIndex");
         var snapshotTerm = ReadNumber(message, "LastIncludedTerm");
         if (snapshotIndex.HasValue && snapshotTerm.HasValue)
-            return new InstallSnapshot(message.Term, sender, snapshotIndex.Value, snapshotTerm.Value, "", "");
+            return new InstallSnapshot(message.Term, sender, snapshotIndex.Value, snapshotTerm.Value, NoData, NoData);
         return null;
     }
 
@@ -102,7 +103,9 @@ internal static class StudentRecords
     }
 
     /// <summary>
-    /// A reply confirms the whole request, unless it has a number that may mean “only up to here”.
+    /// Guesses how far a reply without a MatchIndex confirms its request. Any positive number in
+    /// the reply may mean “only up to here”, so the guess is then 0. Otherwise, the reply confirms
+    /// everything.
     /// </summary>
     private static long InferMatchIndex(Message reply) =>
         GetAddedProperties(reply).Any(property => ReadNumber(property.GetValue(reply)) > 0) ? 0 : long.MaxValue;

@@ -18,6 +18,9 @@ internal sealed record Symptoms(
     /// </summary>
     public static IReadOnlyList<Symptoms> Table { get; } = ReadTable();
 
+    /// <summary>
+    /// Reads a row: lab, rule, solution and seeds, and then one <c>test:kind:runs</c> per failure.
+    /// </summary>
     public static Symptoms Parse(string line)
     {
         var cells = line.Split('\t');

@@ -84,6 +84,7 @@ public static partial class Lab3
         List<string> appends = [];
         for (var count = 0; count < SpeedRequests; count++)
         {
+            // Values have the course's format, "x CLIENT COUNT y", so none is part of another.
             appends.Add($"x 0 {count} y");
             await clerk.Append("x", appends[^1]);
         }

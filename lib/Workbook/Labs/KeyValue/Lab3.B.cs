@@ -66,7 +66,7 @@ public static partial class Lab3
             "a retry arrives after all servers have restarted from snapshots",
             servers: 3,
             TestSnapshotLateRetry,
-            maxRaftState: 1000),
+            MaxLogBytes),
     ];
 
     // The scripts of the tests that are more than a StoreLoad.

@@ -19,6 +19,8 @@ public static partial class Lab3
             harness.Partition(majority);
             harness.ConnectClerk(waiter, minority);
             harness.ConnectClerk(writer, majority);
+
+            // Values have the course's format, "x CLIENT COUNT y", so none is part of another.
             appends.Add($"x 0 {round} y");
             var append = waiter.Append("k", appends[^1]);
 
@@ -49,7 +51,7 @@ public static partial class Lab3
         foreach (var server in harness.Servers) harness.Run.CutOneWay(server, waiter.Name);
         var append = waiter.Append("k", "x 0 0 y");
         await harness.Sleep(Harness.ElectionTimeout);
-        harness.ConnectClerk(waiter, []);
+        harness.ConnectClerk(waiter, servers: []);
 
         // The append is done, but its answer was lost. Now a snapshot replaces its entry.
         for (var count = 0; count < 50; count++) await writer.Put("other", $"{count}");

@@ -33,6 +33,8 @@ internal sealed class LoadClient(ClerkHarness harness, int number, int clients, 
             var key = $"{random.Next(clients)}";
             var pause = random.Next(TimeSpan.Zero, 2 * thinkTime);
             step++;
+
+            // The x and the y frame a value, as in the course's tests, so none is part of another.
             await SendRequest(step, roll, sharesKeys ? key : Key, $"x {number} {round}.{count} y");
             await harness.Sleep(pause);
         }

@@ -56,7 +56,8 @@ internal sealed class LibraryLock(VersionClerk clerk, string name) : LabLock
     }
 
     /// <summary>
-    /// Only the holder changes a taken lock, so Maybe means that the put happened.
+    /// Ignores the put's result. Only the holder changes a taken lock, so even the result Maybe
+    /// means that the put has happened.
     /// </summary>
     public override async Task Release()
     {

@@ -230,7 +230,10 @@ internal sealed class LockHarness(
         return new("Freed by another", captions, [putBetween]);
     }
 
-    /// <summary>The last put into the key that the client reads says why it waits.</summary>
+    /// <summary>
+    /// Reports a client that waits for a free lock. The explanation begins at the last successful
+    /// put into the key that this client keeps reading.
+    /// </summary>
     private void ReportStuckClient(Turn waiter)
     {
         var packets = PacketsOf(waiter);
@@ -241,6 +244,8 @@ internal sealed class LockHarness(
         var packetsSincePut = packets.FindAll(packet => put is null || put.SentAt.IsBefore(packet.SentAt));
         var nextRead = packetsSincePut.Find(IsDeliveredGetReply);
 
+        // The writer is the turn that made the last put. It may still wait in Acquire, or hold
+        // another lock under the same key, or have called Release without changing the key.
         if (writer is { AcquiredAt: null })
         {
             Fail($"{writer.Client} waits for itself", ExplainUnnoticedPut(writer, put!));
@@ -302,7 +307,10 @@ internal sealed class LockHarness(
         return new(refusal is null ? "Release puts nothing" : "Release is refused", captions, releasePackets);
     }
 
-    /// <summary>A kind of failure, the events that show it, and further packets to draw.</summary>
+    /// <summary>
+    /// A kind of failure, the events that show it, and further packets to draw. The context is cut
+    /// to a few packets, so that the picture stays small.
+    /// </summary>
     private sealed record Finding(string Kind, Caption?[] Captions, IEnumerable<Packet> Context);
 
     /// <summary>One client's use of a lock, from its call of <c>Acquire</c>.</summary>

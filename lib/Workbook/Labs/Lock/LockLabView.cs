@@ -10,6 +10,7 @@ internal static class LockLabView
     public static TraceView View { get; } = new()
     {
         Title = "A store with versions",
+        // Only the reply to a successful get has a version above 0.
         Label = message => message is VersionReply { Result: VersionResult.Done, Version: > 0 }
             ? $"Done: {LabelOf(message)}"
             : LabelOf(message),

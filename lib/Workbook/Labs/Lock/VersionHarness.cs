@@ -14,7 +14,9 @@ internal sealed class VersionHarness(
 {
     public static readonly NodeId Server = "server";
 
-    /// <summary>No test loses messages for nearly as long.</summary>
+    /// <summary>
+    /// A call must return within this time. The tests' longest outage lasts 10 s.
+    /// </summary>
     private static readonly TimeSpan CallTimeout = 15.Seconds();
 
     private static readonly Property Honesty = new(

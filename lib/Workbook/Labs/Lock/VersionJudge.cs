@@ -211,6 +211,10 @@ internal static class VersionJudge
         };
     }
 
+    /// <summary>
+    /// The model's step: the key's next state and the call's result; null if the call can't take
+    /// effect in this state.
+    /// </summary>
     private static ((string Value, long Version) State, string? Result)? Apply(
         (string Value, long Version) key, Operation call)
     {

@@ -68,7 +68,7 @@ public static class Lab1
     private static async Task TestJobCount(MapReduceHarness harness)
     {
         await harness.FinishJob(60.Seconds());
-        if (harness.MapCalls != 8)
+        if (harness.MapCalls != MapReduceHarness.InputFileCount)
             harness.Fail(JobFailures.TooManyMaps,
                 $"8 files were mapped by {harness.MapCalls} calls, and no worker had crashed: "
                     + "give a task to a second worker only after 10 s.");

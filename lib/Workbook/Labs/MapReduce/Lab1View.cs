@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The labels and captions of lab 1's pictures. All of a reader's messages are drawn. Of the
-/// library's, only reduce tasks and repeated tasks are.
+/// The labels and captions of lab 1's pictures. All of a student's messages are drawn. Of the
+/// library's messages, only those about reduce tasks and about repeated tasks are drawn.
 /// </summary>
 internal static class Lab1View
 {
@@ -23,6 +23,7 @@ internal static class Lab1View
     private static bool IsDrawn(Message message) => message switch
     {
         AskForTask => false,
+        // A task without an input file is a reduce task.
         LabTask task => task.File is null && task.Number != LabTask.AllDone,
         TaskIsDone report => report.Task.File is null,
         _ => true,

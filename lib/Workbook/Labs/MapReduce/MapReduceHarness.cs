@@ -29,9 +29,14 @@ internal sealed record LabApp(
 public sealed class MapReduceHarness : Harness
 {
     internal static readonly NodeId Coordinator = "coordinator";
+    internal const int InputFileCount = 8;
+    private const int WordsPerFile = 12;
     private const int Reducers = 3;
 
-    /// <summary>A fault in a call is a step, whose number is this plus that of the call.</summary>
+    /// <summary>
+    /// A crash or a stall is a step that shrinking may leave out. The fault in call n of Map or
+    /// Reduce has this step number plus n.
+    /// </summary>
     private const int FirstFaultStep = 1_000_000;
 
     /// <summary>No fault begins later, so that bad luck cannot fail a right job.</summary>
@@ -42,6 +47,10 @@ public sealed class MapReduceHarness : Harness
     private readonly List<FunctionCall> _calls = [];
     private readonly string[] _inputs;
     private readonly SortedDictionary<string, bool> _isMappedByFile = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Describes the first reduce that began before a map had ended; null if none did.
+    /// </summary>
     private string? _earlyReduce;
     private (string Who, string Output)? _firstExit;
 
@@ -57,9 +66,9 @@ public sealed class MapReduceHarness : Harness
         Servers = [Coordinator, "w1", "w2", "w3"];
 
         string[] words = ["the", "fox", "and", "the", "dog", "saw", "a", "cat", "that", "saw", "them"];
-        _inputs = [.. Enumerable.Range(1, 8).Select(number => $"pg-{number}.txt")];
+        _inputs = [.. Enumerable.Range(1, InputFileCount).Select(number => $"pg-{number}.txt")];
         foreach (var input in _inputs)
-            Files[input] = string.Join(" ", Enumerable.Range(0, 12).Select(_ => Random.Pick(words)));
+            Files[input] = string.Join(" ", Enumerable.Range(0, WordsPerFile).Select(_ => Random.Pick(words)));
     }
 
     /// <inheritdoc/>
@@ -193,6 +202,8 @@ public sealed class MapReduceHarness : Harness
             _earlyReduce ??= $"{worker} began to reduce before anybody had finished the map of {unmappedFile}";
 
         var function = isMap ? "map" : "reduce";
+
+        // A roll of 1 causes no fault. A stall is twice as likely as a crash.
         var roll = Run.Now.SinceStart < LastFaultTime ? random.NextDouble() : 1;
         var crashOrStallChance = 3 * App.CrashChance;
         if (roll < App.CrashChance && ShouldTakeStep(stepNumber, $"crash {worker} in {function}({item})"))

@@ -14,6 +14,8 @@ internal abstract class ForeignPeer : RaftPeer
     /// </summary>
     public abstract IReadOnlyList<(string Name, object? Value)> Fields { get; }
 
-    /// <summary>Ends this life: before the server's next boot, or at the end of the run.</summary>
+    /// <summary>
+    /// Stops this instance, before the server's next boot or at the end of the run.
+    /// </summary>
     public abstract void Shutdown();
 }

@@ -265,8 +265,10 @@ public static partial class Lab2
                 if (result.IsLeader) index = result.Index;
             }
 
-            if (index == 0)
+            var hasFoundLeader = index != 0;
+            if (!hasFoundLeader)
             {
+                // The exact bounds of this pause don't matter.
                 await harness.Sleep(random.Next(79.Milliseconds(), 130.Milliseconds()));
                 continue;
             }

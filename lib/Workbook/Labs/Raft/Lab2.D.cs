@@ -119,6 +119,7 @@ public static partial class Lab2
 
     private static async Task TestSnapshotInit(RaftHarness harness)
     {
+        // The services take a snapshot every ten commands, so this is enough for one.
         for (var count = 0; count < 12; count++) await harness.AgreeOn(harness.NewCommand(), servers: 3, retry: true);
         for (var restart = 0; restart < 2; restart++)
         {

@@ -7,6 +7,9 @@ namespace Workbook.Labs;
 /// <summary>Scripted tests of the border between the snapshot and the log.</summary>
 public static partial class Lab2
 {
+    /// <summary>The services take a snapshot every ten commands, so these span one.</summary>
+    private const int HeldEntryCount = 11;
+
     private static async Task TestSnapshotVote(RaftHarness harness)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
@@ -38,7 +41,7 @@ public static partial class Lab2
         var firstIndex = lastAgreedIndex + 1;
         var leader = await harness.CheckOneLeader();
         var follower = harness.ServerAfter(leader, 1);
-        var heldRequests = await StartAndHoldEntries(harness, leader, firstIndex + 10);
+        var heldRequests = await StartAndHoldEntries(harness, leader, lastAgreedIndex + HeldEntryCount);
 
         // The other two commit the entries, so the follower gets a snapshot in their place.
         network.AllowOnly(
@@ -155,15 +158,15 @@ public static partial class Lab2
             await harness.AgreeOn(harness.NewCommand(), servers: 5, retry: true);
             var leader = await harness.CheckOneLeader();
             var relay = harness.ServerAfter(leader, 1);
-            var last = harness.ServerAfter(leader, 2);
+            var laggard = harness.ServerAfter(leader, 2);
             var voter = harness.ServerAfter(leader, 3);
-            harness.Disconnect(relay, last);
+            harness.Disconnect(relay, laggard);
             await harness.FillUpToSnapshot(servers: 3);
             harness.Connect(relay);
             await harness.AgreeOn(harness.NewCommand(), servers: 4, retry: true);
             if (round > 0) harness.Restart(relay);
-            harness.Connect(last);
-            await network.TryElect(relay, [last, voter], 10.Seconds());
+            harness.Connect(laggard);
+            await network.TryElect(relay, [laggard, voter], 10.Seconds());
             network.Heal();
             await harness.Sleep(Harness.ElectionTimeout);
         }
@@ -177,16 +180,16 @@ public static partial class Lab2
         var leader = await harness.CheckOneLeader();
         var follower = harness.ServerAfter(leader, 1);
         var staleServer = harness.ServerAfter(leader, 2);
-        var last = firstIndex + 10;
+        var lastIndex = lastAgreedIndex + HeldEntryCount;
 
         // The leader commits the entries, but the follower learns that only in a later term.
-        var heldRequests = await StartAndHoldEntries(harness, leader, last);
+        var heldRequests = await StartAndHoldEntries(harness, leader, lastIndex);
         network.AllowOnly(
             $"let only {follower}'s replies pass", message => message.From == follower && message.To == leader);
         await network.Deliver($"the entries to {follower}", heldRequests.Where(message => message.To == follower));
         await network.TryElect(leader, [follower], 10.Seconds());
         network.ConnectOnly(leader, follower);
-        if (!await harness.WaitUntil(() => harness.AppliedAt(last).Servers == 2, HeartbeatWait)) return;
+        if (!await harness.WaitUntil(() => harness.AppliedAt(lastIndex).Servers == 2, HeartbeatWait)) return;
 
         // The third server gets the follower's snapshot, and none of the entries after it.
         await network.TryElect(follower, [staleServer], 10.Seconds());
@@ -194,7 +197,7 @@ public static partial class Lab2
         {
             if (!IsAmong(message, follower, staleServer)) return false;
             if (message.To == follower || message.Message is InstallSnapshot) return true;
-            return message.Message is AppendEntries request && request.PrevLogIndex >= last && !IsInstalled();
+            return message.Message is AppendEntries request && request.PrevLogIndex >= lastIndex && !IsInstalled();
         });
         await harness.WaitUntil(IsInstalled, Harness.ElectionTimeout);
         await RequireLostElection(
@@ -223,12 +226,14 @@ public static partial class Lab2
             harness.Start(leader, harness.NewCommand());
             await network.Deliver("the reply", replies);
 
-            // First the follower must catch up with this leader. Then the entry is overwritten.
+            // In the first round, the follower must catch up with this leader. In the second, a new
+            // leader overwrites that entry.
             if (round > 0) harness.Disconnect(leader);
             network.Heal();
             await harness.AgreeOn(harness.NewCommand(), servers: round > 0 ? 2 : 3, retry: true);
 
-            // This is quick, so that the follower does not time out.
+            // Commits enough commands for a snapshot while the follower is cut off. They are all
+            // started at once, so that the follower has no time to begin an election.
             Task PassNextSnapshot()
             {
                 network.ConnectOnly(leader, other);
@@ -239,6 +244,7 @@ public static partial class Lab2
                     last = Math.Max(last, result.Index);
                 }
 
+                // If the leader has taken no command, there is nothing to wait for.
                 return harness.WaitUntil(() => last < 1 || harness.AppliedAt(last).Servers > 0, HeartbeatWait);
             }
         }
@@ -248,7 +254,7 @@ public static partial class Lab2
     private static async Task<List<HeldMessage>> StartAndHoldEntries(RaftHarness harness, NodeId leader, long last)
     {
         var heldRequests = new ScriptedNetwork(harness, harness.Servers).HoldAll();
-        for (var count = 0; count < 11; count++) harness.Start(leader, harness.NewCommand());
+        for (var count = 0; count < HeldEntryCount; count++) harness.Start(leader, harness.NewCommand());
         await harness.WaitUntil(() => heldRequests.Exists(message => HasEntriesUpTo(message, last)), HeartbeatWait);
         return heldRequests;
     }

@@ -57,6 +57,8 @@ public static partial class Lab2
     {
         var follower = harness.ServerAfter(await harness.CheckOneLeader(), 1);
         harness.Disconnect(follower);
+
+        // The services take a snapshot every ten commands, so the follower will need one.
         for (var count = 0; count < 12; count++) await harness.AgreeOn($"missed {count}", servers: 2, retry: true);
         harness.Connect(follower);
         var sent = await harness.CaptureMessages(() => harness.AgreeOn("caught up", servers: 3, retry: true));

@@ -38,6 +38,7 @@ public abstract class PeerStage : SystemStage
 
     protected internal sealed override string VisibleMachines => "s1 s2 s3";
 
+    /// <summary>Every pair of the servers has a link.</summary>
     protected internal sealed override string Links => VisibleMachines;
 
     protected internal override TimeSpan Pace => 150.Milliseconds();
@@ -107,6 +108,10 @@ public abstract class PeerStage : SystemStage
         return cluster;
     }
 
+    /// <summary>
+    /// Gives the server the next command. The result is empty, because this narrates the outcome
+    /// itself.
+    /// </summary>
     private string AddEntry(NodeId server)
     {
         var command = ReplicationStage.LetterAfter(_commandCount);

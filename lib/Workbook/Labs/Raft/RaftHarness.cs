@@ -46,7 +46,8 @@ public sealed class RaftHarness : GroupHarness
         _script = script;
         Snapshots = snapshots;
 
-        // If the test's own check finds the failure, no earlier message is to blame.
+        // A picture blames the last event that matches IsFatal. Only an event at the very time of
+        // the failure may match: if the test's own check fails later, no message is to blame.
         Run.View = Run.View with { IsFatal = record => record.Time == Run.Now };
     }
 
@@ -54,8 +55,9 @@ public sealed class RaftHarness : GroupHarness
     public bool Snapshots { get; }
 
     /// <summary>
-    /// Each message of a <see cref="ForeignPeer"/> in that peer's own form. A field for it would
-    /// keep Raft's messages off real sockets.
+    /// For each message of a foreign peer, the same message in that peer's own form. It is kept in
+    /// this table because Raft's messages could not be sent over real sockets if they had a field
+    /// of type object.
     /// </summary>
     internal ConditionalWeakTable<Message, object> Payloads => field ??= [];
 
@@ -364,7 +366,8 @@ public sealed class RaftHarness : GroupHarness
     [DoesNotReturn]
     private void FailToAgree(string command, int servers, int earlierEntries, long? index)
     {
-        // Some tests give the same command twice, so the earlier entries don't count.
+        // The command's index in the log, or 0 if nobody has applied it. Some tests give the same
+        // command twice, so the search skips the entries from before this agreement.
         var appliedIndex = _agreedLog.FindIndex(earlierEntries, entry => entry.Command == command) + 1;
         var appliers = Servers.Where(server => appliedIndex > 0 && LastAppliedOf(server) >= appliedIndex).ToList();
         var leader = ConnectedServers.Where(server => GetState(server).IsLeader)

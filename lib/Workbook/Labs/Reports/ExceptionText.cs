@@ -6,7 +6,10 @@ namespace Workbook.Labs;
 /// <summary>Says in one sentence what a server or a client threw, and where.</summary>
 internal static class ExceptionText
 {
-    /// <summary>A page marks the exception that ends a loop (<c>Browser/CellLine.cs</c>).</summary>
+    /// <summary>
+    /// In a browser, an endless loop is ended by an exception that has this text as its Source
+    /// (<c>Browser/CellLine.cs</c>).
+    /// </summary>
     private const string EndlessLoopSource = "endless loop";
 
     public static bool IsEndlessLoop(SimulationException error) => error.InnerException?.Source == EndlessLoopSource;
@@ -15,6 +18,8 @@ internal static class ExceptionText
     public static string? HeadlineOf(SimulationException error)
     {
         if (error.InnerException is not { } cause) return null;
+
+        // The code has escaped from the simulation, and the exception's own message says how.
         if (cause is EscapeException)
         {
             var firstSentence = cause.Message.Split(". ")[0];

@@ -21,7 +21,8 @@ internal static class FailedRuns
         var key = FigureHtml.Hash($"{run}");
         lock (RecentRuns)
         {
-            // Other servers may have failed with the same words, and their row may still be shown.
+            // The key is a hash of the run's text. A run of another solution may have the same
+            // text, and its report may still be on the page. So hash again until the key is free.
             while (RecentRuns.Exists(entry => entry.Key == key && entry.Run.Origin?.Test != run.Origin?.Test))
                 key = FigureHtml.Hash(key);
             RecentRuns.RemoveAll(entry => entry.Key == key);

@@ -28,18 +28,22 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
     public Breach? Breach { get; init; }
 
     /// <summary>The failure itself as a breach, if the first breach cannot explain it.</summary>
-    public Breach? Cause { get; init; }
+    public Breach? FailureAsBreach { get; init; }
 
     /// <summary>The breach that explains the failure best; null if there is none.</summary>
-    public Breach? LikeliestBreach => Cause ?? Breach;
+    public Breach? LikeliestBreach => FailureAsBreach ?? Breach;
 
-    /// <summary>Without a breach, the monitor has seen that the servers kept these rules.</summary>
+    /// <summary>
+    /// The rules that the monitor has watched. If it saw no breach, the servers kept them all.
+    /// </summary>
     public IReadOnlyList<string> KeptRules { get; init; } = [];
 
     /// <summary>For an exception, a few words on who threw what.</summary>
     public string? ExceptionHeadline { get; init; }
 
-    /// <summary>Most kinds are their own headline. A student's code may also be a client.</summary>
+    /// <summary>
+    /// A few words that say what happened. Most kinds serve as their own headline.
+    /// </summary>
     public string Headline => Kind switch
     {
         RaftFailures.NoLeader => "Nobody leads",
@@ -56,7 +60,11 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
         _ => Kind,
     };
 
-    /// <summary>The failure as pictures tell it.</summary>
+    /// <summary>
+    /// The failure in the form that pictures need. Without a checker's verdict, its property has
+    /// only a headline. A failure that is not certain, such as a missing leader, counts as one of
+    /// liveness.
+    /// </summary>
     public Violation ToViolation() =>
         Verdict ?? new(new Property("", "", Headline), Sentence) { IsLiveness = !IsCertain };
 }

@@ -14,8 +14,8 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     public bool Passed => Failed == 0 && !IsSkipped;
 
     /// <summary>
-    /// The failing run with the fewest events; where it is drawn, without the steps that it does
-    /// not need. Null when none failed.
+    /// The failing run with the fewest events; null when none failed. If a report draws it, it is
+    /// shrunk to the steps that the failure needs.
     /// </summary>
     public LabRun? Counterexample { get; private init; }
 
@@ -65,7 +65,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// </param>
     internal static LabOutcome Of(LabTest test, int seeds, Figure3Mode figure3, Func<string, bool> isDrawn)
     {
-        if (LabRunner.AreCoresBlocked) return new LabOutcome(test, 0, 0) { IsSkipped = true };
+        if (LabRunner.AreCoresBlocked) return new LabOutcome(test, Runs: 0, Failed: 0) { IsSkipped = true };
 
         List<string> failureKinds = [];
         List<string> reachedSituations = [];
@@ -118,7 +118,9 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
         if (!failedRun.Failure!.CanBeRepeated) return failedRun;
         var isDrawn = isKindDrawn(failedRun.Failure.Kind);
 
-        // Shrinking ends with a run that keeps the states. This one is drawn only if it differs.
+        // The second run needs no servers' states, because shrinking ends with a run that records
+        // them. Its own trace is drawn only if it can't be shrunk, for example because it fails
+        // differently.
         var trace = isDrawn ? TraceLimit.WithoutStates : TraceLimit.Off;
         var secondRun = LabRunner.Play(
             test, new HarnessOptions(failedRun.Seed) { Trace = trace, Figure3 = figure3, IsMonitored = true });

@@ -97,7 +97,10 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
 
     private string Heading => $"{Title}: {PassedCount} of {Outcomes.Count} tests passed";
 
-    /// <summary>A page shows each row when its test ends (<c>Browser/CellSink.cs</c>).</summary>
+    /// <summary>
+    /// Shows the table so far, while the tests still run. A browser supplies the function for that
+    /// (<c>Browser/CellSink.cs</c>).
+    /// </summary>
     private static void ShowProgress(string title, IReadOnlyList<LabTest> tests, List<LabOutcome> outcomes)
     {
         if (AppContext.GetData("Workbook.ShowProgress") is not Action<string> show) return;

@@ -16,8 +16,11 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// </summary>
     private const int MaxDrawnEvents = 40;
 
-    /// <summary>A text ends with this many of the run's printed lines.</summary>
+    /// <summary>The plain-text form of a run shows this many of its last printed lines.</summary>
     private const int MaxPrintedLines = 20;
+
+    /// <summary>A longer list of steps is cut to its first and last few.</summary>
+    private const int MaxListedSteps = 12;
 
     /// <summary>Whether the test was passed.</summary>
     public bool Passed => Scenario.Message is null;
@@ -220,7 +223,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     {
         var steps = Scenario.Faults;
         if (steps.Count == 0) return "";
-        if (steps.Count <= 12) return $"What the test did: {string.Join(", ", steps)}.";
+        if (steps.Count <= MaxListedSteps) return $"What the test did: {string.Join(", ", steps)}.";
 
         var firstSteps = string.Join(", ", steps.Take(4));
         var lastSteps = string.Join(", ", steps.TakeLast(4));

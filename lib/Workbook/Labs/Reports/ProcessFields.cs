@@ -13,7 +13,8 @@ namespace Workbook.Labs;
 internal static class ProcessFields
 {
     /// <summary>
-    /// The name of the extra field that shows a Raft's term, and whether it leads.
+    /// The name of the extra field that shows what a Raft says about itself: its term, and whether
+    /// it leads.
     /// </summary>
     public const string RoleField = "says";
 

@@ -8,10 +8,13 @@ namespace Workbook.Labs;
 /// off.
 /// </summary>
 /// <param name="Source">The rule's place in the paper, lecture or lab.</param>
-/// <param name="Caught">The tests that fail, and in what share of the seeds; the surest
-/// first.</param>
-/// <param name="Property">The property that is broken first, most often; "liveness" when something
-/// that should come does not; null when nothing was seen.</param>
+/// <param name="Caught">
+/// The tests that fail, each with its fraction of failing seeds; the highest fraction first.
+/// </param>
+/// <param name="Property">
+/// The property that most often breaks first. It is "liveness" for every lack of progress, and null
+/// if no property broke.
+/// </param>
 /// <param name="Share">
 /// The largest fraction of seeds for which one test or scenario breaks that property.
 /// </param>
@@ -51,6 +54,10 @@ public sealed record RuleCoverageRow(
     }
 
     /// <summary>The result of one test or scenario.</summary>
+    /// <param name="Share">The fraction of its runs that fail.</param>
+    /// <param name="Property">The property that its runs break most often.</param>
+    /// <param name="PropertyShare">The fraction of its runs that break that property.</param>
+    /// <param name="Events">The number of events in its shortest failing run.</param>
     private sealed record Finding(
         string Name, bool IsTest, double Share, string? Property, double PropertyShare, long? Events)
     {

@@ -8,14 +8,15 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// A rule that is switched off: the tests of the lab that should notice, and the scenario that
-/// does.
+/// A rule that is switched off, with the lab's tests that should then fail, and the scenario that
+/// shows the harm.
 /// </summary>
 /// <param name="Name">The rule.</param>
 /// <param name="Source">The rule's place in the paper, lecture or lab.</param>
 /// <param name="Tests">The tests, on servers that do without it.</param>
-/// <param name="Scenario">The scenario, without it; null where nothing can break and only the
-/// number of requests shows.</param>
+/// <param name="Scenario">
+/// The rule's scenario, with the rule off; null if the only harm is a higher number of requests.
+/// </param>
 /// <param name="BrokenPropertyOf">
 /// The property that a run of a test has broken; null when none.
 /// </param>
@@ -30,9 +31,7 @@ internal sealed record RuleOff(
     private static readonly string[] SafetyProperties =
         [.. RaftSafety.Properties, StoreJudge.LinearizabilityName, StoreJudge.ExactlyOnceName];
 
-    /// <summary>
-    /// Raft's rules, which lab 2 should notice, with one whose absence only costs requests.
-    /// </summary>
+    /// <summary>Raft's rules, whose absence lab 2 should notice.</summary>
     public static IReadOnlyList<RuleOff> OfLab2 { get; } = [.. RaftRules.Table.Select(Of)];
 
     /// <summary>
@@ -54,8 +53,9 @@ internal sealed record RuleOff(
 
     private static RuleOff Of(Rule<RaftRules> rule)
     {
-        // Figure 2 as the lab asks for it: no empty entry at the start of a term, and no vote
-        // denied while a leader is heard, which hides what other rules are for.
+        // rule.Without is the set of all rules except this one. The lab asks for plain Figure 2, so
+        // a leader adds no no-op, and a server votes even while it hears from a leader. Those
+        // extras would hide the harm of other missing rules.
         var options = RaftOptions.Lab with { Rules = rule.Without!.AsInFigure2() };
         var tests =
             from part in Lab2.Parts

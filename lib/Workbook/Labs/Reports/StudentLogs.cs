@@ -19,7 +19,10 @@ internal sealed partial class StudentLogs
     /// <summary>The index of each entry that was sent, or seen in a log.</summary>
     private readonly Dictionary<object, long> _indexByEntry = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>The same for copies of an entry; 0 if equal entries have several.</summary>
+    /// <summary>
+    /// The index of each sent entry by its content, which also finds copies. It is 0 if the same
+    /// content was sent for several indices.
+    /// </summary>
     private readonly Dictionary<(long Term, string Command), long> _indexByContent = [];
 
     /// <summary>The index with which each log began when it was last seen.</summary>
@@ -55,6 +58,8 @@ internal sealed partial class StudentLogs
 
         var firstIndex = FindFirstIndex(peer, field.Name, entries);
         _firstIndexByLog[(peer, field.Name)] = firstIndex;
+
+        // An empty list counts as a log only if its type says so.
         if (entries.Count == 0 && field.Value is not IEnumerable<LogEntry>) return null;
 
         foreach (var (offset, entry) in entries.Index())

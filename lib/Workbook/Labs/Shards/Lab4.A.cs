@@ -2,7 +2,10 @@ using Workbook.ShardedKeyValue;
 
 namespace Workbook.Labs;
 
-/// <summary>Part 4A: the controller. Its groups are only names.</summary>
+/// <summary>
+/// Part 4A: the controller. Its groups have no running servers, and their numbers, such as 503, are
+/// arbitrary.
+/// </summary>
 public static partial class Lab4
 {
     private static LabScript<LabShards>[] PartA =>
@@ -135,6 +138,8 @@ public static partial class Lab4
 
         var after = await admin.Query();
         var added = after.Num - before.Num;
+
+        // The join and the leave add one configuration each.
         if (added > 2)
             harness.Fail("Repeated change", $"{added} configurations were added, because {waiter.Name} got no reply "
                 + "and sent its join again: detect duplicates by ClientId and Sequence.");
@@ -150,6 +155,8 @@ public static partial class Lab4
 
         int[] allNumbers = [.. numbers.SelectMany(number => Enumerable.Range(number, groupsPerAdmin))];
         await CheckConfiguration(harness, admin, allNumbers);
+
+        // Ten groups stay, one per shard.
         await admin.Leave([.. allNumbers.Skip(10).Select(number => (GroupId)number)]);
         await CheckConfiguration(harness, admin, allNumbers[..10]);
 

@@ -238,8 +238,8 @@ public static partial class Lab4
         await admin.Join(groups[1]);
         var ownedKeys = keys.KeysOf(groups[1].Id, await admin.Query());
 
-        // All is answered, so all has arrived. From now on group 101 owns the rest, too, and does
-        // not get it.
+        // Once every key has been served, all shards have reached their owners. Then group 101
+        // gains the other shards, too, but can't fetch them from the crashed group 100.
         await keys.CheckAndAppend();
         harness.CrashGroup(groups[0]);
         await admin.Leave(groups[0]);
@@ -269,7 +269,10 @@ public static partial class Lab4
         harness.RestartGroup(groups[0]);
     }
 
-    /// <summary>The controller takes no snapshots, and its log may grow.</summary>
+    /// <summary>
+    /// No group's log may exceed eight times the snapshot limit. The controller is not checked,
+    /// because it takes no snapshots.
+    /// </summary>
     private static void CheckLogSize(ShardHarness harness)
     {
         var maxBytes = 8 * harness.MaxRaftState;

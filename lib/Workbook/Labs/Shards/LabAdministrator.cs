@@ -8,6 +8,8 @@ namespace Workbook.Labs;
 /// </summary>
 internal sealed class LabAdministrator(ShardHarness harness, NodeId name)
 {
+    private const long LatestNum = -1;
+
     public NodeId Name => name;
 
     /// <summary>These groups join in one request.</summary>
@@ -29,7 +31,7 @@ internal sealed class LabAdministrator(ShardHarness harness, NodeId name)
     /// Gets the configuration with that number (the latest by default), and checks that it is well
     /// formed.
     /// </summary>
-    public async Task<Configuration> Query(long num = -1)
+    public async Task<Configuration> Query(long num = LatestNum)
     {
         var configuration = await harness.CallController(name, $"query({num})", admin => admin.Query(num));
         if (configuration.Shards?.Count != Configuration.ShardCount || configuration.Groups is null)

@@ -74,7 +74,9 @@ public sealed class ShardHarness : ClerkHarness
         return new LabAdministrator(this, name);
     }
 
-    /// <summary>Asks the controller as code of the administrator's own node.</summary>
+    /// <summary>
+    /// Sends a request to the controller. The call runs on the administrator's node.
+    /// </summary>
     internal Task<Configuration> CallController(
         NodeId administrator, string request, Func<Administrator, Task<Configuration>> send) =>
         RunRequest(administrator, request, () => send((Administrator)Run[administrator].Process!));
@@ -139,6 +141,7 @@ public sealed class ShardHarness : ClerkHarness
     /// <summary>A reply names no key, so it gets that of its client's latest request.</summary>
     private string? KeyOf(Message reply)
     {
+        // The first call fills the table for the whole trace.
         if (_keyOfReply.Count > 0) return _keyOfReply.GetValueOrDefault(reply);
 
         var lastKeyByClient = new Dictionary<NodeId, string>();

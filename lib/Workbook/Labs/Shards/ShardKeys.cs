@@ -49,6 +49,8 @@ internal sealed class ShardKeys
         for (var key = 0; key < _values.Length; key++)
         {
             await CheckKey(key);
+
+            // The value's length makes each suffix of a key different.
             var suffix = $"{_values[key].Length}+";
             await _clerk.Append($"{key}", suffix);
             _values[key] += suffix;
@@ -86,7 +88,9 @@ internal sealed class ShardKeys
     {
         var index = int.Parse(key, System.Globalization.CultureInfo.InvariantCulture);
         await clerk.CheckValue(key, _values[index]);
-        await clerk.Put(key, key + "-1");
-        await clerk.CheckValue(key, key + "-1");
+
+        var newValue = key + "-1";
+        await clerk.Put(key, newValue);
+        await clerk.CheckValue(key, newValue);
     }
 }
