@@ -58,7 +58,7 @@ internal record NpmFile(string Package, string Version, string Path, string Sha3
     ];
 
     /// <summary>Whether the folder has this file, with the right hash.</summary>
-    public bool IsIn(string folder)
+    public bool HasValidCopyIn(string folder)
     {
         if (!File.Exists(Combine(folder, Name))) return false;
         using var stream = File.OpenRead(Combine(folder, Name));
@@ -81,10 +81,10 @@ internal record NpmFile(string Package, string Version, string Path, string Sha3
         else if (!TryDownload(candidate, stop)) return false;
 
         // The candidate must have the right hash.
-        if (!IsIn(scratch)) return false;
+        if (!HasValidCopyIn(scratch)) return false;
 
         // Another process may have been quicker, and may already be reading its copy.
-        if (!IsIn(folder)) BusyFiles.MoveFile(candidate, Combine(folder, Name));
+        if (!HasValidCopyIn(folder)) BusyFiles.MoveFile(candidate, Combine(folder, Name));
         return true;
     }
 

@@ -64,7 +64,7 @@ internal sealed class GoRun(GoProgram program, string test, ulong seed)
         var options = new HarnessOptions(seed)
         {
             LooksForWarnings = !HasStalls,
-            IsMonitored = isRecorded && !HasStalls,
+            ExplainsFailure = isRecorded && !HasStalls,
             Trace = isRecorded ? TraceLimit.Unlimited : TraceLimit.Off,
         };
         var result = part.Test(test, _ => new GoPeer(this)).Play(options);

@@ -64,7 +64,7 @@ internal static class HostProgram
     /// </summary>
     private static void RunCells(MessagePipe<HostReport, HostRequest> pipe, string processMark)
     {
-        if (pipe.Receive() is not StartNotebook start) return;
+        if (pipe.Receive() is not NotebookSettings start) return;
         var session = new HostSession(pipe, start, processMark);
         AppDomain.CurrentDomain.ProcessExit += (_, _) => session.ReportExit(new ProcessExits(Environment.ExitCode));
         AppDomain.CurrentDomain.UnhandledException += (_, crash) =>

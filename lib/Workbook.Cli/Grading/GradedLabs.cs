@@ -48,7 +48,7 @@ internal static class GradedLabs
         typeof(LabCoordinator), typeof(LabWorker), typeof(RaftPeer), typeof(ReplicatedService), typeof(Clerk),
         typeof(Process), typeof(Sender), typeof(Caller), typeof(NodeId), typeof(Instant), typeof(Durations),
         typeof(DiskExtensions), typeof(StateJson),
-        typeof(Rng), typeof(Delay), typeof(TimerHandle), typeof(RetriedCall), typeof(NoteText), typeof(IDisk),
+        typeof(Rng), typeof(Delay), typeof(TimerHandle), typeof(AttemptGroup), typeof(NoteText), typeof(IDisk),
         typeof(Journal<>),
         typeof(TraceEvent), typeof(NodeHalted), typeof(RoleChange),
         typeof(AssertionException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),

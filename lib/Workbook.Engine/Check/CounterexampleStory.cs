@@ -124,7 +124,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     private IEnumerable<StoryFrame> CreateFrames(List<TraceRecord> subjects, Divergence? divergence)
     {
         var (ruleFrameIndex, ruleSentence) = DescribeRuleEffect(subjects, divergence);
-        var laneFields = _run.View.Lifelines;
+        var laneFields = _run.View.LaneFields;
         var replay = laneFields.Count > 0 ? scenario.CreateReplay?.Invoke(scenario.Headline) : null;
         foreach (var (index, subject) in subjects.Index())
         {

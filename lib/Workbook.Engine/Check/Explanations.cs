@@ -22,7 +22,7 @@ internal static class Explanations
 
         var run = scenario.Run;
         var captionOf = CreateCaptions(run, pickEvents);
-        run.View = run.View with { IsFatal = record => captionOf(record) is not null };
+        run.View = run.View with { CanShowViolation = record => captionOf(record) is not null };
         return scenario with { Violation = violation with { Explains = captionOf } };
     }
 

@@ -36,14 +36,14 @@ internal sealed class LiveHost : IHost
         network.Deliver = Deliver;
     }
 
-    private sealed class PendingCall(NodeId to, RetriedCall? attempts) : IOpenCall
+    private sealed class PendingCall(NodeId to, AttemptGroup? attempts) : IOpenCall
     {
         public NodeId To => to;
 
         /// <summary>
         /// The state that all attempts of a retried request share; null for a single attempt.
         /// </summary>
-        public RetriedCall? Attempts => attempts;
+        public AttemptGroup? Attempts => attempts;
 
         public TaskCompletionSource<Message?> Reply { get; } = new();
 
@@ -77,7 +77,7 @@ internal sealed class LiveHost : IHost
     public void Reply(NodeId to, long call, Message reply) =>
         Send(to, reply, call == NoCall ? DeliveryKind.Message : DeliveryKind.Reply, call);
 
-    public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null)
+    public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, AttemptGroup? attempts = null)
     {
         if (attempts?.TakeLateReply() is { } lateReply) return Task.FromResult<Message?>(lateReply);
 
@@ -142,7 +142,7 @@ internal sealed class LiveHost : IHost
     }
 
     /// <summary>All attempts of a call share one number, so a late reply still counts.</summary>
-    private long AssignCallNumber(RetriedCall? attempts)
+    private long AssignCallNumber(AttemptGroup? attempts)
     {
         if (attempts is { Number: > 0 }) return attempts.Number;
 

@@ -38,7 +38,7 @@ public interface IHost
     /// clock. With <paramref name="attempts"/> a reply to an earlier attempt counts, too. A timeout
     /// of <see cref="TimeSpan.MaxValue"/> never ends.
     /// </summary>
-    Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null);
+    Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, AttemptGroup? attempts = null);
 
     /// <summary>
     /// Answers the request numbered <paramref name="call"/> of <paramref name="to"/>; 0 sends a

@@ -85,7 +85,7 @@ public abstract class Process
     /// counts. Without it, a reply that comes after the timeout is lost.
     /// </param>
     protected async Task<TReply?> Call<TReply>(
-        NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null)
+        NodeId to, Message request, TimeSpan timeout, AttemptGroup? attempts = null)
         where TReply : Message
     {
         var reply = await Host.Call(to, request, timeout, attempts);
@@ -130,7 +130,7 @@ public abstract class Process
 
         async Task CollectReply(NodeId node)
         {
-            var attempts = new RetriedCall { Quorum = completion.Task };
+            var attempts = new AttemptGroup { Quorum = completion.Task };
             Message? reply = null;
             while (reply is null)
             {
@@ -151,7 +151,7 @@ public abstract class Process
     protected async Task<TReply> CallWithRetry<TReply>(
         NodeId to, Message request, TimeSpan every) where TReply : Message
     {
-        var attempts = new RetriedCall(answer => answer is TReply);
+        var attempts = new AttemptGroup(answer => answer is TReply);
         while (true)
         {
             var reply = await Call<TReply>(to, request, every, attempts);

@@ -103,7 +103,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         Send(to, reply, kind, call, isAnswer: true);
     }
 
-    public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null)
+    public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, AttemptGroup? attempts = null)
     {
         // Code that has left the run gets a task that never completes.
         if (HasEscaped) return new TaskCompletionSource<Message?>().Task;

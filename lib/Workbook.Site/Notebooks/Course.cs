@@ -29,8 +29,10 @@ internal sealed record ListedPart(string Title, string Description, IReadOnlyLis
 /// repository, or <c>course/</c> and its path in an instructor's folder.
 /// </remarks>
 /// <param name="Root">An instructor's folder, or the workbook's repository.</param>
-/// <param name="Home">The workbook's repository, or the installed tool's copy of it.</param>
-internal sealed record Course(string Root, string Home)
+/// <param name="WorkbookRoot">
+/// The workbook's repository, or the installed tool's copy of it.
+/// </param>
+internal sealed record Course(string Root, string WorkbookRoot)
 {
     /// <summary>The first step of the public paths of an instructor's files.</summary>
     public const string InstructorFolder = "course";
@@ -38,7 +40,7 @@ internal sealed record Course(string Root, string Home)
     /// <summary>The names of the pages that the site makes itself.</summary>
     public IReadOnlyList<string> TakenNames { get; init; } = [];
 
-    public CourseCover Cover { get; init; } = new(Path.GetFileName(Root)) { IsWorkbook = Root == Home };
+    public CourseCover Cover { get; init; } = new(Path.GetFileName(Root)) { IsWorkbook = Root == WorkbookRoot };
 
     /// <summary>The site's public address; null if it is unknown.</summary>
     public string? Address { get; init; }
@@ -63,16 +65,16 @@ internal sealed record Course(string Root, string Home)
     public IEnumerable<ListedPage> Pages => Parts.SelectMany(part => part.Pages);
 
     /// <summary>Whether the course is the one in the workbook's repository.</summary>
-    public bool IsWorkbook => Root == Home;
+    public bool IsWorkbook => Root == WorkbookRoot;
 
     /// <summary>The folder of <c>course.yml</c>.</summary>
-    public string Folder => IsWorkbook ? Lectures : Root;
+    public string CourseFileFolder => IsWorkbook ? Lectures : Root;
 
     /// <summary>The folder of the workbook's own lectures.</summary>
-    public string Lectures => Path.Combine(Home, "notebooks");
+    public string Lectures => Path.Combine(WorkbookRoot, "notebooks");
 
     /// <summary>The folder of the guides, which can be pages of the workbook's course.</summary>
-    public string Guides => Path.Combine(Home, "data", "guides");
+    public string Guides => Path.Combine(WorkbookRoot, "data", "guides");
 
     /// <summary>Changes with every setting that a page can show.</summary>
     public string Version
@@ -93,7 +95,7 @@ internal sealed record Course(string Root, string Home)
     {
         if (IsLecture(file)) return GetRelativePath(Lectures, file);
         if (IsGuide(file)) return GetRelativePath(Guides, file);
-        return GetRelativePath(Folder, file);
+        return GetRelativePath(CourseFileFolder, file);
     }
 
     /// <summary>
@@ -110,7 +112,7 @@ internal sealed record Course(string Root, string Home)
     /// <summary>The public path of a page's file.</summary>
     public string PublicPathOf(string file)
     {
-        if (IsGuide(file)) return GetRelativePath(Home, file);
+        if (IsGuide(file)) return GetRelativePath(WorkbookRoot, file);
         var topFolder = IsWorkbook || IsLecture(file) ? "notebooks" : InstructorFolder;
         return $"{topFolder}/{LabelOf(file)}";
     }
@@ -120,7 +122,7 @@ internal sealed record Course(string Root, string Home)
     {
         const string prefix = $"{InstructorFolder}/";
         var isInstructorFile = !IsWorkbook && path.StartsWith(prefix, StringComparison.Ordinal);
-        return isInstructorFile ? (Root, path[prefix.Length..]) : (Home, path);
+        return isInstructorFile ? (Root, path[prefix.Length..]) : (WorkbookRoot, path);
     }
 
     public string FullPathOf(string path)

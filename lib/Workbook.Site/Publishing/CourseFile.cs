@@ -48,7 +48,7 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
 
     private YamlNode? LoadYaml()
     {
-        var file = new FileInfo(Path.Combine(course.Folder, Name));
+        var file = new FileInfo(Path.Combine(course.CourseFileFolder, Name));
         if (file is not { Exists: true, Length: > 0 }) return null;
         if (file.Length > MaxBytes) throw new SiteException($"{Name} has more than 1 MiB; list only the pages there.");
 

@@ -29,7 +29,7 @@ internal static partial class CourseFolder
     public static Course Read(RenderOptions options)
     {
         var course = options.EmptyCourse with { TakenNames = [.. CoursePage.Reserved.Keys] };
-        var files = ListPaths(course.Folder)
+        var files = ListPaths(course.CourseFileFolder)
             .OrderBy(file => SortKeyOf(course.LabelOf(file)), StringComparer.OrdinalIgnoreCase)
             .ToList();
         var ownPages = files.FindAll(IsPage);
@@ -64,7 +64,8 @@ internal static partial class CourseFolder
         if (listedFiles.Count == 0)
         {
             var headline =
-                $"There are no notebooks in {course.Folder}; put .ipynb or .md files there, or try `workbook new`.";
+                $"There are no notebooks in {course.CourseFileFolder}; put .ipynb or .md files there, "
+                + "or try `workbook new`.";
             var sentences = sentencesByIsBoilerplate.SelectMany(group => group).Prepend(headline);
             throw new SiteException(string.Join('\n', sentences));
         }

@@ -16,7 +16,7 @@ internal sealed record CourseTexts(
     Course Course, CourseText FirstPageText, CourseText Mistakes, CourseText Threads, Glossary? Glossary)
 {
     /// <summary>The first page's pictures, by their file names without extension.</summary>
-    public IReadOnlyDictionary<string, Thumbnail> Pictures { get; } = ReadPictures(Course.Home)
+    public IReadOnlyDictionary<string, Thumbnail> Pictures { get; } = ReadPictures(Course.WorkbookRoot)
         .Where(picture => !IsInstructorsPage(Course, picture.Key))
         .ToDictionary();
 
@@ -34,7 +34,7 @@ internal sealed record CourseTexts(
         var workbookLectures = lectures.Where(card => !IsInstructorsPage(Course, card.Name));
         return CourseLink.Of(FirstPageText, heading, workbookLectures, Course, CanPublish);
 
-        bool CanPublish(string file) => SiteLinks.FindPublishProblem(Course.Home, file) is null;
+        bool CanPublish(string file) => SiteLinks.FindPublishProblem(Course.WorkbookRoot, file) is null;
     }
 
     /// <summary>
@@ -43,14 +43,14 @@ internal sealed record CourseTexts(
     /// </summary>
     public static CourseTexts Read(Course course)
     {
-        var threads = ReadText(course.Home, "data/course/threads.md");
+        var threads = ReadText(course.WorkbookRoot, "data/course/threads.md");
         var cards = course.Pages.Where(page => File.Exists(Path.Combine(course.Lectures, $"{page.Name}.ipynb")))
             .Where(page => course.IsFromWorkbook(page.File))
             .Select(page => LectureReader.CreatePlaceholderCard(page.Name)).ToList();
         if (course.LeftOut.Count > 0) threads = threads with { Parts = [.. RestrictThreads(threads, cards)] };
 
-        var firstPage = ReadText(course.Home, "data/course/first-page.md");
-        var mistakes = ReadText(course.Home, "data/course/mistakes.md");
+        var firstPage = ReadText(course.WorkbookRoot, "data/course/first-page.md");
+        var mistakes = ReadText(course.WorkbookRoot, "data/course/mistakes.md");
         var hasGlossary = cards.Count > 0 && File.Exists(course.FullPathOf(Glossary.File));
         return new(course, firstPage, mistakes, threads, hasGlossary ? ReadGlossary(course) : null);
     }
@@ -79,7 +79,7 @@ internal sealed record CourseTexts(
 
     private static Glossary ReadGlossary(Course course)
     {
-        var glossary = Glossary.Of(ReadText(course.Home, Glossary.File));
+        var glossary = Glossary.Of(ReadText(course.WorkbookRoot, Glossary.File));
         return course.IsWorkbook ? glossary : glossary.WithoutLectureSources();
     }
 

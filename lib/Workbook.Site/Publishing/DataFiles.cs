@@ -10,7 +10,7 @@ internal static class DataFiles
 {
     /// <summary>None for the workbook itself, which keeps its data in <c>data/</c>.</summary>
     public static IEnumerable<string> Find(Course course) => ListFiles(course)
-        .Where(file => !CourseFolder.IsPage(file) && file != Path.Combine(course.Folder, CourseFile.Name));
+        .Where(file => !CourseFolder.IsPage(file) && file != Path.Combine(course.CourseFileFolder, CourseFile.Name));
 
     /// <summary>The Markdown files. They are data only if <see cref="ReadsMarkdown"/>.</summary>
     public static IEnumerable<string> FindMarkdown(Course course) =>
@@ -28,7 +28,7 @@ internal static class DataFiles
 
     private static IEnumerable<string> ListFiles(Course course) => course.IsWorkbook
         ? []
-        : ListFiles(course.Folder, visited: []).Order(StringComparer.Ordinal);
+        : ListFiles(course.CourseFileFolder, visited: []).Order(StringComparer.Ordinal);
 
     private static IEnumerable<string> ListFiles(string folder, HashSet<string> visited)
     {

@@ -165,7 +165,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         var withCopies = KeyLineRuns.AddCopies(notebook);
         var limits = options.Limits with { WithPlainText = true };
         var run = paths.Hide(await runNotebook(withCopies, limits, progress, cancellationToken));
-        return new Recordings(course.Home).FillIn(notebook, KeyLineRuns.MergeCopies(withCopies, run));
+        return new Recordings(course.WorkbookRoot).FillIn(notebook, KeyLineRuns.MergeCopies(withCopies, run));
     }
 
     private (string Kind, Func<NotebookRun> Read)? FindRun(string runKey)

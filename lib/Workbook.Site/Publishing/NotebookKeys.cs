@@ -63,14 +63,14 @@ internal sealed partial class NotebookKeys(Course course)
         if (code.Length == 0) return TextHash.Of(string.Join('\n', parts));
 
         var isLecture = folder == course.Lectures;
-        var dataFolder = Path.Combine(isLecture ? course.Home : course.Root, "data");
+        var dataFolder = Path.Combine(isLecture ? course.WorkbookRoot : course.Root, "data");
         parts.Add(HashOnce($"unnamed {dataFolder}", () => HashOfFolder(dataFolder, isNamedByCell: false)));
         if (!isLecture) parts.Add(HashOnce("data files", () => HashFiles(DataFiles.Find(course))));
         if (!isLecture && DataFiles.ReadsMarkdown(content))
             parts.Add(HashOnce("Markdown files", () => HashFiles(DataFiles.FindMarkdown(course))));
         // An instructor's notebook names the library without its path.
         if (!course.IsWorkbook || code.Contains($"\"{LibraryFiles.Workbook}.dll", StringComparison.Ordinal))
-            parts.Add(HashOf(LibraryFiles.PathIn(course.Home)));
+            parts.Add(HashOf(LibraryFiles.PathIn(course.WorkbookRoot)));
 
         var paths = AddLoadedFiles([.. FindNamedPaths(code, folder)]);
         parts.AddRange(paths.Select(path => path + " " + HashOf(path)));
@@ -130,7 +130,7 @@ internal sealed partial class NotebookKeys(Course course)
     }
 
     private bool IsForPages(FileSystemInfo entry) => entry.Name == "README.md"
-        || PageOnlyEntries.Contains(Path.GetRelativePath(Path.Combine(course.Home, "data"), entry.FullName));
+        || PageOnlyEntries.Contains(Path.GetRelativePath(Path.Combine(course.WorkbookRoot, "data"), entry.FullName));
 
     private bool IsInCourse(string path) =>
         (path + Path.DirectorySeparatorChar)

@@ -12,8 +12,8 @@ namespace Workbook.Site.Publishing;
 /// <param name="glossary">The terms that a notebook's text links to; null for none.</param>
 internal sealed class PageLayout(Course course, Glossary? glossary)
 {
-    private readonly SourceLinks _links = new(course.Home);
-    private readonly SourceReader _sources = new(course.Home);
+    private readonly SourceLinks _links = new(course.WorkbookRoot);
+    private readonly SourceReader _sources = new(course.WorkbookRoot);
     private readonly Lazy<GlossaryWords?> _words = new(() => glossary is null ? null : new(glossary));
 
     public Course Course { get; } = course;
@@ -65,7 +65,7 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
             if (NotebookFile.IsMarkdown(path))
                 return GuideReader.Read(path, code, ListLectureNames(site), Course, linkedTexts);
 
-            var isWorkbookCode = Path.GetExtension(path) == ".cs" && Course.Locate(path).Folder == Course.Home;
+            var isWorkbookCode = Path.GetExtension(path) == ".cs" && Course.Locate(path).Folder == Course.WorkbookRoot;
             return isWorkbookCode ? _sources.Read(path, code) : SourcePage.FromPlainText(path, code);
         }
     }

@@ -25,10 +25,10 @@ public sealed class SiteRenderer
         _course = CourseFolder.Read(options);
         var address = options.Address;
         if (address.Url is null && _course.Address is not null) address = SiteAddress.Parse(_course.Address);
-        _options = options with { Root = _course.Root, Home = _course.Home, Address = address };
+        _options = options with { Root = _course.Root, Home = _course.WorkbookRoot, Address = address };
 
         var courseState = Path.Combine(_course.Root, ".workbook");
-        var workbookState = Path.Combine(_course.Home, ".workbook");
+        var workbookState = Path.Combine(_course.WorkbookRoot, ".workbook");
         _cache = new ContentCache(Path.Combine(courseState, "cache"), options.IgnoresCache);
         _source = new LectureSource(_options, _course, _cache, run ?? NotebookRunner.RunAsync);
         _durations = new RunDurations(new ContentCache(Path.Combine(courseState, "cache"), ignoresOldEntries: false));
@@ -37,7 +37,8 @@ public sealed class SiteRenderer
         {
             RetryAfter = options.RetriesFailures ? TimeSpan.Zero : TimeSpan.FromHours(1),
         };
-        _program = new BrowserProgram(_course.Home, Path.Combine(workbookState, "browser"), options.RetriesFailures);
+        _program =
+            new BrowserProgram(_course.WorkbookRoot, Path.Combine(workbookState, "browser"), options.RetriesFailures);
     }
 
     /// <summary>A course of Markdown alone needs no browser program.</summary>

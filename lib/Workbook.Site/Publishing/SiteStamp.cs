@@ -18,7 +18,7 @@ internal sealed class SiteStamp(Course course, string site, SiteAddress address,
     /// <summary>Taken before the render, so a file that changes during it counts as new.</summary>
     private readonly string _repositoryHash =
         HashFileStamps(course.Root, excludedFolder: site)
-        + (course.IsWorkbook ? "" : HashFileStamps(course.Home, excludedFolder: site));
+        + (course.IsWorkbook ? "" : HashFileStamps(course.WorkbookRoot, excludedFolder: site));
 
     /// <summary>The files that the site's pages link to; null unless the site is current.</summary>
     public IReadOnlyList<string>? ReadLinkedFilesIfCurrent(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts)

@@ -95,10 +95,10 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
 
     private List<string> ListWatchedFiles()
     {
-        var files = CourseFolder.ListPaths(course.Folder)
+        var files = CourseFolder.ListPaths(course.CourseFileFolder)
             .Where(file => CourseFolder.IsPage(file) || Path.GetExtension(file) is ".csx")
             .ToList();
-        files.Add(Path.Combine(course.Folder, CourseFile.Name));
+        files.Add(Path.Combine(course.CourseFileFolder, CourseFile.Name));
         if (!course.IsWorkbook) return files;
 
         files.AddRange(CourseFolder.ListPaths(Path.Combine(course.Root, "data")));

@@ -24,18 +24,18 @@ public sealed record Challenge(string Goal, Func<bool> IsMet)
     /// The script from which the reader starts, where the solution is a change of the inputs. By
     /// default, the reader starts from the solution's inputs and its moves before the first cue.
     /// </summary>
-    public string? Start { get; init; }
+    public string? StartingScript { get; init; }
 
     /// <summary>
     /// For a goal that needs a rule off. If the reader tries with the rule on, this recognizes the
     /// record at which the rule prevents the goal, and says how. It returns null for all others.
     /// </summary>
-    public Func<TraceRecord, string?>? Stopped { get; init; }
+    public Func<TraceRecord, string?>? HowRulePrevents { get; init; }
 
     /// <summary>
     /// For a goal that needs good timing: says why the chance has passed, and is null while it is
     /// open or still to come. The stage asks after every event. Each time that a sentence appears,
     /// the stage says “Too late”, and offers to take back the reader's last move.
     /// </summary>
-    public Func<string?>? Missed { get; init; }
+    public Func<string?>? WhyTooLate { get; init; }
 }

@@ -55,7 +55,7 @@ internal sealed class RandomVisit
     private void MakeRandomClicks(Rng random)
     {
         // Each visitor uses only some of the faults and buttons, at rates of its own.
-        FaultPicker[] allPickers = Stage.OnlyDelays
+        FaultPicker[] allPickers = Stage.AllowsOnlyDelays
             ? [PickHeldMessage]
             : [PickCrash, PickIsolation, PickLinkCut, PickHeldMessage, PickLostMessage];
         FaultPicker[] faultPickers = [.. allPickers.Where(_ => random.Chance(0.6))];
@@ -200,16 +200,16 @@ internal sealed class RandomVisit
             return new("no process throws", $"{failure.Node} threw {failure.InnerException}");
 
         // With a rule off, the system may break any property.
-        if (Stage.Without != "") return null;
+        if (Stage.DisabledRule != "") return null;
         if (Run.Death is { } death && Stage.BootedCluster.UnrecoverableReason is null)
             return new("a dead system stays dead", $"The stage said “{death.Why}”, and then the system recovered.");
-        if (Stage.Broken is null && Run.Death is null)
+        if (Stage.Violation is null && Run.Death is null)
         {
             if (!isAnswered)
                 return new(
                     Property.Answered,
                     $"{Simulation.DescribeUnanswered()}, and nobody had one for {MaxWaitSeconds} s.");
-            Stage.Broken ??= StageRun.ViolationOf(HardScenario.End(Stage.BootedCluster));
+            Stage.Violation ??= StageRun.ViolationOf(HardScenario.End(Stage.BootedCluster));
         }
 
         // All rules are on, so no challenge that needs a rule off may have been met.
@@ -219,19 +219,19 @@ internal sealed class RandomVisit
 
         // If a challenge was met just as the property broke, the stage means to show this weakness.
         var isKnownWeakness = Run.BrokenAt is { } brokenAt && Run.MetChallenges.ContainsValue(brokenAt);
-        return isKnownWeakness ? null : Stage.Broken;
+        return isKnownWeakness ? null : Stage.Violation;
     }
 
     /// <summary>
     /// Only a challenge that needs a rule off explains how that rule prevents it.
     /// </summary>
-    private static bool NeedsRuleOff(Challenge challenge) => challenge.Stopped is not null;
+    private static bool NeedsRuleOff(Challenge challenge) => challenge.HowRulePrevents is not null;
 
     /// <summary>Waits for as long as answers keep coming; true if all have come.</summary>
     private bool WaitForAnswers()
     {
         var secondsWithoutAnswer = 0;
-        while (secondsWithoutAnswer < MaxWaitSeconds && Run.OpenRequests.Count > 0 && Stage.Broken is null)
+        while (secondsWithoutAnswer < MaxWaitSeconds && Run.OpenRequests.Count > 0 && Stage.Violation is null)
         {
             var openBefore = Run.OpenRequests.Count;
             Run.PlayTo(Run.Now + Stage.Pace);

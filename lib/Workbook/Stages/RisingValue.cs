@@ -67,6 +67,6 @@ internal sealed class RisingValue
     /// <summary>
     /// If the latest get was stale, replaces the checker's message with a plainer one.
     /// </summary>
-    public Violation? Reword(Violation? verdict) =>
+    public Violation? RewordStaleRead(Violation? verdict) =>
         verdict is null || _staleReadMessage is null ? verdict : verdict with { Message = _staleReadMessage };
 }

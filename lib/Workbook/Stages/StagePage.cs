@@ -32,7 +32,7 @@ internal sealed class StagePage
         if (_scenarios.Count > 0) return;
 
         _lines.AddRange(FirstRun.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}"));
-        if (FirstRun.Stage.Broken is { } broken) _lines.Add($"{Words.Time(FirstRun.Now)}: {broken.Message}");
+        if (FirstRun.Stage.Violation is { } broken) _lines.Add($"{Words.Time(FirstRun.Now)}: {broken.Message}");
     }
 
     public IReadOnlyList<StageRecording> Recordings { get; }
@@ -58,7 +58,7 @@ internal sealed class StagePage
         ("invitation", FirstRun.Stage.FreePlayPrompt),
         ("pace", FirstRun.Stage.Pace),
         ("playsAfterMove", FirstRun.Stage.PlaysAfterMove),
-        ("onlyDelays", FirstRun.Stage.OnlyDelays),
+        ("onlyDelays", FirstRun.Stage.AllowsOnlyDelays),
         ("showsScore", _showsScore),
         ("people", _people.Names),
         ("rules", FirstRun.Stage.Rules.Select(WriteRule)),
@@ -75,7 +75,7 @@ internal sealed class StagePage
     private static StageJson WriteChallenge(Challenge challenge)
     {
         var solution = WriteScript(StageScript.Read(challenge.Solution));
-        var start = challenge.Start is null ? null : WriteScript(StageScript.Read(challenge.Start));
+        var start = challenge.StartingScript is null ? null : WriteScript(StageScript.Read(challenge.StartingScript));
         return StageJson.Of((challenge.Goal, challenge.Hint, challenge.Lesson, solution, start));
     }
 
@@ -113,7 +113,7 @@ internal sealed class StagePage
     {
         var text = stage.Script ?? stage.OpeningScript;
         var end = new StageRun(stage.GetType(), StageScript.Read(text)).End;
-        return new(caption, new GuidedStep(Headline: "", caption) { Script = text, Until = end, Seconds = 10 });
+        return new(caption, new GuidedStep(Headline: "", caption) { Script = text, Until = end, MaxSeconds = 10 });
     }
 
     public static StageJson WriteScript(StageScript script) => StageJson.Object(
@@ -136,7 +136,7 @@ internal sealed class StagePage
             var guess = step.Guess is null ? null : StageJson.Object(StageJson.PropertiesOf(step.Guess));
             steps.Add(StageJson.Object(
                 ("headline", step.Headline), ("text", step.Text), ("button", step.Button), ("run", scripts.Count - 1),
-                ("since", since), ("until", step.Until), ("seconds", step.Seconds),
+                ("since", since), ("until", step.Until), ("seconds", step.MaxSeconds),
                 ("showsControls", step.ShowsControls), ("move", step.Move),
                 ("guess", guess)));
         }

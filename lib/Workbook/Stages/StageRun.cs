@@ -39,7 +39,7 @@ internal sealed class StageRun
         Stage = (SystemStage)Activator.CreateInstance(stage)!;
         Script = script;
         if (script.DisabledRule != "") RequireKnown(script.DisabledRule, Stage.Rules.Select(rule => rule.Name), "rule");
-        Stage.Without = script.DisabledRule;
+        Stage.DisabledRule = script.DisabledRule;
         Stage.Inputs = script.Inputs;
 
         var needsTraceLimit = schedule is null || schedule.Trace == TraceLimit.Off;
@@ -112,7 +112,7 @@ internal sealed class StageRun
     public TimeSpan End => Script.Until ?? (Script.LastMoveTime + SecondsAfterLastMove * Stage.Pace);
 
     /// <summary>Whether the run can't go on: a property is broken, or it is too long.</summary>
-    public bool IsOver => Stage.Broken is not null || Run.Events >= _eventLimit;
+    public bool IsOver => Stage.Violation is not null || Run.Events >= _eventLimit;
 
     private Simulation Run => Stage.Run;
 
@@ -138,7 +138,7 @@ internal sealed class StageRun
         }
         catch (SimulationException failure)
         {
-            Stage.Broken ??= ViolationOf(ScenarioRun.Of(failure, _startTime));
+            Stage.Violation ??= ViolationOf(ScenarioRun.Of(failure, _startTime));
             OnEvent();
         }
     }
@@ -152,15 +152,15 @@ internal sealed class StageRun
     /// </summary>
     public ScenarioRun ToScenario() => Stage.BootedCluster.Verdict() with
     {
-        Message = Stage.Broken?.Message,
-        Property = Stage.Broken?.Property.Name,
-        Violation = Stage.Broken,
+        Message = Stage.Violation?.Message,
+        Property = Stage.Violation?.Property.Name,
+        Violation = Stage.Violation,
         IsSafety = false,
     };
 
     private void OnEvent()
     {
-        if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(ScenarioRun.Of(failure, _startTime));
+        if (Run.Failure is { } failure) Stage.Violation ??= ViolationOf(ScenarioRun.Of(failure, _startTime));
         foreach (var record in Run.Trace.Since(_recordsRead)) ExplainRecord(record);
 
         var hasEffect = Run.Trace.Total > _recordsRead;
@@ -170,7 +170,7 @@ internal sealed class StageRun
         _currentMove = null;
 
         UpdateRequests();
-        if (Stage.Broken is not null) BrokenAt ??= Now;
+        if (Stage.Violation is not null) BrokenAt ??= Now;
         if (Death is null && Stage.BootedCluster.UnrecoverableReason is { } why)
         {
             Death = (Now, why);
@@ -188,7 +188,7 @@ internal sealed class StageRun
         {
             if (Challenges[index].IsMet()) MetChallenges.TryAdd(index, Now);
             var isDecided = MetChallenges.ContainsKey(index) || PreventedChallenges.ContainsKey(index);
-            var whyMissed = isDecided ? null : Challenges[index].Missed?.Invoke();
+            var whyMissed = isDecided ? null : Challenges[index].WhyTooLate?.Invoke();
             if (whyMissed is null)
             {
                 _missedChallenges.Remove(index);
@@ -205,7 +205,8 @@ internal sealed class StageRun
         if (Stage.Explain(record) is { } sentence) Stage.Sentences.Add(sentence);
         for (var index = 0; index < Challenges.Count; index++)
         {
-            if (Challenges[index].Stopped?.Invoke(record) is { } how) PreventedChallenges.TryAdd(index, (Now, how));
+            if (Challenges[index].HowRulePrevents?.Invoke(record) is { } how)
+                PreventedChallenges.TryAdd(index, (Now, how));
         }
     }
 
@@ -227,7 +228,7 @@ internal sealed class StageRun
             var isExplained = Stage.Sentences.Count > 0 || Lines[^1].At == Now;
             if (!isExplained)
                 Stage.Sentences.Add($"{NameMachine(client)} gets its answer to “{name}”: {answer.TrimEnd('.')}.");
-            Stage.Broken ??= Stage.Judge();
+            Stage.Violation ??= Stage.Judge();
         }
     }
 
@@ -289,7 +290,7 @@ internal sealed class StageRun
 
     private void ValidateMove(PlannedFault move)
     {
-        if (Stage.OnlyDelays && move is CrashFault or LinkFault or LostMessageFault)
+        if (Stage.AllowsOnlyDelays && move is CrashFault or LinkFault or LostMessageFault)
             throw new FormatException($"This stage only delays messages: leave out “{FaultText.Describe(move)}”.");
         NodeId[] machines = move switch
         {

@@ -55,7 +55,7 @@ public sealed record GuidedStep(string Headline, string Text)
     public TimeSpan? Since { get; init; }
 
     /// <summary>The most seconds that the step takes. A longer one plays faster.</summary>
-    public double Seconds { get; init; } = 5;
+    public double MaxSeconds { get; init; } = 5;
 
     /// <summary>Shows the stage's own controls already, and not only in free play.</summary>
     public bool ShowsControls { get; init; }

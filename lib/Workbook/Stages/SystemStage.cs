@@ -81,7 +81,7 @@ public abstract class SystemStage : IDisplay
     /// Groups of machines that are all wired to each other from the start: <c>s1 s2 s3, c1 s1</c>.
     /// Other links appear when a message uses them.
     /// </summary>
-    protected internal virtual string Links => "";
+    protected internal virtual string LinkedGroups => "";
 
     /// <summary>
     /// The virtual time that passes in one real second, while no labeled message is under way. The
@@ -98,7 +98,7 @@ public abstract class SystemStage : IDisplay
     /// <summary>
     /// Lets the reader hold messages, but not crash a machine, cut a link or lose a message.
     /// </summary>
-    protected internal virtual bool OnlyDelays => false;
+    protected internal virtual bool AllowsOnlyDelays => false;
 
     /// <summary>Why a link stays cut after the reader has healed it.</summary>
     internal virtual string WhyPartitioned => "The network is still split";
@@ -122,10 +122,10 @@ public abstract class SystemStage : IDisplay
     protected internal abstract IEnumerable<(string Name, string Prevents)> Rules { get; }
 
     /// <summary>The property that this run has broken, or null. Setting it ends the run.</summary>
-    protected internal Violation? Broken { get; set; }
+    protected internal Violation? Violation { get; set; }
 
     /// <summary>The name of the rule that is off in this run; empty when all are on.</summary>
-    protected internal string Without { get; internal set; } = "";
+    protected internal string DisabledRule { get; internal set; } = "";
 
     /// <summary>The run on this stage, once the system has booted.</summary>
     protected internal Simulation Run => BootedCluster.Run;
@@ -250,14 +250,14 @@ public abstract class SystemStage : IDisplay
     protected void Say(string sentence) => Sentences.Add(sentence);
 
     /// <summary>Returns a sentence the first time in a run, and null after that.</summary>
-    protected string? Once(string? sentence) =>
-        sentence is not null && IsFirst(sentence, detail: null) ? sentence : null;
+    protected string? OnlyFirstTime(string? sentence) =>
+        sentence is not null && IsFirstMention(sentence, detail: null) ? sentence : null;
 
     /// <summary>True only the first time that a topic comes up with this detail.</summary>
-    private protected bool IsFirst(string topic, object? detail) => _seenTopics.Add((topic, detail));
+    private protected bool IsFirstMention(string topic, object? detail) => _seenTopics.Add((topic, detail));
 
     /// <summary>Whether a property has broken while this rule is off.</summary>
-    private protected bool BreaksWithout(string rule) => Without == rule && Broken is not null;
+    private protected bool BreaksWithout(string rule) => DisabledRule == rule && Violation is not null;
 
     /// <summary>
     /// A button that runs an action at once. The stage says the sentence that the action returns.
@@ -300,5 +300,5 @@ public abstract class SystemStage<TCluster, TRules>(RuleTable<TRules> table) : S
     internal override string NameInAtlas(string rule) => $"{((IRuleTable)table).System}: {rule}";
 
     internal sealed override ICluster Boot(Schedule schedule) =>
-        Boot(schedule, RuleTable<TRules>.SwitchOffRule(Without) ?? new TRules());
+        Boot(schedule, RuleTable<TRules>.SwitchOffRule(DisabledRule) ?? new TRules());
 }

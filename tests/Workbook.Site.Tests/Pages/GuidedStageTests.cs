@@ -251,7 +251,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
                 {
                     Button = "Crash s1", Move = "crash s1", Script = "2ms crash s1", Until = 3.Milliseconds(),
                     Guess = new("Who follows s1?", ["s2", "Nobody", "Both of the other two"], "Nobody"),
-                    Seconds = 0.2,
+                    MaxSeconds = 0.2,
                 },
                 new("Again.", "Now the timeouts are random.") { Button = "Try a rule", Script = "seed 1" }),
         ];

@@ -27,10 +27,10 @@ public sealed class MainPathTests(SiteInBrowser browser, MainPathTests.FoldedLec
         [
             TextBlock, TextBlock, TextBlock { Level: 3 },
             DeeperBlock
-            {
-                ContentSummary: "1 exercise",
-                Blocks: [TextBlock { Html: "<p>Count.</p>\n" }, CodeCellBlock],
-            },
+        {
+            ContentSummary: "1 exercise",
+            Blocks: [TextBlock { Html: "<p>Count.</p>\n" }, CodeCellBlock],
+        },
             DeeperBlock { Heading: "<h2 id=\"more\">More</h2>\n", Blocks: [TextBlock { Level: 3 }] },
         ]);
         Assert.Equal(6, page.Contents.Count);

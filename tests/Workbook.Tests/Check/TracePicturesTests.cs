@@ -45,7 +45,7 @@ public sealed class TracePicturesTests
     public void A_system_says_which_event_is_to_blame()
     {
         var run = Raft.Figure8Tests.Play(rule: false);
-        run.Run.View = run.Run.View with { IsFatal = record => record.Kind == TraceKind.Fault };
+        run.Run.View = run.Run.View with { CanShowViolation = record => record.Kind == TraceKind.Fault };
         var last = run.Run.Trace.Records.Last(record => record.Kind == TraceKind.Fault && record.Node.Name is not null);
         var fatal = run.SpaceTime().Marks.Single(mark => mark.Kind == MarkKind.Fatal);
         Assert.Equal((last.Node.Name, last.Time.SinceStart), (fatal.Node, fatal.At));

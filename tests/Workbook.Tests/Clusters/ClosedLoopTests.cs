@@ -52,7 +52,7 @@ public sealed class ClosedLoopTests
         Route[] first = [.. Three.Zip([1, 1, 20])
             .Select(pair => new Route("").To(pair.First, pair.Second.Milliseconds()))];
         var report = Alone(
-            new Route("write").Ask(first, answers: 2).ToAll(["d", "e"], 50.Milliseconds()).Wait(45.Milliseconds()));
+            new Route("write").Ask(first, answers: 2).AskAll(["d", "e"], 50.Milliseconds()).Wait(45.Milliseconds()));
 
         Assert.Equal(100.Milliseconds(), report["write"].Median);
         Assert.Equal(0.2, report.UtilizationOf("c"), 0.01);
@@ -126,7 +126,7 @@ public sealed class ClosedLoopTests
             "takes no time", Assert.Throws<InvalidOperationException>(() => Alone(new Route("nothing"))).Message);
         Assert.Contains(
             "0 to 3",
-            Assert.Throws<ArgumentOutOfRangeException>(() => Read.ToAll(Three, 1.Seconds(), answers: 4)).Message);
+            Assert.Throws<ArgumentOutOfRangeException>(() => Read.AskAll(Three, 1.Seconds(), answers: 4)).Message);
         Assert.Contains("“read”", Assert.Throws<ArgumentException>(() => run["write"]).Message);
         Assert.Contains("s1", Assert.Throws<ArgumentException>(() => run.UtilizationOf("s9")).Message);
         Assert.Throws<ArgumentException>(() => run.Between(1.Seconds(), 2.Hours()));

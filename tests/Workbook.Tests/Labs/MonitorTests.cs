@@ -161,7 +161,8 @@ public sealed class MonitorTests
     private static LabFailure AssertNoBreach(LabTest test)
     {
         var watchdog = new WatchdogHandle();
-        var run = test.Play(new HarnessOptions(0) { IsMonitored = true, GuardMessages = false, Watchdog = watchdog });
+        var run =
+            test.Play(new HarnessOptions(0) { ExplainsFailure = true, GuardMessages = false, Watchdog = watchdog });
         string[] kinds = ["No leader", "No agreement", "Needless election", "No answer", "Wrong output"];
         var failures = kinds.Select(kind => watchdog.Harness!.Monitor!.Explain(new(kind, "", false))).ToList();
 

@@ -18,7 +18,7 @@ public sealed class PeerStageTests
         var stage = new Correct { Script = $"seed 1 until 4s; {Entry}; 1500ms crash s1; 2000ms restart s1" };
         var run = stage.Record().Run;
 
-        Assert.Null(run.Stage.Broken);
+        Assert.Null(run.Stage.Violation);
         Assert.Equal(2, run.Lines.Count(line => line.Text.Contains("refuses the command", StringComparison.Ordinal)));
         Assert.Equal(2, run.Lines.Count(line => line.Text.Contains("s1 applies A", StringComparison.Ordinal)));
         Assert.Contains("term 1", stage.ToMimeBundle().Html);
@@ -32,7 +32,7 @@ public sealed class PeerStageTests
     [InlineData("1ms s1 add entry; 2ms s2 add entry", "s2 applied “B” at index 1, where s1 applied “A”")]
     [InlineData("1ms s3 add entry", "s3 has no log")]
     public void A_mistake_ends_the_run_with_a_sentence(string moves, string sentence) =>
-        Assert.Contains(sentence, new Wrong { Script = $"seed 1; {moves}" }.Record().Run.Stage.Broken!.Message);
+        Assert.Contains(sentence, new Wrong { Script = $"seed 1; {moves}" }.Record().Run.Stage.Violation!.Message);
 
     [Fact]
     public void The_run_on_the_stage_has_a_replay_with_the_students_fields() => Assert.Contains(

@@ -15,7 +15,7 @@ internal static class RandomPrograms
         var (count, writes) = (random.Pick([2, 3]), 0);
         var appends = verbs.Contains(LitmusVerb.Append) && random.Chance(0.5);
         var test = LitmusTest.Parse(string.Join(" / ", Enumerable.Range(1, count).Select(Program)));
-        var outcomes = test.Steps.Where(step => step.HasResult)
+        var outcomes = test.Steps.Where(step => step.IsGet)
             .Aggregate(1, (product, get) => product * test.ListPossibleValues(get.Key).Count());
         return outcomes is > 1 and <= 100 ? test : ForStore(random, verbs, mixesWrites);
 
@@ -54,7 +54,7 @@ internal static class RandomPrograms
             if (step.IsWrite) step = step with { Value = random.Pick(["0", one, $"{one}+1", $"{one}+{other}"]) };
             if (random.Chance(0.4)) return $"{step}";
             return step.Verb == LitmusVerb.Commit ? $"if {condition} abort; commit"
-                : step.IsWrite || step.HasResult || step.Verb == LitmusVerb.Sync ? $"if {condition} {step}"
+                : step.IsWrite || step.IsGet || step.Verb == LitmusVerb.Sync ? $"if {condition} {step}"
                 : $"{step}";
         }
     }

@@ -70,7 +70,7 @@ public sealed class StoreModelTests
                 var writes = order.TakeWhile(other => other != step).Intersect(test.WritesOf(step.Key)).ToList();
                 var values = writes.ConvertAll(write => write.Value);
                 if (!writes.Exists(write => write.Program == step.Program)) values.Add("0");
-                return [.. from start in outcomes from value in step.HasResult ? values : [""]
+                return [.. from start in outcomes from value in step.IsGet ? values : [""]
                     select (string[])[.. start, value]];
             })).Select(test.DescribeOutcome),
         []);
@@ -131,7 +131,7 @@ public sealed class StoreModelTests
         var known = done.LastOrDefault(other => other.Step.Program == next.Program).Known ?? [];
         if (next.IsWrite)
             return known.Except(versions.TakeWhile(other => other != next)).Any() ? [] : Knowing([.. known, next]);
-        return done.Where(other => next.HasResult && other.Step.IsWrite && other.Step.Key == next.Key)
+        return done.Where(other => next.IsGet && other.Step.IsWrite && other.Step.Key == next.Key)
             .Select(write => write.Known).Prepend([]).SelectMany(news => Knowing([.. known.Union(news)]));
 
         IEnumerable<string> Knowing(LitmusStep[] writes) => WithCauses(
@@ -151,7 +151,7 @@ public sealed class StoreModelTests
         return open.Where(next => !open.Exists(other => test.Precedes(other, next))).SelectMany(next =>
         {
             if (next.IsWrite && !log.Contains(next)) return Lagging(test, [.. log, next], ended, results);
-            if (!next.HasResult) return Lagging(test, log, [.. ended, next], results);
+            if (!next.IsGet) return Lagging(test, log, [.. ended, next], results);
             var writes = log.Where(write => write.Key == next.Key).ToList();
             var least = writes.FindLastIndex(ended.Contains) + 1;
             return Enumerable.Range(least, writes.Count - least + 1).SelectMany(length => Lagging(
@@ -178,7 +178,7 @@ public sealed class StoreModelTests
                 yield return new(step.Program, false, [($"flag{earlier.Index}", "1")]);
             if (step.IsWrite) yield return new(step.Program, true, [(step.Key, step.Value)]);
             var seen = results[step.Index] == "0" ? null : results[step.Index];
-            if (step.HasResult) yield return new(step.Program, false, [(step.Key, seen)]);
+            if (step.IsGet) yield return new(step.Program, false, [(step.Key, seen)]);
             yield return new(step.Program, true, [($"flag{step.Index}", "1")]);
         }
     }

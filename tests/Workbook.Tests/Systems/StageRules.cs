@@ -44,7 +44,7 @@ internal static class StageRules
         if (guesses != 1) yield return $"The first scenario has {guesses} guesses, and needs one.";
         foreach (var (step, script, _) in steps.Take(steps.FindIndex(each => each.Step.Guess is not null)))
         {
-            if (StageRecording.Of(stage, script).Run.Stage is { Broken: not null } or { Score.Holds: false })
+            if (StageRecording.Of(stage, script).Run.Stage is { Violation: not null } or { Score.Holds: false })
                 yield return $"“{step.Headline}” shows the break before the reader has guessed.";
         }
 
@@ -57,7 +57,7 @@ internal static class StageRules
     {
         var challenges = Opening(stage).Run.Challenges;
         if (challenges.Count is not (3 or 4)) yield return "A stage has three or four challenges.";
-        if (New(stage).Rules.Any() && challenges.All(challenge => challenge.Stopped is null))
+        if (New(stage).Rules.Any() && challenges.All(challenge => challenge.HowRulePrevents is null))
             yield return "No challenge needs a rule to be off.";
         foreach (var (place, challenge) in challenges.Index())
         {
@@ -86,7 +86,7 @@ internal static class StageRules
             if (!step.StartsRun && StageScript.Read(step.Script).Moves.Any(move => move.Fault.At <= before))
                 yield return $"{name} has a move at a time that the step before has shown already.";
             if (script.Moves.Any(move => move.Cue != "")) yield return $"{name} has a cue, but its button asks.";
-            if (StageRecording.Of(stage, script).Run is { Stage.Broken: { } broken, Stage.Score.Holds: true })
+            if (StageRecording.Of(stage, script).Run is { Stage.Violation: { } broken, Stage.Score.Holds: true })
                 yield return $"{name}: the scoreboard says “holds”, but the run has ended: {broken.Message}";
             before = step.Until;
         }
@@ -95,7 +95,7 @@ internal static class StageRules
     private static IEnumerable<string> OfChallenge(Type stage, int place, Challenge challenge)
     {
         var solution = StageScript.Read(challenge.Solution);
-        if (challenge.Start is null && solution.Moves.All(move => move.Cue == ""))
+        if (challenge.StartingScript is null && solution.Moves.All(move => move.Cue == ""))
             yield return "Its solution needs a cue, or the challenge needs a start.";
         var solved = StageRecording.Of(stage, solution);
         foreach (var offense in OfAnyScript(solved)) yield return offense;
@@ -104,7 +104,7 @@ internal static class StageRules
             yield return "It is met before the solution's last move.";
         if (solved.Run.MissedChances.Any(missed => missed.Challenge == place))
             yield return "Its own solution is called too late.";
-        var setting = challenge.Start is { } start
+        var setting = challenge.StartingScript is { } start
             ? StageScript.Read(start)
             : solution with { Moves = [.. solution.Moves.TakeWhile(move => move.Cue == "")] };
         setting = setting with { Until = solved.Run.End };

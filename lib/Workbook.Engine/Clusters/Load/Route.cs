@@ -11,7 +11,7 @@ namespace Workbook.Clusters;
 /// // A chain, whose second server answers.
 /// new Route("update").To("s1", 50.Milliseconds()).To("s2", 20.Milliseconds())
 /// // A primary that waits for its backups, and then answers.
-/// new Route("update").To("s1", 50.Milliseconds()).ToAll(["s2", "s3"], 20.Milliseconds())
+/// new Route("update").To("s1", 50.Milliseconds()).AskAll(["s2", "s3"], 20.Milliseconds())
 /// </code></example>
 /// <param name="kind">The kind of request, by which rates and latencies are told apart.</param>
 public sealed class Route(string kind)
@@ -59,13 +59,13 @@ public sealed class Route(string kind)
     /// <param name="answers">
     /// The number of answers to wait for: a quorum, or 0 to go on at once. The default is all.
     /// </param>
-    public Route ToAll(IEnumerable<NodeId> servers, TimeSpan cost, int? answers = null)
+    public Route AskAll(IEnumerable<NodeId> servers, TimeSpan cost, int? answers = null)
     {
         IReadOnlyList<Route> questions = [.. servers.Select(server => new Route(Kind).To(server, cost))];
         return Ask(questions, answers);
     }
 
-    /// <summary>Like <see cref="ToAll"/>, with a separate route for each question.</summary>
+    /// <summary>Like <see cref="AskAll"/>, with a separate route for each question.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There are fewer questions than
     /// answers.</exception>
     public Route Ask(IReadOnlyList<Route> questions, int? answers = null)

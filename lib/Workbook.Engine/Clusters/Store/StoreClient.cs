@@ -38,7 +38,7 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     private HistoryRecorder? _history;
     private Func<StoreClient, Task>? _script;
     private Task _lastRequest = Task.CompletedTask;
-    private RetriedCall _attempts = new();
+    private AttemptGroup _attempts = new();
     private long _sequence;
     private int _valueCount;
     private Instant _requestStart;
@@ -178,7 +178,8 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     private async Task<KeyValueReply> AskUntilAnswered(KeyValueRequest request)
     {
         _requestStart = Now;
-        _attempts = new RetriedCall(answer => answer is KeyValueReply { Err: not (Err.WrongLeader or Err.WrongGroup) });
+        _attempts =
+            new AttemptGroup(answer => answer is KeyValueReply { Err: not (Err.WrongLeader or Err.WrongGroup) });
         while (true)
         {
             Attempts++;

@@ -11,7 +11,7 @@ internal interface IOpenCall
     /// <summary>
     /// The state shared by all attempts of the request; null if it is sent only once.
     /// </summary>
-    RetriedCall? Attempts { get; }
+    AttemptGroup? Attempts { get; }
 
     /// <summary>Whether the call has timed out, so that nobody waits for the reply.</summary>
     bool IsOver { get; }

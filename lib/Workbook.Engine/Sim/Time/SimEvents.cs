@@ -88,7 +88,7 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
 }
 
 /// <summary>A request that waits for its reply. The event is its timeout.</summary>
-internal sealed class PendingCall(SimulatedHost host, long number, NodeId to, RetriedCall? attempts)
+internal sealed class PendingCall(SimulatedHost host, long number, NodeId to, AttemptGroup? attempts)
     : SimEvent, IOpenCall
 {
     public override Node TimedBy => host.Node;
@@ -99,7 +99,7 @@ internal sealed class PendingCall(SimulatedHost host, long number, NodeId to, Re
 
     public NodeId To => to;
 
-    public RetriedCall? Attempts => attempts;
+    public AttemptGroup? Attempts => attempts;
 
     /// <summary>Whether the caller has stopped waiting.</summary>
     public bool IsOver => _reply.Task.IsCompleted;

@@ -67,13 +67,13 @@ public sealed record TraceView
     /// The names of recorded fields, such as <c>log</c>, that are drawn beside a node's line when
     /// they change.
     /// </summary>
-    public IReadOnlyCollection<string> Lifelines { get; init; } = [];
+    public IReadOnlyCollection<string> LaneFields { get; init; } = [];
 
     /// <summary>
     /// Picks the events at which a violation can show. The picture of a failed run draws a ring
     /// around the last such event up to the violation. By default, every event matches.
     /// </summary>
-    public Func<TraceRecord, bool> IsFatal { get; init; } = _ => true;
+    public Func<TraceRecord, bool> CanShowViolation { get; init; } = _ => true;
 
     /// <summary>
     /// Tells an event in a story, without a full stop: <c>s2 votes for s3 in term 1</c>. A message

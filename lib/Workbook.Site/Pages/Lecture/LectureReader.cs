@@ -124,7 +124,7 @@ public static partial class LectureReader
         var search = new SearchRecords(card.Href, card.Title);
         var highlighter = new CodeHighlighter(Path.GetDirectoryName(Path.GetFullPath(notebook.Path))!, symbols)
         {
-            Library = course is null ? null : LibraryFiles.PathIn(course.Home),
+            Library = course is null ? null : LibraryFiles.PathIn(course.WorkbookRoot),
         };
         var file = course?.PublicPathOf(notebook.Path) ?? "notebooks/";
         var links = new PageLinks(lectures.ToHashSet(), course) { Folder = file[..file.LastIndexOf('/')] };

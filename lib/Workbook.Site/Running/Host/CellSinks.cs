@@ -22,7 +22,7 @@ internal sealed class CellSinks
     private TimeSpan _updatesDue;
     private long _lastValueId;
 
-    internal CellSinks(Action<HostReport> send, StartNotebook settings)
+    internal CellSinks(Action<HostReport> send, NotebookSettings settings)
     {
         Send = send;
         Settings = settings;
@@ -33,7 +33,7 @@ internal sealed class CellSinks
 
     internal Action<HostReport> Send { get; }
 
-    internal StartNotebook Settings { get; }
+    internal NotebookSettings Settings { get; }
 
     /// <summary>Makes the sink of a cell that is about to run.</summary>
     internal CellSink Add(RunCell cell, CancellationToken interrupt)

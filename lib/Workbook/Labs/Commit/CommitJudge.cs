@@ -77,7 +77,7 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
         if (answer.Before is null || answer.Result != step.Apply(answer.Before, name))
         {
             var sentence = $"{reply.From}'s answer to “{step}” has Before = {FormatCell(answer.Before)} "
-                + $"and Result = {FormatCell(answer.Result)}. The result must be Step.On(Before, Transaction).";
+                + $"and Result = {FormatCell(answer.Result)}. The result must be Step.Apply(Before, Transaction).";
             var violation = new Violation(Isolation, sentence) { Headline = "A step has a wrong result" };
             ReportViolation("Wrong result", violation, reply.From, [CaptionOf(reply.Request), CaptionOf(reply)], name);
             return;

@@ -14,7 +14,7 @@ internal static class CommitMistakes
         "LockEachRecord" => "a participant that has one lock for all its records" + SeePartA,
         "ChangeCopies" => "a participant whose records change although the transaction has not committed" + SeePartA,
         "ReadOwnWrites" => "a participant that reads the record, and not the transaction's own copy" + SeePartA,
-        "ReportStep" => "a participant whose Result is not Step.On(Before, Transaction)" + SeePartA,
+        "ReportStep" => "a participant whose Result is not Step.Apply(Before, Transaction)" + SeePartA,
         "ApplyCommits" =>
             "a participant that does not copy a committed transaction's changes to its records" + SeePartA,
         "UnlockAtEnd" => "a participant that keeps a transaction's locks after it has ended" + SeePartA,

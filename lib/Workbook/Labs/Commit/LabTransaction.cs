@@ -132,7 +132,7 @@ internal sealed class BankClient(bool resends) : Process
         var deadline = Now + Timeout;
 
         // All attempts share this object, so that a late reply to an earlier one still counts.
-        var attempts = new RetriedCall(isAccepted);
+        var attempts = new AttemptGroup(isAccepted);
         while (Now < deadline)
         {
             var reply = await Call<Message>(server, request, RetryAfter, attempts);

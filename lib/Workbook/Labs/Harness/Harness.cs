@@ -197,7 +197,7 @@ public abstract class Harness
         var recorder = Recorder;
         try
         {
-            var needsMonitor = Options.IsMonitored || (Options.LooksForWarnings && this is RaftHarness);
+            var needsMonitor = Options.ExplainsFailure || (Options.LooksForWarnings && this is RaftHarness);
             if (needsMonitor && Options.ShrinkSearch is null) Monitor = NewMonitor();
             BootServers();
 
@@ -322,7 +322,7 @@ public abstract class Harness
         {
             AfterEvent();
             Monitor?.AfterEvent();
-            if (Run.Events >= MaxEventsForWarning && !Options.IsMonitored) Monitor?.GiveUp();
+            if (Run.Events >= MaxEventsForWarning && !Options.ExplainsFailure) Monitor?.GiveUp();
         }
     }
 

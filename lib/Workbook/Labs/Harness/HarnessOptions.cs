@@ -57,7 +57,7 @@ public sealed record HarnessOptions
     public bool GuardMessages { get; init; } = true;
 
     /// <summary>Whether a <see cref="RuleMonitor"/> looks for the cause of a failure.</summary>
-    internal bool IsMonitored { get; init; }
+    internal bool ExplainsFailure { get; init; }
 
     /// <summary>Whether lab 2's monitor watches the run, to warn even if the test passes.</summary>
     internal bool LooksForWarnings { get; init; }

@@ -228,7 +228,7 @@ internal abstract class PacketHarness : Harness
             Shows = contextMessages.Contains,
             Mark = record => markedRecords.Contains(record.Index) ? record.Text : null,
             // The picture rings the last event with a caption as the one that broke the run.
-            IsFatal = record => record.Index == end.Record,
+            CanShowViolation = record => record.Index == end.Record,
         };
     }
 

@@ -147,9 +147,9 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
     {
         var reports = _attempts.FindAll(attempt => attempt.IsMap == isMap && attempt.ReportedAt is not null);
         var sentences = from first in reports
-                    from second in reports
-                    where first.StartedAt < second.StartedAt && first.IsSameTask(second)
-                    select $". Before that, both {first.Worker} and {second.Worker} have reported {first}";
+                        from second in reports
+                        where first.StartedAt < second.StartedAt && first.IsSameTask(second)
+                        select $". Before that, both {first.Worker} and {second.Worker} have reported {first}";
         return sentences.FirstOrDefault("");
     }
 

@@ -145,7 +145,7 @@ internal sealed partial class RaftMonitor
         // So sent entries count as promised only while the monitor explains a failed run.
         // Otherwise, only the applied ones do.
         var promisedIndex = index + entries.Count;
-        if (!harness.Options.IsMonitored) promisedIndex = Math.Min(promisedIndex, server.LastApplied);
+        if (!harness.Options.ExplainsFailure) promisedIndex = Math.Min(promisedIndex, server.LastApplied);
         server.PromisedIndex = Math.Max(server.PromisedIndex, promisedIndex);
     }
 

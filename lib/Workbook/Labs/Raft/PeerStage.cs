@@ -39,7 +39,7 @@ public abstract class PeerStage : SystemStage
     protected internal sealed override string VisibleMachines => "s1 s2 s3";
 
     /// <summary>Every pair of the servers has a link.</summary>
-    protected internal sealed override string Links => VisibleMachines;
+    protected internal sealed override string LinkedGroups => VisibleMachines;
 
     protected internal override TimeSpan Pace => 150.Milliseconds();
 
@@ -51,7 +51,7 @@ public abstract class PeerStage : SystemStage
         server => new ClientOperation(server, "add entry", _ => Task.FromResult(AddEntry(server))));
 
     protected internal override Scoreboard Score => new(
-        "The servers agree.", Broken is null,
+        "The servers agree.", Violation is null,
         ($"{_commandCount}", "given"), ($"{_harness.LastAgreedIndex}", "applied"));
 
     protected internal override StageView Picture
@@ -140,7 +140,7 @@ public abstract class PeerStage : SystemStage
             if (before is not null && DescribeChange(server, before, now) is { } sentence) Say(sentence);
         }
 
-        if (_harness.Failure is { } failure) Broken ??= failure.ToViolation();
+        if (_harness.Failure is { } failure) Violation ??= failure.ToViolation();
     }
 
     private string? DescribeChange(NodeId server, ServerState before, ServerState now)
@@ -191,7 +191,7 @@ public abstract class PeerStage : SystemStage
             Key = $"{server} {index} {entry.Term}",
             Hue = (int)entry.Term,
             Note = $"term {entry.Term}",
-            IsRinged = Broken is not null && agreedCommand is not null && agreedCommand != entry.Label,
+            IsRinged = Violation is not null && agreedCommand is not null && agreedCommand != entry.Label,
         };
         return new(tile) { Mark = $"{entry.Term}" };
     }

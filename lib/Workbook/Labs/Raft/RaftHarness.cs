@@ -48,7 +48,7 @@ public sealed class RaftHarness : GroupHarness
 
         // A picture blames the last event that matches IsFatal. Only an event at the very time of
         // the failure may match: if the test's own check fails later, no message is to blame.
-        Run.View = Run.View with { IsFatal = record => record.Time == Run.Now };
+        Run.View = Run.View with { CanShowViolation = record => record.Time == Run.Now };
     }
 
     /// <summary>Whether the services take a snapshot after every tenth command (lab 2D).</summary>

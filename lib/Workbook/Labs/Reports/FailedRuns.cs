@@ -73,6 +73,6 @@ internal static class FailedRuns
     private static LabRun RecordWholeRun(LabRun run)
     {
         var (test, options) = run.Origin!.Value;
-        return test.Run(options with { Trace = TraceLimit.Unlimited, IsMonitored = true });
+        return test.Run(options with { Trace = TraceLimit.Unlimited, ExplainsFailure = true });
     }
 }

@@ -123,7 +123,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
         // differently.
         var trace = isDrawn ? TraceLimit.WithoutStates : TraceLimit.Off;
         var secondRun = LabRunner.Play(
-            test, new HarnessOptions(failedRun.Seed) { Trace = trace, Figure3 = figure3, IsMonitored = true });
+            test, new HarnessOptions(failedRun.Seed) { Trace = trace, Figure3 = figure3, ExplainsFailure = true });
         if (secondRun.Message != failedRun.Message && failedRun.Failure.Kind != LabFailures.Standstill)
             return secondRun.MarkUnrepeatable(failedRun.Message!);
         if (!isDrawn || secondRun.Failure?.Kind == LabFailures.Standstill) return secondRun;

@@ -84,7 +84,7 @@ public static class Datasets
         var scratch = Path.Combine(folder, $"npm-{Guid.NewGuid():n}");
         try
         {
-            if (file.IsIn(folder)) return true;
+            if (file.HasValidCopyIn(folder)) return true;
             Directory.CreateDirectory(scratch);
             RunNpmPack(file, scratch);
             using var timeout = new CancellationTokenSource(Timeout);

@@ -29,7 +29,7 @@ public sealed partial class AuroraDatabase
         {
             Spawn(async () =>
             {
-                var attempts = new RetriedCall();
+                var attempts = new AttemptGroup();
                 while (Epoch == epoch && states.Count < ReadQuorum)
                 {
                     var state = await Call<LogState>(node, new ReadLogState(epoch), options.FailureTimeout, attempts);
@@ -142,7 +142,7 @@ public sealed partial class AuroraDatabase
         async Task SendUntilConfirmed(NodeId node, WriteRecords write)
         {
             var confirmedNodes = confirmedNodesByGroup[write.Group];
-            var attempts = new RetriedCall();
+            var attempts = new AttemptGroup();
             while (Epoch == epoch && !confirmedNodes.Contains(node))
             {
                 var isAcknowledged = await TrySendToNode(node, write, options.RetryAfter, attempts);

@@ -174,7 +174,7 @@ public sealed partial class AuroraDatabase
     }
 
     private async Task<bool> TrySendToNode(
-        NodeId node, WriteRecords write, TimeSpan timeout, RetriedCall? attempts = null)
+        NodeId node, WriteRecords write, TimeSpan timeout, AttemptGroup? attempts = null)
     {
         var marks = _marks;
         var reply = await Call<WriteRecordsReply>(node, write, timeout, attempts);

@@ -152,7 +152,7 @@ public sealed partial class AuroraDatabase(
     {
         var generation = _cacheGeneration;
         var firstIndex = Random.Next(storage.Count);
-        var attempts = new RetriedCall(answer => answer is ReadPageReply { Page: not null });
+        var attempts = new AttemptGroup(answer => answer is ReadPageReply { Page: not null });
         var maxAttempts = ReadAttemptsPerNode * storage.Count;
         for (var attempt = 0; attempt < maxAttempts && _cacheGeneration == generation; attempt++)
         {

@@ -214,8 +214,8 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     /// </summary>
     private async Task<(NodeId Atlas, ZoneFile Zone)?> FindZoneFile(string hash)
     {
-        var peersToAsk = new Queue<(NodeId Atlas, RetriedCall Attempts)>();
-        foreach (var atlas in _settings.Atlas) peersToAsk.Enqueue((atlas, new RetriedCall()));
+        var peersToAsk = new Queue<(NodeId Atlas, AttemptGroup Attempts)>();
+        foreach (var atlas in _settings.Atlas) peersToAsk.Enqueue((atlas, new AttemptGroup()));
 
         while (peersToAsk.TryDequeue(out var peer))
         {

@@ -186,7 +186,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
             if (!_rules.ExactVersion) Note($"asks for the newest {key} instead of version {neededVersion.Time}");
             var server = _placement.ServerOf(key, Datacenter);
             var request = new GetByVersion(key, _rules.ExactVersion ? neededVersion : null);
-            var attempts = new RetriedCall();
+            var attempts = new AttemptGroup();
             Found? reply = null;
             while (reply is null && Now < deadline)
                 reply = await Call<Found>(server, request, _options.RetryAfter, attempts);

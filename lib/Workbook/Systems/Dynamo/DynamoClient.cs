@@ -144,7 +144,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     /// <summary>Asks the nodes in turn, beginning with the contact, until one succeeds.</summary>
     private async Task<Message?> SendRequest(Message request, bool isSingleTry)
     {
-        var attempts = new RetriedCall(reply => reply is not Unavailable);
+        var attempts = new AttemptGroup(reply => reply is not Unavailable);
         var contactIndex = _servers.TakeWhile(server => server != Contact).Count();
         for (var index = contactIndex; ; index++)
         {

@@ -88,7 +88,7 @@ public sealed partial class FarmMachine
         while (true)
         {
             var configuration = _configuration;
-            var attempts = new RetriedCall();
+            var attempts = new AttemptGroup();
             while (configuration == _configuration)
             {
                 await WaitForLease();
@@ -203,7 +203,7 @@ public sealed partial class FarmMachine
     private async Task SendUntilAcknowledged(NodeId machine, Message message, long configuration)
     {
         var startedAt = Now;
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         while (_configuration.Number <= configuration)
         {
             var timeout = ChooseRetryInterval(ResendInterval, startedAt);

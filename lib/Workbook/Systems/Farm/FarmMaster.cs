@@ -210,7 +210,7 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
     {
         var replies = await Task.WhenAll(Configuration.Machines.Select(async machine =>
         {
-            var attempts = new RetriedCall();
+            var attempts = new AttemptGroup();
             var request = createRequest(machine);
             while (HasRecentHeartbeat(machine))
             {

@@ -190,7 +190,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
     private async Task RevokeLock(int number, Lock lockState, int lease, Holder holder)
     {
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         while (lockState.Holders.GetValueOrDefault(lease) == holder)
         {
             if (FindValidLease(lease) is not { } validLease)
@@ -216,7 +216,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     /// </summary>
     private async Task AskForLocks(int number, Lease lease)
     {
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         while (_leases.ContainsKey(number))
         {
             var request = new ReportLocks(number, _lastGrant);
@@ -269,7 +269,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     {
         // The oldest lease is chosen, so a server that reboots chooses the same one again.
         var (helperLease, lease) = _leases.FirstOrDefault(lease => !lease.Value.IsExpired);
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         while (lease is { IsExpired: false })
         {
             var reply = await Call<Recovered>(

@@ -356,7 +356,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
 
     private async Task RequestLock(int block, LockMode mode)
     {
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         Granted? granted = null;
         while (granted is null && HasLease())
             granted = await Call<Granted>(LockServer, new Acquire(block, mode, _lease), options.Retry, attempts);
@@ -451,7 +451,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// </summary>
     private async Task WriteToPetal(DiskWrite write)
     {
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         while (HasLease())
         {
             var timeLeft = _leaseEnds - Now;

@@ -213,7 +213,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     private async Task<Message> AskMaster(Message request, TimeSpan timeout)
     {
         var lastRefusal = new Refused(GfsError.NotNow, "The master does not answer.");
-        var attempts = new RetriedCall(IsFinalReply);
+        var attempts = new AttemptGroup(IsFinalReply);
         var deadline = Now + timeout;
         while (Now < deadline)
         {
@@ -235,7 +235,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         Message? reply = null;
         HeldChunk? failedVersion = null;
         var lastHandle = 0L;
-        var attempts = new RetriedCall(IsFinalReply);
+        var attempts = new AttemptGroup(IsFinalReply);
         var deadline = Now + options.MutationTimeout;
         while (Now < deadline)
         {
@@ -244,12 +244,13 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             if (lookupReply is not ChunkLocation location) return lookupReply;
             _primaryByFile[file] = location;
 
-            // Attempts that share a RetriedCall accept each other's late replies. A reply about the
-            // previous chunk must not count for this one, so each chunk gets a new RetriedCall.
+            // Attempts that share an AttemptGroup accept each other's late replies. A reply about
+            // the previous chunk must not count for this one, so each chunk gets a new
+            // AttemptGroup.
             if (location.Handle != lastHandle)
             {
                 lastHandle = location.Handle;
-                attempts = new RetriedCall(IsFinalReply);
+                attempts = new AttemptGroup(IsFinalReply);
             }
 
             reply = await TryMutateAtPrimary(location, offset, bytes, attempts);
@@ -284,7 +285,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// each attempt as new, so a record may be stored twice.
     /// </summary>
     private async Task<Message?> TryMutateAtPrimary(
-        ChunkLocation location, int? offset, byte[] bytes, RetriedCall attempts)
+        ChunkLocation location, int? offset, byte[] bytes, AttemptGroup attempts)
     {
         Message? reply = null;
         for (var attempt = 0; attempt < MaxAttemptsPerPrimary; attempt++)
@@ -331,7 +332,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             NodeId[] servers = [.. location.Replicas];
             Random.Shuffle<NodeId>(servers);
             var request = new ReadChunk(location.Handle, location.Version, offset, length);
-            var attempts = new RetriedCall(answer => answer is ChunkData);
+            var attempts = new AttemptGroup(answer => answer is ChunkData);
             var nearestFirst = servers.OrderBy(server => server == Nearest ? 0 : 1);
             foreach (var server in nearestFirst)
             {

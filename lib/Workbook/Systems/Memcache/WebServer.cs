@@ -120,7 +120,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     private async Task<bool> TryCallCache(Message message)
     {
         // This ties the attempts together, so that a late reply to an earlier one still counts.
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         for (var timeouts = 0; timeouts < MaxTimeouts; timeouts++)
         {
             var reply = await Call<Done>(_backends.Cache, message, _options.RepeatAfter, attempts);
@@ -138,7 +138,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     private async Task<Row> FetchRow(string key)
     {
         var cache = _backends.Cache;
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         var timeouts = 0;
         var deadline = Now + _options.WaitAtMost;
         while (Now < deadline && timeouts < MaxTimeouts)
@@ -152,7 +152,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
                     return await FillAfterMiss(cache, key, miss);
                 case Wait:
                     // This request has its answer. The next one must not accept its late replies.
-                    attempts = new RetriedCall();
+                    attempts = new AttemptGroup();
                     await Sleep(_options.AskAgainAfter);
                     break;
                 default:
@@ -161,7 +161,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
                     if (isCacheDead && _rules.UseGutter && _backends.Gutter is { } gutter && cache != gutter)
                     {
                         cache = gutter;
-                        attempts = new RetriedCall();
+                        attempts = new AttemptGroup();
                         timeouts = 0;
                     }
 

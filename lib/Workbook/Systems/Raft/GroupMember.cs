@@ -57,12 +57,12 @@ public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : 
 
     /// <summary>
     /// Sends a request to the group's leader, and retries. Returns null if the client's timeout
-    /// runs out first. All attempts share a <see cref="RetriedCall"/>, so a late answer counts.
+    /// runs out first. All attempts share an <see cref="AttemptGroup"/>, so a late answer counts.
     /// </summary>
     private protected async Task<TReply?> Ask<TReply>(string group, Message request) where TReply : Message
     {
         var deadline = Now + _timeout;
-        var attempts = new RetriedCall(answer => answer is TReply and not NotLeader);
+        var attempts = new AttemptGroup(answer => answer is TReply and not NotLeader);
         while (Now < deadline)
         {
             var reply = await _groups.Ask<Message>(group, node => Call<Message>(node, request, _retryAfter, attempts));
@@ -228,7 +228,7 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
         string group, Message request, TimeSpan atMost, Func<bool>? shouldRetry = null)
         where TReply : Message
     {
-        var attempts = new RetriedCall(answer => answer is TReply);
+        var attempts = new AttemptGroup(answer => answer is TReply);
         while (true)
         {
             var reply = await groups.Ask<TReply>(group, node => Call<Message>(node, request, atMost, attempts));

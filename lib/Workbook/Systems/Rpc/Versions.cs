@@ -129,12 +129,12 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
     }
 
     /// <summary>
-    /// Repeats a request until it is answered. All attempts share a <see cref="RetriedCall"/>, so a
-    /// late answer to an earlier attempt counts, too.
+    /// Repeats a request until it is answered. All attempts share an <see cref="AttemptGroup"/>, so
+    /// a late answer to an earlier attempt counts, too.
     /// </summary>
     internal async Task<(VersionReply Reply, int Attempts)> CallServer(Message request)
     {
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         for (var attemptCount = 1; ; attemptCount++)
         {
             var reply = await Call<VersionReply>(server, request, 100.Milliseconds(), attempts);

@@ -24,7 +24,7 @@ public class ShardClient : StoreClient
     /// The unanswered query to the controller. It lasts from one attempt to the next, so that a
     /// late reply still counts.
     /// </summary>
-    private RetriedCall? _pendingQuery;
+    private AttemptGroup? _pendingQuery;
 
     /// <summary>Modulo the group's size, this picks the server to ask.</summary>
     private int _serverIndex;

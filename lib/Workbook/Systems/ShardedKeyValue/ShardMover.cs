@@ -115,7 +115,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     private async Task<Message> SendOrder(IReadOnlyList<NodeId> servers, ShardEntry order)
     {
         // A KeyValueReply says that the server is not the leader.
-        var call = new RetriedCall(answer => answer is not KeyValueReply);
+        var call = new AttemptGroup(answer => answer is not KeyValueReply);
         for (var attempt = 0; ; attempt++)
         {
             var reply = await Call<Message>(servers[attempt % servers.Count], order, RetryAfter, call);

@@ -176,7 +176,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     {
         var members = _placement.MembersOf(group);
         var deadline = Now + _options.ClientTimeout;
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         while (Now < deadline)
         {
             var target = replica is { } number ? members[number - 1] : Random.Pick(members);

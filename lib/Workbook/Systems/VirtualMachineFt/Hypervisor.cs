@@ -197,7 +197,7 @@ public sealed partial class Hypervisor(
     private async Task<Message> AskDisk(Message request)
     {
         var timeout = options.ResendAfter;
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         while (true)
         {
             var reply = await Call<Message>(SharedDisk.Id, request, timeout, attempts);

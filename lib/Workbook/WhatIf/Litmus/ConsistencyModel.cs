@@ -119,7 +119,7 @@ internal abstract class ConsistencyModel(string name, string meaning)
             if (Eventual.FindViolation(execution) is { } reason) return reason;
 
             var operations = execution.Steps
-                .Where(step => step.IsWrite || step.HasResult)
+                .Where(step => step.IsWrite || step.IsGet)
                 .Select(step => ToOperation(step, execution));
             var causality = new CausalHistory(operations).IsCausal();
             return causality.Verdict == Verdict.No ? $"{causality.Headline}: {causality.Reason}" : null;

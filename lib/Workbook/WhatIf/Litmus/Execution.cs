@@ -53,11 +53,11 @@ internal sealed class Execution
     public IReadOnlyList<LitmusStep> Steps => field ??= [.. Test.Steps.Where(IsExecuted)];
 
     /// <summary>The gets that run.</summary>
-    public IEnumerable<LitmusStep> Gets => Steps.Where(step => step.HasResult);
+    public IEnumerable<LitmusStep> Gets => Steps.Where(step => step.IsGet);
 
     /// <summary>Whether the conditions agree with the choices that made this execution.</summary>
     private bool IsConsistent => !_isCircular
-        && Test.Steps.Where(step => step.HasResult).All(IsSkipConsistent)
+        && Test.Steps.Where(step => step.IsGet).All(IsSkipConsistent)
         && Gets.All(get => WritesSeenBy(get).All(Steps.Contains) && SeesOwnPut(get))
         && Test.Transactions.All(IsAbortConsistent);
 
@@ -143,7 +143,7 @@ internal sealed class Execution
     private static LitmusStep[]?[] ListSourceChoices(LitmusTest test, ConsistencyModel model, LitmusStep step)
     {
         // Null stands for a step that reads nothing: it is no get, or it is skipped.
-        if (!step.HasResult) return [null];
+        if (!step.IsGet) return [null];
         var sources = model.ListReadSources(test, step.Key)
             .Where(writes => !writes.Any(write => test.Precedes(step, write)));
         var mayBeSkipped = step.Condition != "";

@@ -69,7 +69,7 @@ internal sealed partial class LitmusPicture
 
             yield return new Mark(LaneOf(step.Program), _run.EndTimeOf(step), DescribeResult(step), MarkKind.Change)
             {
-                Accent = step.HasResult ? Accent.Strong : default,
+                Accent = step.IsGet ? Accent.Strong : default,
             };
         }
     }

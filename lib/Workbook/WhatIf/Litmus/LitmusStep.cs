@@ -54,7 +54,7 @@ public sealed record LitmusStep(int Index, string Program, LitmusVerb Verb, stri
     internal bool IsWrite => Verb is LitmusVerb.Put or LitmusVerb.Append;
 
     /// <summary>Whether its result is a part of the outcome.</summary>
-    internal bool HasResult => Verb is LitmusVerb.Get;
+    internal bool IsGet => Verb is LitmusVerb.Get;
 
     /// <summary>The step in a sentence: <c>c1's “put x 1”</c>.</summary>
     internal string FullName => $"{Program}'s “{this}”";

@@ -157,7 +157,7 @@ public sealed class LitmusTest
     /// </summary>
     internal string? FindLastRead(string key, LitmusStep step, Func<LitmusStep, string> resultOf)
     {
-        var earlierGets = StepsOf(step.Program).Where(get => get.HasResult && get.Key == key && get.Index < step.Index);
+        var earlierGets = StepsOf(step.Program).Where(get => get.IsGet && get.Key == key && get.Index < step.Index);
         foreach (var get in earlierGets.Reverse())
         {
             if (IsAborted(get) || resultOf(get) == Skipped) continue;

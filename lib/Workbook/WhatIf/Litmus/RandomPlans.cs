@@ -49,7 +49,7 @@ internal sealed class RandomPlans(LitmusQuestion question, LitmusCluster cluster
     private List<Perturbation> DrawRace(Rng random, NodeId[] clients)
     {
         var start = random.Next(TimeSpan.Zero, _system.ReplicationTime + (_system.MaxLinkDelay / 2));
-        var readers = _test.Programs.Select(program => _test.StepsOf(program).First()).Where(step => step.HasResult);
+        var readers = _test.Programs.Select(program => _test.StepsOf(program).First()).Where(step => step.IsGet);
         return
         [
             .. DrawSlowLinks(random, clients, _system.MaxLinkDelay),

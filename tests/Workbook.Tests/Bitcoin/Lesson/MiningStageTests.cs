@@ -69,7 +69,7 @@ public sealed class MiningStageTests
 
         static int Wins(int power) => Enumerable.Range(1, 20).Count(seed => Played(
             $"seed {seed} until 200s; set power {power}; 1ms eve edit block 2; 1000ms miners mine ten blocks")
-            .Broken is not null);
+            .Violation is not null);
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class MiningStageTests
     [Fact]
     public void Without_the_check_a_forger_also_beats_a_block_that_is_on_its_way() => Assert.NotNull(Played(
         "seed 1; without CheckProofOfWork; set difficulty 5; 4000ms miners mine a block; 4250ms eve edit block 2")
-        .Broken);
+        .Violation);
 
     [Fact]
     public void A_crash_loses_the_forgers_secret_blocks()

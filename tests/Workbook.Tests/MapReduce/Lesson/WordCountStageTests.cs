@@ -90,7 +90,7 @@ public sealed class WordCountStageTests
     {
         var stage = Play($"seed 1 until 10s; {moves}");
 
-        Assert.Contains(sentence, stage.Broken?.Message);
+        Assert.Contains(sentence, stage.Violation?.Message);
         Assert.Contains(Piles(stage), pile => pile.ShouldBe is not null);
     }
 

@@ -31,7 +31,7 @@ public sealed class LogStageTests
     public void Only_the_scenario_without_the_rule_breaks_a_property() => Assert.Equal(
         [("Figure 8: break a rule, lose data", "x=2 was committed, but s5 was elected without it.")],
         from scenario in LogStageScenarios.All
-        let broken = EndOf(scenario.Title).Broken
+        let broken = EndOf(scenario.Title).Violation
         where broken is not null
         select (scenario.Title, broken.Message));
 

@@ -85,7 +85,7 @@ public sealed class RaftStageTests
     [InlineData("seed 1 until 0.1s; 1ms s1 add entry; 16ms s1 add entry", false)]
     public void The_chance_to_mislead_the_leader_passes_when_the_answers_arrive(string script, bool isMissed) =>
         Assert.Equal(
-            isMissed, Play<LabQuestionsStage>(script).Challenges.Any(goal => goal.Missed?.Invoke() is not null));
+            isMissed, Play<LabQuestionsStage>(script).Challenges.Any(goal => goal.WhyTooLate?.Invoke() is not null));
 
     private static SystemStage Play<TStage>(string script) =>
         StageRecording.Of(typeof(TStage), StageScript.Read(script)).Run.Stage;

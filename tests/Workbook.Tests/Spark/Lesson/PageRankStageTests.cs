@@ -50,7 +50,7 @@ public sealed class PageRankStageTests
         var w3 = Find<PanelView>(repaired).Last();
         Assert.Equal("w3", Inside<MachineView>(w3).Single().Name);
         Assert.Contains(Inside<TextView>(w3), text => text.Text == "News, Yours, Maps: **rebuilt**");
-        Assert.Null(repaired.Broken);
+        Assert.Null(repaired.Violation);
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class PageRankStageTests
 
         Assert.Equal(Ranks(calm), Ranks(hurt));
         Assert.Empty(Lost(hurt));
-        Assert.Null(hurt.Broken);
+        Assert.Null(hurt.Violation);
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class SundrStageTests
         var script = StageScript.Read($"1ms Alice write login; {time} crash Alice");
         var block = StageRecording.Of(typeof(SundrStage), script).Run.Challenges[1];
 
-        Assert.Equal(isMissed, block.Missed!() is not null);
+        Assert.Equal(isMissed, block.WhyTooLate!() is not null);
     }
 
     [Fact]

@@ -30,15 +30,16 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override IEnumerable<StageScenario> Scenarios => AuroraStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.DrawScore(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScore(Violation);
 
-    protected internal override StageView Picture => _picture.Draw(Broken, _captions.AnsweredUpTo);
+    protected internal override StageView Picture => _picture.Draw(Violation, _captions.AnsweredUpTo);
 
     protected internal override string VisibleMachines => "c1 control A1 A2 db1 B1 B2 C1 C2";
 
     protected internal override string People => "c1 Alice";
 
-    protected internal override string Links => "db1 c1, db1 control, db1 A1, db1 A2, db1 B1, db1 B2, db1 C1, db1 C2";
+    protected internal override string LinkedGroups =>
+        "db1 c1, db1 control, db1 A1, db1 A2, db1 B1, db1 B2, db1 C1, db1 C2";
 
     protected internal override TimeSpan Pace => 2.Milliseconds();
 
@@ -92,9 +93,9 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 1.6ms restart C1 — A1 has to be one of the three.
                 1.8ms restart db1 — One log has the put, and two don't.
                 """,
-            Missed = ExplainMissedRescue,
+            WhyTooLate = ExplainMissedRescue,
         },
-        new("read an old x from storage", () => Broken is not null && Broken.Property != Durability)
+        new("read an old x from storage", () => Violation is not null && Violation.Property != Durability)
         {
             Hint = "All storage is down now. Look at the logs: whose x would be old? And when does db1 ask?",
             Lesson = "Aurora reads from a single node, not from a quorum. That is safe only because the database "
@@ -107,10 +108,10 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 1.7ms db1 drop cached x — Make db1 depend on storage.
                 2ms c1 get x — Only C1 can answer.
                 """,
-            Missed = () => _picture.NewestRecordCopies == AuroraCluster.Storage.Count && _x.HighestWritten > 0
+            WhyTooLate = () => _picture.NewestRecordCopies == AuroraCluster.Storage.Count && _x.HighestWritten > 0
                 ? "All six nodes have caught up, so no disk has an old x."
                 : null,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: ReadPageReply { Page: null } }
+            HowRulePrevents = record => record is { Kind: TraceKind.Delivered, Message: ReadPageReply { Page: null } }
                 ? $"db1 said which log record the page must include. {record.Peer} lacks that record, so it refused."
                 : null,
         },
@@ -140,7 +141,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         foreach (var change in FirstChanges) aurora.Put(change.Key, change.Value!);
 
         _picture = new(aurora.Run, _x, FirstChanges);
-        _captions = new(aurora, rules.Quorum, IsFirst, _picture);
+        _captions = new(aurora, rules.Quorum, IsFirstMention, _picture);
         aurora.Run.Always(() => IsLogCutBefore(_captions.AnsweredUpTo)
             ? new Violation(Durability, "db1 had said “done”, but finds the put in none of the logs it got.")
             : null);
@@ -179,7 +180,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         _ => RisingValue.LabelOf(message),
     };
 
-    protected internal override Violation? Judge() => _x.Reword(base.Judge());
+    protected internal override Violation? Judge() => _x.RewordStaleRead(base.Judge());
 
     protected internal override string? Explain(TraceRecord record)
     {

@@ -57,7 +57,7 @@ internal static class AuroraStageScenarios
             Script = $"seed 1; 0.1ms crash C1; 0.1ms crash C2; 0.2ms c1 put x; {ZoneFireScript}; 6ms restart B1; "
                 + "24ms c1 get x",
             Until = 50.Milliseconds(),
-            Seconds = 8,
+            MaxSeconds = 8,
         },
     ]);
 }

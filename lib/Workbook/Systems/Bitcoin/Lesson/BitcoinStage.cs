@@ -28,14 +28,14 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected internal override IEnumerable<StageScenario> Scenarios => BitcoinStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Violation);
 
-    protected internal override StageView Picture => _picture.GetView(Broken);
+    protected internal override StageView Picture => _picture.GetView(Violation);
 
     protected internal override string VisibleMachines => "eve cafe shop";
 
     /// <summary>Every two machines of this group have a link.</summary>
-    protected internal override string Links => "eve cafe shop";
+    protected internal override string LinkedGroups => "eve cafe shop";
 
     protected internal override TimeSpan Pace => 6.Seconds();
 
@@ -53,7 +53,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("get both payments into one chain", () => Broken?.Property == SpentOnce)
+        new("get both payments into one chain", () => Violation?.Property == SpentOnce)
         {
             Hint = "The coin is spent, but eve's key still works. Who would notice a second payment?",
             Lesson = "A signature shows who owned a coin, but not that they still own it. "
@@ -63,7 +63,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 12000ms eve pay shop — Spend the same coin again.
                 20000ms shop mine — Does the second payment get into a block?
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: TransactionMessage sent }
+            HowRulePrevents = record => record is { Kind: TraceKind.Delivered, Message: TransactionMessage sent }
                 ? _captions.DescribeRefusal(Cluster[record.Node], _ledger.ReceiverOf(sent.Txid))
                 : null,
         },
@@ -82,7 +82,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 10000ms shop mine — Break the tie.
                 """,
         },
-        new("buy from both sellers, although they wait", () => AreAllRulesOn && Broken?.Property == OneSalePerCoin)
+        new("buy from both sellers, although they wait", () => AreAllRulesOn && Violation?.Property == OneSalePerCoin)
         {
             Hint = "A seller counts the blocks of the longest chain that it knows. What if it knows too little?",
             Lesson = "Confirmations protect only a seller who hears from most of the miners. A seller who is cut off "
@@ -98,7 +98,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 10000ms shop mine — One more.
                 """,
         },
-        new("take the coin back after cafe has delivered", () => Broken?.Property == PaymentFinality)
+        new("take the coin back after cafe has delivered", () => Violation?.Property == PaymentFinality)
         {
             Hint = "Peers follow the longest chain, whoever has mined it and however late it appears.",
             Lesson = "You let one side win the lottery again and again. To count on that, eve needs more computing "
@@ -125,7 +125,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
         Network = new NetworkOptions { Delay = Delay.Constant(1.Seconds()) },
     };
 
-    private bool AreAllRulesOn => Without == "";
+    private bool AreAllRulesOn => DisabledRule == "";
 
     internal static int HueOf(string name) => Array.IndexOf(Names, name);
 

@@ -31,16 +31,16 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override IEnumerable<StageScenario> Scenarios => BlockstackStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.DrawScore(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScore(Violation);
 
-    protected internal override StageView Picture => _picture.GetView(Broken);
+    protected internal override StageView Picture => _picture.GetView(Violation);
 
     protected internal override string VisibleMachines => "ann bob eve";
 
     protected internal override string People => "ann Ann, bob Bob, eve Eve";
 
     /// <summary>Every pair of these three has a link.</summary>
-    protected internal override string Links => "ann eve bob";
+    protected internal override string LinkedGroups => "ann eve bob";
 
     protected internal override TimeSpan Pace => 6.Seconds();
 
@@ -77,7 +77,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 """,
         },
         new("steal the name, although a claim needs a preorder",
-            () => Broken?.Property == FirstCome && Without != nameof(BlockstackRules.PreorderFirst))
+            () => Violation?.Property == FirstCome && DisabledRule != nameof(BlockstackRules.PreorderFirst))
         {
             Hint = "eve has just read ann's waiting claim. Is it really too late for her to preorder?",
             Lesson = "eve's preorder and claim got into one block, ahead of ann's claim. So Blockstack demands the "
@@ -90,14 +90,14 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 25000ms bob mine — Miners put the highest fee first.
                 30000ms bob mine — Confirm that block.
                 """,
-            Missed = () => _contest.IsClaimMined(Ann) && !_contest.IsClaimMined(Eve)
+            WhyTooLate = () => _contest.IsClaimMined(Ann) && !_contest.IsClaimMined(Eve)
                 ? "ann's claim is in a block, and eve's is not. eve had to act while ann's claim was waiting."
                 : null,
-            Stopped = record => record.Kind == TraceKind.State && DoesEveLackPreorderAt(record.Node)
+            HowRulePrevents = record => record.Kind == TraceKind.State && DoesEveLackPreorderAt(record.Node)
                 ? "eve's claim is in the chain, but it does not count: she has no preorder in an earlier block."
                 : null,
         },
-        new("take the name away from its owner", () => Broken?.Property == StableOwnership)
+        new("take the name away from its owner", () => Violation?.Property == StableOwnership)
         {
             Hint = "eve has been cut off since before ann's claim. Which chain do peers believe?",
             Lesson = "A name is only as safe as the chain under it. Blockstack left Namecoin for Bitcoin "

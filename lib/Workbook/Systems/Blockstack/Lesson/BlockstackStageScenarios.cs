@@ -54,7 +54,7 @@ internal static class BlockstackStageScenarios
             Move = "ann claim",
             Script = "11000ms ann claim; 15000ms eve claim; 20000ms bob mine; 25000ms bob mine",
             Until = 30.Seconds(),
-            Seconds = 8,
+            MaxSeconds = 8,
         },
     ]);
 }

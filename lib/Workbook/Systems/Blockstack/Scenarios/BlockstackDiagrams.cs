@@ -18,7 +18,7 @@ internal static class BlockstackDiagrams
         Label = message => LabelOf(message) ?? message.GetType().Name,
         Mark = _ => null,
         // The picture of a failed run blames the last file that a reader has received.
-        IsFatal = record => record is { Kind: TraceKind.Delivered, Message: GetFileReply },
+        CanShowViolation = record => record is { Kind: TraceKind.Delivered, Message: GetFileReply },
         Describes = record => record.Message switch
         {
             Lookup lookup => $"{record.Node} asks {record.Peer} who owns {lookup.Name}",

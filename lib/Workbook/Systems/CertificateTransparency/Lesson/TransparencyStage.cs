@@ -26,7 +26,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
     {
         get
         {
-            if (Broken is not null) return new(Broken.Property.Definition, Holds: false);
+            if (Violation is not null) return new(Violation.Property.Definition, Holds: false);
 
             var victims = (_judge.IsFooled ? "1" : "0", "fooled");
             var alarms = _judge.IsFakeFound || _judge.IsLogCaught ? ("1", "alarm") : ("0", "alarms");
@@ -40,7 +40,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
     protected internal override string People => "M Mallory";
 
-    protected internal override string Links => "browser owner log, browser M, M log";
+    protected internal override string LinkedGroups => "browser owner log, browser M, M log";
 
     /// <summary>
     /// At this pace, only the reader's buttons cause events, because the parties' own timers take
@@ -67,7 +67,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("fool the browser while the log is down", () => _judge.IsFooledWithoutLog && Without == "")
+        new("fool the browser while the log is down", () => _judge.IsFooledWithoutLog && DisabledRule == "")
         {
             Hint = "What does the browser demand during a visit, and who hands it over?",
             Lesson = "The log's promise travels with the certificate, so a visit never waits for a log. The web "
@@ -102,7 +102,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
                 20000ms log erase fake — Remove the evidence before the owner looks.
                 25000ms browser check log — Does the browser notice?
                 """,
-            Stopped = record => record is { Event: TreeRefuted, Node.Name: "browser" } && !_judge.IsForked
+            HowRulePrevents = record => record is { Event: TreeRefuted, Node.Name: "browser" } && !_judge.IsForked
                 ? "The browser has kept the log's earlier signed root, and the new tree does not extend that one."
                 : null,
         },
@@ -132,7 +132,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         cluster.Ask("owner", "log a certificate").RunFor(5.Hours() + 11.Minutes()).Ask("log", "take entries in");
         cluster.Ask("owner", "read the log").Ask("browser", "look at the log").RunFor(1.Seconds());
 
-        _judge = new(cluster, Without);
+        _judge = new(cluster, DisabledRule);
         _picture = new(cluster, _judge);
         return cluster;
     }
@@ -194,7 +194,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
                 "The log can't tell a fake from a real certificate. It signs a promise to publish it within a day.",
             (TraceKind.Delivered, ServerHello { Promise: not null }) =>
                 "The signature is good, and a log has promised to publish the certificate. So the browser trusts M.",
-            (TraceKind.Delivered, ServerHello) => Without == nameof(TransparencyRules.RequirePromise)
+            (TraceKind.Delivered, ServerHello) => DisabledRule == nameof(TransparencyRules.RequirePromise)
                 ? "The signature is good, so the browser trusts M. It does not demand a promise from a log."
                 : "The certificate comes without a log's promise, so the browser refuses it.",
             (TraceKind.Sent, GetProofByHashReply reply) => reply.Path is null

@@ -47,7 +47,7 @@ internal static class TransparencyStageScenarios
             Move = "M submit fake",
             Script = $"400ms M submit fake; 700ms {Visit}; 1000ms log publish; 1100ms browser check log",
             Until = 2100.Milliseconds(),
-            Seconds = 9,
+            MaxSeconds = 9,
         },
         new("The owner finds the fake.",
             "The owner reads all new entries, and sees a certificate that it never asked for. The log has not "

@@ -42,7 +42,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         {
             Title = "A forged certificate",
             Label = LabelOf,
-            IsFatal = record => record is { Kind: TraceKind.Delivered, Message: ServerHello },
+            CanShowViolation = record => record is { Kind: TraceKind.Delivered, Message: ServerHello },
         };
 
         Run.Add("log", () => new TransparencyLog(attack));

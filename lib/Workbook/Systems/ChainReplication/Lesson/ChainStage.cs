@@ -25,17 +25,17 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => ChainStageScenarios.All;
 
-    protected internal override Scoreboard Score => ChainPicture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => ChainPicture.DrawScoreboard(Violation);
 
     protected internal override StageView Picture =>
-        ChainPicture.Draw(_captions.Chain, DrawUpdates, isBroken: Broken is not null);
+        ChainPicture.Draw(_captions.Chain, DrawUpdates, isBroken: Violation is not null);
 
     protected internal override string VisibleMachines => "c1 master c2 s1 s2 s3";
 
     protected internal override string People => "c1 Alice, c2 Bob";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
-    protected internal override string Links => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
+    protected internal override string LinkedGroups => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
 
     protected internal override TimeSpan Pace => ChainCaptions.Pace;
 
@@ -82,8 +82,9 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
                 9ms c2 get x — Ask again.
                 13ms c2 get x — Sooner or later, c2 picks another server.
                 """,
-            Missed = () => _x.IsLatestPutDone ? "The put has reached the tail, so the whole chain agrees again." : null,
-            Stopped = ExplainHiddenUpdate,
+            WhyTooLate = () =>
+                _x.IsLatestPutDone ? "The put has reached the tail, so the whole chain agrees again." : null,
+            HowRulePrevents = ExplainHiddenUpdate,
         },
         new("get an old value from a tail that was replaced", () => BreaksWithout(nameof(ChainRules.TailLease)))
         {
@@ -97,7 +98,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
                 100ms c1 put x — The new chain goes on without s3.
                 110ms c2 get x — c2 still believes that s3 is the tail. So does s3.
                 """,
-            Stopped = ExplainExpiredLease,
+            HowRulePrevents = ExplainExpiredLease,
         },
     ];
 
@@ -129,7 +130,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override string? LabelOf(Message message) => ChainCaptions.LabelOf(message);
 
-    protected internal override Violation? Judge() => _x.Reword(base.Judge());
+    protected internal override Violation? Judge() => _x.RewordStaleRead(base.Judge());
 
     protected internal override string? Explain(TraceRecord record)
     {
@@ -159,7 +160,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         var firstVisible = ChainPicture.NewestSequence - MaxTiles + 1;
 
         // The server has skipped an update if it has copied and applied too few for its number.
-        var hasGap = Broken is not null && server.CopiedUpTo + server.Hist.Count < lastSequence;
+        var hasGap = Violation is not null && server.CopiedUpTo + server.Hist.Count < lastSequence;
         for (var sequence = Math.Clamp(firstVisible, 1, lastSequence); sequence < lastSequence; sequence++)
         {
             var update = server.Hist.LastOrDefault(change => change.Sequence == sequence);
@@ -186,7 +187,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
     {
         if (FindQueriedServer(record) is not { AnswersQueries: true } tail || _captions.IsDeposed(tail)) return null;
 
-        var hasAllRules = Without == "";
+        var hasAllRules = DisabledRule == "";
         var isUpdateInFlight = Cluster.RunningServers.Any(server => server.LastSequence > tail.LastSequence);
         return hasAllRules && isUpdateInFlight
             ? "c2 asks only the tail, and so can't see a value that is still on its way down the chain."
@@ -216,7 +217,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         if (server.IsTail)
             return $"x = {value} has reached the tail, so the whole chain has it. {name} tells c1 “done”.";
         if (server.Configuration!.Head == name) return $"The head, {name}, stores x = {value} and passes it on.";
-        return Without == nameof(ChainRules.ReplyFromTail)
+        return DisabledRule == nameof(ChainRules.ReplyFromTail)
             ? $"{name} already tells c1 “done”, although the tail does not have x = {value} yet."
             : null;
     }

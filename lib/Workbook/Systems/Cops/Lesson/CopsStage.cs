@@ -29,16 +29,16 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected internal override IEnumerable<StageScenario> Scenarios => CopsStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Violation);
 
-    protected internal override StageView Picture => _picture.Draw(Broken);
+    protected internal override StageView Picture => _picture.Draw(Violation);
 
     protected internal override string People => "c1 Alice, c2 Bob";
 
     protected internal override string VisibleMachines => "A1 c1 A2 B1 B2 c2";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
-    protected internal override string Links => "A1 B1, A2 B2, c1 A1, c1 A2, c2 B1 B2";
+    protected internal override string LinkedGroups => "A1 B1, A2 B2, c1 A1, c1 A2, c2 B1 B2";
 
     protected internal override TimeSpan Pace => 25.Milliseconds();
 
@@ -49,7 +49,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("show a user an album with a missing photo", () => Broken?.Property == CopsProperties.Causal)
+        new("show a user an album with a missing photo", () => Violation?.Property == CopsProperties.Causal)
         {
             Hint = "Photos and albums cross the ocean on different links. Which of them has to be late?",
             Lesson = "The album came after its photo, but only the writer knew that. Real COPS sends this dependency "
@@ -60,7 +60,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 2ms c2 add photo — The new album still can.
                 80ms c1 view album — It has arrived in America.
                 """,
-            Stopped = ExplainHiddenAlbum,
+            HowRulePrevents = ExplainHiddenAlbum,
         },
         new("make a photo wait for an album", () => _captions.HasDelayedPhoto)
         {
@@ -84,9 +84,9 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 1ms c1 add photo — c1 adds a cat to the album.
                 2ms c2 add photo — c2 adds a dog to the same old album.
                 """,
-            Missed = ExplainMissedConflict,
+            WhyTooLate = ExplainMissedConflict,
         },
-        new("make the two albums disagree for good", () => Broken?.Property == CopsProperties.SameWinner)
+        new("make the two albums disagree for good", () => Violation?.Property == CopsProperties.SameWinner)
         {
             Hint = "Each server keeps the album with the higher version. When is neither of them higher?",
             Lesson = "Each datacenter kept the write that it saw first. Real COPS breaks a tie by the server's name, "
@@ -96,8 +96,8 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 1ms c1 add photo — America's album will get the next version.
                 2ms c2 add photo — So will Europe's.
                 """,
-            Missed = ExplainMissedConflict,
-            Stopped = _ => _captions.HasBrokenTie
+            WhyTooLate = ExplainMissedConflict,
+            HowRulePrevents = _ => _captions.HasBrokenTie
                 ? "The version numbers are equal, so the servers' names decide. B2's album wins on both sides."
                 : null,
         },
@@ -116,7 +116,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         var options = new CopsOptions { RetryAfter = 5 * Pace, RepeatAfter = 10 * Pace, WideAreaDelay = oceanDelay };
         var network = new NetworkOptions { Delay = localDelay };
         var cops = new CopsCluster(datacenters: 2, servers: 2, clients: 2, schedule, rules, options, network);
-        _captions = new(cops, Without);
+        _captions = new(cops, DisabledRule);
         _picture = new(cops, _captions);
 
         // Both users have already seen a first photo.

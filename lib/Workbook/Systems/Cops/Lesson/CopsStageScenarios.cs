@@ -47,7 +47,7 @@ internal static class CopsStageScenarios
             Button = "Try it with a rule",
             Script = $"seed 1; {AddPhoto}; {DelayPhotoAndView}",
             Until = 95.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("The cause comes first.",
             "The photo arrives, B1 tells B2, and only then does the new album appear. This is **causal consistency**. "

@@ -27,16 +27,16 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override IEnumerable<StageScenario> Scenarios => CraqStageScenarios.All;
 
-    protected internal override Scoreboard Score => ChainPicture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => ChainPicture.DrawScoreboard(Violation);
 
     protected internal override StageView Picture =>
-        ChainPicture.Draw(_captions.Chain, server => DrawVersions((CraqServer)server), Broken is not null);
+        ChainPicture.Draw(_captions.Chain, server => DrawVersions((CraqServer)server), Violation is not null);
 
     protected internal override string VisibleMachines => "c1 master c2 s1 s2 s3";
 
     protected internal override string People => "c1 Alice, c2 Bob";
 
-    protected internal override string Links => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
+    protected internal override string LinkedGroups => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
 
     protected internal override TimeSpan Pace => ChainCaptions.Pace;
 
@@ -65,7 +65,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 4.5ms hold message 2 from s3 to s2 — The tail has the new value. Keep that news from the others.
                 8ms c2 get at s1 — At s1, the new value is still dirty.
                 """,
-            Missed = () => _x.IsLatestPutDone ? "c1 has already heard “done”." : null,
+            WhyTooLate = () => _x.IsLatestPutDone ? "c1 has already heard “done”." : null,
         },
         // A server's Sent list holds the updates that the tail has not acknowledged yet.
         new("give one server two dirty versions", () => Cluster.RunningServers.Any(server => server.Sent.Count > 1))
@@ -81,7 +81,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 6ms restart c1 — The computer has forgotten its put.
                 8ms c1 put x — So it can start another one.
                 """,
-            Missed = () => _x.IsLatestPutDone ? "The put is done, so its version is clean on every server." : null,
+            WhyTooLate = () => _x.IsLatestPutDone ? "The put is done, so its version is clean on every server." : null,
         },
         new("read a new x, and then the old x at the head", () => BreaksWithout(nameof(CraqRules.AskTailWhenDirty)))
         {
@@ -95,8 +95,8 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 8ms c2 get at s3 — Read the new value at the tail.
                 14ms c2 get at s1 — At s1, the clean version is still the old one.
                 """,
-            Missed = () => _x.IsLatestPutDone ? "The ack has reached the head, which has dropped the old x." : null,
-            Stopped = ExplainWhyTailWasAsked,
+            WhyTooLate = () => _x.IsLatestPutDone ? "The ack has reached the head, which has dropped the old x." : null,
+            HowRulePrevents = ExplainWhyTailWasAsked,
         },
         new("read an old x at a server that was thrown out", () => BreaksWithout(nameof(CraqRules.LeaseForEveryServer)))
         {
@@ -110,7 +110,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 100ms c1 put x — The new chain goes on without s1.
                 110ms c2 get at s1 — s1 has no dirty version, so it sees no reason to ask the tail.
                 """,
-            Stopped = ExplainSilenceWithoutLease,
+            HowRulePrevents = ExplainSilenceWithoutLease,
         },
     ];
 
@@ -144,7 +144,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
         _ => ChainCaptions.LabelOf(message),
     };
 
-    protected internal override Violation? Judge() => _x.Reword(base.Judge());
+    protected internal override Violation? Judge() => _x.RewordStaleRead(base.Judge());
 
     protected internal override string? Explain(TraceRecord record)
     {
@@ -215,7 +215,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
         if (Cluster[record.Node] is not { HasLease: false } server) return null;
 
         var isStale = _captions.IsDeposed(server) && OldestValueAt(server) < _x.HighestWritten;
-        if (!isStale || Without != "") return null;
+        if (!isStale || DisabledRule != "") return null;
         return $"{server.Self} has an old value, but stays silent. Its lease ran out before it was thrown out.";
     }
 
@@ -230,11 +230,11 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
     {
         var name = server.Self;
         if (!server.IsMember) return $"{name} is not in the chain, so it does not answer.";
-        if (!server.HasLease && Without != nameof(CraqRules.LeaseForEveryServer))
+        if (!server.HasLease && DisabledRule != nameof(CraqRules.LeaseForEveryServer))
             return $"{name} does not answer. It needs the master's permission, a lease, and it has none right now.";
         if (server.PeekVersions("x").All(server.IsClean))
             return $"{name} knows of no unfinished update: its copy is “clean”. So it answers without asking anybody.";
-        return Without switch
+        return DisabledRule switch
         {
             nameof(CraqRules.HideDirtyVersions) => $"{name} returns its dirty version, which the tail may still lack.",
             nameof(CraqRules.AskTailWhenDirty) => $"{name} returns its old version, which the tail may have replaced.",

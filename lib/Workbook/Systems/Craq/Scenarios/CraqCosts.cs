@@ -64,7 +64,7 @@ internal static class CraqCosts
 
             // ToAll makes a round trip, so the query goes on at its own server. To would move the
             // query to the tail.
-            return new Route("question").ToAll([chain[tailIndex]], VersionQueryCost);
+            return new Route("question").AskAll([chain[tailIndex]], VersionQueryCost);
         }
 
         // A write is dirty at each server before the tail, until its acknowledgment comes back.

@@ -34,9 +34,9 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
 
     protected internal override IEnumerable<StageScenario> Scenarios => DynamoStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Violation);
 
-    protected internal override StageView Picture => _picture.Draw(IsSplit, Broken);
+    protected internal override StageView Picture => _picture.Draw(IsSplit, Violation);
 
     protected internal override StageView Controls => StackView.Column(DrawNetworkButton(), DrawQuorumSliders());
 
@@ -45,7 +45,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
     protected internal override string VisibleMachines => "A B C D E c1 c2";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
-    protected internal override string Links => "A B C D E, c1 A, c2 C";
+    protected internal override string LinkedGroups => "A B C D E, c1 A, c2 C";
 
     protected internal override TimeSpan Pace => 25.Milliseconds();
 
@@ -125,7 +125,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
                 1ms c1 add milk — c1 starts to read the empty cart.
                 2ms c1 add tea — So does a second window of c1.
                 """,
-            Stopped = ExplainKeptSibling,
+            HowRulePrevents = ExplainKeptSibling,
         },
     ];
 

@@ -86,7 +86,7 @@ internal static class DynamoStageScenarios
             Button = "Add milk, split, remove it",
             Script = SplitAndRemoveMilk,
             Until = 76.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("Bob adds eggs to the old cart.", "Bob knows nothing of the remove, so his version has eggs and milk.")
         {

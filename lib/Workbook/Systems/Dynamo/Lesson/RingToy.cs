@@ -118,14 +118,14 @@ public sealed class RingToy : Toy
     [
         new("find a key whose list skips a token", () => _usesRing && PassedTokens.Count > _replicas.Length)
         {
-            Start = "seed 1; set tokens 1; set copies 3",
+            StartingScript = "seed 1; set tokens 1; set copies 3",
             Hint = "Look for two tokens of one node that are close together, and put the key before them.",
             Lesson = "Two copies on one machine would die together. So the list takes each node only once.",
             Solution = "seed 1; set tokens 1; set copies 3; set key 100",
         },
         new("make more than half of the keys move at once", () => _usesRing && MovedShare > 0.5)
         {
-            Start = "seed 1",
+            StartingScript = "seed 1",
             Hint = "Remove the node with the longest arc. Its neighbor inherits the arc. And then?",
             Lesson = "With one token each, a single neighbor inherits all the keys of a node that leaves. "
                 + "Virtual nodes spread them over everybody.",
@@ -135,7 +135,7 @@ public sealed class RingToy : Toy
         // The scoreboard rounds to one decimal, so it shows less than 1.3 only below 1.25.
         new("get six nodes below a top load of 1.3×", () => _usesRing && _nodes.Length == 6 && TopLoad < 1.25)
         {
-            Start = "seed 1",
+            StartingScript = "seed 1",
             Hint = "The top load is the largest share, divided by a fair share. Long and short arcs can cancel out.",
             Lesson = "A node's share is the sum of its arcs. The more arcs it has, the closer that is to the mean.",
             Solution = "seed 1; set nodes ABCDE+F; set tokens 6",

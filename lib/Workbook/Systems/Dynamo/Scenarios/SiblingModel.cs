@@ -102,7 +102,7 @@ internal sealed class SiblingModel : ConsistencyModel
 
     private static LitmusStep[] FindLastReadPuts(Execution execution, LitmusStep put)
     {
-        var lastGet = FindEarlierSteps(execution, put).LastOrDefault(step => step.HasResult);
+        var lastGet = FindEarlierSteps(execution, put).LastOrDefault(step => step.IsGet);
         return lastGet is null ? [] : execution.WritesSeenBy(lastGet);
     }
 

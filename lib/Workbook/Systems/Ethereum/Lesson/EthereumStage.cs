@@ -38,15 +38,15 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
 
     protected internal override IEnumerable<StageScenario> Scenarios => EthereumStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Violation);
 
-    protected internal override StageView Picture => _picture.GetPicture(Broken);
+    protected internal override StageView Picture => _picture.GetPicture(Violation);
 
     protected internal override string VisibleMachines => "alice mallory m1 m2";
 
     protected internal override string People => "alice Alice, mallory Mallory";
 
-    protected internal override string Links => "alice mallory m1 m2";
+    protected internal override string LinkedGroups => "alice mallory m1 m2";
 
     protected internal override TimeSpan Pace => 1.Seconds();
 
@@ -83,7 +83,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
                 1000ms m1 mine — Watch her balance.
                 """,
         },
-        new("freeze a miner with a single call", () => Broken?.Property == Termination)
+        new("freeze a miner with a single call", () => Violation?.Property == Termination)
         {
             Hint = "A miner must run each call to its end before it can finish its block.",
             Lesson = "No node can tell in general whether a program will end. So each step costs gas, "
@@ -93,17 +93,17 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
                 1ms mallory loop forever — Call a program that never ends.
                 1000ms m1 mine — A miner must run the call to make its block.
                 """,
-            Stopped = record => HasRunContract(record, Loop)
+            HowRulePrevents = record => HasRunContract(record, Loop)
                 ? "Each step costs gas, and mallory has paid for 30,000 gas. When that was used up, her loop stopped."
                 : null,
         },
-        new("make an honest node accept a forged block", () => Broken?.Property == ValidStateRoot)
+        new("make an honest node accept a forged block", () => Violation?.Property == ValidStateRoot)
         {
             Hint = "Who writes the result into a block, and who checks it?",
             Lesson = "Mining decides only the order of calls, not their results. "
                 + "Every real node runs every call again. That is why Ethereum needs no trust, and why it is slow.",
             Solution = "seed 1; without CheckStateRoot; 1ms mallory forge block — Let mallory invent 100 ether.",
-            Stopped = record => record.Event is BlockRefused
+            HowRulePrevents = record => record.Event is BlockRefused
                 ? "A node never believes a miner. It runs the block itself, and compares the state hashes."
                 : null,
         },
@@ -137,8 +137,8 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
         var network = new NetworkOptions { Delay = Delay.Constant(0.3.Seconds()) };
         var world = new EthereumCluster(
             [Alice, Mallory, "m1", "m2"], interval: never, schedule, rules, network, prepare: PrepareGenesis);
-        _captions = new(world, Without);
-        _picture = new(world, rules, paysFirst: Without == ZeroBeforePaying);
+        _captions = new(world, DisabledRule);
+        _picture = new(world, rules, paysFirst: DisabledRule == ZeroBeforePaying);
 
         world.Alice.GasPrice = GasPrice;
         world.Mallory.GasPrice = GasPrice;
@@ -151,7 +151,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
     {
         foreach (var person in genesis.Accounts.ToList()) genesis.SetAccount(person, 10.Ethers());
 
-        var bank = Without == ZeroBeforePaying ? Contracts.Bank : Contracts.SafeBank;
+        var bank = DisabledRule == ZeroBeforePaying ? Contracts.Bank : Contracts.SafeBank;
         genesis.SetAccount(Bank, balance: 0, code: bank.Code);
         genesis.SetAccount(Thief, balance: 0, code: Contracts.Thief.Code);
         genesis.SetAccount(Loop, balance: 0, code: Contracts.Loop.Code);

@@ -25,13 +25,13 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
 
     protected internal override IEnumerable<StageScenario> Scenarios => [FarmStageScenarios.LostUpdate];
 
-    protected internal override Scoreboard Score => _picture.CreateScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.CreateScoreboard(Violation);
 
     protected internal override StageView Picture => _picture.Draw();
 
     protected internal override string VisibleMachines => "C1 cm C2 B1 P1 P2 B2";
 
-    protected internal override string Links => "C1 P1, C1 P2, C2 P1, C2 P2";
+    protected internal override string LinkedGroups => "C1 P1, C1 P2, C2 P1, C2 P2";
 
     protected internal override TimeSpan Pace => 2.Milliseconds();
 
@@ -69,7 +69,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.1ms C1 x = x+1 — Start a transaction, and watch for its message to B1.
                 0.28ms crash C1 — x is locked, and C1 will never say “commit”.
                 """,
-            Missed = ExplainMissedCrash,
+            WhyTooLate = ExplainMissedCrash,
         },
         new("abort a transaction after it has got its lock", () => _hasFailedValidation)
         {
@@ -83,9 +83,9 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.4ms C2 x = x+1 — Change x meanwhile.
                 1.5ms release message 2 from C1 to P2 — Nobody has touched y, so C1 will get the lock.
                 """,
-            Missed = () => _picture.HaveAllEnded ? "No transaction is running, so none can abort any more." : null,
+            WhyTooLate = () => _picture.HaveAllEnded ? "No transaction is running, so none can abort any more." : null,
         },
-        new("make two transactions overlook each other", () => Broken?.Property == FarmAnomalies.WriteSkew)
+        new("make two transactions overlook each other", () => Violation?.Property == FarmAnomalies.WriteSkew)
         {
             Hint = "Locks catch two writers of the same object. What if they write different objects?",
             Lesson = "This is write skew. The two lock different objects, so locks can't catch it. Real FaRM "
@@ -95,10 +95,10 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.1ms C1 y = x+1 — C1 will lock only y.
                 0.11ms C2 x = y+1 — C2 will lock only x. One after the other, they would write 1 and 2.
                 """,
-            Missed = () => _picture.HaveAllEnded
+            WhyTooLate = () => _picture.HaveAllEnded
                 ? "No transaction is running, so the next will see every write."
                 : null,
-            Stopped = record => _captions.ExplainFailedValidation(record),
+            HowRulePrevents = record => _captions.ExplainFailedValidation(record),
         },
     ];
 

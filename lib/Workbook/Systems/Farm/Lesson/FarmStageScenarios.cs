@@ -32,7 +32,7 @@ internal static class FarmStageScenarios
             Move = "hold message 2 from C1 to P1",
             Script = OvertakeScript,
             Until = 1200.Microseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("Two likes, but x is 1.",
             "The lock was free, so Alice got it. But she had computed her result from the old x. Both clients "

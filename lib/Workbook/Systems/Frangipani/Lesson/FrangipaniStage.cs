@@ -26,7 +26,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override IEnumerable<StageScenario> Scenarios => [FrangipaniStageScenarios.StaleCopy];
 
-    protected internal override Scoreboard Score => _picture.DrawScore(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScore(Violation);
 
     protected internal override StageView Picture => _picture.Draw();
 
@@ -34,7 +34,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override string People => "ws1 Alice, ws2 Bob";
 
-    protected internal override string Links => "ws1 locks, ws1 petal, ws2 locks, ws2 petal";
+    protected internal override string LinkedGroups => "ws1 locks, ws1 petal, ws2 locks, ws2 petal";
 
     protected internal override TimeSpan Pace => 5.Seconds();
 
@@ -63,7 +63,8 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 1000ms crash ws1 — Only ws1 knows of f.
                 2000ms ws2 list — ws2 needs a lock that a dead machine holds.
                 """,
-            Missed = () => HasFile(_judge.NewestSaved) ? "f is on the disk now, where it survives any crash." : null,
+            WhyTooLate = () =>
+                HasFile(_judge.NewestSaved) ? "f is on the disk now, where it survives any crash." : null,
         },
         new("make ws2 finish ws1's work after a crash", () => _judge.IsChangeRescued)
         {
@@ -76,9 +77,10 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 1000ms ws2 list — Make ws1 save the change.
                 1035ms crash ws1 — The log is on the disk, but the new directory is not.
                 """,
-            Missed = () => _captions.HaveWritesArrived ? "The change is saved, so nothing is left to finish." : null,
+            WhyTooLate = () =>
+                _captions.HaveWritesArrived ? "The change is saved, so nothing is left to finish." : null,
         },
-        new("let a late write undo a newer change", () => Broken?.Property == Durability && _judge.IsWriteLate)
+        new("let a late write undo a newer change", () => Violation?.Property == Durability && _judge.IsWriteLate)
         {
             Hint = "The disk takes any write, however old. Can a write outlive its workstation, and the recovery?",
             Lesson = "Petal checks no leases, so Frangipani must assume that a write arrives within 15 seconds. "
@@ -94,9 +96,9 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 37000ms ws1 list — Make ws2 save that.
                 38000ms release message 4 from ws1 to petal — Does the disk notice that this write is old?
                 """,
-            Missed = () => _captions.HaveWritesArrived ? "The write has reached the disk in time." : null,
+            WhyTooLate = () => _captions.HaveWritesArrived ? "The write has reached the disk in time." : null,
         },
-        new("make a dead workstation's log delete a new file", () => Broken?.Property == Recovery)
+        new("make a dead workstation's log delete a new file", () => Violation?.Property == Recovery)
         {
             Hint = "ws1 has created and deleted f, and the log will say so. When does anybody read that log?",
             Lesson = "A log also holds changes that reached the disk long ago. So real recovery "
@@ -108,7 +110,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 2000ms ws1 list — Make ws2 save the new f.
                 3000ms crash ws1 — The last entry in ws1's log still says that f is gone.
                 """,
-            Stopped = record => Without == "" ? _captions.ExplainSkippedEntry(record) : null,
+            HowRulePrevents = record => DisabledRule == "" ? _captions.ExplainSkippedEntry(record) : null,
         },
     ];
 
@@ -169,7 +171,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     {
         var sentence = _captions.Explain(record);
         _picture.RememberCopies();
-        Broken ??= _judge.UndoneChange;
+        Violation ??= _judge.UndoneChange;
         return sentence;
     }
 

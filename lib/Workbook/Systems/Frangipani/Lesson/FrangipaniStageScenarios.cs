@@ -35,7 +35,7 @@ internal static class FrangipaniStageScenarios
             Move = "ws1 create f",
             Script = CreateScript,
             Until = 1500.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("Bob can't see the new file.",
             "Alice saved version 2 on the disk, and gave up the lock. But Bob never read the disk, because he had a "
@@ -49,7 +49,7 @@ internal static class FrangipaniStageScenarios
             Move = "ws2 list",
             Script = SecondListScript,
             Until = 2500.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("This time, Bob sees f.",
             "The rule: **give up the copy with the lock**. So Bob has to read the disk again, where Alice has just "
@@ -59,7 +59,7 @@ internal static class FrangipaniStageScenarios
             Script = $"seed 1; {FirstListScript}; {CreateScript}; {SecondListScript}",
             Since = 900.Milliseconds(),
             Until = 2500.Milliseconds(),
-            Seconds = 10,
+            MaxSeconds = 10,
         },
     ]);
 }

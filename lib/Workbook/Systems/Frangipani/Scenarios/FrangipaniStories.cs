@@ -15,7 +15,7 @@ public static class FrangipaniStories
         var replayRequest = fs.Run.Trace.Records.First(record => record.Message is Recover);
 
         // The picture blames the last write of a block, which is the replay's.
-        fs.Run.View = fs.Run.View with { IsFatal = record => record.Message is WriteBlock };
+        fs.Run.View = fs.Run.View with { CanShowViolation = record => record.Message is WriteBlock };
         fs.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, WriteBlock { Inode.Names.Count: 0 } write) => record.Index < replayRequest.Index
@@ -74,7 +74,7 @@ public static class FrangipaniStories
             fs.Do("ws1", ws1 => ws1.Sync()).RunFor(0.75.Milliseconds()).Crash("ws1").RunFor(35.Seconds());
 
             // The picture blames the reply that carries ws1's log.
-            fs.Run.View = fs.Run.View with { IsFatal = record => record.Message is LogRead };
+            fs.Run.View = fs.Run.View with { CanShowViolation = record => record.Message is LogRead };
 
             var photos = fs.Disk[FrangipaniCluster.Photos]!;
             var file = fs.Disk[photos.Names!["cat"]];

@@ -41,15 +41,15 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override IEnumerable<StageScenario> Scenarios => GfsStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Violation);
 
-    protected internal override StageView Picture => _picture.GetPicture(Broken is not null);
+    protected internal override StageView Picture => _picture.GetPicture(Violation is not null);
 
     protected internal override string People => "c1 Alice, c2 Bob";
 
     protected internal override string VisibleMachines => "c1 master c2 s1 s2 s3";
 
-    protected internal override string Links => "master s1 s2 s3, c1 master, c2 master, c2 s3";
+    protected internal override string LinkedGroups => "master s1 s2 s3, c1 master, c2 master, c2 s3";
 
     protected internal override TimeSpan Pace => 250.Milliseconds();
 
@@ -75,7 +75,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 1ms c1 append — c1 needs the master to find the primary.
                 85ms crash master — Does it need the master for anything else?
                 """,
-            Missed = () => _captions.HasNamedPrimary && !Run[GfsCluster.Master].IsUp && !HasPrimary
+            WhyTooLate = () => _captions.HasNamedPrimary && !Run[GfsCluster.Master].IsUp && !HasPrimary
                 ? "No server has a lease any more, and only the master can grant a new one."
                 : null,
         },
@@ -102,7 +102,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 65ms crash s1 — s1 has the lease. How soon can another server get it?
                 """,
         },
-        new("make c2 miss a record even with “open and read”", () => Broken?.Property == GfsProperties.AtLeastOnce)
+        new("make c2 miss a record even with “open and read”", () => Violation?.Property == GfsProperties.AtLeastOnce)
         {
             Hint = "The master forgets a dead server. What does it believe when that server comes back?",
             Lesson = "The master sent c2 to a copy that lacks a record. Real GFS raises the chunk's version number "
@@ -114,7 +114,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 2700ms restart s3 — s3 comes back without it.
                 2800ms c2 open and read — Can the master tell?
                 """,
-            Stopped = record => _captions.ExplainStaleReport(record),
+            HowRulePrevents = record => _captions.ExplainStaleReport(record),
         },
     ];
 
@@ -133,7 +133,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     {
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
         var cluster = new GfsCluster(chunkservers: 3, clients: 2, schedule, rules, Options, network);
-        _captions = new GfsCaptions(cluster, rules, Once);
+        _captions = new GfsCaptions(cluster, rules, OnlyFirstTime);
         cluster.Append(LogPath, Photos[0], "c2");
         cluster.ReadRecords(LogPath, "c2");
         _picture = new GfsStagePicture(cluster);

@@ -115,7 +115,7 @@ internal sealed class GfsLitmus : LitmusSystem
 
         public override string? ExplainWhyForbidden(LitmusTest test, IReadOnlyList<string> results)
         {
-            foreach (var get in test.Steps.Where(step => step.HasResult))
+            foreach (var get in test.Steps.Where(step => step.IsGet))
             {
                 var result = results[get.Index];
                 if (result is LitmusTest.InitialValue or LitmusTest.Skipped) continue;

@@ -185,6 +185,6 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
     {
         Violation = new(property, sentence) { Explains = explanation.CaptionOf };
         if (explanation.WrongRead is { } read)
-            run.View = run.View with { IsFatal = step => step.Index == read.Index };
+            run.View = run.View with { CanShowViolation = step => step.Index == read.Index };
     }
 }

@@ -26,7 +26,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     private RequestBars _bars = null!;
     private KeyValueStagePicture _picture = null!;
 
-    private KeyValueCaptions Captions => field ??= new(Cluster, Without);
+    private KeyValueCaptions Captions => field ??= new(Cluster, DisabledRule);
 
     protected internal override string Title => "Is it safe to ask again?";
 
@@ -40,14 +40,14 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override IEnumerable<StageScenario> Scenarios => [KeyValueStageScenarios.LostAnswer];
 
-    protected internal override Scoreboard Score => _picture.DrawScore(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScore(Violation);
 
     protected internal override StageView Picture => _picture.Draw();
 
     protected internal override string VisibleMachines => "c1 c2 s1 s2 s3";
 
     /// <summary>Commas separate groups. All machines of a group are linked to each other.</summary>
-    protected internal override string Links => "s1 s2 s3, c1 s1, c2 s1";
+    protected internal override string LinkedGroups => "s1 s2 s3, c1 s1, c2 s1";
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
 
@@ -61,7 +61,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("get an answer that is out of date, and yet correct", () => _letters.HasOvertakenGet && Broken is null)
+        new("get an answer that is out of date, and yet correct", () => _letters.HasOvertakenGet && Violation is null)
         {
             Hint = "Two bars that overlap may go in either order. A click on a message lets you hold it.",
             Lesson = "The get began before the append was done, so it may count as the earlier one. Each request "
@@ -73,11 +73,12 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 50ms c2 append — Meanwhile, x changes.
                 120ms release message 2 from s1 to c1 — B is done. Is “A” a wrong answer now?
                 """,
-            Missed = () => _bars.AreGetsOver && !_letters.HasOvertakenGet
+            WhyTooLate = () => _bars.AreGetsOver && !_letters.HasOvertakenGet
                 ? "The get has its answer, and x has not changed in the meantime."
                 : null,
         },
-        new("get one append into the log twice, with all rules on", () => Without == "" && _picture.HasSkippedAppend)
+        new("get one append into the log twice, with all rules on",
+            () => DisabledRule == "" && _picture.HasSkippedAppend)
         {
             Hint = "The duplicate table knows only requests that were executed. What can keep the leader from that?",
             Lesson = "The retry came before the first copy was executed, so the table did not know it yet. That is "
@@ -102,7 +103,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 10ms c2 append — c2 will give up on s1, and find the new leader.
                 750ms c1 get x — B is done, but c1 and s1 both believe that s1 leads.
                 """,
-            Stopped = ExplainBlockedGet,
+            HowRulePrevents = ExplainBlockedGet,
         },
         new("lose an append that was “done”", () => IsStaleWithout(nameof(KeyValueRules.ReplyAfterCommit)))
         {
@@ -116,7 +117,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 10ms c1 append — Only s1 will have B.
                 60ms c2 get x — c1 has heard “done”. Will c2 find B?
                 """,
-            Stopped = record => record.Message is Append && Captions.IsAtLoneLeader(record)
+            HowRulePrevents = record => record.Message is Append && Captions.IsAtLoneLeader(record)
                 ? $"{record.Node} does not say “done” until a majority has stored the append."
                 : null,
         },
@@ -179,7 +180,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
         if (Run[record.Node].Process is Replica)
         {
             _picture.Observe(record.Node);
-            Broken ??= _letters.FindDoubledLetter(record.Node, Captions.GetX(record.Node));
+            Violation ??= _letters.FindDoubledLetter(record.Node, Captions.GetX(record.Node));
         }
 
         return Captions.Explain(record);
@@ -194,5 +195,5 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
             : null;
     }
 
-    private bool IsStaleWithout(string rule) => _letters.StaleRead is not null && Without == rule;
+    private bool IsStaleWithout(string rule) => _letters.StaleRead is not null && DisabledRule == rule;
 }

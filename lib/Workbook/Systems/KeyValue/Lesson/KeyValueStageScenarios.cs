@@ -42,7 +42,7 @@ internal static class KeyValueStageScenarios
             Button = "Try it with a rule",
             Script = $"seed 1; {Request}; {Attack}",
             Until = 700.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("The store acts like one machine.",
             "The log gives all requests one order, and the table lets each count once. So Bob’s get, which begins "

@@ -15,7 +15,7 @@ internal static class KeyValueDiagrams
     {
         Title = "A key/value store",
         // Unlike Raft's pictures, these show no log beside a server's line.
-        Lifelines = [],
+        LaneFields = [],
         Describes = record => StoreWords.Describe(record) ?? RaftDiagrams.View.Describes(record),
         Label = message => message switch
         {

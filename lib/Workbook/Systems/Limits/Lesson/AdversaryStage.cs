@@ -53,7 +53,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
         ? new ButtonView("Stop the script") { Move = StopScript }
         : new ButtonView("Let the script play") { Move = StartScript };
 
-    protected internal sealed override bool OnlyDelays => true;
+    protected internal sealed override bool AllowsOnlyDelays => true;
 
     protected internal sealed override IEnumerable<ClientOperation> Buttons => [];
 
@@ -107,7 +107,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
     /// <summary>A scoreboard with the safety property, and the adversary's score.</summary>
     private protected Scoreboard CreateScoreboard(string safetyProperty, string roundsNoun) => new(
         safetyProperty,
-        Broken is null,
+        Violation is null,
         ($"{Adversary.Held.Count}", "held"),
         ($"{SpoiledRounds.Count}", $"{roundsNoun} spoiled"));
 

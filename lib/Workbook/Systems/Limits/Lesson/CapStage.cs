@@ -85,9 +85,9 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
 
     protected internal override Scoreboard Score => new(
         "No client reads an old value.",
-        Broken is null,
+        Violation is null,
         ($"{Cluster.Clients.Count(_world.IsWaiting)}", "waiting"),
-        (Broken is null ? "0" : "1", "wrong"));
+        (Violation is null ? "0" : "1", "wrong"));
 
     protected internal override StageView Picture => _picture!;
 
@@ -99,7 +99,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
 
     protected internal override string VisibleMachines => "c1 c2 s1 s2 s3";
 
-    protected internal override string Links => "s1 s2 s3, c1 s2, c1 s3, c2 s1";
+    protected internal override string LinkedGroups => "s1 s2 s3, c1 s2, c1 s3, c2 s1";
 
     protected internal override TimeSpan Pace => 120.Milliseconds();
 
@@ -159,7 +159,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
                 410ms c1 put x — The others have a new leader. Write there.
                 860ms c2 get x — The write is done, and s1 has not heard of it.
                 """,
-            Stopped = ExplainBlockedRead,
+            HowRulePrevents = ExplainBlockedRead,
         },
     ];
 
@@ -175,7 +175,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
         return _world.Store;
     }
 
-    protected internal override Violation? Judge() => _world.X.Reword(base.Judge());
+    protected internal override Violation? Judge() => _world.X.RewordStaleRead(base.Judge());
 
     protected internal override MachineAppearance AppearanceOf(Process process) =>
         new("", _world.EmphasisOf(process.Self));
@@ -190,10 +190,10 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
     protected internal override string? Explain(TraceRecord record) => record switch
     {
         { Event: LinkCut } when _world.IsWitnessAlone && Run[CapWorld.Witness].IsUp =>
-            Once("s1 can no longer reach another server. Nobody tells it so."),
+            OnlyFirstTime("s1 can no longer reach another server. Nobody tells it so."),
         { Event: NetworkHealed } => "The network is whole again.",
         { Event: LeaderOfTerm } => $"{record.Node} is elected leader by a majority.",
-        _ when IsGetAtLoneLeader(record) => Without == ConfirmGetsRule
+        _ when IsGetAtLoneLeader(record) => DisabledRule == ConfirmGetsRule
             ? $"{record.Node} answers from its own copy, without asking anybody."
             : $"{record.Node} asks the others whether it still leads. No answer can come, so {record.Peer} waits.",
         _ => null,

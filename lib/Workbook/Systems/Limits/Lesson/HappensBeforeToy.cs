@@ -88,7 +88,7 @@ public sealed class HappensBeforeToy : Toy
     [
         new("find an event that is concurrent with seven others", IsPickConcurrentWithSeven)
         {
-            Start = ScriptOf(ClockKind.Lamport, NoEvent),
+            StartingScript = ScriptOf(ClockKind.Lamport, NoEvent),
             Hint = "Look for a server that neither sends nor receives for a long time.",
             Lesson = "Between sending “buy” and receiving “paid”, the shop hears nothing. It can’t tell whether "
                 + "f came before or after any event on the other servers.",
@@ -96,7 +96,7 @@ public sealed class HappensBeforeToy : Toy
         },
         new("find the first event that knows of all three servers", IsPickFirstToKnowAllServers)
         {
-            Start = ScriptOf(ClockKind.Vector, NoEvent),
+            StartingScript = ScriptOf(ClockKind.Vector, NoEvent),
             Hint = "Its vector has no 0.",
             Lesson = "The bank has never heard from the shop itself. It knows of the purchase through the stock "
                 + "server, because a message carries its sender’s whole past.",
@@ -104,7 +104,7 @@ public sealed class HappensBeforeToy : Toy
         },
         new("find a vote that the new leader did not wait for", IsPickUnneededVote)
         {
-            Start = ScriptOf(ClockKind.Vector, NoEvent, ElectionRun),
+            StartingScript = ScriptOf(ClockKind.Vector, NoEvent, ElectionRun),
             Hint = "The leader’s first entry shows that it has won. Which vote is not in that send’s past?",
             Lesson = "A majority is enough. The slower vote is concurrent with the leader’s victory, so it can’t be "
                 + "one of its causes.",

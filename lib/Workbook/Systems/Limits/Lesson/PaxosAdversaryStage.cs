@@ -46,7 +46,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 + "script simply waits with them.")
             {
                 Button = "Let a script go on", Move = StartScript, Script = $"201ms {StartScript}",
-                Until = 1500.Milliseconds(), Seconds = 10,
+                Until = 1500.Milliseconds(), MaxSeconds = 10,
             },
             new("A value is chosen at once.",
                 "One undisturbed attempt is enough. Paxos and Raft are different protocols, but the same trick "
@@ -62,7 +62,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
 
     protected internal override string VisibleMachines => "p1 p2 a1 a2 a3";
 
-    protected internal override string Links => "p1 a1, p1 a2, p1 a3, p2 a1, p2 a2, p2 a3";
+    protected internal override string LinkedGroups => "p1 a1, p1 a2, p1 a3, p2 a1, p2 a2, p2 a3";
 
     protected internal override TimeSpan Pace => 60.Milliseconds();
 
@@ -80,7 +80,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 seed 1 until 0.3s
                 50ms {HoldAll} — These messages would choose Alice.
                 """,
-            Missed = () => Disqualification ?? ExplainIfAliceIsChosen(),
+            WhyTooLate = () => Disqualification ?? ExplainIfAliceIsChosen(),
         },
         new("get Bob chosen after an acceptor has accepted Alice",
             () => IsPlayedByHand && Cluster.Chosen == Bob && WasAccepted(Alice))
@@ -94,7 +94,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 51ms hold message 2 from p1 to a3 — Nor must a3.
                 180ms hold message 1 from a1 to p2 — This promise would tell p2 of Alice.
                 """,
-            Missed = () => Disqualification ?? ExplainIfAliceIsChosen(),
+            WhyTooLate = () => Disqualification ?? ExplainIfAliceIsChosen(),
         },
         new("spoil five attempts before a value is chosen", () => IsPlayedByHand && SpoiledRounds.Count >= 5)
         {
@@ -114,9 +114,9 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 1094ms {HoldAll} — Hold the fifth.
                 1431ms {ReleaseAll} — Release it.
                 """,
-            Missed = () => Disqualification ?? ExplainIfAnyValueIsChosen(),
+            WhyTooLate = () => Disqualification ?? ExplainIfAnyValueIsChosen(),
         },
-        new("get both values chosen", () => IsPlayedByHand && Broken?.Property == PaxosProperties.Agreement)
+        new("get both values chosen", () => IsPlayedByHand && Violation?.Property == PaxosProperties.Agreement)
         {
             Hint = "Let p2 collect its promises before any acceptor hears of Alice. Then deliver everything.",
             Lesson = "Without the rule, delays alone break safety. With it, the acceptors refuse the late messages, "
@@ -126,10 +126,10 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 50ms {HoldAll} — Keep Alice from the acceptors for now.
                 176ms {ReleaseAll} — They have told p2 that they know of no value. Now bring them Alice.
                 """,
-            Stopped = record => IsLateAccept(record)
+            HowRulePrevents = record => IsLateAccept(record)
                 ? $"{record.Node} refuses the late message, because it has promised a higher number."
                 : null,
-            Missed = () => Disqualification,
+            WhyTooLate = () => Disqualification,
         },
     ];
 
@@ -185,7 +185,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
 
         if (record.Kind != TraceKind.Delivered) return null;
         if (Observer.Chosen is [.., var proposal])
-            return Once($"Two of three acceptors have accepted {proposal.Value}: a decision.");
+            return OnlyFirstTime($"Two of three acceptors have accepted {proposal.Value}: a decision.");
 
         string? explanation = null;
         foreach (var (number, _) in _attempts)
@@ -275,7 +275,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 Note = chosenProposal == firstChoice ? "is chosen" : "once more",
                 Hue = PaxosGrid.HueOf(chosenProposal.Value),
                 Finality = Finality.Final,
-                IsRinged = Broken is not null,
+                IsRinged = Violation is not null,
             };
         }
 

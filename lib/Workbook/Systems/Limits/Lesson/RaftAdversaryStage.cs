@@ -47,7 +47,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 + "but it makes no progress.")
             {
                 Button = "Let a script go on", Move = StartScript, Script = $"253ms {StartScript}",
-                Until = 3000.Milliseconds(), Seconds = 10,
+                Until = 3000.Milliseconds(), MaxSeconds = 10,
             },
             new("A leader appears at once.",
                 "The adversary has done no lasting harm. As soon as messages arrive in time, somebody wins. "
@@ -62,7 +62,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
 
     protected internal override string VisibleMachines => "s1 s2 s3";
 
-    protected internal override string Links => "s1 s2 s3";
+    protected internal override string LinkedGroups => "s1 s2 s3";
 
     protected internal override TimeSpan Pace => 80.Milliseconds();
 
@@ -80,7 +80,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 30ms {HoldAll} — These votes would elect s1.
                 229ms {ReleaseAll} — A new term has begun, so they can do no harm.
                 """,
-            Missed = () => Disqualification,
+            WhyTooLate = () => Disqualification,
         },
         new("spoil five terms before anybody leads",
             () => IsPlayedByHand && SpoiledRounds.Count >= 5 && _wins is [])
@@ -101,7 +101,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 962ms {HoldAll} — Hold the votes of term 5.
                 1166ms {ReleaseAll} — Release them.
                 """,
-            Missed = () => Disqualification ?? ExplainIfAnybodyHasWon(),
+            WhyTooLate = () => Disqualification ?? ExplainIfAnybodyHasWon(),
         },
         new("get a healthy leader replaced", () => IsPlayedByHand && _wins.DistinctBy(win => win.Leader).Count() > 1)
         {
@@ -114,10 +114,10 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 150ms {HoldAll} — Hold the next ones, too.
                 250ms {HoldAll} — The followers' timers are running out.
                 """,
-            Missed = () => Disqualification,
+            WhyTooLate = () => Disqualification,
         },
         new("get two leaders into one term",
-            () => IsPlayedByHand && Broken?.Property == RaftProperties.ElectionSafety)
+            () => IsPlayedByHand && Violation?.Property == RaftProperties.ElectionSafety)
         {
             Hint = "Keep s1's requests from the others, until one of them asks for votes in term 1, too.",
             Lesson = "Without the rule, delays alone break safety. With it, no timing can: two majorities share a "
@@ -127,8 +127,8 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 10ms {HoldAll} — The others must not hear of s1's election yet.
                 315ms {ReleaseAll} — s1 has a rival in term 1. Let both collect votes.
                 """,
-            Stopped = ExplainRefusedVote,
-            Missed = () => Disqualification,
+            HowRulePrevents = ExplainRefusedVote,
+            WhyTooLate = () => Disqualification,
         },
     ];
 

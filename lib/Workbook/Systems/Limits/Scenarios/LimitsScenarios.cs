@@ -81,7 +81,7 @@ public static class LimitsScenarios
             {
                 Title = "A failure detector",
                 Label = message => message is Ping ? "ping" : "alive",
-                IsFatal = record => record.Event is Suspected,
+                CanShowViolation = record => record.Event is Suspected,
             },
         };
         run.Add(Server, () => new WatchedServer());

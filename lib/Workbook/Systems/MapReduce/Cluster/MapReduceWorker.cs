@@ -77,12 +77,12 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
 
     /// <summary>
     /// Repeats a request until the coordinator answers. Returns null if the worker has left
-    /// meanwhile. All attempts share a <see cref="RetriedCall"/>, so a late answer counts, too.
+    /// meanwhile. All attempts share an <see cref="AttemptGroup"/>, so a late answer counts, too.
     /// </summary>
     protected async Task<TReply?> CallCoordinator<TReply>(Message request)
         where TReply : Message
     {
-        var attempts = new RetriedCall(answer => answer is TReply);
+        var attempts = new AttemptGroup(answer => answer is TReply);
         while (!HasLeft)
         {
             var reply = await Call<TReply>(coordinator, request, RpcTimeout, attempts);

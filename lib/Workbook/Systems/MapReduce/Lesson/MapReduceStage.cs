@@ -60,7 +60,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override Scoreboard Score => new(
         "Each word counts exactly once.",
-        Broken is null && CurrentPicture.WrongPile is null,
+        Violation is null && CurrentPicture.WrongPile is null,
         ($"{_input.WordCount}", _input.WordCount == 1 ? "word" : "words"),
         ($"{CurrentPicture.CountedWords}", "counted"));
 
@@ -93,7 +93,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Lesson = "Only the coordinator knows which tasks are done, so the user must run the job again. The paper "
                 + "accepts that: among thousands of machines some always fail, but rarely this particular one.",
             Solution = "seed 1; 500ms crash coordinator — Workers can be replaced. Can the coordinator?",
-            Missed = () => Coordinator.IsDone ? "The job is done, and its output is safe from any crash." : null,
+            WhyTooLate = () => Coordinator.IsDone ? "The job is done, and its output is safe from any crash." : null,
         };
 
     private Challenge OvertakeChallenge =>
@@ -103,11 +103,11 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Lesson = "One slow machine, a straggler, would hold up the whole job. So near the end, idle workers run "
                 + "backup copies of the remaining tasks, and the first to finish counts.",
             Solution = "seed 1 until 6s; 1ms w3 slow down — w3 stays alive, but another program takes its processor.",
-            Missed = () => Coordinator.IsDone ? "The job is done, so no task is left to overtake." : null,
+            WhyTooLate = () => Coordinator.IsDone ? "The job is done, so no task is left to overtake." : null,
         };
 
     private Challenge LastWorkerChallenge =>
-        new("finish with only one worker left", () => Coordinator.IsDone && Broken is null && _survivorCount <= 1)
+        new("finish with only one worker left", () => Coordinator.IsDone && Violation is null && _survivorCount <= 1)
         {
             Hint = "A worker is needed only until its results are somewhere else. When is that, for each of them?",
             Lesson = "A mapper is needed until every reducer has fetched its pairs. A reducer is needed until it has "
@@ -119,7 +119,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 1800ms crash w3 — And for w3.
                 3100ms crash w4 — w4 has renamed its file, while w5 still writes.
                 """,
-            Missed = () => Coordinator.IsDone && _survivorCount > 1
+            WhyTooLate = () => Coordinator.IsDone && _survivorCount > 1
                 ? $"The job has finished with {_survivorCount} workers left."
                 : null,
         };
@@ -134,10 +134,10 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 seed 1 until 9s; without AtomicRename
                 2700ms w5 slow down — w5 has begun to write. Make it so slow that w4 gets its task, too.
                 """,
-            Missed = () => Coordinator.IsDone && !_flow.Reduces.Any(CanGarbleOutput)
+            WhyTooLate = () => Coordinator.IsDone && !_flow.Reduces.Any(CanGarbleOutput)
                 ? "The job is done, and no two reducers wrote the same output at once."
                 : null,
-            Stopped = record => Cluster.Rules.AtomicRename && IsEndOfConcurrentWrite(record)
+            HowRulePrevents = record => Cluster.Rules.AtomicRename && IsEndOfConcurrentWrite(record)
                 ? "Two reducers wrote the same output at once, but each had a temporary file of its own."
                 : null,
         };
@@ -285,7 +285,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     /// <summary>Ends the run, because its output differs from the sequential program's.</summary>
     private void ReportWrongOutput(string difference) =>
-        Broken ??= new(MapReduceProperties.SequentialOutput, DescribeWrongPile() ?? difference);
+        Violation ??= new(MapReduceProperties.SequentialOutput, DescribeWrongPile() ?? difference);
 
     private string? DescribeWrongPile()
     {

@@ -30,7 +30,7 @@ internal static class WordCountScenarios
         {
             Button = "Map the splits",
             Until = 1400.Milliseconds(),
-            Seconds = 4,
+            MaxSeconds = 4,
         },
         CreateStep("Equal words meet.",
             "w4 has fetched partition 0 from every mapper, and w5 partition 1. This is the **shuffle**. "
@@ -41,7 +41,7 @@ internal static class WordCountScenarios
                 "w4 fetches partition 0 from every mapper, and w5 partition 1. Where do the pairs for “ship” end up?",
                 ["All on w4", "All on w5", "Some on each"], "All on w4"),
             Until = 1800.Milliseconds(),
-            Seconds = 3,
+            MaxSeconds = 3,
         },
         CreateStep("Each pile becomes a number.",
             "w4 and w5 are the **reducers**. They add up the 1s, and write the sums into **temporary files**, "
@@ -49,7 +49,7 @@ internal static class WordCountScenarios
         {
             Button = "Reduce the piles",
             Until = HalfWrittenAt,
-            Seconds = 2.5,
+            MaxSeconds = 2.5,
         },
         CreateStep("The piles are the answer.",
             "A file gets its real name only when it is complete, in one **atomic rename**. So nobody reads half of it. "
@@ -57,7 +57,7 @@ internal static class WordCountScenarios
         {
             Button = "Finish the files",
             Until = 3500.Milliseconds(),
-            Seconds = 2,
+            MaxSeconds = 2,
         });
 
     public static StageScenario WorkerCrash => new(
@@ -76,7 +76,7 @@ internal static class WordCountScenarios
             Button = "Crash w5",
             Script = "2960ms crash w5",
             Until = 3500.Milliseconds(),
-            Seconds = 1.5,
+            MaxSeconds = 1.5,
         },
         CreateStep("One crash, and the same answer.",
             "The coordinator gave w5's task to w4, which fetched partition 1 again. A task gives the same result "
@@ -84,7 +84,7 @@ internal static class WordCountScenarios
         {
             Button = "Let the job go on",
             Until = 5600.Milliseconds(),
-            Seconds = 6,
+            MaxSeconds = 6,
         },
         CreateStep("Finished files survive.",
             "Output goes to a **shared file system**, which keeps copies on other machines. "
@@ -93,7 +93,7 @@ internal static class WordCountScenarios
             Button = "Crash w4, too",
             Script = "5610ms crash w4",
             Until = 5700.Milliseconds(),
-            Seconds = 0.5,
+            MaxSeconds = 0.5,
         });
 
     public static StageScenario DoubleCount => new(

@@ -22,7 +22,7 @@ internal sealed class MapReduceExplanation(MapReduceCluster cluster)
     public TraceView View => _view with
     {
         Explains = record => _captionByIndex.GetValueOrDefault(record.Index),
-        IsFatal = record => _fatalIndex is null || record.Index == _fatalIndex,
+        CanShowViolation = record => _fatalIndex is null || record.Index == _fatalIndex,
     };
 
     /// <summary>Looks for the harm that the missing rule allows.</summary>

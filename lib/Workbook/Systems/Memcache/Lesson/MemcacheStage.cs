@@ -79,7 +79,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 Move = "c2 write k",
                 Script = Update,
                 Until = 68.Milliseconds(),
-                Seconds = 7,
+                MaxSeconds = 7,
             },
             new GuidedStep(
                 "The cat is back.",
@@ -104,7 +104,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 Script = $"seed 1; {SlowRead}; {Update}",
                 Since = 10.Milliseconds(),
                 Until = 68.Milliseconds(),
-                Seconds = 9,
+                MaxSeconds = 9,
             },
             new GuidedStep(
                 "The cache refuses the cat.",
@@ -122,9 +122,9 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
     {
         get
         {
-            var isIntact = Broken is null;
-            if (Broken is not null && Broken.Property != MemcacheCluster.Convergence)
-                return new(Broken.Property.Definition, isIntact);
+            var isIntact = Violation is null;
+            if (Violation is not null && Violation.Property != MemcacheCluster.Convergence)
+                return new(Violation.Property.Definition, isIntact);
 
             // Show the stale cache if there is one, or else the first cache that has a value.
             var filledCache = Caches.FirstOrDefault(cache => CachedRowAt(cache) is not null, Caches[0]);
@@ -137,12 +137,12 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
     }
 
     protected internal override StageView Picture =>
-        _picture.Draw(Broken?.Property == MemcacheCluster.Convergence ? StaleCache : null);
+        _picture.Draw(Violation?.Property == MemcacheCluster.Convergence ? StaleCache : null);
 
     protected internal override string VisibleMachines => "c1 c2 c3 X west Y";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
-    protected internal override string Links => "c1 X west, c2 X west, c3 Y west";
+    protected internal override string LinkedGroups => "c1 X west, c2 X west, c3 Y west";
 
     protected internal override TimeSpan Pace => 10.Milliseconds();
 
@@ -174,7 +174,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 10ms c1 write k — c1 deletes k only from X.
                 18ms c3 read k — Nobody has told Y yet.
                 """,
-            Missed = ExplainMissedStaleRead,
+            WhyTooLate = ExplainMissedStaleRead,
         },
         new("make a read bypass its cache", () => _captions.HasBypassed)
         {
@@ -193,15 +193,15 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 1ms c1 read k — c1 will find the cache empty.
                 2.5ms c2 read k — So will c2.
                 """,
-            Missed = () => CachedRowAt("X") is not null && !_captions.HasThunderingHerd
+            WhyTooLate = () => CachedRowAt("X") is not null && !_captions.HasThunderingHerd
                 ? "X has k now, so it sends nobody else to the database."
                 : null,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: Wait }
+            HowRulePrevents = record => record is { Kind: TraceKind.Delivered, Message: Wait }
                 ? $"{record.Peer} gives out one lease on k at a time, so {record.Node} has to wait."
                 : null,
         },
         new("keep an old value cached despite leases",
-            () => Broken?.Property == MemcacheCluster.Convergence && HasLeases)
+            () => Violation?.Property == MemcacheCluster.Convergence && HasLeases)
         {
             Hint = "A lease keeps an old value from getting in. But what gets one out that is already there?",
             Lesson = "Only a delete removes an old value, and a network can lose it. So the database repeats each "
@@ -212,14 +212,14 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 10ms cut west Y — Y has k. Only the database will tell it of c1's write.
                 12ms c1 write k — The database will send its delete only once.
                 """,
-            Stopped = record => record == _captions.RepeatedDelete && StaleCache == record.Peer
+            HowRulePrevents = record => record == _captions.RepeatedDelete && StaleCache == record.Peer
                 ? $"{record.Peer} has not confirmed the delete, so the database sends it again, until it gets through."
                 : null,
         },
     ];
 
     /// <summary>A cache that checks no tokens is presented as one without leases.</summary>
-    private bool HasLeases => Without != nameof(MemcacheRules.CheckTokenOnSet);
+    private bool HasLeases => DisabledRule != nameof(MemcacheRules.CheckTokenOnSet);
 
     /// <summary>A cache whose value is older than the database's, if there is one.</summary>
     private NodeId? StaleCache

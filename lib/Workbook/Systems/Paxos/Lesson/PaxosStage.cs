@@ -28,13 +28,13 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
     protected internal override IEnumerable<StageScenario> Scenarios => PaxosStageScenarios.All;
 
     protected internal override Scoreboard Score =>
-        new("The seat is sold only once.", Broken is null, DescribeWhoKnows(), ($"{ChosenValueCount}", "chosen"));
+        new("The seat is sold only once.", Violation is null, DescribeWhoKnows(), ($"{ChosenValueCount}", "chosen"));
 
     protected internal override StageView Picture => StackView.Row(ProposerColumn, Grid);
 
     protected internal override string VisibleMachines => "p1 p2 a1 a2 a3";
 
-    protected internal override string Links => "p1 a1, p1 a2, p1 a3, p2 a1, p2 a2, p2 a3";
+    protected internal override string LinkedGroups => "p1 a1, p1 a2, p1 a3, p2 a1, p2 a2, p2 a3";
 
     protected internal override TimeSpan Pace => 30.Milliseconds();
 
@@ -63,7 +63,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
                 1ms p1 book — p1 collects promises, and then sends its proposal.
                 25ms crash p1 — The proposal is on its way, and no longer needs p1.
                 """,
-            Missed = () =>
+            WhyTooLate = () =>
                 InformedProposers.Any() ? "A proposer has heard from a majority, and knows the value." : null,
         },
         new("let an acceptor accept Alice, and Bob still win", () => Cluster.Chosen == "Bob" && WasAccepted("Alice"))
@@ -79,7 +79,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
                 35ms crash a1 — Only a1 has accepted Alice, and now it can't report that.
                 36ms p2 book — a2 and a3 know nothing of Alice.
                 """,
-            Missed = () => Cluster.Chosen is { } value ? $"{value} is chosen, and that is final." : null,
+            WhyTooLate = () => Cluster.Chosen is { } value ? $"{value} is chosen, and that is final." : null,
         },
         new($"keep a duel going until {RequiredRefusalCount} proposals have failed",
             () => ChosenValueCount == 0 && RefusedProposalCount >= RequiredRefusalCount)
@@ -95,7 +95,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
                 37ms p2 book — Number 4 will come before proposal 3.
                 49ms p1 book — And number 5 will come before proposal 4.
                 """,
-            Missed = () => Cluster.Chosen is { } value ? $"{value} is chosen, so the duel is over." : null,
+            WhyTooLate = () => Cluster.Chosen is { } value ? $"{value} is chosen, so the duel is over." : null,
         },
         new("sell the seat twice with a restart", () => BreaksWithout(nameof(PaxosRules.PersistPromise)))
         {
@@ -109,7 +109,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
                 25ms crash a2 — a2 has promised number 2, but only in its memory.
                 27ms restart a2 — It is back before proposal 1 arrives.
                 """,
-            Stopped = ExplainRefusalAfterRestart,
+            HowRulePrevents = ExplainRefusalAfterRestart,
         },
     ];
 

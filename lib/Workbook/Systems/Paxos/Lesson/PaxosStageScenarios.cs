@@ -35,7 +35,7 @@ internal static class PaxosStageScenarios
             Move = "p1 book",
             Script = "1ms p1 book",
             Until = 45.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("The seat is sold twice.",
             "p2 found a majority, too. a2 told it about Alice, but p2 proposed Bob anyway. a2 can't know that Alice "
@@ -48,7 +48,7 @@ internal static class PaxosStageScenarios
                 ["Only Alice", "Alice and Bob", "Only Bob"], "Alice and Bob"),
             Script = CrashA1AndBookForBob,
             Until = 90.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("Now the seat is sold once.",
             "The rule: **a proposer that hears of an accepted value must propose that value**. Any two majorities "
@@ -58,7 +58,7 @@ internal static class PaxosStageScenarios
             Script = $"seed 1; {CutOffA3}; 1ms p1 book; {CrashA1AndBookForBob}",
             Since = 45.Milliseconds(),
             Until = 100.Milliseconds(),
-            Seconds = 8,
+            MaxSeconds = 8,
         },
     ]);
 
@@ -84,7 +84,7 @@ internal static class PaxosStageScenarios
             Button = "Book for Bob",
             Script = BobWins,
             Until = 80.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("a1 goes backwards.",
             "Proposal 1 does not break a1's promise, so a1 accepts it and forgets Bob. Only a3 still remembers the "
@@ -103,7 +103,7 @@ internal static class PaxosStageScenarios
             Move = "p1 book",
             Script = "105ms p1 book",
             Until = 140.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("The same attack fails.",
             "The rule: **accepting a number also promises it**. Now a1 refuses the slow proposal and reports Bob, so "
@@ -113,7 +113,7 @@ internal static class PaxosStageScenarios
             Script = $"seed 1; {CutOffA3}; {AliceIsLate}; {BobWins}; {ReleaseSlowProposal}; 105ms p1 book",
             Since = 80.Milliseconds(),
             Until = 150.Milliseconds(),
-            Seconds = 8,
+            MaxSeconds = 8,
         },
     ]);
 }

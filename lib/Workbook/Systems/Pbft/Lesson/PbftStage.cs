@@ -43,12 +43,12 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
     protected internal override IEnumerable<StageScenario> Scenarios => PbftStageScenarios.All;
 
     protected internal override Scoreboard Score => new(
-        "The honest replicas sell the seat only once.", Broken is null,
+        "The honest replicas sell the seat only once.", Violation is null,
         ($"{Cluster.Clients.Count(IsWaiting)}", "waiting"),
         ($"{_sale.Buyers.Count}", "sold"));
 
     protected internal override StageView Picture =>
-        new BallotSheets(Cluster, _requests, _proposalByBackup).Draw(isSoldTwice: Broken is not null);
+        new BallotSheets(Cluster, _requests, _proposalByBackup).Draw(isSoldTwice: Violation is not null);
 
     protected internal override StageView Controls => StackView.Column(
         new SliderView("group", "Replicas", _groupIndex, StandardGroup, [.. Groups.Select(group => group.Name)]),
@@ -61,7 +61,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected internal override string VisibleMachines => $"{Alice} {string.Join(' ', Cluster.Servers)} {Bob}";
 
-    protected internal override string Links => $"{string.Join(' ', Cluster.Servers)}, {Alice} r0, {Bob} r0";
+    protected internal override string LinkedGroups => $"{string.Join(' ', Cluster.Servers)}, {Alice} r0, {Bob} r0";
 
     protected internal override TimeSpan Pace => 20.Milliseconds();
 
@@ -118,13 +118,13 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
                 16ms r0 ask for a view — With your help, r1 won't need r3.
                 20ms Alice complain — Now the backups' timers start.
                 """,
-            Stopped = record => IsNewViewMissingCertificate(record) && AreAllRulesOn
+            HowRulePrevents = record => IsNewViewMissingCertificate(record) && AreAllRulesOn
                 ? "The new view has missed a certificate. But its owner was still waiting for commits, "
                     + "so nothing is undone."
                 : null,
         },
         new("sell the seat twice with a second liar",
-            () => Cluster.Liars.Count > 1 && AreAllRulesOn && Broken is not null)
+            () => Cluster.Liars.Count > 1 && AreAllRulesOn && Violation is not null)
         {
             Hint = "r1 is now your accomplice, and votes for whatever it hears. "
                 + "Two liars and one honest replica are a quorum.",
@@ -142,7 +142,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     private IEnumerable<NodeId> Backups => Cluster.Servers.Except(Cluster.Liars);
 
-    private bool AreAllRulesOn => Without == "";
+    private bool AreAllRulesOn => DisabledRule == "";
 
     private bool IsPrimaryReplaced =>
         Cluster.HonestReplicas.Any(replica => replica is { View: > 0, IsChangingView: false });
@@ -205,7 +205,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
             $"{record.Node} has a quorum of votes for {NameOf(proposal.Request)}, so it is prepared.",
         Executed { Number: 1 } executed => $"{record.Node} sells the seat to {NameOf(executed.Request)}.",
         Executed { IsSkipped: false } executed =>
-            Once($"{NameOf(executed.Request)} gets number {executed.Number}, and by then the seat is gone."),
+            OnlyFirstTime($"{NameOf(executed.Request)} gets number {executed.Number}, and by then the seat is gone."),
         LeftView(var view, HasTimedOut: true) => $"{record.Node} has waited too long, and asks for view {view}.",
         LeftView(var view, HasTimedOut: false) =>
             $"Two others ask for view {view}. One of them must be honest, so {record.Node} joins in.",
@@ -248,7 +248,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         PrePrepare { View: 0 } proposal when replica.Log[1].PrePrepare is { } accepted && accepted != proposal =>
             $"{replica.Self} has already accepted {NameOf(accepted.Request)} for number 1, and ignores you.",
         CommitCertificate { Commits: [{ Number: 1 }, ..] } =>
-            Once($"{replica.Self} has missed the decision, so another replica shows it the signed commits."),
+            OnlyFirstTime($"{replica.Self} has missed the decision, so another replica shows it the signed commits."),
         _ => null,
     };
 

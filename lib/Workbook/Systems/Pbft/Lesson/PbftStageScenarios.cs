@@ -48,7 +48,7 @@ internal static class PbftStageScenarios
             Button = "Try it with a rule",
             Script = $"seed 1; {ProposeBobScript}; {ProposeAliceScript}",
             Until = 14.Milliseconds(),
-            Seconds = 9,
+            MaxSeconds = 9,
         },
         new("You are replaced.",
             "The backups time out, and r1 becomes primary. This is a **view change**. "
@@ -58,7 +58,7 @@ internal static class PbftStageScenarios
             Button = "Let Alice complain",
             Script = "16ms Alice complain",
             Until = 90.Milliseconds(),
-            Seconds = 12,
+            MaxSeconds = 12,
         },
     ]);
 
@@ -101,7 +101,7 @@ internal static class PbftStageScenarios
             Button = "Add a fourth replica",
             Script = "seed 1; 1ms Alice complain",
             Until = 75.Milliseconds(),
-            Seconds = 10,
+            MaxSeconds = 10,
         },
     ]);
 }

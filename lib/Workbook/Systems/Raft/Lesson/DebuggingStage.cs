@@ -26,9 +26,9 @@ public sealed class DebuggingStage : ReplicationStage
     protected internal override string FreePlayPrompt =>
         "Switch a rule off to plant a bug. Then crash servers and cut links, until the bug shows.";
 
-    protected internal override string Introduction => Without == ""
+    protected internal override string Introduction => DisabledRule == ""
         ? "Three Raft servers have just started. A checker tests Raft's properties after every event."
-        : $"These three Raft servers have a bug. They ignore the rule “{NameOfRule(Without)}”.";
+        : $"These three Raft servers have a bug. They ignore the rule “{NameOfRule(DisabledRule)}”.";
 
     protected internal override IEnumerable<StageScenario> Scenarios =>
     [
@@ -75,18 +75,19 @@ public sealed class DebuggingStage : ReplicationStage
     {
         get
         {
-            if (Broken is not null && Broken.Property != RaftProperties.ElectionSafety)
-                return new(Broken.Property.Definition, Holds: false);
+            if (Violation is not null && Violation.Property != RaftProperties.ElectionSafety)
+                return new(Violation.Property.Definition, Holds: false);
 
             var latestTerm = Cluster.Up.Select(server => server.CurrentTerm).DefaultIfEmpty().Max();
             var term = Cluster.Leader?.CurrentTerm ?? Math.Max(1, latestTerm);
             var leaderCount = CountLeaders(term);
             var noun = leaderCount == 1 ? "leader" : "leaders";
-            return new("A term has at most one leader.", Broken is null, ($"{leaderCount}", $"{noun} in term {term}"));
+            return new(
+                "A term has at most one leader.", Violation is null, ($"{leaderCount}", $"{noun} in term {term}"));
         }
     }
 
-    protected internal override StageView Picture => _picture.GetPicture(Broken is not null);
+    protected internal override StageView Picture => _picture.GetPicture(Violation is not null);
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         PickRules(nameof(RaftRules.PersistVote), nameof(RaftRules.PersistLog), nameof(RaftRules.ConsistencyCheck));
@@ -106,7 +107,7 @@ public sealed class DebuggingStage : ReplicationStage
         },
         new(
             "make a copy of a committed entry vanish",
-            () => Broken is not null && Without == nameof(RaftRules.PersistLog))
+            () => Violation is not null && DisabledRule == nameof(RaftRules.PersistLog))
         {
             Hint = "A follower says “stored”. What could show that it has spoken too soon?",
             Lesson = "A real follower writes to disk before it answers. Note that no client has seen anything wrong "
@@ -117,11 +118,11 @@ public sealed class DebuggingStage : ReplicationStage
                 90ms crash s2 — s2 has said “stored”.
                 110ms restart s2 — Was that true?
                 """,
-            Stopped = ExplainSurvivingLog,
+            HowRulePrevents = ExplainSurvivingLog,
         },
         new(
             "make two logs differ unnoticed",
-            () => Broken is not null && Without == nameof(RaftRules.ConsistencyCheck))
+            () => Violation is not null && DisabledRule == nameof(RaftRules.ConsistencyCheck))
         {
             Hint = "Two leaders must each put an entry at the same index. What happens when they meet?",
             Lesson = "A real follower checks that it has the entry after which a message continues. Without that, "
@@ -134,7 +135,7 @@ public sealed class DebuggingStage : ReplicationStage
                 120ms s2 add entry — This entry takes the same place in the log.
                 160ms reconnect s1 — s2's next heartbeat says that entry 1 is committed.
                 """,
-            Stopped = ExplainConsistencyCheck,
+            HowRulePrevents = ExplainConsistencyCheck,
         },
     ];
 
@@ -147,12 +148,12 @@ public sealed class DebuggingStage : ReplicationStage
             _crashedProcesses[server.Self] = earlier;
         _latestProcesses[server.Self] = server;
         if (base.Explain(record) is { } sentence) return sentence;
-        if (HasReplayed(server)) return Once($"{server.Self} executes its log again, from the first entry.");
+        if (HasReplayed(server)) return OnlyFirstTime($"{server.Self} executes its log again, from the first entry.");
 
         var haveAllExecuted = Cluster.Up.Count(other => other.LastApplied > 0) == 3;
-        var isBugHidden = Without != "" && Broken is null && haveAllExecuted;
+        var isBugHidden = DisabledRule != "" && Violation is null && haveAllExecuted;
         return isBugHidden
-            ? Once("All three have executed an entry. A test would pass now, yet the bug is still there.")
+            ? OnlyFirstTime("All three have executed an entry. A test would pass now, yet the bug is still there.")
             : null;
     }
 
@@ -169,7 +170,7 @@ public sealed class DebuggingStage : ReplicationStage
     /// </summary>
     private int CountLeaders(long term)
     {
-        if (Broken is not null) return 2;
+        if (Violation is not null) return 2;
         return Cluster.Safety.Leaders.ContainsKey(term) ? 1 : 0;
     }
 

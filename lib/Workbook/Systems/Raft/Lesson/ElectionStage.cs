@@ -72,7 +72,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 
     protected internal override Scoreboard Score => new(
         "A majority soon elects a leader, never two in a term.",
-        Broken is null && !IsStuck,
+        Violation is null && !IsStuck,
         ($"{Boxes.WinnerCount}",
             Boxes.WinnerCount == 1 ? $"winner in term {Boxes.Term}" : $"winners in term {Boxes.Term}"));
 
@@ -82,7 +82,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     protected internal override string VisibleMachines => "s1 s5 s2 s4 s3";
 
     /// <summary>Each of these machines has a link to every other.</summary>
-    protected internal override string Links => "s1 s2 s3 s4 s5";
+    protected internal override string LinkedGroups => "s1 s2 s3 s4 s5";
 
     protected internal override TimeSpan Pace => 60.Milliseconds();
 
@@ -135,7 +135,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 50ms cut s1 s3 — s1 will miss its leader, but can still reach the voters.
                 """,
         },
-        new("get two leaders into one term", () => Broken?.Property == RaftProperties.ElectionSafety)
+        new("get two leaders into one term", () => Violation?.Property == RaftProperties.ElectionSafety)
         {
             Hint = "A candidate asks for the term after the last one that it knows. What if it has a rival?",
             Lesson =
@@ -146,7 +146,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 1ms s1 time out — Let s1 ask for votes in term 1.
                 1.1ms s3 time out — Let s3 do the same, before it hears from s1.
                 """,
-            Stopped = ExplainRefusal,
+            HowRulePrevents = ExplainRefusal,
         },
     ];
 

@@ -77,8 +77,8 @@ public sealed class LabQuestionsStage : ReplicationStage
         get
         {
             var missingCount = Logs.FindMissingCopies().Count;
-            if (Broken is not null && missingCount == 0) return new(Broken.Property.Definition, Holds: false);
-            return new("Every copy that the leader counts exists.", Broken is null,
+            if (Violation is not null && missingCount == 0) return new(Violation.Property.Definition, Holds: false);
+            return new("Every copy that the leader counts exists.", Violation is null,
                 ($"{Cluster.Safety.Committed}", "committed"), ($"{missingCount}", "missing"));
         }
     }
@@ -87,7 +87,7 @@ public sealed class LabQuestionsStage : ReplicationStage
     {
         get
         {
-            var logs = Logs.GetPicture(Broken is not null);
+            var logs = Logs.GetPicture(Violation is not null);
             if (_cache is { } cache && ReferenceEquals(cache.Logs, logs) && cache.Late == _lateRow)
                 return cache.Picture;
 
@@ -128,7 +128,7 @@ public sealed class LabQuestionsStage : ReplicationStage
         },
         new(
             "make the leader count a copy that has not arrived",
-            () => Broken is not null && Without == nameof(RaftRules.IgnoreOldReplies))
+            () => Violation is not null && DisabledRule == nameof(RaftRules.IgnoreOldReplies))
         {
             Hint = "The answer “stored” takes time, too. What may the leader have done meanwhile?",
             Lesson = "The leader mistook the answer to an earlier message for the answer to its latest. Set matchIndex "
@@ -138,11 +138,11 @@ public sealed class LabQuestionsStage : ReplicationStage
                 1ms s1 add entry — Send A.
                 16ms s1 add entry — These answers mean only A. Send B before they arrive.
                 """,
-            Stopped = record => FindLeaderWithOldReply(record) is { } leader
+            HowRulePrevents = record => FindLeaderWithOldReply(record) is { } leader
                 ? $"{leader.Self} checks which message {record.Peer} is answering, "
                     + $"so it does not count a copy of {leader.Log.Entries[^1].Command} there."
                 : null,
-            Missed = () => !_hasOldReplyArrived && IsWholeLogConfirmed()
+            WhyTooLate = () => !_hasOldReplyArrived && IsWholeLogConfirmed()
                 ? "Every “stored” has arrived, and each of them was the whole truth."
                 : null,
         },
@@ -158,7 +158,7 @@ public sealed class LabQuestionsStage : ReplicationStage
                 400ms s3 time out — Ask again before the ring runs out.
                 590ms s3 time out — And again.
                 """,
-            Stopped = record => FindRefusingVoter(record) is { } voter
+            HowRulePrevents = record => FindRefusingVoter(record) is { } voter
                 ? $"{voter.Self} says no, and its ring keeps running out. A refused request does not restart the timer."
                 : null,
         },

@@ -46,20 +46,20 @@ public sealed class LogStage : ReplicationStage
 
     protected internal override string VisibleMachines => string.Join(' ', Cluster.Servers);
 
-    protected internal override string Links => string.Join(' ', Cluster.Servers);
+    protected internal override string LinkedGroups => string.Join(' ', Cluster.Servers);
 
     protected internal override TimeSpan Pace => 250.Milliseconds();
 
-    protected internal override StageView Picture => Logs.GetPicture(Broken is not null);
+    protected internal override StageView Picture => Logs.GetPicture(Violation is not null);
 
     protected internal override Scoreboard Score
     {
         get
         {
             var committed = ($"{Cluster.Safety.Committed}", "committed");
-            var lostCount = Logs.FindLostEntries(Broken is not null).Count;
-            return Broken is not null && lostCount == 0
-                ? new(Broken.Property.Definition, Holds: false)
+            var lostCount = Logs.FindLostEntries(Violation is not null).Count;
+            return Violation is not null && lostCount == 0
+                ? new(Violation.Property.Definition, Holds: false)
                 : new("A committed entry is never lost.", lostCount == 0, committed, ($"{lostCount}", "lost"));
         }
     }
@@ -118,13 +118,14 @@ public sealed class LogStage : ReplicationStage
                 10ms s1 add entry — The other four are enough to commit it.
                 60ms s5 time out — Will they vote for a server with a shorter log?
                 """,
-            Stopped = record => FindRefusingVoter(record) is { } voter && Logs.FindMissingEntries(record.Peer).Any()
+            HowRulePrevents = record => FindRefusingVoter(record) is { } voter
+                && Logs.FindMissingEntries(record.Peer).Any()
                 ? $"{voter.Self} compares the logs before it votes. {record.Peer}'s is behind, so the answer is no."
                 : null,
         },
         new(
             "lose a committed entry although voters compare logs",
-            () => IsEntryLost && Without != nameof(RaftRules.ElectionRestriction))
+            () => IsEntryLost && DisabledRule != nameof(RaftRules.ElectionRestriction))
         {
             Hint = "s1 has x=2 from term 1, and the crashed s5 has x=3 from term 2. Which of the two would voters "
                 + "prefer? Get the other one committed first.",
@@ -140,13 +141,13 @@ public sealed class LogStage : ReplicationStage
                 270ms s5 time out — s5 tries term 3, but the others have already voted in that term.
                 310ms s5 time out — In term 4, they are free to vote.
                 """,
-            Stopped = ExplainHarmlessLoss,
+            HowRulePrevents = ExplainHarmlessLoss,
         },
     ];
 
     private LogStagePicture Logs => field ??= new(Cluster, Captions);
 
-    private bool IsEntryLost => Broken?.Property == RaftProperties.LeaderCompleteness;
+    private bool IsEntryLost => Violation?.Property == RaftProperties.LeaderCompleteness;
 
     protected internal override string? LabelOf(Message message) =>
         message is AppendEntries { Entries: [_, ..] entries } ? NameCommands(entries) : base.LabelOf(message);
@@ -175,7 +176,8 @@ public sealed class LogStage : ReplicationStage
 
         // The checker objects as soon as the wrong server wins. The run goes on until its messages
         // have arrived, so that the reader sees the damage.
-        if (Cluster.Safety.Violation is { } violation && Run.ListInFlight() is []) Broken = NameLostCommand(violation);
+        if (Cluster.Safety.Violation is { } violation && Run.ListInFlight() is [])
+            Violation = NameLostCommand(violation);
         return sentence;
     }
 

@@ -135,7 +135,7 @@ internal sealed class ReplicationCaptions(
     {
         if (request.Term != server.CurrentTerm) return null;
         if (server.Log.TermAt(request.PrevLogIndex) == request.PrevLogTerm) return null;
-        if (stage.Without == nameof(RaftRules.ConsistencyCheck) && server.Log.Has(request.PrevLogIndex))
+        if (stage.DisabledRule == nameof(RaftRules.ConsistencyCheck) && server.Log.Has(request.PrevLogIndex))
             return $"{server.Self} does not notice that its log differs from the leader's.";
         return $"Each message names the entry that it follows, here {stage.CommandBefore(request)}. "
             + $"{server.Self} lacks that entry and refuses, so the leader must go back and send what is missing.";

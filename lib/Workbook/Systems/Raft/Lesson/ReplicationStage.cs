@@ -20,7 +20,7 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     protected internal override string VisibleMachines => "s1 s2 s3";
 
     /// <summary>Each of these machines has a link to every other.</summary>
-    protected internal override string Links => "s1 s2 s3";
+    protected internal override string LinkedGroups => "s1 s2 s3";
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
 
@@ -52,7 +52,7 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
         foreach (var node in cluster.Run.Nodes) node.Disk.CrashLoss = CrashLoss.All;
         foreach (var (place, entry) in cluster.Up.SelectMany(server => server.Log.Entries.Index()))
             _commands[(place + 1, entry.Term)] = entry.Command;
-        Captions = new(this, cluster, Once);
+        Captions = new(this, cluster, OnlyFirstTime);
         return cluster;
     }
 
@@ -103,8 +103,9 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
 
         // The checker's sentences name entries by index. Ours name their commands, as the picture
         // does, so we prefer them.
-        if (Broken is null || Broken.Property == RaftProperties.MatchIndex) Broken = FindMiscountedCopy() ?? Broken;
-        if (Broken is not null) Broken = Broken with { Message = DescribeHarm(server) ?? Broken.Message };
+        if (Violation is null || Violation.Property == RaftProperties.MatchIndex)
+            Violation = FindMiscountedCopy() ?? Violation;
+        if (Violation is not null) Violation = Violation with { Message = DescribeHarm(server) ?? Violation.Message };
         return sentence;
     }
 
@@ -190,7 +191,7 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
         var index = 1L;
         while (server.Log.Has(index) && server.Log[index] == Cluster.Safety.CommittedAt(index)) index++;
         if (Cluster.Safety.CommittedAt(index) is not { Command: var command }) return null;
-        if (server.Role == Role.Leader && Broken?.Property == RaftProperties.LeaderCompleteness)
+        if (server.Role == Role.Leader && Violation?.Property == RaftProperties.LeaderCompleteness)
             return $"{command} was committed, but the new leader {server.Self} does not have it, and can overwrite it.";
         if (index > server.CommitIndex) return null;
         return server.Log.Has(index)

@@ -92,7 +92,7 @@ public static class RaftDiagrams
         ColorBy = TermOf,
         State = record => record.Event is RoleChange(var term) ? ($"term {term}", (int)term) : null,
         // A server's log is drawn beside its line whenever it changes.
-        Lifelines = ["log"],
+        LaneFields = ["log"],
         Mark = MarkOf,
     };
 

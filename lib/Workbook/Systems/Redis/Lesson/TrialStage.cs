@@ -49,7 +49,7 @@ public sealed class TrialStage : SystemStage
 
     protected internal override string VisibleMachines => "r1 r2";
 
-    protected internal override string Links => "r1 r2";
+    protected internal override string LinkedGroups => "r1 r2";
 
     protected internal override TimeSpan Pace => 300.Milliseconds();
 
@@ -84,7 +84,7 @@ public sealed class TrialStage : SystemStage
                 1600ms c3 read — c1 has given up. Is the order there?
                 """,
         },
-        new("pass a failover without WAIT", () => _hasPassedFailover && Without == WaitForReplica)
+        new("pass a failover without WAIT", () => _hasPassedFailover && DisabledRule == WaitForReplica)
         {
             Hint = "The bug needs an order that only r1 has. How long does that last?",
             Lesson = "The bug is still there, but your fault came at a quiet moment. Faults at random times often "
@@ -95,7 +95,7 @@ public sealed class TrialStage : SystemStage
                 300ms r2 take over — Nothing is on its way now.
                 400ms c3 read — Does the checker notice anything?
                 """,
-            Stopped = _ => _hasPassedFailover ? "With WAIT, there is no such bug for the trial to miss." : null,
+            HowRulePrevents = _ => _hasPassedFailover ? "With WAIT, there is no such bug for the trial to miss." : null,
         },
         new("lose an order without a crash", () => _trial.LostOrders.Count > 0 && !HasCrashed)
         {
@@ -109,10 +109,10 @@ public sealed class TrialStage : SystemStage
                 300ms r2 take over — For r2, r1 seems dead.
                 400ms c3 read — Clients ask r2 now.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Dropped, Message: Copy }
+            HowRulePrevents = record => record is { Kind: TraceKind.Dropped, Message: Copy }
                 ? "The copy did not reach r2, so r1 does not confirm the order."
                 : null,
-            Missed = () =>
+            WhyTooLate = () =>
             {
                 if (HasCrashed) return "A server has crashed.";
                 if (_trial.FailoverTime is null || _picture.HasOrderOnlyOnR1 || IsOrdering) return null;
@@ -120,7 +120,7 @@ public sealed class TrialStage : SystemStage
             },
         },
         new("fail the trial despite WAIT",
-            () => Broken is not null && _trial.LostOrders.Count == 0 && Without == "")
+            () => Violation is not null && _trial.LostOrders.Count == 0 && DisabledRule == "")
         {
             Hint = "WAIT keeps the writer waiting. Who else can see an order in the meantime?",
             Lesson = "c3 saw an order that only r1 had, and then it was gone. Here WAIT protects confirmed writes, "
@@ -133,7 +133,7 @@ public sealed class TrialStage : SystemStage
                 400ms r2 take over — r2 has never heard of the order.
                 500ms c3 read — Read again.
                 """,
-            Missed = () => _trial.FailoverTime is not null && !_picture.HasReadOrderOnlyOnR1 && !IsReading
+            WhyTooLate = () => _trial.FailoverTime is not null && !_picture.HasReadOrderOnlyOnR1 && !IsReading
                 ? "r2 has taken over with every order that c3 has seen."
                 : null,
         },
@@ -159,18 +159,18 @@ public sealed class TrialStage : SystemStage
         {
             (TraceKind.Delivered, AddOrder add) when record.Node == R2 =>
                 $"r2 has no replica to wait for, so it confirms {add.Order} at once.",
-            (TraceKind.Delivered, AddOrder add) => Without == WaitForReplica
+            (TraceKind.Delivered, AddOrder add) => DisabledRule == WaitForReplica
                 ? $"r1 confirms {add.Order} at once, and sends a copy to r2."
                 : $"r1 stores {add.Order}, and waits until r2 has a copy.",
             (TraceKind.Delivered, Copy) when _trial.FailoverTime is not null =>
-                Once("r2 no longer follows r1, so it ignores this copy."),
+                OnlyFirstTime("r2 no longer follows r1, so it ignores this copy."),
             _ => null,
         };
     }
 
     internal override ICluster Boot(Schedule schedule)
     {
-        _trial = new(schedule, waitsForReplica: Without != WaitForReplica);
+        _trial = new(schedule, waitsForReplica: DisabledRule != WaitForReplica);
         _picture = new(_trial);
         return _trial;
     }

@@ -52,7 +52,7 @@ internal static class TrialStageScenarios
             Button = "Try it with WAIT",
             Script = $"seed 1; {TeaAndJam}; {SlowPen}; 1750ms c2 order",
             Until = 2920.Milliseconds(),
-            Seconds = 8,
+            MaxSeconds = 8,
         },
         new("The same faults do no harm.",
             "Carol finds all four orders. This “yes” is worth more than the first one, because the same trial "

@@ -110,7 +110,7 @@ internal sealed class RpcCaptions(RpcStage stage)
         }
 
         if (call is Get) return $"The server executes {NameOf(call)} again. That is harmless: a read changes nothing.";
-        stage.Broken ??= new(AtMostOnce, $"The server has executed {NameOf(call)} twice, and x is now {Value}.");
+        stage.Violation ??= new(AtMostOnce, $"The server has executed {NameOf(call)} twice, and x is now {Value}.");
         return $"The server has no saved reply to {NameOf(call)}, so it treats the call as new.";
     }
 
@@ -122,7 +122,7 @@ internal sealed class RpcCaptions(RpcStage stage)
 
         HasLateCallArrived = true;
         var sentence = $"An old copy of {NameOf(call)} arrives after a later call.";
-        var isRuleOff = stage.Without != "";
+        var isRuleOff = stage.DisabledRule != "";
         if (isRuleOff) return sentence;
         return sentence + " The server sees from its number that the client has moved on, and ignores it.";
     }

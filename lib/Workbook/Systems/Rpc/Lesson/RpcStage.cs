@@ -15,7 +15,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
     private RpcCaptions CallCaptions => field ??= new(this);
 
     private RpcStagePicture CallPicture =>
-        field ??= new(Run, savesReplies: Without != nameof(RpcRules.FilterDuplicates));
+        field ??= new(Run, savesReplies: DisabledRule != nameof(RpcRules.FilterDuplicates));
 
     protected internal override string Title => "Was the call carried out?";
 
@@ -80,7 +80,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override Scoreboard Score => new(
         "A change runs at most once.",
-        Broken is null,
+        Violation is null,
         ($"{CallPicture.ScoreboardCall?.Attempts ?? 0}×", "sent"),
         ($"{CallPicture.ScoreboardCall?.Executions.Count ?? 0}×", "run"));
 
@@ -90,7 +90,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override string VisibleMachines => "c1 server c2";
 
-    protected internal override string Links => "c1 server, c2 server";
+    protected internal override string LinkedGroups => "c1 server, c2 server";
 
     protected internal override TimeSpan Pace => 20.Milliseconds();
 
@@ -120,11 +120,12 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 17ms lose message 1 from server to c1 — The server has executed it. Keep that from c1.
                 40ms cut c1 server — Don't let c1 find out by asking again.
                 """,
-            Missed = () => AreAllCallsOver ? "No client waits for a reply any more, so nobody will ask again." : null,
+            WhyTooLate = () =>
+                AreAllCallsOver ? "No client waits for a reply any more, so nobody will ask again." : null,
         };
 
     private Challenge LateCallChallenge =>
-        new("make an old call undo a newer one", () => Broken is not null && CallCaptions.HasLateCallArrived)
+        new("make an old call undo a newer one", () => Violation is not null && CallCaptions.HasLateCallArrived)
         {
             Hint = "The server drops a saved reply when its client's next call arrives. Is every attempt gone by then?",
             Lesson = "A request that seems lost may only be late, and its saved reply may be gone by then. So the "
@@ -136,15 +137,15 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 130ms c1 append a — The second attempt has worked, so c1 moves on.
                 160ms release message 1 from c1 to server — Will the old request erase the a?
                 """,
-            Missed = ExplainNoAttemptLeft,
-            Stopped = record => record.Event is OldCallIgnored
+            WhyTooLate = ExplainNoAttemptLeft,
+            HowRulePrevents = record => record.Event is OldCallIgnored
                 ? "The server has dropped this call's reply, but it still knows that the call's number is old."
                 : null,
         };
 
     private Challenge ForgottenCallChallenge =>
         new("make the server forget a call in a crash, and execute it again",
-            () => Broken is not null && CallCaptions.IsFromEarlierBoot(CallCaptions.Server.LastExecutedCall!))
+            () => Violation is not null && CallCaptions.IsFromEarlierBoot(CallCaptions.Server.LastExecutedCall!))
         {
             Hint = "x is on disk. Suppose that the saved replies are only in memory. When are they needed?",
             Lesson = "The data survived the crash, but no saved reply did, so the duplicate looked new. "
@@ -156,8 +157,8 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 30ms crash server — The server has saved the reply, but only in memory.
                 50ms restart server — What does it still know?
                 """,
-            Missed = ExplainNoAttemptLeft,
-            Stopped = ExplainDurableReply,
+            WhyTooLate = ExplainNoAttemptLeft,
+            HowRulePrevents = ExplainDurableReply,
         };
 
     private bool AreAllCallsOver => Run.Requests.Count > 0 && Run.Requests.All(request => !request.IsOpen);

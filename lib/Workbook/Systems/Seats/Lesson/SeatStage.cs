@@ -62,12 +62,12 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make five servers sell it twice", () => IsSoldTwice && ServerCount == 5 && Without == "")
+        new("make five servers sell it twice", () => IsSoldTwice && ServerCount == 5 && DisabledRule == "")
         {
             Hint = "Count the servers on each shore. Then think about the votes that a sale needs.",
             Lesson = "Two groups can each find two votes among five servers. "
                 + "Three is the smallest number that they can't both reach.",
-            Start = "seed 2",
+            StartingScript = "seed 2",
             Solution = $"""
                 seed 2; set votes 2
                 50ms {DropAnchor} — A sale now needs only two votes, and each shore has that many.
@@ -86,7 +86,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
                 100ms {BothBuy} — Each shore has two servers left.
                 """,
         },
-        new("sell it twice, but cut no cable", () => IsSoldTwice && !_wasCableCut && Without == "")
+        new("sell it twice, but cut no cable", () => IsSoldTwice && !_wasCableCut && DisabledRule == "")
         {
             Hint = "Two votes are enough here. Which servers know about a sale, and which could miss it?",
             Lesson = "The cable was never the point. If two groups with no server in common can each decide, "
@@ -119,7 +119,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
                 900ms restart s3 — The west needs just one more vote.
                 910ms {LiftAnchor} — Let the old leader ask for it.
                 """,
-            Stopped = record => record.Event is NodeRestarted && FindServer(record.Node)?.Sale is { } sale
+            HowRulePrevents = record => record.Event is NodeRestarted && FindServer(record.Node)?.Sale is { } sale
                 ? $"{record.Node} restarts, and reads on its disk that it has voted for {sale.Buyer}."
                 : null,
         },
@@ -180,7 +180,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
             { Event: TookOver } => ExplainTakeover(record.Node),
             { Event: SteppedDown } => $"{record.Node} hears of a newer election, and gives up its crown.",
             { Kind: TraceKind.Delivered, Message: Buy } when IsStuckLeader(record.Node) =>
-                Once($"{record.Node} can't reach enough servers, so {record.Peer} must wait."),
+                OnlyFirstTime($"{record.Node} can't reach enough servers, so {record.Peer} must wait."),
             { Kind: TraceKind.Delivered, Message: SoldTo sold } => ExplainAnswer(record.Node, sold.Buyer),
             _ => null,
         };

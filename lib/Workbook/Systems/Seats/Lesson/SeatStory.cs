@@ -23,7 +23,7 @@ internal static class SeatStory
             Move = "crash s1",
             Script = $"1ms crash s1; 100ms {SeatStage.BothBuy}",
             Until = 360.Milliseconds(),
-            Seconds = 2.5,
+            MaxSeconds = 2.5,
         },
         new("A spare stands by.",
             "The server with the crown is the **leader**. It sends **heartbeats** through the cable. "
@@ -32,7 +32,7 @@ internal static class SeatStory
             Button = "Add a spare",
             Script = LeaderAndSpare,
             Until = 272.Milliseconds(),
-            Seconds = 2.5,
+            MaxSeconds = 2.5,
         },
         new("The shop stays open.",
             "The spare heard only silence, so it took the crown and sold the seat. One seat, one ticket. "
@@ -50,7 +50,7 @@ internal static class SeatStory
             Script = LeaderAndSpare,
             Since = 110.Milliseconds(),
             Until = 272.Milliseconds(),
-            Seconds = 2,
+            MaxSeconds = 2,
         },
         new("You sold one seat twice.",
             "To the spare, a cut cable sounds just like a dead leader. Each server followed its rules, "
@@ -72,7 +72,7 @@ internal static class SeatStory
             Button = "Fix it",
             Script = "seed 2; set servers 5; set votes 3",
             Until = 260.Milliseconds(),
-            Seconds = 2,
+            MaxSeconds = 2,
         },
         new("The same attack fails.",
             "Only one shore can have three of the five. The old leader keeps its crown, because no news reaches it, "

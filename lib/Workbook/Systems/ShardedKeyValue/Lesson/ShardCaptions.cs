@@ -43,7 +43,7 @@ internal sealed class ShardCaptions(ShardStage stage, ShardedKeyValueCluster clu
 
         var hasNewCopy = server.Outgoing.Count > before.FrozenCopies;
         var hasDeletedCopy = server.Outgoing.Count < before.FrozenCopies;
-        var isDeletedEarly = stage.Without == nameof(ShardedKeyValueRules.KeepUntilInstalled);
+        var isDeletedEarly = stage.DisabledRule == nameof(ShardedKeyValueRules.KeepUntilInstalled);
         return (before.StateOfX, StateOfX(server)) switch
         {
             (ShardState.Served, ShardState.Elsewhere) when hasNewCopy =>
@@ -80,7 +80,7 @@ internal sealed class ShardCaptions(ShardStage stage, ShardedKeyValueCluster clu
             (ShardState.Elsewhere, _) => $"{name} does not serve x now, so c1 must ask the controller who does.",
             (ShardState.Awaited, true) => $"{name} answers although x has not arrived yet.",
             (_, false) => $"{name} is still waiting for x, so it sends c1 away.",
-            _ when isRepeated && stage.Broken is null =>
+            _ when isRepeated && stage.Violation is null =>
                 $"{name} sees that #{request.Sequence} is done, and skips it.",
 
             // The normal case is explained only for the student's first request.

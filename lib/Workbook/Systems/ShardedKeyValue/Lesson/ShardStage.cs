@@ -36,16 +36,16 @@ public sealed class ShardStage()
 
     protected internal override IEnumerable<StageScenario> Scenarios => ShardStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Violation);
 
-    protected internal override StageView Picture => _picture.Draw(Broken);
+    protected internal override StageView Picture => _picture.Draw(Violation);
 
     protected internal override string VisibleMachines => "c1 s1 admin 1a 2a";
 
     protected internal override string People => "c1 Alice";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
-    protected internal override string Links => "c1 s1 1a 2a, admin s1";
+    protected internal override string LinkedGroups => "c1 s1 1a 2a, admin s1";
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
 
@@ -75,7 +75,7 @@ public sealed class ShardStage()
                 10ms admin x to 2a — The controller can assign x, but it has no data.
                 270ms c1 get y — 2a is waiting for x. Does it still answer for y?
                 """,
-            Missed = () => HasMoved ? "x has arrived at 2a, so it is no longer stuck." : null,
+            WhyTooLate = () => HasMoved ? "x has arrived at 2a, so it is no longer stuck." : null,
         },
         new("make both groups wait for x at the same time", () => _picture.AreBothWaiting)
         {
@@ -88,9 +88,9 @@ public sealed class ShardStage()
                 10ms admin x to 2a — Group 2 will wait for x.
                 270ms admin x to 1a — Change your mind.
                 """,
-            Missed = () => HasMoved ? "x has arrived at 2a, so group 2 no longer waits." : null,
+            WhyTooLate = () => HasMoved ? "x has arrived at 2a, so group 2 no longer waits." : null,
         },
-        new("lose x forever by losing one message", () => Broken?.Property == NeverLost)
+        new("lose x forever by losing one message", () => Violation?.Property == NeverLost)
         {
             Hint = "Watch a move slowly. Is there a moment when neither group has x?",
             Lesson = "A message that is sent may never arrive. A real group keeps its frozen copy until the new owner "
@@ -100,12 +100,12 @@ public sealed class ShardStage()
                 1ms admin x to 2a — Start the move.
                 110ms lose message 1 from 1a to 2a — This message holds the only copy of x.
                 """,
-            Missed = () => HasMoved ? "The message with x has arrived, and 2a has stored it." : null,
-            Stopped = record => record is { Kind: TraceKind.Dropped, Message: ShardContents }
+            WhyTooLate = () => HasMoved ? "The message with x has arrived, and 2a has stored it." : null,
+            HowRulePrevents = record => record is { Kind: TraceKind.Dropped, Message: ShardContents }
                 ? $"{record.Peer} keeps a frozen copy until {record.Node} confirms, so {record.Node} can ask again."
                 : null,
         },
-        new("make one append happen in both groups", () => Broken?.Property == StoreJudge.ExactlyOnce)
+        new("make one append happen in both groups", () => Violation?.Property == StoreJudge.ExactlyOnce)
         {
             Hint = "When does c1 send the same append twice? And who must get the second one?",
             Lesson = "The new owner did not know that the old one had executed this request. "
@@ -116,8 +116,8 @@ public sealed class ShardStage()
                 16ms lose message 2 from 1a to c1 — The append is done, but c1 will not hear that.
                 30ms admin x to 2a — Move x before c1 asks again.
                 """,
-            Missed = ExplainAnsweredAppend,
-            Stopped = ExplainDetectedDuplicate,
+            WhyTooLate = ExplainAnsweredAppend,
+            HowRulePrevents = ExplainDetectedDuplicate,
         },
     ];
 
@@ -182,9 +182,10 @@ public sealed class ShardStage()
     {
         _picture.Observe(record);
         if (record is { Kind: TraceKind.Dropped, Message: ShardContents }
-            && Without == nameof(ShardedKeyValueRules.KeepUntilInstalled))
+            && DisabledRule == nameof(ShardedKeyValueRules.KeepUntilInstalled))
         {
-            Broken ??= new(NeverLost, $"x is gone forever: {record.Peer} deleted it, and {record.Node} never got it.");
+            Violation ??= new(
+                NeverLost, $"x is gone forever: {record.Peer} deleted it, and {record.Node} never got it.");
         }
 
         // A record that belongs to no machine has no node name.
@@ -194,7 +195,7 @@ public sealed class ShardStage()
             if (record is { Kind: TraceKind.Delivered, Message: KeyValueRequest { Key: X } })
             {
                 var value = server.Shards[ShardOfX].Contents.Data.GetValueOrDefault(X);
-                Broken ??= _letters.FindDoubledLetter(server.Self, value);
+                Violation ??= _letters.FindDoubledLetter(server.Self, value);
             }
 
             return _captions.Explain(server, record);
@@ -204,7 +205,7 @@ public sealed class ShardStage()
         var owner = OwnerOf(Cluster.Latest, X);
         var sentence = $"The controller writes configuration {Cluster.Latest.Num}: {owner} owns x. "
             + "The groups will find out when they next ask.";
-        return Once(sentence);
+        return OnlyFirstTime(sentence);
     }
 
     private static async Task<string> GetY(Process client)
@@ -222,7 +223,7 @@ public sealed class ShardStage()
 
     private string? ExplainAnsweredAppend()
     {
-        if (Broken is not null) return null;
+        if (Violation is not null) return null;
         var lastAppend = Run.Requests.LastOrDefault(request => request.Operation.Name == "append");
         return lastAppend?.Answer is null ? null : "c1 has the answer, and will not send that append again.";
     }

@@ -47,7 +47,7 @@ internal static class ShardStageScenarios
             Button = "Try it with a rule",
             Script = $"seed 1; {StuckMoveScript}; {ReadScript}",
             Until = 500.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("x arrives, and Alice reads it.",
             "Group 2 asks for the shard again, stores it, and starts to serve it. At no moment did both groups serve "
@@ -57,7 +57,7 @@ internal static class ShardStageScenarios
             Move = "heal 1a 2a",
             Script = "510ms heal 1a 2a",
             Until = 1100.Milliseconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
     ]);
 }

@@ -92,7 +92,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 Script = "seed 1; 107ms c1 write x",
                 Since = 106.Milliseconds(),
                 Until = 210.Milliseconds(),
-                Seconds = 7,
+                MaxSeconds = 7,
             },
             new GuidedStep(
                 "Now Bob sees Alice's write.",
@@ -110,7 +110,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     {
         get
         {
-            if (Broken is not null && _staleRead is null) return new(Broken.Property.Definition, Holds: false);
+            if (Violation is not null && _staleRead is null) return new(Violation.Property.Definition, Holds: false);
 
             var writtenValue = _picture.Clash?.Write.Number ?? _finishedValue;
             var readText = _lastReadValue is null ? "–" : $"x={_lastReadValue}";
@@ -124,7 +124,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
 
     protected internal override string VisibleMachines => "c1 A1 A3 A2 c2";
 
-    protected internal override string Links => "A1 A2 A3, c1 A1, c2 A2";
+    protected internal override string LinkedGroups => "A1 A2 A3, c1 A1, c2 A2";
 
     protected internal override TimeSpan Pace => 20.Milliseconds();
 
@@ -170,12 +170,12 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 2ms c1 write x — Paris and Dublin are still a majority.
                 112ms c2 read x — The write is done, and A2 has never heard of it.
                 """,
-            Missed = ExplainEndOfLag,
-            Stopped = ExplainSafeTimeWait,
+            WhyTooLate = ExplainEndOfLag,
+            HowRulePrevents = ExplainSafeTimeWait,
         },
         new(
             "miss a write although the leader waits",
-            () => _isStampTooEarly && !IsClockBroken("A1") && Without != nameof(SpannerRules.CommitWait))
+            () => _isStampTooEarly && !IsClockBroken("A1") && DisabledRule != nameof(SpannerRules.CommitWait))
         {
             Hint = "Suppose that a reader takes the middle of its band. For how long is that still too early?",
             Lesson = "Commit wait ensures only that the true time has passed the write's timestamp. A slow clock may "
@@ -185,12 +185,12 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 1ms c1 write x — A1 will wait until the timestamp has surely passed.
                 110ms c2 read x — The write is done, but c2's slow clock has not reached its timestamp.
                 """,
-            Missed = () => ExplainStampHasPassed("c2's clock", Cluster.ClockOf("c2").Reading),
-            Stopped = ExplainReadAtLatest,
+            WhyTooLate = () => ExplainStampHasPassed("c2's clock", Cluster.ClockOf("c2").Reading),
+            HowRulePrevents = ExplainReadAtLatest,
         },
         new(
             "miss a finished write with all rules on",
-            () => _isStampTooEarly && IsClockBroken("A1") && Without == "")
+            () => _isStampTooEarly && IsClockBroken("A1") && DisabledRule == "")
         {
             Hint = "Commit wait trusts that the true time is inside the gold band. Must it be?",
             Lesson = "Commit wait is only as good as the bound on the clocks' error. So Google's time service, "
@@ -201,7 +201,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 5ms c1 write x — A1 will wait as long as always, which is now too short.
                 120ms c2 read x — The write is done, but its timestamp is still far in the future.
                 """,
-            Missed = () => ExplainStampHasPassed("The late end of c2's band", Cluster.ClockOf("c2").Now().Latest),
+            WhyTooLate = () => ExplainStampHasPassed("The late end of c2's band", Cluster.ClockOf("c2").Now().Latest),
         },
     ];
 
@@ -310,7 +310,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     {
         var expectedValue = _finishedValue;
         var clock = Cluster.ClockOf(client.Self);
-        var readStamp = Without == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
+        var readStamp = DisabledRule == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
         var read = new StampedOperation(client, Run.Now.SinceStart) { Stamp = past ?? readStamp };
         _picture.Reads.Add(read);
         var values = await client.ReadSnapshot([Key], replica: 2, past);

@@ -86,7 +86,7 @@ internal sealed class SpannerLitmus : TransactionSystem
         foreach (var stepsOnKey in transaction.Accesses.GroupBy(step => step.Key))
         {
             var stepsFromFirstPut = stepsOnKey.SkipWhile(step => !step.IsWrite);
-            if (stepsFromFirstPut.Any(step => step.HasResult)) return true;
+            if (stepsFromFirstPut.Any(step => step.IsGet)) return true;
         }
 
         return false;

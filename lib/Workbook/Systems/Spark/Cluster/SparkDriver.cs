@@ -325,7 +325,7 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outpu
         };
         Spawn(async () =>
         {
-            var retries = new RetriedCall();
+            var retries = new AttemptGroup();
             while (_runningAttempts.ContainsKey(attempt.Number))
             {
                 var reply = await Call<Launched>(worker.Name, launch, Options.RpcTimeout, retries);

@@ -119,7 +119,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOpti
             : await ComputeTask(launch, executor);
         if (silentWorkers.Count > 0) report = report with { SilentWorkers = [.. silentWorkers] };
 
-        var retries = new RetriedCall();
+        var retries = new AttemptGroup();
         while (_session == launch.Session)
         {
             var reply = await Call<Noted>(Driver, report, Options.RpcTimeout, retries);
@@ -290,7 +290,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOpti
     private async Task<TReply?> CallWorker<TReply>(string worker, Message request, HashSet<string> silentWorkers)
         where TReply : Message
     {
-        var retries = new RetriedCall();
+        var retries = new AttemptGroup();
         for (var attempt = 0; attempt < MaxFetchAttempts && !silentWorkers.Contains(worker); attempt++)
         {
             var reply = await Call<TReply>(worker, request, Options.RpcTimeout, retries);

@@ -100,7 +100,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     protected internal override string VisibleMachines => "driver w1 w2 w3";
 
     /// <summary>Every two machines of this group have a link.</summary>
-    protected internal override string Links => "driver w1 w2 w3";
+    protected internal override string LinkedGroups => "driver w1 w2 w3";
 
     protected internal override TimeSpan Pace => 350.Milliseconds();
 
@@ -160,7 +160,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                 seed 1; without {KeepAllMass}; 0ms driver {RunFiveMove}
                 1300ms driver {NameToggleMove("Wiki", "News")} — This is the only link that Wiki has.
                 """,
-            Stopped = ExplainPreventedLeak,
+            HowRulePrevents = ExplainPreventedLeak,
         },
         new("make Spark redo over ten rounds after a crash", () => _watcher.RepeatedRounds > 10)
         {
@@ -175,7 +175,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                 3200ms crash w2 — w2 has a partition of each of them.
                 4400ms driver {ReadRanksMove} — How far back must Spark go?
                 """,
-            Stopped = ExplainShortRepair,
+            HowRulePrevents = ExplainShortRepair,
         },
     ];
 
@@ -222,7 +222,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         if (record.Kind == TraceKind.Fault && record.Node == SparkMachines.Driver) return ExplainDriver();
 
         var sentence = _watcher.Follow(record);
-        Broken ??= _watcher.ChangedRankViolation;
+        Violation ??= _watcher.ChangedRankViolation;
         if (record.Event is not WorkerLost { Worker: var worker }) return sentence;
 
         if (!Workers.Any(name => Run[name].IsUp))
@@ -235,7 +235,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     private string? ExplainPreventedLeak(TraceRecord record)
     {
         if (record.Message is not TaskFinished) return null;
-        if (_program.Latest.Web.DeadEnds.Count == 0 || Without == KeepAllMass) return null;
+        if (_program.Latest.Web.DeadEnds.Count == 0 || DisabledRule == KeepAllMass) return null;
         return "The surfer can't follow a link from that page, and jumps. So all pages share its rank.";
     }
 
@@ -264,8 +264,8 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     {
         var rules = new PageRankRules
         {
-            KeepAllMass = Without != KeepAllMass,
-            CheckpointEvery = Without == Checkpoints ? 0 : 10,
+            KeepAllMass = DisabledRule != KeepAllMass,
+            CheckpointEvery = DisabledRule == Checkpoints ? 0 : 10,
         };
         _driver = run.Process<SparkDriver>(SparkMachines.Driver);
         _program = new(_spark, _web, rules);
@@ -358,7 +358,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         var deadEnds = latest.Web.DeadEnds;
         var verb = deadEnds.Count == 1 ? "links" : "link";
         var subject = $"**{Words.List(deadEnds)} {verb} to nothing.**";
-        if (deadEnds.Count > 0 && Without == KeepAllMass)
+        if (deadEnds.Count > 0 && DisabledRule == KeepAllMass)
             return $"{subject} The rank that arrives there goes nowhere, so only {latest.Total:0.00} of 8 is left.";
         if (deadEnds.Count > 0)
             return $"{subject} A surfer who is stuck jumps to a random page, so all pages share that rank.";

@@ -39,7 +39,7 @@ internal static class RankStory
             Button = "Who computes this?",
             Script = $"1801ms driver {ReadRanksMove}",
             Until = 1900.Milliseconds(),
-            Seconds = 1,
+            MaxSeconds = 1,
         },
         new("Three ranks are gone.",
             "No other worker has a copy of w2's partition. But the driver remembers the recipe: read the links, "
@@ -51,7 +51,7 @@ internal static class RankStory
                 "w2 crashes, and its memory is gone. How many of the eight ranks are lost?",
                 ["None", "Three", "All eight"], "Three"),
             Until = 2900.Milliseconds(),
-            Seconds = 0.6,
+            MaxSeconds = 0.6,
         },
         new("The same ranks are back.",
             "w3 followed the lineage, and **computed the lost partition again**, round by round. So a recipe can "
@@ -60,7 +60,7 @@ internal static class RankStory
             Button = "Ask for the ranks",
             Script = $"2901ms driver {ReadRanksMove}",
             Until = 4500.Milliseconds(),
-            Seconds = 6,
+            MaxSeconds = 6,
         },
         new("One link doubles your rank.",
             "Yours has grown from 0.41 to 0.97, and the others have paid for it: the total is still 8. Now try "

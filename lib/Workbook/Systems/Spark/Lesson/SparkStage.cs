@@ -55,12 +55,12 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     {
         get
         {
-            if (Broken is null)
+            if (Violation is null)
                 return new("Work is repeated only after a failure.", Holds: !_picture.IsWasteful,
                     ($"{_picture.LossCount}", "lost"), ($"{_picture.RepeatCount}", "repeated"));
-            if (Broken.Property == SparkProperties.Immutability)
+            if (Violation.Property == SparkProperties.Immutability)
                 return new("A dataset never changes.", Holds: false, ("1", "dataset"), ("2", "answers"));
-            return new(Broken.Property.Definition, Holds: false);
+            return new(Violation.Property.Definition, Holds: false);
         }
     }
 
@@ -69,7 +69,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     protected internal override string VisibleMachines => "driver w1 w2 w3";
 
     /// <summary>Every two machines of this group have a link.</summary>
-    protected internal override string Links => "driver w1 w2 w3";
+    protected internal override string LinkedGroups => "driver w1 w2 w3";
 
     protected internal override TimeSpan Pace => 400.Milliseconds();
 
@@ -89,7 +89,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     protected internal override IEnumerable<Challenge> Challenges =>
     [
         new("make Spark repeat work, without crashing anything",
-            () => _picture.RepeatCount > 0 && !_hasCrashed && Without != Cache)
+            () => _picture.RepeatCount > 0 && !_hasCrashed && DisabledRule != Cache)
         {
             Hint = "How does the driver know that a worker is alive?",
             Lesson = "The driver can't tell a dead worker from a silent one, so it has the partition computed again. "
@@ -102,7 +102,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                 """,
         },
         new("destroy every cached partition, and still get the answer",
-            () => _hasReadAllAgain && _captions.HasFault && Without != Cache)
+            () => _hasReadAllAgain && _captions.HasFault && DisabledRule != Cache)
         {
             Hint = "What is left when all memory is gone, and who could work with it?",
             Lesson = "The log is safe in the file system, and the driver knows how each partition was made from it. "
@@ -129,7 +129,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                 3700ms driver count by kind — What does it take to get that count back?
                 """,
         },
-        new("get two different answers from the same dataset", () => Broken is not null)
+        new("get two different answers from the same dataset", () => Violation is not null)
         {
             Hint = "Which of the three recipes might give another result when it runs again?",
             Lesson = "Spark repairs a partition by running your function again, so that function must be "
@@ -140,7 +140,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                 300ms crash w2 — Destroy one of the numbers.
                 2200ms driver list numbers — Does the same number come back?
                 """,
-            Stopped = ExplainSameNumber,
+            HowRulePrevents = ExplainSameNumber,
         },
     ];
 
@@ -165,7 +165,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
             .Named("counts");
         _numbers = _spark.Generate(Partitions, DrawNumber).Named("numbers");
 
-        var isCaching = Without != Cache;
+        var isCaching = DisabledRule != Cache;
         if (isCaching)
         {
             foreach (var dataset in Datasets) dataset.Cache();
@@ -177,7 +177,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
 
         IEnumerable<string> DrawNumber(int partition)
         {
-            var random = Without == FixedSeed ? sharedRandom : new Rng(seed: (ulong)partition);
+            var random = DisabledRule == FixedSeed ? sharedRandom : new Rng(seed: (ulong)partition);
             var number = random.Next(10, 100);
             return [$"{number}"];
         }
@@ -224,7 +224,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private string? ExplainSameNumber(TraceRecord record)
     {
         if (record is not { Kind: TraceKind.Delivered, Message: TaskFinished report }) return null;
-        if (Without == FixedSeed || !_firstAnswers.ContainsKey(_numbers)) return null;
+        if (DisabledRule == FixedSeed || !_firstAnswers.ContainsKey(_numbers)) return null;
         if (!report.HasComputed(_numbers)) return null;
         return $"{record.Peer} has drawn the number again from the same seed, so it is the same number.";
     }

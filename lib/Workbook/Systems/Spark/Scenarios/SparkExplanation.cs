@@ -95,7 +95,7 @@ internal sealed class SparkExplanation(Simulation run)
         run.View = run.View with
         {
             Explains = record => _captionByIndex.GetValueOrDefault(record.Index),
-            IsFatal = record => record.Index == target.Index,
+            CanShowViolation = record => record.Index == target.Index,
         };
     }
 

@@ -32,7 +32,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     {
         get
         {
-            if (Broken is not null && !AreHistoriesMixed) return new(Broken.Property.Definition, Holds: false);
+            if (Violation is not null && !AreHistoriesMixed) return new(Violation.Property.Definition, Holds: false);
 
             var logCount = _picture.IsForked ? ("2", "logs") : ("1", "log");
             var mixCount = AreHistoriesMixed ? ("1", "mix") : ("0", "mixes");
@@ -44,7 +44,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     protected internal override string VisibleMachines => "Alice Bob Carol server";
 
-    protected internal override string Links => "Alice server, Bob server, Carol server";
+    protected internal override string LinkedGroups => "Alice server, Bob server, Carol server";
 
     protected internal override TimeSpan Pace => 200.Milliseconds();
 
@@ -89,7 +89,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
                 30ms crash Alice — Alice has the lock, and has not signed yet.
                 150ms Carol read net — Carol wants a different file.
                 """,
-            Missed = ExplainHarmlessCrash,
+            WhyTooLate = ExplainHarmlessCrash,
         },
         new("get caught by Alice, before Carol notices anything", () => HasCaughtLie("Alice") && !HasCaughtLie("Carol"))
         {
@@ -106,7 +106,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
                 """,
         },
         new("show Carol an old file, and then the new one, unnoticed",
-            () => AreHistoriesMixed && Without == nameof(SundrRules.SignFetches))
+            () => AreHistoriesMixed && DisabledRule == nameof(SundrRules.SignFetches))
         {
             Hint = "Carol is forked, and has missed a write. What trace does a read leave in Carol's log?",
             Lesson = "The server showed Carol old data and left no evidence. So in SUNDR readers sign the log, too. "
@@ -117,15 +117,15 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
                 500ms server merge logs — Now cover your tracks.
                 600ms Carol read login — Does Carol accept the merged log?
                 """,
-            Stopped = record => record.Event is LieCaught { Signer: "Carol" }
+            HowRulePrevents = record => record.Event is LieCaught { Signer: "Carol" }
                 ? "Carol signed the log that she read. That signature fits no other log, so the lie shows."
                 : null,
         },
     ];
 
-    private bool AreSignaturesChained => Without != nameof(SundrRules.SignWholeHistory);
+    private bool AreSignaturesChained => DisabledRule != nameof(SundrRules.SignWholeHistory);
 
-    private bool AreHistoriesMixed => Broken?.Property == SundrProperties.ForkConsistent;
+    private bool AreHistoriesMixed => Violation?.Property == SundrProperties.ForkConsistent;
 
     /// <summary>
     /// Boots the paper's first design, because its log is easier to read than version vectors.
@@ -247,7 +247,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
         var owner = path.Split('/')[0];
         var staleNote = isStale ? $", although {owner} has already written v{newestVersion}" : "";
-        var signatureNote = Without == nameof(SundrRules.SignFetches) ? "not signed" : "signed, too";
+        var signatureNote = DisabledRule == nameof(SundrRules.SignFetches) ? "not signed" : "signed, too";
         Say($"All signatures fit, so {user} accepts {result}{staleNote}. The read is {signatureNote}.");
         return text;
     }

@@ -14,7 +14,8 @@ internal static class SundrDiagrams
         Label = LabelOf,
         // A lie takes effect when a user receives it, so a failed run highlights the last such
         // reply.
-        IsFatal = record => record is { Kind: TraceKind.Delivered, Message: SignedLog or VersionList or Block },
+        CanShowViolation = record =>
+            record is { Kind: TraceKind.Delivered, Message: SignedLog or VersionList or Block },
         Describes = record => record.Kind == TraceKind.Note ? $"{record.Node} {record.Text}" : null,
         Colors =
         [

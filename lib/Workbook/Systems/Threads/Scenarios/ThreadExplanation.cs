@@ -29,7 +29,7 @@ internal static class ThreadExplanation
             .DistinctBy(caption)
             .TakeLast(MaxFrames)
             .ToList();
-        result.Run.View = result.Run.View with { IsFatal = step => step == steps.LastOrDefault() };
+        result.Run.View = result.Run.View with { CanShowViolation = step => step == steps.LastOrDefault() };
 
         var captionedRun = result.WithViolation(violation with { Explains = caption, Headline = headline });
         return captionedRun with { Frames = [.. steps.Select(DrawFrame)] };

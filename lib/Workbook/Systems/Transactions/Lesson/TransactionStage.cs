@@ -30,13 +30,13 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override IEnumerable<StageScenario> Scenarios => [TransactionStageScenarios.ForgottenPromise];
 
-    protected internal override Scoreboard Score => _picture.CreateScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.CreateScoreboard(Violation);
 
-    protected internal override StageView Picture => _picture.Draw(isHalfLost: Broken?.Property == Atomicity);
+    protected internal override StageView Picture => _picture.Draw(isHalfLost: Violation?.Property == Atomicity);
 
     protected internal override string VisibleMachines => "c1 tc c2 A B";
 
-    protected internal override string Links => "tc A, tc B, c1 tc, c2 tc";
+    protected internal override string LinkedGroups => "tc A, tc B, c1 tc, c2 tc";
 
     protected internal override TimeSpan Pace => 10.Milliseconds();
 
@@ -66,7 +66,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 1ms c1 transfer — c1 will lock x, and then y.
                 1.2ms c2 transfer back — c2 will lock y, and then x.
                 """,
-            Missed = () => LockHolderOn("A") is { } holder && holder == LockHolderOn("B")
+            WhyTooLate = () => LockHolderOn("A") is { } holder && holder == LockHolderOn("B")
                 ? $"{_captions.ClientsByTransaction[holder]} has both locks, so it will not wait for anybody."
                 : null,
         },
@@ -80,11 +80,11 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 1ms c1 transfer — Start a transfer, and watch for the votes.
                 9.5ms crash tc — Both servers have promised to obey tc.
                 """,
-            Missed = () => _captions.InformedServers is [var first, ..]
+            WhyTooLate = () => _captions.InformedServers is [var first, ..]
                 ? $"{first} has heard the decision, so it no longer needs tc."
                 : null,
         },
-        new("make an audit see half a transfer", () => Broken?.Property == Isolation)
+        new("make an audit see half a transfer", () => Violation?.Property == Isolation)
         {
             Hint = "The two servers need not hear “commit” at the same time.",
             Lesson = "The audit read one account after the transfer, and the other before it. With two-phase locking, "
@@ -95,14 +95,14 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 10.5ms hold message 2 from tc to B — Let A commit, but keep B waiting.
                 13ms c2 audit — x has changed, and y has not. Count the money now.
                 """,
-            Missed = () => _captions.InformedServers.Count > 1 && !Run.Requests.Any(request => request.IsOpen)
+            WhyTooLate = () => _captions.InformedServers.Count > 1 && !Run.Requests.Any(request => request.IsOpen)
                 ? "Both accounts have changed, so an audit will now see the whole transfer."
                 : null,
-            Stopped = ExplainWaitingAudit,
+            HowRulePrevents = ExplainWaitingAudit,
         },
         new(
             "make an impatient server break its promise",
-            () => Broken?.Property == Atomicity && Without == nameof(TransactionRules.BlockAfterYes))
+            () => Violation?.Property == Atomicity && DisabledRule == nameof(TransactionRules.BlockAfterYes))
         {
             Hint = "Without the rule, a server that has voted yes waits only for a while. What must it not hear?",
             Lesson = "A server that has voted yes must keep its promise, because the other server may have committed "
@@ -112,8 +112,9 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 1ms c1 transfer — Start a transfer.
                 9.5ms isolate B — tc will get both votes. Make sure that only A hears the decision.
                 """,
-            Missed = () => _captions.InformedServers.Count > 1 ? "Both servers have heard the decision in time." : null,
-            Stopped = ExplainRepeatedInquiry,
+            WhyTooLate = () =>
+                _captions.InformedServers.Count > 1 ? "Both servers have heard the decision in time." : null,
+            HowRulePrevents = ExplainRepeatedInquiry,
         },
     ];
 
@@ -224,7 +225,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     /// <summary>Whether a server has asked for a decision that it cannot get.</summary>
     private bool IsBlocked(NodeId server)
     {
-        if (_captions.InquiryCounts.Count == 0 || Without == nameof(TransactionRules.BlockAfterYes)) return false;
+        if (_captions.InquiryCounts.Count == 0 || DisabledRule == nameof(TransactionRules.BlockAfterYes)) return false;
 
         var canReachCoordinator = Run[Coordinator].IsUp && Run.Network.Connects(server, Coordinator);
         if (canReachCoordinator) return false;

@@ -24,7 +24,7 @@ internal static class TransactionStageScenarios
             Move = "c1 transfer",
             Script = "1ms c1 transfer",
             Until = 9.4.Milliseconds(),
-            Seconds = 8,
+            MaxSeconds = 8,
         },
         new("The bank has a dollar too many.",
             "tc got two yes votes and said “commit”, so A added its dollar. But B forgot its promise in the crash, "

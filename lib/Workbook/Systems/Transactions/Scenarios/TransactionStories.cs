@@ -45,7 +45,7 @@ public static class TransactionStories
         });
 
         // The story highlights the last note, in which B gives up.
-        bank.Run.View = bank.Run.View with { IsFatal = record => record.Kind == TraceKind.Note };
+        bank.Run.View = bank.Run.View with { CanShowViolation = record => record.Kind == TraceKind.Note };
 
         bank.Run.RunUntil(() => bank.PromiseCount == 2, 1.Seconds());
         bank.CutOneWay("tc", "B");

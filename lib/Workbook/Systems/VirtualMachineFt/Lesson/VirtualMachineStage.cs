@@ -33,7 +33,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => [VirtualMachineStageScenarios.Failover];
 
-    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Violation);
 
     protected internal override StageView Picture => _picture.Draw();
 
@@ -41,7 +41,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
 
     protected internal override string VisibleMachines => "c1 c2 s1 s2 disk";
 
-    protected internal override string Links => "s1 s2 disk, c1 s1, c2 s1";
+    protected internal override string LinkedGroups => "s1 s2 disk, c1 s1, c2 s1";
 
     protected internal override TimeSpan Pace => 170.Milliseconds();
 
@@ -89,7 +89,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
                 seed 1 until 1.5s; without TestAndSet
                 50ms cut s1 s2 — To each of them, a cut link looks like the other's crash.
                 """,
-            Stopped = record => IsLostTestAndSet(record)
+            HowRulePrevents = record => IsLostTestAndSet(record)
                 ? $"The disk says yes only to the first computer that asks. {record.Node} was second, so it shuts down."
                 : null,
         },
@@ -189,11 +189,12 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         return record switch
         {
             { Kind: TraceKind.Sent, Message: LogEntries } when server.HeldOutputs > 0 =>
-                Once($"{name} counts, and sends the input to its backup as a log entry. It holds its answer for now."),
+                OnlyFirstTime(
+                    $"{name} counts, and sends the input to its backup as a log entry. It holds its answer for now."),
             { Kind: TraceKind.Delivered, Message: LogEntries } when server.EntriesToReplay > 0 =>
-                Once($"{name} feeds the same input to the same program, so it reaches the same state."),
+                OnlyFirstTime($"{name} feeds the same input to the same program, so it reaches the same state."),
             { Kind: TraceKind.Sent, Message: Packet } when server.Role == FtRole.Primary =>
-                Once(Without == nameof(FtRules.HoldOutput)
+                OnlyFirstTime(DisabledRule == nameof(FtRules.HoldOutput)
                     ? $"{name} answers at once, without knowing whether its backup has the input."
                     : $"The backup has the input, so {name} may answer. Waiting for that is the Output Rule."),
             { Event: PeerFellSilent } when server.IsAskingToGoLive =>
@@ -210,7 +211,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         FtRole.Backup => $"{server.Self} is the new backup. It starts from the copy, at {CounterOf(server)}.",
         _ when _picture.IsSplitBrain =>
             $"{server.Self} goes live, too. Now each computer believes that it is the only server.",
-        _ when Without == nameof(FtRules.TestAndSet) =>
+        _ when DisabledRule == nameof(FtRules.TestAndSet) =>
             $"{server.Self} assumes that its partner is dead, and goes live without asking anybody.",
         _ => $"{server.Self} was the first to set the disk's flag, so it goes live: "
             + $"it serves alone, and counts on from {CounterOf(server)}.",

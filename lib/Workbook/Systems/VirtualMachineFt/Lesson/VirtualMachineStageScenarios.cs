@@ -50,7 +50,7 @@ internal static class VirtualMachineStageScenarios
             Move = "crash s1",
             Script = CrashAndRequest,
             Until = 1.38.Seconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
         new("This time, the ticket waits.",
             "The **Output Rule**: the primary holds each answer until the backup confirms that it has the log "
@@ -69,7 +69,7 @@ internal static class VirtualMachineStageScenarios
             Move = "crash s1",
             Script = CrashAndRequest,
             Until = 1.48.Seconds(),
-            Seconds = 7,
+            MaxSeconds = 7,
         },
     ]);
 }

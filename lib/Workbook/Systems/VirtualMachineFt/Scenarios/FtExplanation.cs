@@ -12,7 +12,7 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
         Shows = message => message is not (Heartbeat or Spare),
         Label = LabelOf,
         Describes = record => DescribeAction(record) is { } action ? $"{record.Node} {action}" : null,
-        IsFatal = record => record.Kind == TraceKind.Delivered && ReadAnswer(record.Message) is not null,
+        CanShowViolation = record => record.Kind == TraceKind.Delivered && ReadAnswer(record.Message) is not null,
         Colors =
         [
             ("log", message => message is LogEntries or Clone),

@@ -150,7 +150,7 @@ public static class ZooKeeperFigures
             return new Route("write")
                 .Wait(wait)
                 .To(_servers[0], cost)
-                .ToAll(_servers.Skip(1), cost, answers: _servers.Length / 2);
+                .AskAll(_servers.Skip(1), cost, answers: _servers.Length / 2);
         }
     }
 }

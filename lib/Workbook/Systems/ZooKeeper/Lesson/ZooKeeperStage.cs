@@ -44,15 +44,15 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => [ZooKeeperStageScenarios.WaiterDies];
 
-    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Violation);
 
-    protected internal override StageView Picture => _picture.Draw(Broken);
+    protected internal override StageView Picture => _picture.Draw(Violation);
 
     protected internal override string VisibleMachines => "c1 c2 c3 s2 s3 s1";
 
     protected internal override string People => "c1 Alice, c2 Bob, c3 Carol";
 
-    protected internal override string Links => "s1 s2 s3, c1 s2, c2 s3, c3 s1";
+    protected internal override string LinkedGroups => "s1 s2 s3, c1 s2, c2 s3, c3 s1";
 
     protected internal override TimeSpan Pace => 200.Milliseconds();
 
@@ -86,7 +86,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 100ms c2 read x — The write is done. Does c2 see it?
                 """,
         },
-        new("get two holders of the lock, with all rules on", () => Without == "" && _queue.Holders.Count > 1)
+        new("get two holders of the lock, with all rules on", () => DisabledRule == "" && _queue.Holders.Count > 1)
         {
             Hint = "How does ZooKeeper know that a holder is dead? Could it be wrong?",
             Lesson = "ZooKeeper can't tell a silent client from a dead one. It refuses the old holder's writes, "
@@ -99,7 +99,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 220ms isolate c1 — c1 stays alive, but nobody hears her.
                 """,
         },
-        new("make c1 miss her own write", () => Broken?.Property == ZooKeeperProperties.OwnWrites)
+        new("make c1 miss her own write", () => Violation?.Property == ZooKeeperProperties.OwnWrites)
         {
             Hint = "Compare how far a write and a read must travel. A client need not wait for an answer.",
             Lesson = "The read overtook the write. Real ZooKeeper runs each client's requests in the order in which "
@@ -109,10 +109,10 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 1ms c1 write x — The write must travel to the leader and back.
                 8ms c1 read x — The read goes only as far as s2.
                 """,
-            Stopped = record => _captions.IsReadQueued(record) && record.Peer.Name == "c1"
+            HowRulePrevents = record => _captions.IsReadQueued(record) && record.Peer.Name == "c1"
                 ? $"{record.Node} holds the read back until c1's earlier request is done."
                 : null,
-            Missed = ExplainFinishedWrite,
+            WhyTooLate = ExplainFinishedWrite,
         },
         new("give two clients the same number", () => _picture.DuplicateNumber is not null)
         {
@@ -124,8 +124,8 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 1ms c1 lock/unlock — c1 asks through s2.
                 5ms c2 lock/unlock — c2 asks through s3, before c1's create is committed.
                 """,
-            Stopped = ExplainPendingCreate,
-            Missed = ExplainCommittedCreate,
+            HowRulePrevents = ExplainPendingCreate,
+            WhyTooLate = ExplainCommittedCreate,
         },
     ];
 
@@ -202,8 +202,8 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
         _picture.TrackProcess(process);
         if (process is ZooKeeperClient client) _queue.TrackWatch(client, record);
 
-        if (Broken is null) Broken = FindLockViolation();
-        else Broken = Broken with { Message = DescribeHarm() ?? Broken.Message };
+        if (Violation is null) Violation = FindLockViolation();
+        else Violation = Violation with { Message = DescribeHarm() ?? Violation.Message };
         return _captions.Explain(record);
     }
 
@@ -224,7 +224,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     private string? ExplainFinishedWrite()
     {
-        if (Without != nameof(ZooKeeperRules.ReadsWaitForOwnWrites) || Broken is not null) return null;
+        if (DisabledRule != nameof(ZooKeeperRules.ReadsWaitForOwnWrites) || Violation is not null) return null;
 
         var isLastWriteDone = _lastWrittenValue > InitialValue && _lastWrittenValue == _lastSentValue;
         return isLastWriteDone ? "c1's write is done, so every read of c1 will see it." : null;
@@ -241,7 +241,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     private string? ExplainCommittedCreate()
     {
-        if (Without != nameof(ZooKeeperRules.CheckAgainstPending)) return null;
+        if (DisabledRule != nameof(ZooKeeperRules.CheckAgainstPending)) return null;
         if (_queue.Holders.Count == 0 || LockQueue.ListPaths(_picture.Tree).Count() != 1) return null;
         return "The first znode is committed, so the leader will not give out its number again.";
     }
@@ -254,7 +254,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
     /// Words the violation anew, because the checker's message names zxids, which the stage does
     /// not show. Null keeps the message.
     /// </summary>
-    private string? DescribeHarm() => Without switch
+    private string? DescribeHarm() => DisabledRule switch
     {
         nameof(ZooKeeperRules.ReadsWaitForOwnWrites) =>
             "A client sent a write and then a read, but the read shows the state from before that write.",

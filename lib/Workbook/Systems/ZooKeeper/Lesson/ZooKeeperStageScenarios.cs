@@ -27,7 +27,7 @@ internal static class ZooKeeperStageScenarios
             Move = "c1 lock/unlock",
             Script = AllAsk,
             Until = 330.Milliseconds(),
-            Seconds = 8,
+            MaxSeconds = 8,
         },
         new("Bob takes over.",
             "These znodes are **ephemeral**: ZooKeeper deletes one when its owner falls silent. So Alice’s znode "

@@ -17,7 +17,7 @@ internal static class ZooKeeperDiagrams
     public static TraceView View { get; } = RaftDiagrams.View with
     {
         Title = "ZooKeeper",
-        Lifelines = [],
+        LaneFields = [],
         Shows = message => message switch
         {
             Packet { Content: ActiveSessions or Ping } => false,
@@ -45,7 +45,7 @@ internal static class ZooKeeperDiagrams
         State = record =>
             RaftDiagrams.View.State(record) is { } term ? term with { Hue = term.Hue + TermHueOffset } : null,
         Describes = ZooKeeperExplanation.Describe,
-        IsFatal = _ => true,
+        CanShowViolation = _ => true,
     };
 
     public static string LabelOf(Message message) => message switch

@@ -51,7 +51,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
 
     protected internal override string VisibleMachines => "ann bob eve";
 
-    protected internal override string Links => VisibleMachines;
+    protected internal override string LinkedGroups => VisibleMachines;
 
     protected internal override TimeSpan Pace => 4 * MiningLottery.RoundTime;
 
@@ -79,11 +79,11 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
                 seed 220 until 5s; without CheckProofOfWork
                 1ms eve edit block 2 — Nobody compares hashes with the target now. Let eve edit her block.
                 """,
-            Stopped = record => IsHonestRefusal(record)
+            HowRulePrevents = record => IsHonestRefusal(record)
                 ? $"{record.Node} hashes the edited block once, and refuses it: the hash is above the target."
                 : null,
         },
-        new("make an honest miner drop two blocks", () => _maxAbandonedBlocks >= 2 && Broken is null)
+        new("make an honest miner drop two blocks", () => _maxAbandonedBlocks >= 2 && Violation is null)
         {
             Hint = "A miner builds on the longest chain that it has heard of. What if it hears nothing for a while?",
             Lesson = "Nobody cheated. Two groups built on the same block, and the longer branch won. "
@@ -115,7 +115,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             Hint = "eve has to convince only one miner. Whose work does that miner hear of?",
             Lesson = "Honest work protects only the peers that hear of it. If eve splits the honest miners, she "
                 + "has to beat only one part. Cutting a peer off like this is called an eclipse attack.",
-            Start = "seed 220",
+            StartingScript = "seed 220",
             Solution = """
                 seed 220 until 120s; set power 4
                 1ms isolate ann — eve has 40% of the power, and bob has 30%. Cut ann off.
@@ -129,7 +129,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
 
     protected internal override Scoreboard Score => new(
         "A payment stays in the chain.",
-        Holds: Broken is null,
+        Holds: Violation is null,
         ($"{Blocks.HonestTip.Height}", Blocks.ForgedTip is null ? "blocks" : "honest blocks"),
         DescribeProgress());
 
@@ -144,9 +144,9 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             new ButtonView("Edit block 2") { Move = CanEdit ? $"{Eve} {EditMove}" : null }),
         _sliders);
 
-    private bool AreAllRulesOn => Without == "";
+    private bool AreAllRulesOn => DisabledRule == "";
 
-    private bool IsWonByMinority => Broken is not null && AreAllRulesOn && _evesPercent < 50;
+    private bool IsWonByMinority => Violation is not null && AreAllRulesOn && _evesPercent < 50;
 
     private bool CanEdit =>
         Run[Eve].Process is Forger { Branch: null } eve && !_payment.IsUndoneIn(eve.Chain);
@@ -192,7 +192,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         {
             BlockSeconds = 12,
             CoinbaseMaturity = 1,
-            ProofOfWork = Without != CheckProofOfWork,
+            ProofOfWork = DisabledRule != CheckProofOfWork,
         };
         _payment = new ShopPayment(chain, buyer: Eve, miner: Miners[1]);
         var cluster = new BitcoinCluster(schedule, BitcoinStage.ManualMiningOptions with
@@ -245,11 +245,12 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         if (record.Kind is not (TraceKind.Sent or TraceKind.Delivered or TraceKind.Dropped))
             Blocks.Update(FindDeceivedPeer(Cluster));
         if (IsHonestRefusal(record))
-            return Once("The others refuse it, because its new hash is above the target. eve must mine it again.");
+            return OnlyFirstTime(
+                "The others refuse it, because its new hash is above the target. eve must mine it again.");
 
         switch (record.Event)
         {
-            case BlockEdited when Without == CheckProofOfWork:
+            case BlockEdited when DisabledRule == CheckProofOfWork:
                 return "eve edits block 2. Nobody checks her work, so she rebuilds the chain with any nonces at all.";
             case BlockEdited:
                 return "eve edits her copy of block 2, so that she keeps her coin. She offers it to the others.";

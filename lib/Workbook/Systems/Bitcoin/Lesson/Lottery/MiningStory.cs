@@ -45,7 +45,7 @@ internal static class MiningStory
             Button = "Let them race",
             Script = "7001ms miners mine ten blocks",
             Until = 49.Seconds(),
-            Seconds = 12,
+            MaxSeconds = 12,
         },
         new("A majority can rewrite the past.",
             "With 70% of all attempts, eve overtakes the others. Her chain is valid and longer, so they switch to it. "
@@ -58,7 +58,7 @@ internal static class MiningStory
                 ["eve’s chain", "Their own chain"], "eve’s chain"),
             Script = "seed 4; set power 7; 1ms eve edit block 2; 1000ms miners mine ten blocks",
             Until = 60.Seconds(),
-            Seconds = 10,
+            MaxSeconds = 10,
         },
         new("The network sets the target.",
             "All miners share one target. In the real Bitcoin, fewer than 1 hash in 10²³ meets it. "

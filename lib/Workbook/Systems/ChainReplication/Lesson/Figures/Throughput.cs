@@ -50,7 +50,7 @@ public static class Cost
         IReadOnlyList<NodeId> replicas, Scheme scheme = Scheme.Chain, TimeSpan dispatchDelay = default)
     {
         var route = new Route("update").Wait(dispatchDelay).To(replicas[0], OfUpdate);
-        if (scheme == Scheme.PrimaryBackup) return route.ToAll(replicas.Skip(1), OfCopy);
+        if (scheme == Scheme.PrimaryBackup) return route.AskAll(replicas.Skip(1), OfCopy);
 
         foreach (var replica in replicas.Skip(1)) route = route.To(replica, OfCopy);
         return route;

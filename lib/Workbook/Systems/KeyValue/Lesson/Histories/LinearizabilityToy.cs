@@ -95,28 +95,29 @@ public sealed class LinearizabilityToy : Toy
     [
         new("legally read 0 after both writes begin", IsZeroReadLate)
         {
-            Start = ScriptOf(AllIsWell),
+            StartingScript = ScriptOf(AllIsWell),
             Hint = "A write need not take effect when it begins. How late can it be? (Writing 0 doesn’t count.)",
             Lesson = "A write may take effect at any instant until its answer. Until then, a client can’t count on it.",
             Solution = ScriptOf("Alice write 1 8-120, Bob write 2 76-176, Carol read 0 84-140, Dave read 2 128-192"),
         },
         new("let the later write take effect first", IsLaterWriteOverwritten)
         {
-            Start = ScriptOf(AllIsWell),
+            StartingScript = ScriptOf(AllIsWell),
             Hint = "One write begins later and ends later. Yet a read after both must return the other’s value.",
             Lesson = "Writes that overlap may take effect in either order. Only a gap between two bars fixes theirs.",
             Solution = ScriptOf("Alice write 1 8-100, Bob write 2 60-128, Carol read 2 44-108, Dave read 1 140-196"),
         },
         new("repair “Back in time” by moving writes", IsBackInTimeRepaired)
         {
-            Start = ScriptOf(BackInTime),
+            StartingScript = ScriptOf(BackInTime),
             Hint = "Leave the reads and all numbers alone. In which order must the writes take effect?",
             Lesson = "Alice’s write now takes effect between the two reads. So 2 is the old value, and 1 the new one.",
             Solution = ScriptOf(BackInTime.Replace("4-60", "4-150")),
         },
         new("break it while both reads overlap both writes", IsIllegalDespiteOverlaps)
         {
-            Start = ScriptOf("Alice write 1 8-180, Bob write 2 20-192, Carol read 1 40-120, Dave read 2 90-170"),
+            StartingScript =
+                ScriptOf("Alice write 1 8-180, Bob write 2 20-192, Carol read 1 40-120, Dave read 2 90-170"),
             Hint = "Read only values that x can have. Must the two reads overlap each other?",
             Lesson = "Each read alone is fine. But the first shows that x has left 0, and the second says that it "
                 + "hasn’t. Two replicas, one of them behind, can do that.",

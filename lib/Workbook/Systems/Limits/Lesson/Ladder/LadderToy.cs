@@ -127,21 +127,21 @@ public sealed class LadderToy : Toy
         new("lift “A stale read” to the top with the same values",
             () => HighestRung == Rung.Top && CountChangesFrom(StaleRead) == 0)
         {
-            Start = ScriptOf(StaleRead),
+            StartingScript = ScriptOf(StaleRead),
             Hint = "The dot makes c2 wait until the write has finished.",
             Lesson = "A read that overlaps a write may take effect first. Only a finished write must be seen.",
             Solution = ScriptOf("c1: Wx1\nc2: Rx-"),
         },
         new("lift “Each misses the other” by changing one read", IsLiftedByOneRead)
         {
-            Start = ScriptOf(EachMissesTheOther),
+            StartingScript = ScriptOf(EachMissesTheOther),
             Hint = "Suppose that c1’s steps both go first. What must c2 read?",
             Lesson = "One client may miss the other’s write, but not both. The order then puts that client first.",
             Solution = ScriptOf("c1: Wx1 Ry-\nc2: Wy1 Rx1"),
         },
         new("push “Write skew” off the ladder with one more write", IsPushedOffByOneWrite)
         {
-            Start = ScriptOf(WriteSkew),
+            StartingScript = ScriptOf(WriteSkew),
             Hint = "Snapshot isolation ignores what overlapping transactions read. What does it compare?",
             Lesson = "Two overlapping writers of one record can’t both commit. So a program can prevent write skew "
                 + "by writing a record that it has only read.",
@@ -149,7 +149,7 @@ public sealed class LadderToy : Toy
         },
         new("let two transactions see two writes in opposite orders", IsLongFork)
         {
-            Start = ScriptOf("T1: w x 1 / T2: w y 1\nT3: r x 1, r y 1\nT4: r x 1, r y 1"),
+            StartingScript = ScriptOf("T1: w x 1 / T2: w y 1\nT3: r x 1, r y 1\nT4: r x 1, r y 1"),
             Hint = "T3 should see only the write of T1, and T4 only that of T2.",
             Lesson = "This is a long fork. All snapshots come from one order of commits, so snapshot isolation "
                 + "forbids it.",

@@ -9,7 +9,7 @@ namespace Workbook.Sim;
 /// Decides whether an answer ends the request; by default, every answer does. "Ask another server"
 /// does not: it counts only if it comes from the server that was asked last.
 /// </param>
-public sealed class RetriedCall(Func<Message, bool>? settles = null)
+public sealed class AttemptGroup(Func<Message, bool>? settles = null)
 {
     private Message? _lateReply;
 

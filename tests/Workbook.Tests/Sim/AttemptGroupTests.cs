@@ -3,7 +3,7 @@ using Workbook.Sim;
 namespace Workbook.Tests.Sim;
 
 /// <summary>Requests that are sent again, and answers that come late.</summary>
-public sealed class RetriedCallTests
+public sealed class AttemptGroupTests
 {
     private sealed record Question(int Number) : Message;
 
@@ -29,7 +29,7 @@ public sealed class RetriedCallTests
     public void An_answer_that_comes_between_two_attempts_counts_for_the_next()
     {
         var run = Run(6.Milliseconds());
-        var attempts = new RetriedCall();
+        var attempts = new AttemptGroup();
         var heard = new List<Answer?>();
         run.Invoke<Script>("c", client => client.Spawn(async () =>
         {
@@ -46,7 +46,7 @@ public sealed class RetriedCallTests
     {
         var run = Run(6.Milliseconds());
         run.Invoke<Script>("s1", server => server.Refuses = true);
-        var attempts = new RetriedCall(answer => answer is Answer);
+        var attempts = new AttemptGroup(answer => answer is Answer);
         var heard = new List<Message?>();
         run.Invoke<Script>("c", client => client.Spawn(async () =>
         {
@@ -110,7 +110,7 @@ public sealed class RetriedCallTests
 
         public new Task Sleep(TimeSpan length) => base.Sleep(length);
 
-        public new Task<T?> Call<T>(NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null)
+        public new Task<T?> Call<T>(NodeId to, Message request, TimeSpan timeout, AttemptGroup? attempts = null)
             where T : Message =>
             base.Call<T>(to, request, timeout, attempts);
 
