@@ -218,7 +218,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOpti
 
     /// <summary>Tries the holders of a cached partition in turn, and this worker first.</summary>
     private async Task FetchPartition(
-        CachedInput input, TaskExecutor executor, List<MissingInput> missingInputs, HashSet<string> silentWorkers)
+        KeptInput input, TaskExecutor executor, List<MissingInput> missingInputs, HashSet<string> silentWorkers)
     {
         var missingCopies = new List<MissingInput>();
         foreach (var holder in input.Holders.OrderBy(holder => holder != Self.Name))

@@ -3,7 +3,7 @@ using Workbook.Spark.Scheduling;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>A partition that some workers keep.</summary>
-internal sealed record CachedInput(Rdd Rdd, int Partition, IReadOnlyList<string> Holders);
+internal sealed record KeptInput(Rdd Rdd, int Partition, IReadOnlyList<string> Holders);
 
 /// <summary>
 /// The blocks for one partition after a shuffle, with the holder of each map task's block.
@@ -19,18 +19,13 @@ internal readonly record struct StoredInput(Rdd Rdd, int Partition);
 /// </summary>
 internal sealed class TaskInputs
 {
-    private readonly List<CachedInput> _cachedPartitions = [];
-    private readonly List<ShuffleInput> _shuffles = [];
-    private readonly List<StoredInput> _sources = [];
-    private readonly List<StoredInput> _checkpoints = [];
+    public List<KeptInput> CachedPartitions { get; } = [];
 
-    public IReadOnlyList<CachedInput> CachedPartitions => _cachedPartitions;
+    public List<ShuffleInput> Shuffles { get; } = [];
 
-    public IReadOnlyList<ShuffleInput> Shuffles => _shuffles;
+    public List<StoredInput> Sources { get; } = [];
 
-    public IReadOnlyList<StoredInput> Sources => _sources;
-
-    public IReadOnlyList<StoredInput> Checkpoints => _checkpoints;
+    public List<StoredInput> Checkpoints { get; } = [];
 
     /// <summary>Walks a task's lineage.</summary>
     /// <returns>Null if a shuffle block is missing and must be computed first.</returns>
@@ -45,7 +40,7 @@ internal sealed class TaskInputs
             var isFirstVisit = visited.Add(next);
             if (!isFirstVisit || inputs.TryAddPartition(rdd, partition, cacheTracker)) continue;
 
-            if (rdd.Dependencies.Count == 0) inputs._sources.Add(new(rdd, partition));
+            if (rdd.Dependencies.Count == 0) inputs.Sources.Add(new(rdd, partition));
             foreach (var dependency in rdd.Dependencies)
             {
                 if (dependency is NarrowDependency narrow)
@@ -79,7 +74,7 @@ internal sealed class TaskInputs
     {
         if (rdd.IsCheckpointed)
         {
-            _checkpoints.Add(new(rdd, partition));
+            Checkpoints.Add(new(rdd, partition));
             return true;
         }
 
@@ -87,7 +82,7 @@ internal sealed class TaskInputs
         var holders = cacheTracker.HoldersOf(rdd, partition);
         if (holders.Count == 0) return false;
 
-        _cachedPartitions.Add(new(rdd, partition, [.. holders]));
+        CachedPartitions.Add(new(rdd, partition, [.. holders]));
         return true;
     }
 
@@ -100,7 +95,7 @@ internal sealed class TaskInputs
             holders[map] = holder;
         }
 
-        _shuffles.Add(new(shuffle, partition, holders));
+        Shuffles.Add(new(shuffle, partition, holders));
         return true;
     }
 }
