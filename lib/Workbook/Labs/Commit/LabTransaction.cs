@@ -111,11 +111,13 @@ internal sealed class LabTransaction(CommitHarness harness, NodeId client, Trans
     private async Task<Message?> SendRequest(NodeId server, Message request, Func<Message, bool> isAccepted)
     {
         var reply = await harness.SendRequest(client, server, request, isAccepted);
-        var receivedPackets = harness.Packets.Where(packet => packet.To == client && packet.ArrivedAt is not null);
         LatestPacket = reply is null
             ? harness.Packets.First(packet => ReferenceEquals(packet.Message, request))
-            : receivedPackets.Last(packet => ReferenceEquals(packet.Message, reply));
+            : harness.Packets.Last(IsDeliveredReply);
         return reply;
+
+        bool IsDeliveredReply(Packet packet) =>
+            ReferenceEquals(packet.Message, reply) && packet.To == client && packet.ArrivedAt is not null;
     }
 }
 

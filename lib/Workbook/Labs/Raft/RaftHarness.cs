@@ -46,7 +46,7 @@ public sealed class RaftHarness : GroupHarness
         _script = script;
         Snapshots = snapshots;
 
-        // A picture blames the last event that matches IsFatal. Only an event at the very time of
+        // A picture blames the last event that can show it. Only an event at the very time of
         // the failure may match: if the test's own check fails later, no message is to blame.
         Run.View = Run.View with { CanShowViolation = record => record.Time == Run.Now };
     }
