@@ -23,6 +23,7 @@ internal sealed class Completions(SemanticModel model)
             .Where(word => !word.StartsWith('_'))
             .Concat(["and", "async", "await", "get", "init", "not", "or", "record", "set", "var", "when", "with"])
             .Concat(["from", "group", "into", "join", "let", "nameof", "orderby", "select", "where", "yield"])
+            .Concat(["ascending", "by", "descending", "equals", "global", "on", "partial", "required"])
             .Select(word => new Completion(word, null)),
     ];
 
@@ -103,7 +104,7 @@ internal sealed class Completions(SemanticModel model)
             case InitializerExpressionSyntax { Parent: WithExpressionSyntax with }:
                 return ListProperties(with.Expression);
             case InitializerExpressionSyntax { Parent: BaseObjectCreationExpressionSyntax creation } initializer:
-                if (initializer.IsKind(SyntaxKind.ObjectInitializerExpression)) return ListProperties(creation);
+                if (initializer.Expressions.OfType<AssignmentExpressionSyntax>().Any()) return ListProperties(creation);
                 // Until its `=` is written, the first property looks like an item of a collection.
                 return ListProperties(creation).Concat(ListNamesInScope(start));
             case PropertyPatternClauseSyntax { Parent: RecursivePatternSyntax { Type: { } type } } clause

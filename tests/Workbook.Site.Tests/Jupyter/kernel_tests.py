@@ -287,6 +287,8 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.assertIn("Crash", found["matches"])
         self.assertEqual((13, 17), (found["cursor_start"], found["cursor_end"]))
         self.assertIn("Capacity", self.complete("new List<int> { Capa")["matches"])
+        self.assertIn("Math", self.complete("new List<int> { ")["matches"])
+        self.assertIn("partial", self.complete("parti")["matches"])
         self.assertNotIn("HasValue", self.complete("int? maybe = 1; maybe?.")["matches"])
         for text in ('"raft.cras', "// ra"):
             self.assertEqual([], self.complete(text)["matches"])
