@@ -89,7 +89,7 @@ internal static class ChainBenchmark
         var keys = Enumerable.Range(0, 50).Select(i => PrivateKey.FromText($"peer {i}")).ToArray();
         var signing = new BlockTree(Rules);
         var (blocks, coins, parent) =
-            (new List<BitcoinBlock>(), new Queue<(WalletCoin Coin, PrivateKey Owner)>(), signing.First);
+            (new List<BitcoinBlock>(), new Queue<(WalletCoin Coin, PrivateKey Owner)>(), signing.FirstBlock);
         for (var height = 1; height <= count; height++)
         {
             var paid = new List<BitcoinTransaction>();

@@ -79,7 +79,8 @@ internal static class Contests
 
     private static void WriteHeader(string input) => File.WriteAllBytes(
         input,
-        new BitcoinHeader(1, Hash256.Zero, Hash256.DoubleSha256("one"u8), 1231006505, CompactTarget.One, 0).ToBytes());
+        new BitcoinHeader(
+            1, Hash256.Zero, Hash256.DoubleSha256("one"u8), 1231006505, CompactTarget.DifficultyOne, 0).ToBytes());
 
     private static string Mine(string input, string output, MiningPath path)
     {

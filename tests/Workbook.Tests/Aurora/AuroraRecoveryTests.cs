@@ -49,7 +49,7 @@ public sealed class AuroraRecoveryTests
         foreach (var node in AuroraCluster.Storage) Send(db, node, new GossipReply(0, [], [new(1003, 2002, 1)]));
         db.Run.Network.Hold(held => held.Message is WriteRecords { Epoch: 2, Group: 0 });
         Send(db, "db1", new Transfer(7));
-        Assert.Equal([2002, 2003], db["db1"].Marks.Open.Select(record => record.Lsn));
+        Assert.Equal([2002, 2003], db["db1"].Marks.PendingRecords.Select(record => record.Lsn));
 
         db.Crash("db1").Restart("db1");
 
@@ -60,11 +60,12 @@ public sealed class AuroraRecoveryTests
     [Fact]
     public void A_replica_drops_the_old_writers_last_records_when_it_hears_a_new_writer()
     {
-        var db = new AuroraCluster().Put("a", "1").RunFor(10.Milliseconds()).Crash(AuroraCluster.Control).Crash("db1");
+        var db = new AuroraCluster().Put("a", "1").RunFor(10.Milliseconds()).Crash(AuroraCluster.ControlPlaneId)
+            .Crash("db1");
         db.Run.Call("c1", "db2", new ReplicaRead(["a"]));
 
         var annulled = new LogRecord(1002, 1001, 4, new SetKey("a", "2"), true);
-        Send(db, "db2", new LogStream(1, 1001, [annulled], 1001, db["db2"].Point));
+        Send(db, "db2", new LogStream(1, 1001, [annulled], 1001, db["db2"].DurablePoint));
         Send(db, "db2", new LogStream(2, 1002, [], 1003, new ReadPoint(1003, [1001, 1003])));
 
         Assert.Equal(
@@ -76,8 +77,8 @@ public sealed class AuroraRecoveryTests
     {
         var db = new AuroraCluster().Put("a", "1").RunFor(10.Milliseconds());
         db.Run.Network.Hold(held => held is { From.Name: "db1", Message: LogStream });
-        db.Put("a", "2").Crash(AuroraCluster.Control).Crash("db1");
-        Send(db, "db2", new LogStream(1, 1002, [], 1001, db["db2"].Point));
+        db.Put("a", "2").Crash(AuroraCluster.ControlPlaneId).Crash("db1");
+        Send(db, "db2", new LogStream(1, 1002, [], 1001, db["db2"].DurablePoint));
         Assert.Equal(
             "1", Assert.IsType<ReplicaReadReply>(db.Run.Call("c1", "db2", new ReplicaRead(["a"]))).Values["a"]);
 
@@ -90,7 +91,8 @@ public sealed class AuroraRecoveryTests
     [Fact]
     public void A_replica_ignores_the_stream_of_an_earlier_writer()
     {
-        var db = new AuroraCluster(databases: 3).Put("a", "1").Crash("db1").Put("a", "2").Crash(AuroraCluster.Control);
+        var db = new AuroraCluster(databases: 3).Put("a", "1").Crash("db1").Put("a", "2")
+            .Crash(AuroraCluster.ControlPlaneId);
 
         Send(db, "db3", new LogStream(1, 1001, [], 1001, new ReadPoint(1001, [1001, 0])));
 

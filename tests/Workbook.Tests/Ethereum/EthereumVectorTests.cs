@@ -62,7 +62,7 @@ public sealed class EthereumVectorTests
             return;
         }
 
-        Assert.Equal((Long(test, "gas"), Word(test, "logs")), (ended.Gas, HashOf(state.Logs)));
+        Assert.Equal((Long(test, "gas"), Word(test, "logs")), (ended.GasLeft, HashOf(state.Logs)));
         Assert.Equal(Bytes(test, "out"), ended.Output);
         state.EndTransaction();
         Assert.Equal(State(post).Root, state.Root);

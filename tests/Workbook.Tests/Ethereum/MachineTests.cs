@@ -29,7 +29,7 @@ public sealed class MachineTests
         var isFine = what.StartsWith("no more", StringComparison.Ordinal);
         var failure = what.StartsWith('1') ? ExitReason.Reverted : ExitReason.Halted;
         Assert.Equal(isFine ? ExitReason.Stopped : failure, result.ExitReason);
-        Assert.Equal(result.ExitReason == ExitReason.Halted, result.Gas == 0);
+        Assert.Equal(result.ExitReason == ExitReason.Halted, result.GasLeft == 0);
         Assert.Empty(state.Logs);
     }
 
@@ -50,7 +50,7 @@ public sealed class MachineTests
         var (state, result) = Run("5f5f5f5ff550" + "5f5f5f5ff55f55", 1_000_000);
 
         Assert.Equal(ExitReason.Stopped, result.ExitReason);
-        Assert.True(result.Gas < 20_000, "the gas that went to the second is gone");
+        Assert.True(result.GasLeft < 20_000, "the gas that went to the second is gone");
         Assert.Equal(0, state.Load(Self, 0));
         Assert.Equal(2UL, state.NonceOf(Self));
     }

@@ -91,8 +91,8 @@ public sealed class KeyValueServerTests
     {
         var store = Store(network: new NetworkOptions { Duplication = 1 });
         store.Append("x", "1").Append("x", "2").RunFor(100.Milliseconds());
-        Assert.All(store.Up, server => Assert.Equal("12", server.Data["x"]));
-        Assert.All(store.Up, server => Assert.True(server.DuplicatesSkipped > 0));
+        Assert.All(store.RunningServers, server => Assert.Equal("12", server.Data["x"]));
+        Assert.All(store.RunningServers, server => Assert.True(server.DuplicatesSkipped > 0));
     }
 
     [Fact]
@@ -141,9 +141,9 @@ public sealed class KeyValueServerTests
         foreach (var server in store.Servers) store.Restart(server);
         store.RunUntilLeader().RunFor(100.Milliseconds());
 
-        Assert.All(store.Up, server => Assert.Equal(1, server.Restores));
-        Assert.All(store.Up, server => Assert.Equal(data, server.Data));
-        Assert.All(store.Up, server => Assert.Equal(sessions, server.Sessions));
+        Assert.All(store.RunningServers, server => Assert.Equal(1, server.Restores));
+        Assert.All(store.RunningServers, server => Assert.Equal(data, server.Data));
+        Assert.All(store.RunningServers, server => Assert.Equal(sessions, server.Sessions));
         Assert.All(store.Servers, server => Assert.True(store.Raft[server].LogBytes < 400));
     }
 

@@ -38,7 +38,7 @@ public sealed class TamperedMessageTests
     public void A_follower_with_wrong_data_is_unsafe_and_not_behind()
     {
         var store = new KeyValueCluster(3, 1).Put("x", "1");
-        var follower = store.Up.First(server => server.Self != store.Leader!.Self);
+        var follower = store.RunningServers.First(server => server.Self != store.Leader!.Self);
         ((IDictionary<string, string>)follower.Data)["y"] = "forged";
 
         Assert.Equal("State machine safety", store.Play(_ => store.Quiesce()).Property);

@@ -12,8 +12,8 @@ namespace Workbook.Aurora;
 public sealed partial class AuroraDatabase
 {
     /// <summary>
-    /// Whether <see cref="Point"/> comes from a recovery that has not finished. The next recovery
-    /// may end the log earlier, so nobody may read at that point.
+    /// Whether <see cref="DurablePoint"/> comes from a recovery that has not finished. The next
+    /// recovery may end the log earlier, so nobody may read at that point.
     /// </summary>
     private bool _isPointTentative;
 
@@ -47,13 +47,14 @@ public sealed partial class AuroraDatabase
         var (end, records) = FindEndOfLog(states, annulledRanges);
         NoteRecovery(states, end, records);
 
-        // An old writer may have issued up to Allocation numbers beyond the highest known one.
+        // An old writer may have gone up to LsnAllocationLimit beyond the highest known LSN.
         var highestKnownLsn = annulledRanges.Select(range => range.To).Append(end.Lsn).Max();
-        _annulledRanges = [.. annulledRanges, new LsnRange(end.Lsn + 1, highestKnownLsn + options.Allocation, epoch)];
+        _annulledRanges =
+            [.. annulledRanges, new LsnRange(end.Lsn + 1, highestKnownLsn + options.LsnAllocationLimit, epoch)];
 
         ClearCache();
         _isPointTentative = true;
-        Point = end;
+        DurablePoint = end;
         _tails = [.. end.Tails];
         _marks = new LogMarks(rules.Quorum, end);
         _baseLsn = rules.AnnulLateRecords ? _annulledRanges[^1].To : end.Lsn;
@@ -153,7 +154,7 @@ public sealed partial class AuroraDatabase
             }
         }
 
-        bool HasWholeLog(NodeId node, int group) => _marks.CompleteAt(node, group) >= Point.Tails[group];
+        bool HasWholeLog(NodeId node, int group) => _marks.CompleteAt(node, group) >= DurablePoint.Tails[group];
     }
 
     private void NoteRecovery(List<LogState> states, ReadPoint end, List<LogRecord> records)

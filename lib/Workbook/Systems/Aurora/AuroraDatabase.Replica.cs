@@ -17,12 +17,12 @@ public sealed partial class AuroraDatabase
     private long _lastMissedLsn;
 
     /// <summary>The newest record that any answer to a read has included.</summary>
-    public long Shown { get; private set; }
+    public long NewestShownLsn { get; private set; }
 
     private void StreamToReplicas(long previousLsn, IReadOnlyList<LogRecord> records)
     {
         foreach (var replica in others)
-            Send(replica, new LogStream(Epoch, previousLsn, records, _marks.Complete, Point));
+            Send(replica, new LogStream(Epoch, previousLsn, records, _marks.CompleteLsn, DurablePoint));
     }
 
     /// <summary>Applies records to the cached pages, but only up to the durable point.</summary>
@@ -40,7 +40,7 @@ public sealed partial class AuroraDatabase
         // void. A replica counts no acknowledgments, so its marks need no quorum.
         if (_isPointTentative)
         {
-            Point = stream.Durable;
+            DurablePoint = stream.Durable;
             _marks = new LogMarks(quorum: 0, stream.Durable);
             _isPointTentative = false;
         }
@@ -58,8 +58,8 @@ public sealed partial class AuroraDatabase
         }
 
         _unappliedRecords.RemoveAll(record => record.Lsn <= end);
-        if (end >= Point.Lsn) Point = stream.Durable with { Lsn = end };
-        Send(writer, new OldestRead(_activeReadLsns.Append(Point.Lsn).Min()));
+        if (end >= DurablePoint.Lsn) DurablePoint = stream.Durable with { Lsn = end };
+        Send(writer, new OldestRead(_activeReadLsns.Append(DurablePoint.Lsn).Min()));
     }
 
     private long GetLastVisibleLsn(LogStream stream)
@@ -73,7 +73,7 @@ public sealed partial class AuroraDatabase
     /// </summary>
     private async Task ServeRead(ReplicaRead request, Caller client)
     {
-        var point = Point;
+        var point = DurablePoint;
 
         // The tails end at the durable point (VDL). Only a missing rule lets a read go beyond it.
         if (point.Lsn > point.Tails.Max()) Note(new ReadPastVdl(IsComplete: rules.ReplicaStopsAtVdl));
@@ -87,7 +87,7 @@ public sealed partial class AuroraDatabase
             if (await FetchPage(root.LeafOf(key), point) is not { } leaf) break;
 
             values[key] = leaf.Keys.GetValueOrDefault(key);
-            Shown = Math.Max(Shown, Math.Max(root.Lsn, leaf.Lsn));
+            NewestShownLsn = Math.Max(NewestShownLsn, Math.Max(root.Lsn, leaf.Lsn));
             await Sleep(2.Milliseconds());
         }
 

@@ -37,7 +37,7 @@ public sealed partial class AuroraDatabase
     /// <summary>Drops a page from memory as a full cache would: only if it is durable.</summary>
     internal Task DropPage(int number) => RunSerially(() =>
     {
-        if (_cache.GetValueOrDefault(number)?.Lsn <= Point.Lsn)
+        if (_cache.GetValueOrDefault(number)?.Lsn <= DurablePoint.Lsn)
         {
             _cache.Remove(number);
             _lruOrder.Remove(number);
@@ -159,13 +159,14 @@ public sealed partial class AuroraDatabase
         return records[^1];
     }
 
-    private long GetMaxAllowedLsn() => Math.Max(Point.Lsn, _baseLsn) + options.Allocation;
+    private long GetMaxAllowedLsn() => Math.Max(DurablePoint.Lsn, _baseLsn) + options.LsnAllocationLimit;
 
     private void SendToStorage(int group, IReadOnlyList<LogRecord> records)
     {
         // Storage may drop the versions before the minimum read point. Point 0 keeps them all.
-        var mustKeepVersions = rules.KeepVersionsInUse && _oldestReadByReplica.Values.Any(lsn => lsn < Point.Lsn);
-        var minReadPoint = mustKeepVersions ? new ReadPoint(0, new long[LogRecord.GroupCount]) : Point;
+        var mustKeepVersions = rules.KeepVersionsInUse
+            && _oldestReadByReplica.Values.Any(lsn => lsn < DurablePoint.Lsn);
+        var minReadPoint = mustKeepVersions ? new ReadPoint(0, new long[LogRecord.GroupCount]) : DurablePoint;
         var annulledRanges = rules.AnnulLateRecords ? _annulledRanges : [];
         var write = new WriteRecords(Epoch, group, records, annulledRanges, minReadPoint);
 
@@ -183,8 +184,8 @@ public sealed partial class AuroraDatabase
         if (reply is null || marks != _marks) return false;
 
         var hasMoved = marks.Acknowledge(node, write.Group, reply.Complete);
-        Assert(_isRuleOff || !IsWriter || marks.Durable.Lsn >= Point.Lsn);
-        Point = marks.Durable;
+        Assert(_isRuleOff || !IsWriter || marks.DurablePoint.Lsn >= DurablePoint.Lsn);
+        DurablePoint = marks.DurablePoint;
         if (hasMoved) StreamToReplicas(_lsn, []);
         SendDurableReplies();
         return true;
@@ -195,7 +196,7 @@ public sealed partial class AuroraDatabase
     {
         if (Now - _lastResendTime < options.RetryAfter) return;
         _lastResendTime = Now;
-        foreach (var group in _marks.Open.GroupBy(record => record.Group).ToList())
+        foreach (var group in _marks.PendingRecords.GroupBy(record => record.Group).ToList())
             SendToStorage(group.Key, [.. group]);
     }
 
@@ -216,10 +217,11 @@ public sealed partial class AuroraDatabase
         var mayRead = !rules.LeaseForReads || HasLease;
         foreach (var reply in _pendingReplies.ToList())
         {
-            var isDurable = reply.Lsn <= Point.Lsn || (!rules.WaitForVdl && _marks.HasCopies(reply.Group, reply.Lsn));
+            var isDurable = reply.Lsn <= DurablePoint.Lsn
+                || (!rules.WaitForVdl && _marks.HasCopies(reply.Group, reply.Lsn));
             if (!isDurable || (reply.IsRead && !mayRead)) continue;
 
-            if (reply.Lsn > Point.Lsn) Note(new ConfirmedAfterGap(reply.Lsn, _marks.Complete + 1));
+            if (reply.Lsn > DurablePoint.Lsn) Note(new ConfirmedAfterGap(reply.Lsn, _marks.CompleteLsn + 1));
             if (reply.IsRead && Now >= _leaseUntil) Note(new AnsweredWithoutLease());
             if (!reply.IsRead && rules.Quorum < WriteQuorum) Note(new QuorumTooSmall(rules.Quorum, reply.Lsn));
             _pendingReplies.Remove(reply);

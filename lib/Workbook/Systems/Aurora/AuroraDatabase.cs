@@ -40,8 +40,8 @@ public sealed partial class AuroraDatabase(
     /// <summary>Whether this database is the writer, and has finished its recovery.</summary>
     public bool IsWriter { get; private set; }
 
-    /// <summary>The point in the log at which this database reads.</summary>
-    public ReadPoint Point { get; private set; } = new(0, new long[LogRecord.GroupCount]);
+    /// <summary>The durable point (VDL), as far as this database knows. It reads there.</summary>
+    public ReadPoint DurablePoint { get; private set; } = new(0, new long[LogRecord.GroupCount]);
 
     /// <summary>The pages that it has in memory.</summary>
     public IReadOnlyDictionary<int, Page> Cache => _cache;
@@ -66,7 +66,7 @@ public sealed partial class AuroraDatabase(
             case OldestRead oldest:
                 _oldestReadByReplica[from] = oldest.Lsn;
                 break;
-            case ReplicaRead read when !IsWriter && !_isPointTentative && Point.Lsn > 0:
+            case ReplicaRead read when !IsWriter && !_isPointTentative && DurablePoint.Lsn > 0:
                 Spawn(() => ServeRead(read, from.Caller));
                 break;
         }
@@ -104,7 +104,7 @@ public sealed partial class AuroraDatabase(
         if (!IsWriter) return;
 
         IsWriter = false;
-        _marks = new LogMarks(quorum: 0, Point);
+        _marks = new LogMarks(quorum: 0, DurablePoint);
         _pendingReplies.Clear();
         ClearCache();
     }
@@ -125,7 +125,7 @@ public sealed partial class AuroraDatabase(
     private async Task<Page?> FetchPage(int number)
     {
         if (_cache.TryGetValue(number, out var cached)) return CachePage(number, cached);
-        var page = await ReadFromStorage(number, Point);
+        var page = await ReadFromStorage(number, DurablePoint);
         return page is null ? null : CachePage(number, page);
     }
 
@@ -139,7 +139,7 @@ public sealed partial class AuroraDatabase(
 
         // The page is not cached if this replica has moved on or has missed later records, because
         // the page would become stale.
-        var isCurrent = !IsWriter && point.Lsn == Point.Lsn && point.Lsn >= _lastMissedLsn;
+        var isCurrent = !IsWriter && point.Lsn == DurablePoint.Lsn && point.Lsn >= _lastMissedLsn;
         return page is not null && isCurrent ? CachePage(number, page) : page;
     }
 
@@ -182,7 +182,7 @@ public sealed partial class AuroraDatabase(
         foreach (var number in _lruOrder.ToList())
         {
             if (_cache.Count <= options.CachedPages) return;
-            var hasUncommittedChange = IsWriter && _cache[number].Lsn > Point.Lsn;
+            var hasUncommittedChange = IsWriter && _cache[number].Lsn > DurablePoint.Lsn;
             if (hasUncommittedChange && rules.EvictOnlyDurablePages) continue;
 
             if (hasUncommittedChange) Note(new EvictedEarly(number));
@@ -195,6 +195,6 @@ public sealed partial class AuroraDatabase(
     public override string ToString()
     {
         var role = IsWriter ? "writer" : "replica";
-        return $"{Self}, {role} {Epoch}, durable up to {Point.Lsn}, {_cache.Count} pages in memory";
+        return $"{Self}, {role} {Epoch}, durable up to {DurablePoint.Lsn}, {_cache.Count} pages in memory";
     }
 }

@@ -39,7 +39,7 @@ public sealed record AuroraOptions
     /// The number of records that the writer may issue beyond the durable point (the paper's LAL,
     /// which is 10,000,000); 1,000 by default.
     /// </summary>
-    public long Allocation { get; init; } = 1000;
+    public long LsnAllocationLimit { get; init; } = 1000;
 
     /// <summary>Whether storage keeps all records, and never folds old ones into pages.</summary>
     internal bool KeepsWholeLog { get; init; }
@@ -47,9 +47,9 @@ public sealed record AuroraOptions
     /// <summary>Rejects options with which the database would wait forever.</summary>
     internal void Validate()
     {
-        if (Allocation < Page.MaxChanges)
+        if (LsnAllocationLimit < Page.MaxChanges)
             throw new ArgumentException(
-                $"Allocation must be {Page.MaxChanges} or more: the split of a leaf writes so many records.");
+                $"LsnAllocationLimit must be {Page.MaxChanges} or more: the split of a leaf writes so many records.");
         if (new[] { HeartbeatInterval, Lease, RetryAfter, GossipEvery }.Min() <= TimeSpan.Zero)
             throw new ArgumentException("Every time in the options must be longer than 0.");
         if (FailureTimeout <= Lease)

@@ -12,25 +12,25 @@ public sealed class LogMarks(int quorum, ReadPoint from)
 {
     private readonly Queue<LogRecord> _openRecords = [];
 
-    /// <summary>Each group's last record up to <see cref="Complete"/>.</summary>
+    /// <summary>Each group's last record up to <see cref="CompleteLsn"/>.</summary>
     private readonly long[] _tails = [.. from.Tails];
 
     /// <summary>For each group and node, the record up to which that copy is complete.</summary>
     private readonly Dictionary<NodeId, long>[] _copies = [.. from.Tails.Select(_ => new Dictionary<NodeId, long>())];
 
     /// <summary>The volume complete LSN (VCL). Every record up to here has a quorum.</summary>
-    public long Complete { get; private set; } = from.Lsn;
+    public long CompleteLsn { get; private set; } = from.Lsn;
 
     /// <summary>
     /// The volume durable LSN (VDL): the last end of a mini-transaction up to the VCL. Recovery may
     /// discard later records.
     /// </summary>
-    public ReadPoint Durable { get; private set; } = from;
+    public ReadPoint DurablePoint { get; private set; } = from;
 
     /// <summary>
     /// The records after the VCL, which wait for their own quorum or an earlier record's.
     /// </summary>
-    public IEnumerable<LogRecord> Open => _openRecords;
+    public IEnumerable<LogRecord> PendingRecords => _openRecords;
 
     /// <summary>Notes that a record was sent. Records must be issued in order.</summary>
     public void Issue(LogRecord record) => _openRecords.Enqueue(record);
@@ -42,16 +42,16 @@ public sealed class LogMarks(int quorum, ReadPoint from)
     public bool Acknowledge(NodeId node, int group, long complete)
     {
         _copies[group][node] = Math.Max(complete, CompleteAt(node, group));
-        var oldComplete = Complete;
+        var oldComplete = CompleteLsn;
         while (_openRecords.TryPeek(out var next) && HasCopies(next.Group, next.Lsn))
         {
             _openRecords.Dequeue();
-            Complete = next.Lsn;
+            CompleteLsn = next.Lsn;
             _tails[next.Group] = next.Lsn;
-            if (next.IsCpl) Durable = new ReadPoint(next.Lsn, [.. _tails]);
+            if (next.IsCpl) DurablePoint = new ReadPoint(next.Lsn, [.. _tails]);
         }
 
-        return Complete > oldComplete;
+        return CompleteLsn > oldComplete;
     }
 
     /// <summary>The record up to which a node's copy of a group is known to be complete.</summary>

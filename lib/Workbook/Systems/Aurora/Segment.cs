@@ -17,19 +17,19 @@ public sealed class Segment(int group, AuroraRules rules)
     /// <summary>
     /// The segment complete LSN (SCL). This copy has all of its group's records up to here.
     /// </summary>
-    public long Complete { get; private set; }
+    public long CompleteLsn { get; private set; }
 
     /// <summary>
     /// The records up to this LSN are folded, that is, applied to their pages for good. Older
     /// versions of the pages are gone.
     /// </summary>
-    public long Folded { get; private set; }
+    public long FoldedLsn { get; private set; }
 
     /// <summary>The records that are not yet folded into pages.</summary>
     public IEnumerable<LogRecord> Records => _recordsByLsn.Values;
 
     /// <summary>The state that a new writer needs for recovery.</summary>
-    public CopyState State => new(Folded, _tail, [.. Records]);
+    public CopyState State => new(FoldedLsn, _tail, [.. Records]);
 
     /// <summary>Adds the records that this copy does not have yet, and returns them.</summary>
     public IReadOnlyList<LogRecord> Add(IEnumerable<LogRecord> records)
@@ -52,7 +52,7 @@ public sealed class Segment(int group, AuroraRules rules)
 
     private bool IsNew(LogRecord record)
     {
-        if (record.Lsn <= Folded) return false;
+        if (record.Lsn <= FoldedLsn) return false;
         if (!_recordsByLsn.TryGetValue(record.Lsn, out var storedRecord)) return true;
         return rules.AnnulLateRecords && storedRecord.Epoch < record.Epoch;
     }
@@ -71,8 +71,8 @@ public sealed class Segment(int group, AuroraRules rules)
     /// </summary>
     public Page? Read(int page, ReadPoint point)
     {
-        if (rules.ReadWhereComplete && Complete < point.Tails[group]) return null;
-        if (rules.KeepVersionsInUse && point.Lsn < Folded) return null;
+        if (rules.ReadWhereComplete && CompleteLsn < point.Tails[group]) return null;
+        if (rules.KeepVersionsInUse && point.Lsn < FoldedLsn) return null;
 
         // Stop at the group's tail: a copy that missed a recovery may hold annulled records after
         // it. If a rule is off, the point may lie beyond all tails, and is then taken as it is.
@@ -86,7 +86,7 @@ public sealed class Segment(int group, AuroraRules rules)
     /// </summary>
     public void Fold(ReadPoint point)
     {
-        if (point.Lsn <= Folded || Complete < point.Tails[group]) return;
+        if (point.Lsn <= FoldedLsn || CompleteLsn < point.Tails[group]) return;
         foreach (var record in Records.TakeWhile(record => record.Lsn <= point.Lsn).ToList())
         {
             _pages[record.Page] = GetFoldedPage(record.Page).Apply(record);
@@ -95,7 +95,7 @@ public sealed class Segment(int group, AuroraRules rules)
             _recordsByLsn.Remove(record.Lsn);
         }
 
-        Folded = point.Lsn;
+        FoldedLsn = point.Lsn;
     }
 
     private Page GetFoldedPage(int page) => _pages.GetValueOrDefault(page) ?? Page.CreateInitial(page);
@@ -103,10 +103,10 @@ public sealed class Segment(int group, AuroraRules rules)
     /// <summary>Follows the links between the group's records up to the first gap.</summary>
     private void UpdateCompleteLsn()
     {
-        Complete = _tail;
+        CompleteLsn = _tail;
         foreach (var record in Records)
         {
-            if (record.Previous == Complete) Complete = record.Lsn;
+            if (record.Previous == CompleteLsn) CompleteLsn = record.Lsn;
         }
     }
 }

@@ -65,7 +65,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
                 PersistChanges(write.Group, write.Records, write.Annulled, write.Epoch);
                 if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
                 Assert(_isRuleOff || write.Epoch == Epoch);
-                from.Reply(new WriteRecordsReply(_copies[write.Group].Complete));
+                from.Reply(new WriteRecordsReply(_copies[write.Group].CompleteLsn));
                 break;
             case ReadPage read:
                 from.Reply(new ReadPageReply(ServePage(read)));
@@ -117,7 +117,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
     }
 
     private static bool HasLastCompleteRecord(Segment copy) =>
-        copy.Complete <= copy.Folded || copy.Records.Any(record => record.Lsn == copy.Complete);
+        copy.CompleteLsn <= copy.FoldedLsn || copy.Records.Any(record => record.Lsn == copy.CompleteLsn);
 
     /// <summary>Annuls ranges of record numbers, and returns the ranges that are new.</summary>
     private List<LsnRange> AnnulRanges(IReadOnlyList<LsnRange> annulled)
@@ -132,12 +132,12 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
     {
         After(options.GossipEvery, SendGossip);
         for (var group = 0; group < LogRecord.GroupCount; group++)
-            Send(Random.Pick(others), new Gossip(group, _copies[group].Complete));
+            Send(Random.Pick(others), new Gossip(group, _copies[group].CompleteLsn));
     }
 
     /// <summary><c>A1, complete to 12 and 11</c></summary>
     public override string ToString() =>
-        $"{Self}, complete to " + string.Join(" and ", _copies.Select(copy => copy.Complete));
+        $"{Self}, complete to " + string.Join(" and ", _copies.Select(copy => copy.CompleteLsn));
 
     private Page? ServePage(ReadPage read)
     {
@@ -147,8 +147,8 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         if (copy.Read(read.Page, read.Point) is not { } page) return null;
 
         // A page has all changes up to the read point, and no later one (§4.2.3).
-        Assert(_isRuleOff || (copy.Complete >= neededLsn && page.Lsn <= read.Point.Lsn));
-        if (copy.Complete < neededLsn) Note(new ServedIncompletePage(read.Page, neededLsn));
+        Assert(_isRuleOff || (copy.CompleteLsn >= neededLsn && page.Lsn <= read.Point.Lsn));
+        if (copy.CompleteLsn < neededLsn) Note(new ServedIncompletePage(read.Page, neededLsn));
         if (page.Lsn > read.Point.Lsn) Note(new ServedNewerPage(read.Page, page.Lsn, read.Point.Lsn));
         return page;
     }

@@ -47,13 +47,13 @@ internal sealed class Account
     public string Name { get; set; } = "";
 
     /// <summary>The key that owns the name.</summary>
-    public PrivateKey? Owner { get; set; }
+    public PrivateKey? OwnerKey { get; set; }
 
     /// <summary>The storage provider that holds the user's lockers.</summary>
     public NodeId Hub { get; set; } = "gaia1";
 
     /// <summary>The number of the user's phone, from 1. A new phone has new keys.</summary>
-    public int Phone { get; set; } = 1;
+    public int PhoneGeneration { get; set; } = 1;
 }
 
 /// <summary>The servers that a user's machine asks, and the rules that it follows.</summary>
@@ -85,11 +85,11 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     internal PrivateKey KeyOf(string application)
     {
         var scope = _settings.Rules.KeyPerApplication ? application : "all";
-        return PrivateKey.FromText($"{Account.Name} {scope} {Account.Phone}");
+        return PrivateKey.FromText($"{Account.Name} {scope} {Account.PhoneGeneration}");
     }
 
     /// <summary>The zone file that points to the user's profile.</summary>
-    internal ZoneFile ZoneFile => new(Account.Name, Account.Hub.Name, SignedFile.LockerOf(Account.Owner!.PublicKey));
+    internal ZoneFile ZoneFile => new(Account.Name, Account.Hub.Name, SignedFile.LockerOf(Account.OwnerKey!.PublicKey));
 
     // The versions are persisted. Otherwise, after a crash, the provider would refuse the user's
     // writes, and could show old files unnoticed.
@@ -103,7 +103,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     {
         var keysByApp = applications.ToDictionary(app => app, app => Hex.Of(KeyOf(app).PublicKey.ToBytes()));
         var profile = new Profile(keysByApp);
-        await WriteFile(Account.Owner!, ProfileName, profile.ToString());
+        await WriteFile(Account.OwnerKey!, ProfileName, profile.ToString());
 
         // An Atlas peer accepts the file only after its hash is confirmed in the chain.
         while (true)

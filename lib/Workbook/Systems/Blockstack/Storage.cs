@@ -47,7 +47,7 @@ internal sealed class AtlasPeer(
     private string? _firstFile;
 
     /// <summary>The number of bytes that the peer stores.</summary>
-    public long Bytes => _filesByHash.Values.Sum(text => (long)Encoding.UTF8.GetByteCount(text));
+    public long StoredBytes => _filesByHash.Values.Sum(text => (long)Encoding.UTF8.GetByteCount(text));
 
     protected override void Start()
     {

@@ -58,7 +58,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     public long LastSequence { get; private set; }
 
     /// <summary>The number of the last update that is known to be on all servers.</summary>
-    public long Acknowledged { get; private set; }
+    public long LastAcknowledged { get; private set; }
 
     /// <summary>Whether this server is the last in the newest chain that it knows.</summary>
     public bool IsTail => IsMember && Successor is null;
@@ -135,7 +135,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
         {
             // A duplicate. If its update is in flight, the tail will reply. If the client has moved
             // on, nobody waits. (An update's Number is the Sequence of the client's request.)
-            if (known.Number == update.Sequence && known.Sequence <= Acknowledged) Reply(client, known.Reply);
+            if (known.Number == update.Sequence && known.Sequence <= LastAcknowledged) Reply(client, known.Reply);
         }
         else if (ComputeOutcome(update) is { } outcome)
         {
@@ -160,7 +160,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
         if (rules.KeepOrder && change.Sequence <= LastSequence)
         {
             // The update is a duplicate, because an acknowledgment was lost.
-            Send(from, new Ack(change.Configuration, Acknowledged));
+            Send(from, new Ack(change.Configuration, LastAcknowledged));
             return;
         }
 
@@ -217,14 +217,14 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     /// </summary>
     private void Acknowledge(long sequence)
     {
-        if (sequence <= Acknowledged) return;
+        if (sequence <= LastAcknowledged) return;
         foreach (var change in _sent)
         {
-            var isNewlyAcknowledged = change.Sequence > Acknowledged && change.Sequence <= sequence;
+            var isNewlyAcknowledged = change.Sequence > LastAcknowledged && change.Sequence <= sequence;
             if (AnswersUpdates && isNewlyAcknowledged) Reply(change.Client, change.Reply);
         }
 
-        Acknowledged = sequence;
+        LastAcknowledged = sequence;
         if (rules.ForgetAcknowledged) _sent.RemoveAll(change => change.Sequence <= sequence);
         if (Predecessor is { } predecessor) Send(predecessor, new Ack(Configuration!.Number, sequence));
     }
@@ -319,7 +319,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     protected override void OnHeartbeat()
     {
         var isResendDue = Now - _lastResendAt >= Options.RetryAfter;
-        if (rules.ResendSent && LastSequence > Acknowledged && isResendDue) ResendUpdates();
+        if (rules.ResendSent && LastSequence > LastAcknowledged && isResendDue) ResendUpdates();
     }
 
     /// <summary>
@@ -345,7 +345,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
         {
             // The new server does not have these updates yet.
             _sent.AddRange(updatesSinceCopy);
-            Acknowledged = copy.Sequence;
+            LastAcknowledged = copy.Sequence;
         }
 
         _successorSequence = copy.Sequence;
@@ -358,7 +358,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
         DropData();
         foreach (var (key, value) in copy.Objects) _objects[key] = value;
         foreach (var (client, request) in copy.Requests) _lastUpdateByClient[client] = request;
-        LastSequence = CopiedUpTo = Acknowledged = copy.Sequence;
+        LastSequence = CopiedUpTo = LastAcknowledged = copy.Sequence;
         PrepareToJoin(copy.Next);
     }
 
@@ -373,7 +373,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
         _updatesSinceCopy = null;
         LastSequence = 0;
         CopiedUpTo = 0;
-        Acknowledged = 0;
+        LastAcknowledged = 0;
         _predecessorSince = 0;
     }
 

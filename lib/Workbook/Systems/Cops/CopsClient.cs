@@ -55,7 +55,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     internal int SecondRounds { get; private set; }
 
     /// <summary>The number of times that its get transactions have started over.</summary>
-    internal int Restarts { get; private set; }
+    internal int TransactionRestarts { get; private set; }
 
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
     public string NewValue()
@@ -140,7 +140,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
         var results = await TryFetchVersions(keys, isTransaction);
         while (results is null)
         {
-            Restarts++;
+            TransactionRestarts++;
             results = await TryFetchVersions(keys, isTransaction);
         }
 

@@ -11,7 +11,7 @@ namespace Workbook.Cops;
 public sealed record CopsPlacement(IReadOnlyList<string> Datacenters, int Servers)
 {
     /// <summary>All servers.</summary>
-    public IEnumerable<NodeId> All =>
+    public IEnumerable<NodeId> AllServers =>
         Datacenters.SelectMany(name => Enumerable.Range(1, Servers).Select(number => (NodeId)$"{name}{number}"));
 
     /// <summary>The server that has a key in a datacenter.</summary>

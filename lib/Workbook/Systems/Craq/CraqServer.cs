@@ -42,7 +42,7 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
     }
 
     /// <summary>Whether a version is on all servers, as far as this one knows.</summary>
-    public bool IsClean(ObjectVersion version) => version.Number <= Acknowledged;
+    public bool IsClean(ObjectVersion version) => version.Number <= LastAcknowledged;
 
     /// <summary>Like <see cref="VersionsOf"/>, for an observer: it deletes nothing.</summary>
     internal IReadOnlyList<ObjectVersion> PeekVersions(string key)
@@ -63,7 +63,7 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
                 Spawn(() => AnswerQuery(query.Key, query.Consistency, from.Caller));
                 break;
             case VersionQuery:
-                if (IsTail && HasLease) from.Reply(new VersionReply(Acknowledged));
+                if (IsTail && HasLease) from.Reply(new VersionReply(LastAcknowledged));
                 break;
             default:
                 base.Receive(message, from);
@@ -114,7 +114,7 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
     /// <summary>Gets the number of the last committed update; null if the tail is silent.</summary>
     private async Task<long?> AskTail(string key)
     {
-        if (IsTail) return Acknowledged;
+        if (IsTail) return LastAcknowledged;
         var reply = await Call<VersionReply>(Configuration!.Tail, new VersionQuery(key), Options.RetryAfter);
         return reply?.Committed;
     }

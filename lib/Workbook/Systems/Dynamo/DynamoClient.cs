@@ -27,7 +27,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         NodeId contact, IReadOnlyList<NodeId> servers, DynamoRules rules, DynamoOptions options,
         Action<ClientEvent> report)
     {
-        Contact = contact;
+        ContactNode = contact;
         _servers = servers;
         _rules = rules;
         _report = report;
@@ -37,7 +37,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     }
 
     /// <summary>The node that this client asks first: the last one that served it.</summary>
-    public NodeId Contact { get; set; }
+    public NodeId ContactNode { get; set; }
 
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
     public string NewValue()
@@ -145,7 +145,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     private async Task<Message?> SendRequest(Message request, bool isSingleTry)
     {
         var attempts = new AttemptGroup(reply => reply is not Unavailable);
-        var contactIndex = _servers.TakeWhile(server => server != Contact).Count();
+        var contactIndex = _servers.TakeWhile(server => server != ContactNode).Count();
         for (var index = contactIndex; ; index++)
         {
             var server = _servers[index % _servers.Count];
@@ -154,7 +154,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
             if (isSingleTry) return reply;
             if (reply is not (null or Unavailable))
             {
-                Contact = server;
+                ContactNode = server;
                 return reply;
             }
 

@@ -11,16 +11,16 @@ public sealed record FrangipaniOptions
     /// <summary>
     /// The time between two renewals of a lease. The paper gives no number. The default is 10 s.
     /// </summary>
-    public TimeSpan Renew { get; init; } = 10.Seconds();
+    public TimeSpan RenewalInterval { get; init; } = 10.Seconds();
 
     /// <summary>
     /// The time that must be left on a lease when a workstation sends a write (§6); 15 s by
     /// default.
     /// </summary>
-    public TimeSpan Margin { get; init; } = 15.Seconds();
+    public TimeSpan LeaseMargin { get; init; } = 15.Seconds();
 
     /// <summary>The timeout after which a message is sent again; 1 s by default.</summary>
-    public TimeSpan Retry { get; init; } = 1.Seconds();
+    public TimeSpan RetryAfter { get; init; } = 1.Seconds();
 
     /// <summary>The polling interval of a waiting operation; 1 ms by default.</summary>
     public TimeSpan PollInterval { get; init; } = 1.Milliseconds();
@@ -28,11 +28,12 @@ public sealed record FrangipaniOptions
     /// <summary>Rejects options with which workstations would wait forever.</summary>
     internal void Validate()
     {
-        if (new[] { Renew, Retry, PollInterval }.Min() <= TimeSpan.Zero)
-            throw new ArgumentException("Renew, Retry and PollInterval must be longer than 0.");
-        if (Renew >= Lease)
-            throw new ArgumentException("Renew must be shorter than Lease, or every lease ends before it is renewed.");
-        if (Margin >= Lease)
-            throw new ArgumentException("Margin must be shorter than Lease, or nobody may ever write.");
+        if (new[] { RenewalInterval, RetryAfter, PollInterval }.Min() <= TimeSpan.Zero)
+            throw new ArgumentException("RenewalInterval, RetryAfter and PollInterval must be longer than 0.");
+        if (RenewalInterval >= Lease)
+            throw new ArgumentException(
+                "RenewalInterval must be shorter than Lease, or every lease ends before it is renewed.");
+        if (LeaseMargin >= Lease)
+            throw new ArgumentException("LeaseMargin must be shorter than Lease, or nobody may ever write.");
     }
 }

@@ -98,7 +98,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
         _unreportedLeases.UnionWith(_leases.Keys);
         foreach (var (number, lease) in _leases) Spawn(() => AskForLocks(number, lease));
-        After(options.Renew, ExpireLeases);
+        After(options.RenewalInterval, ExpireLeases);
     }
 
     /// <inheritdoc/>
@@ -195,12 +195,12 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         {
             if (FindValidLease(lease) is not { } validLease)
             {
-                await Sleep(options.Retry);
+                await Sleep(options.RetryAfter);
                 continue;
             }
 
             var revoke = new Revoke(number, holder.Grant, lease);
-            var reply = await Call<Released>(validLease.Owner, revoke, options.Retry, attempts);
+            var reply = await Call<Released>(validLease.Owner, revoke, options.RetryAfter, attempts);
 
             // The holder may have got a newer grant meanwhile.
             if (reply is not null && lockState.Holders.GetValueOrDefault(lease) == holder)
@@ -220,7 +220,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         while (_leases.ContainsKey(number))
         {
             var request = new ReportLocks(number, _lastGrant);
-            var report = await Call<LocksHeld>(lease.Owner, request, options.Retry, attempts);
+            var report = await Call<LocksHeld>(lease.Owner, request, options.RetryAfter, attempts);
 
             // A report may come so late that the workstation's log has been replayed meanwhile.
             if (report is null || !_leases.ContainsKey(number)) continue;
@@ -235,7 +235,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
     private void ExpireLeases()
     {
-        After(options.Renew / 4, ExpireLeases);
+        After(options.RenewalInterval / 4, ExpireLeases);
         var endedLeases = _leases.Where(entry => entry.Value.Ends <= Now && !entry.Value.IsExpired).ToList();
         foreach (var (number, lease) in endedLeases)
         {
@@ -255,7 +255,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
             FreeLocks(lease);
         }
 
-        while (!await TryReplayLog(lease)) await Sleep(options.Retry);
+        while (!await TryReplayLog(lease)) await Sleep(options.RetryAfter);
         FreeLocks(lease);
         _leases.Remove(lease);
         _journal!.Append([new Closed(lease)]);
@@ -273,7 +273,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         while (lease is { IsExpired: false })
         {
             var reply = await Call<Recovered>(
-                lease.Owner, new Recover(deadLease, helperLease), options.Retry, attempts);
+                lease.Owner, new Recover(deadLease, helperLease), options.RetryAfter, attempts);
             if (reply is not null) return true;
         }
 

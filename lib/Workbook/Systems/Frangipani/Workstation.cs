@@ -207,10 +207,10 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         while (_lease == 0)
         {
             var sentAt = Now;
-            var leased = await CallWithRetry<Leased>(LockServer, new OpenTable(Incarnation), options.Retry);
+            var leased = await CallWithRetry<Leased>(LockServer, new OpenTable(Incarnation), options.RetryAfter);
 
             // A lease counts from the request, so a reply that took too long is of little use.
-            if (Now - sentAt < options.Renew)
+            if (Now - sentAt < options.RenewalInterval)
             {
                 _lease = leased.Lease;
                 _leaseEnds = sentAt + options.Lease;
@@ -220,9 +220,9 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         var wasAnswered = true;
         while (HasLease())
         {
-            await Sleep(wasAnswered ? options.Renew : options.Retry);
+            await Sleep(wasAnswered ? options.RenewalInterval : options.RetryAfter);
             var sentAt = Now;
-            var reply = await Call<Renewed>(LockServer, new Renew(_lease), options.Renew / 2);
+            var reply = await Call<Renewed>(LockServer, new Renew(_lease), options.RenewalInterval / 2);
             wasAnswered = reply is not null;
             if (reply is { IsValid: true }) _leaseEnds = sentAt + options.Lease;
             if (reply is { IsValid: false }) AbandonLease();
@@ -341,7 +341,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
                 heldLock.UseCount++;
                 if (_cache.TryGetValue(block, out var cachedBlock)) return cachedBlock;
 
-                var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(block), options.Retry);
+                var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(block), options.RetryAfter);
                 ThrowIfLost();
                 if (reply.Inode is not null) _cache.TryAdd(block, reply.Inode);
                 return _cache.GetValueOrDefault(block);
@@ -359,7 +359,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         var attempts = new AttemptGroup();
         Granted? granted = null;
         while (granted is null && HasLease())
-            granted = await Call<Granted>(LockServer, new Acquire(block, mode, _lease), options.Retry, attempts);
+            granted = await Call<Granted>(LockServer, new Acquire(block, mode, _lease), options.RetryAfter, attempts);
         _lockRequests.Remove(block);
         if (granted is null || !HasLease()) return;
 
@@ -455,7 +455,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         while (HasLease())
         {
             var timeLeft = _leaseEnds - Now;
-            var isTooLate = timeLeft < options.Margin;
+            var isTooLate = timeLeft < options.LeaseMargin;
             if (isTooLate && rules.StopWritingEarly)
             {
                 // A renewal may still extend the lease.
@@ -464,7 +464,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
             }
 
             if (isTooLate) Note(new LateWriteSent(timeLeft));
-            var reply = await Call<Stored>(Petal, write, options.Retry, attempts);
+            var reply = await Call<Stored>(Petal, write, options.RetryAfter, attempts);
             if (reply is not null) return;
         }
     }
@@ -474,10 +474,10 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// </summary>
     private async Task ReplayLog(int lease)
     {
-        var log = await CallWithRetry<LogRead>(Petal, new ReadLog(lease), options.Retry);
+        var log = await CallWithRetry<LogRead>(Petal, new ReadLog(lease), options.RetryAfter);
         foreach (var change in log.Records.SelectMany(record => record.Changes))
         {
-            var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(change.Number), options.Retry);
+            var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(change.Number), options.RetryAfter);
             var onDisk = reply.Inode;
             if (rules.ReplayOnlyNewer && onDisk is not null && onDisk.Version >= change.Version) continue;
             await WriteToPetal(new WriteBlock(_lease, TakeWriteNumber(), change with { Text = onDisk?.Text ?? "" }));

@@ -32,7 +32,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     public NodeId? Nearest { get; set; }
 
     /// <summary>The number of duplicate records that this client has found.</summary>
-    public int Duplicates { get; private set; }
+    public int DuplicatesFound { get; private set; }
 
     /// <summary>Hears of this client's operations; null if nobody watches.</summary>
     internal IGfsObserver? Observer { get; init; }
@@ -174,7 +174,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             {
                 var isNew = seenIds.Add(record.Id);
                 if (isNew || !filter || !rules.FilterRecords) records.Add(record);
-                if (!isNew) Duplicates++;
+                if (!isNew) DuplicatesFound++;
             }
         }
 

@@ -14,7 +14,7 @@ public sealed partial class GfsMaster
     private int _runningClones;
 
     /// <summary>The number of clones that have finished since the master booted.</summary>
-    public int Clones { get; private set; }
+    public int FinishedClones { get; private set; }
 
     private async Task MaintainPeriodically()
     {
@@ -70,7 +70,7 @@ public sealed partial class GfsMaster
             if (isDone)
             {
                 _chunks[handle].VersionByServer[target.Name] = version;
-                Clones++;
+                FinishedClones++;
             }
         }
 

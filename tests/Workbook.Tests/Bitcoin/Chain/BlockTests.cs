@@ -127,7 +127,7 @@ public sealed class BlockTests
         };
         Refused(BitcoinError.CoinbaseAmount, (template with { Fees = 701 }).Build());
         Assert.Equal(BlockOutcome.Extended, _chain.Add((template with { Fees = 700 }).Build()).Outcome);
-        Assert.Equal(6 * 50.Bitcoins(), _chain.Unspent.Total);
+        Assert.Equal(6 * 50.Bitcoins(), _chain.Unspent.TotalAmount);
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class BlockTests
         chain.Add(chain.BlockOn(chain.Tip, Chains.Spend(0, 1, chain.CoinOf(1))));
         Assert.Equal(
             BlockOutcome.Extended, chain.Add(chain.BlockOn(chain.Tip, Chains.Spend(1, 1, chain.CoinOf(1)))).Outcome);
-        Assert.True(chain.Unspent.Total > chain.Height * 50.Bitcoins());
+        Assert.True(chain.Unspent.TotalAmount > chain.Height * 50.Bitcoins());
     }
 
     [Fact]
@@ -214,7 +214,7 @@ public sealed class BlockTests
         Refused(BitcoinError.NotFinal, Locked(6, 0));
         Refused(BitcoinError.NotFinal, Locked(_chain.Tip.MedianTime, 0));
         Assert.Equal(BlockOutcome.Extended, _chain.Add(Locked(5, 0)).Outcome);
-        Assert.Equal(BlockOutcome.Extended, _chain.Add(Locked(100, TxInput.Final)).Outcome);
+        Assert.Equal(BlockOutcome.Extended, _chain.Add(Locked(100, TxInput.FinalSequence)).Outcome);
 
         BitcoinBlock Locked(uint time, uint sequence)
         {
@@ -280,12 +280,12 @@ public sealed class BlockTests
 
     private void Refused(BitcoinError error, BitcoinBlock block)
     {
-        var (tip, height, total, count) = (_chain.Tip, _chain.Height, _chain.Unspent.Total, _chain.Unspent.Count);
+        var (tip, height, total, count) = (_chain.Tip, _chain.Height, _chain.Unspent.TotalAmount, _chain.Unspent.Count);
         var change = _chain.Add(block);
         Assert.Equal((BlockOutcome.Refused, error), (change.Outcome, change.Fault?.Error));
         Assert.Equal(
             (tip, height, total, count, false),
-            (_chain.Tip, _chain.Height, _chain.Unspent.Total, _chain.Unspent.Count, change.IsChanged));
+            (_chain.Tip, _chain.Height, _chain.Unspent.TotalAmount, _chain.Unspent.Count, change.IsChanged));
         Assert.True(_chain.Unspent.HasSameOutputsAs(_chain.Rebuilt()));
     }
 }

@@ -103,7 +103,7 @@ public sealed class HeaderTests
         // long, so that its target falls.
         for (var i = 0; i < 12; i++) chain.Add(chain.BlockOn(chain.Tip));
         var honest = chain.Tip;
-        var forged = chain.Tree.First;
+        var forged = chain.Tree.FirstBlock;
         for (var i = 0; i < 14; i++)
         {
             var template = chain.Tree.CreateTemplate(forged, Chains.Anybody, forged.Header.Time + 10_000, "forged");
@@ -112,7 +112,7 @@ public sealed class HeaderTests
         }
 
         Assert.Equal(14, forged.Height);
-        Assert.True(forged.Work < honest.Work);
+        Assert.True(forged.ChainWork < honest.ChainWork);
         Assert.Same(maxWork ? honest : forged, chain.Tip);
     }
 
@@ -123,7 +123,7 @@ public sealed class HeaderTests
         _chain.Add(first);
         Assert.Equal(BlockOutcome.OnAnotherBranch, _chain.Add(second).Outcome);
         Assert.Equal(first.Hash, _chain.Tip.Hash);
-        Assert.Equal(2, _chain.Tree.Ends.Count());
+        Assert.Equal(2, _chain.Tree.BranchTips.Count());
         Assert.Equal(BlockOutcome.Known, _chain.Add(second).Outcome);
     }
 

@@ -30,7 +30,7 @@ public sealed class MemoryPoolTests
         Assert.Null(pool.Add(Chains.Spend(2, 1, chain.CoinOf(1))));
         pool.ApplyChange(chain.Add(pool.CreateTemplate(Chains.Anybody, chain.Tip.Header.Time + 1).Build()));
         Assert.Equal((5, 0), (chain.Height, pool.Count));
-        Assert.True(chain.Unspent.Total > 5 * 50.Bitcoins());
+        Assert.True(chain.Unspent.TotalAmount > 5 * 50.Bitcoins());
     }
 
     [Fact]

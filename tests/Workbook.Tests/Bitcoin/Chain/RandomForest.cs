@@ -59,8 +59,8 @@ internal sealed class RandomForest
         var expected = _unspent[Chain.Tip.Hash];
         Assert.Equal(expected.Count, Chain.Unspent.Count);
         Assert.All(expected, pair => Assert.Equal(pair.Value, Chain.Unspent.Find(pair.Key)));
-        Assert.Equal(Chain.Blocks.Skip(1).Sum(block => Chain.Rules.SubsidyAt(block.Height)), Chain.Unspent.Total);
-        Assert.Same(Chain.Tree.Best, Chain.Tip);
+        Assert.Equal(Chain.Blocks.Skip(1).Sum(block => Chain.Rules.SubsidyAt(block.Height)), Chain.Unspent.TotalAmount);
+        Assert.Same(Chain.Tree.BestTip, Chain.Tip);
         Assert.True(Chain.Tip.IsValid);
     }
 

@@ -13,8 +13,8 @@ public sealed class RealBlockTests
         Assert.Equal(BlockOutcome.Extended, _chain.Add(BitcoinData.LoadBlock(1)).Outcome);
         Assert.Equal(BlockOutcome.Extended, _chain.Add(BitcoinData.LoadBlock(2)).Outcome);
         Assert.Equal("000000006a625f06636b8bb6ac7b960a8d03705d1ace08b1a19da3fdcc99ddbd", $"{_chain.Tip.Hash}");
-        Assert.Equal((2, 100.Bitcoins()), (_chain.Unspent.Count, _chain.Unspent.Total));
-        Assert.Equal(3 * 4295032833, (long)_chain.Tip.Work);
+        Assert.Equal((2, 100.Bitcoins()), (_chain.Unspent.Count, _chain.Unspent.TotalAmount));
+        Assert.Equal(3 * 4295032833, (long)_chain.Tip.ChainWork);
     }
 
     [Fact]

@@ -18,7 +18,7 @@ public sealed class BitcoinHeaderTests
         Assert.Equal(FirstHash, $"{header.Hash}");
         Assert.Equal(Hash256.Parse(FirstHash), header.Hash);
         Assert.Equal(2083236893u, header.Nonce);
-        Assert.Equal(CompactTarget.One, header.Bits);
+        Assert.Equal(CompactTarget.DifficultyOne, header.Bits);
         Assert.Equal(Hash256.Zero, header.Previous);
         Assert.Equal(new DateTimeOffset(2009, 1, 3, 18, 15, 5, TimeSpan.Zero), header.Date);
         Assert.True(header.HasProofOfWork);
@@ -32,8 +32,8 @@ public sealed class BitcoinHeaderTests
         var target = Hash256.Parse("00000000ffff0000000000000000000000000000000000000000000000000000");
         var above = Hash256.Parse("00000000ffff0000000000000000000000000000000000000000000000000001");
 
-        Assert.True(CompactTarget.One.IsMetBy(target));
-        Assert.False(CompactTarget.One.IsMetBy(above));
+        Assert.True(CompactTarget.DifficultyOne.IsMetBy(target));
+        Assert.False(CompactTarget.DifficultyOne.IsMetBy(above));
         Assert.True(above.CompareTo(target) > 0);
     }
 

@@ -71,7 +71,7 @@ public sealed class CompactTargetTests
     [Fact]
     public void Work_is_the_mean_number_of_hashes()
     {
-        Assert.Equal(0x100010001, CompactTarget.One.Work);
+        Assert.Equal(0x100010001, CompactTarget.DifficultyOne.Work);
         Assert.Equal(2, CompactTarget.Easiest.Work);
     }
 

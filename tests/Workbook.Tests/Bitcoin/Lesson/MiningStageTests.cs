@@ -22,7 +22,7 @@ public sealed class MiningStageTests
     [Fact]
     public void One_nonce_loses_and_mining_adds_block_4()
     {
-        Assert.Equal((1, false), (Step(1).Lottery.Attempts, Step(1).Lottery.LastAttempt!.Wins));
+        Assert.Equal((1, false), (Step(1).Lottery.AttemptCount, Step(1).Lottery.LastAttempt!.Wins));
         Assert.All(["ann", "bob", "eve"], miner => Assert.Equal(4, Peer(Step(2), miner).Chain.Height));
     }
 

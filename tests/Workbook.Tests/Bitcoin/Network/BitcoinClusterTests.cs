@@ -36,10 +36,10 @@ public sealed class BitcoinClusterTests
         cluster.RunFor(cluster.Interval * 20);
         var (here, there) = (cluster["p1"].Chain.Tip, cluster["p5"].Chain.Tip);
         Assert.NotEqual(here.Hash, there.Hash);
-        Assert.True(there.Work > here.Work);
+        Assert.True(there.ChainWork > here.ChainWork);
 
         cluster.Heal().RunFor(cluster.Interval * 2);
-        var change = Assert.Single(cluster["p1"].Switches, change => change.Depth > 1);
+        var change = Assert.Single(cluster["p1"].ChainSwitches, change => change.Depth > 1);
         Assert.Equal(here.Hash, change.From.Hash);
         Assert.Equal(there.Hash, cluster["p1"].Chain[there.Height].Hash);
         Assert.True(cluster.Run.RunUntil(
@@ -77,7 +77,7 @@ public sealed class BitcoinClusterTests
         foreach (var peer in cluster.Peers) peer.HashRate = 0;
         cluster.RunFor(cluster.Interval * 10);
 
-        Assert.Single(cluster.Peers.Select(peer => peer.Chain.Tip.Work).Distinct());
+        Assert.Single(cluster.Peers.Select(peer => peer.Chain.Tip.ChainWork).Distinct());
     }
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class BitcoinClusterTests
         foreach (var miner in cluster.Peers) miner.HashRate = 0;
         var (peer, payer) = (cluster["p1"], cluster["p2"]);
         var payment = payer.Wallet.Pay(BitcoinCluster.ScriptOf("p1"), 1.Bitcoins());
-        var empty = peer.Chain.Tree.CreateTemplate(peer.Chain.Tip, BitcoinCluster.ScriptOf("p2"), peer.Clock);
+        var empty = peer.Chain.Tree.CreateTemplate(peer.Chain.Tip, BitcoinCluster.ScriptOf("p2"), peer.UnixTime);
         var block = (empty with { Transactions = [payment] }).Mine(new MiningOptions { Threads = 1 });
         var answers =
             new Queue<BitcoinBlock>([block with { Transactions = [.. block.Transactions.Select(Stripped)] }, block]);

@@ -74,7 +74,7 @@ internal sealed class AuroraCaptions(
 
     private string DescribeCrash(NodeId crashed)
     {
-        if (crashed == AuroraCluster.Control)
+        if (crashed == AuroraCluster.ControlPlaneId)
             return "The control plane is down. db1 needs its permission to answer gets, and to recover.";
 
         var downNodes = cluster.Servers.Where(node => !Run[node].IsUp).Select(node => node.Name).ToList();
@@ -101,7 +101,7 @@ internal sealed class AuroraCaptions(
 
     private string? DescribeMissingQuorum(AuroraDatabase writer)
     {
-        if (writer.Marks.Open.FirstOrDefault() is not { } openRecord) return null;
+        if (writer.Marks.PendingRecords.FirstOrDefault() is not { } openRecord) return null;
         var copies = CountAcknowledgments(writer, openRecord);
 
         // The put is stuck only once every node that db1 can reach has answered.
@@ -113,7 +113,7 @@ internal sealed class AuroraCaptions(
 
     private string? DescribeReply(KeyValueReply reply)
     {
-        AnsweredUpTo = Database!.Point.Lsn;
+        AnsweredUpTo = Database!.DurablePoint.Lsn;
         return string.IsNullOrEmpty(reply.Value) && isFirstMention("done", AnsweredUpTo)
             ? $"db1 says “done” as soon as {quorum} of the 6 nodes have the record. That number is its write quorum."
             : null;

@@ -19,7 +19,10 @@ public static class AuroraExamples
         foreach (var node in AuroraCluster.Storage.Take(4)) marks.Acknowledge(node, group: 0, complete);
 
         (string Mark, long Lsn)[] rows =
-            [("nothing is missing up to (VCL)", marks.Complete), ("recovery keeps up to (VDL)", marks.Durable.Lsn)];
+        [
+            ("nothing is missing up to (VCL)", marks.CompleteLsn),
+            ("recovery keeps up to (VDL)", marks.DurablePoint.Lsn),
+        ];
         return Table.Of("Marks on the log", rows, ("", row => row.Mark), ("record", row => row.Lsn));
     }
 

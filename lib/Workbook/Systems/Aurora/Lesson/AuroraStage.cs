@@ -211,5 +211,6 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     /// <summary>Whether db1 is recovering, and has ended the log before that record.</summary>
     private bool IsLogCutBefore(long lsn) =>
-        Run["db1"].Process is AuroraDatabase { IsWriter: false, Point.Lsn: > 0 } database && database.Point.Lsn < lsn;
+        Run["db1"].Process is AuroraDatabase { IsWriter: false, DurablePoint.Lsn: > 0 } database
+            && database.DurablePoint.Lsn < lsn;
 }

@@ -45,7 +45,7 @@ internal sealed class AuroraStagePicture
     {
         _run = run;
         _x = x;
-        _durableLsn = run.Process<AuroraDatabase>("db1").Point.Lsn;
+        _durableLsn = run.Process<AuroraDatabase>("db1").DurablePoint.Lsn;
 
         var firstLsn = _durableLsn + 1 - firstChanges.Count;
         foreach (var (index, change) in firstChanges.Index()) _changesByLsn[firstLsn + index] = change;
@@ -61,7 +61,8 @@ internal sealed class AuroraStagePicture
     private AuroraDatabase? Database => _run["db1"].Process as AuroraDatabase;
 
     /// <summary>The end of the log that a recovery has found; null outside a recovery.</summary>
-    private long? RecoveredEnd => Database is { IsWriter: false, Point.Lsn: > 0 } database ? database.Point.Lsn : null;
+    private long? RecoveredEnd =>
+        Database is { IsWriter: false, DurablePoint.Lsn: > 0 } database ? database.DurablePoint.Lsn : null;
 
     /// <summary>The number of disks that a record has reached.</summary>
     public int CopiesOf(long lsn) => _lsnsByNode.Values.Count(log => log.Contains(lsn));
@@ -72,7 +73,7 @@ internal sealed class AuroraStagePicture
     /// <summary>Notes new records, their copies, and the database's view of them.</summary>
     public void TrackEvent(TraceRecord record)
     {
-        if (Database is { IsWriter: true } writer) _durableLsn = writer.Point.Lsn;
+        if (Database is { IsWriter: true } writer) _durableLsn = writer.DurablePoint.Lsn;
         if (record.Message is Put || (record.Event is NodeCrashed && record.Node == "db1")) _readQuorumNodes.Clear();
 
         switch (record.Kind, record.Message)
@@ -160,7 +161,7 @@ internal sealed class AuroraStagePicture
     private StageView DrawCachedPage()
     {
         if (Database?.Cache.GetValueOrDefault(PageOfX) is not { } page) return new TextView("empty", TextStyle.Note);
-        var isUncommitted = Database.IsWriter && Database.Marks.Open.Any();
+        var isUncommitted = Database.IsWriter && Database.Marks.PendingRecords.Any();
         return DrawTile(page.Keys["x"], isUncommitted ? Finality.Tentative : Finality.Final);
     }
 

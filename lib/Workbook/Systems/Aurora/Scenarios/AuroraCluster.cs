@@ -14,7 +14,7 @@ namespace Workbook.Aurora;
 public sealed class AuroraCluster : StoreCluster<AuroraCluster>
 {
     /// <summary>The name of the control plane.</summary>
-    public static readonly NodeId Control = "control";
+    public static readonly NodeId ControlPlaneId = "control";
 
     /// <summary>A replica shows only changes that survive a crash.</summary>
     public static readonly Property DurableReads = new(
@@ -74,11 +74,11 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         Databases = [.. Enumerable.Range(1, databases).Select(number => new NodeId($"db{number}"))];
         Run.View = AuroraDiagrams.View;
 
-        AddClients(clients, () => new AuroraClient(Control, Databases[0], options));
+        AddClients(clients, () => new AuroraClient(ControlPlaneId, Databases[0], options));
         foreach (var node in Databases)
         {
             var otherDatabases = Databases.Where(other => other != node);
-            Run.Add(node, () => new AuroraDatabase(Control, Storage, [.. otherDatabases], rules, options));
+            Run.Add(node, () => new AuroraDatabase(ControlPlaneId, Storage, [.. otherDatabases], rules, options));
         }
 
         foreach (var node in Storage)
@@ -87,7 +87,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
             Run.Add(node, () => new StorageNode([.. otherNodes], rules, options));
         }
 
-        Run.Add(Control, () => new ControlPlane(Databases, options));
+        Run.Add(ControlPlaneId, () => new ControlPlane(Databases, options));
         Run.Always(CheckLastStep).Always(CheckSingleWriter);
     }
 
@@ -184,13 +184,13 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         var writer = Databases.Select(name => this[name]).FirstOrDefault(database => database.IsWriter);
         if (writer is null) return "Nobody writes";
 
-        var (end, tails) = writer.Point;
-        var replicas = Databases.Where(name => this[name].Point.Lsn < end);
+        var (end, tails) = writer.DurablePoint;
+        var replicas = Databases.Where(name => this[name].DurablePoint.Lsn < end);
         var nodes = Storage.Where(name => LacksRecords(Run.Process<StorageNode>(name)));
         return replicas.Concat(nodes).Select(name => $"{name} does not reach record {end}").FirstOrDefault();
 
         bool LacksRecords(StorageNode node) =>
-            Enumerable.Range(0, LogRecord.GroupCount).Any(group => node.Copies[group].Complete < tails[group]);
+            Enumerable.Range(0, LogRecord.GroupCount).Any(group => node.Copies[group].CompleteLsn < tails[group]);
     }
 
     private Violation? CheckLastStep() => Run.LastActiveNode?.Process switch
@@ -204,10 +204,11 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     private Violation? CheckDurableReads(AuroraDatabase database)
     {
         var isNewWriter = database.IsWriter && !_recoveriesByEpoch.ContainsKey(database.Epoch);
-        if (isNewWriter) _recoveriesByEpoch[database.Epoch] = new(database.Self, database.Point.Lsn, database.BaseLsn);
+        if (isNewWriter)
+            _recoveriesByEpoch[database.Epoch] = new(database.Self, database.DurablePoint.Lsn, database.BaseLsn);
 
         // Shown is the LSN of the newest record that this replica's answers have included.
-        var hasShownNewRecord = _shownLsns.Add(database.Shown);
+        var hasShownNewRecord = _shownLsns.Add(database.NewestShownLsn);
         return hasShownNewRecord || isNewWriter ? FindAnnulledRead() : null;
     }
 

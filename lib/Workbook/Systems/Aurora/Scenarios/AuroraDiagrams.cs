@@ -18,7 +18,7 @@ internal static class AuroraDiagrams
         Title = "Aurora",
         Shows = message => !IsBackgroundTraffic(message),
         Label = LabelOf,
-        Describes = record => record.Kind == TraceKind.Note && record.Node != AuroraCluster.Control
+        Describes = record => record.Kind == TraceKind.Note && record.Node != AuroraCluster.ControlPlaneId
             ? $"{record.Node} {record.Text}"
             : Describe(record.Message, record.Node, record.Peer) ?? StoreWords.Describe(record),
         Colors =

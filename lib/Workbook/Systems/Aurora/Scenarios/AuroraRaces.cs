@@ -66,7 +66,7 @@ public static class AuroraRaces
         db.Put("a", "1");
         var network = db.Run.Network;
         network.Hold(held => held is { To.Name: "db1", Message: ReadPageReply });
-        db.CutOneWay("db1", AuroraCluster.Control);
+        db.CutOneWay("db1", AuroraCluster.ControlPlaneId);
         db.Do("c1", client => client.Get("e")).Put("e", "1", "c2");
         db.Heal().RunFor(15.Milliseconds()).Put("a", "2", "c2");
         db.RunFor(5.Milliseconds());
@@ -78,13 +78,13 @@ public static class AuroraRaces
     /// <summary>A writer has used all its record numbers, and is replaced while it waits.</summary>
     /// <inheritdoc cref="LongRead"/>
     public static ScenarioRun NoNumbersLeft(Schedule schedule) =>
-        new AuroraCluster(seed: schedule, options: new() { Allocation = 4 }).Play(db =>
+        new AuroraCluster(seed: schedule, options: new() { LsnAllocationLimit = 4 }).Play(db =>
         {
             db.Put("a", "1");
             var network = db.Run.Network;
             network.Hold(held => held is { From.Name: "db1", Message: WriteRecords });
             for (var count = 0; count < 3; count++) db.Run.Call("c1", "db1", new Transfer(1), 10.Milliseconds());
-            db.CutOneWay("db1", AuroraCluster.Control);
+            db.CutOneWay("db1", AuroraCluster.ControlPlaneId);
             db.RunFor(80.Milliseconds()).Heal().RunFor(20.Milliseconds());
             network.ReleaseAll();
             db.Put("a", "2").Quiesce(["a"]);
@@ -94,7 +94,7 @@ public static class AuroraRaces
     /// <inheritdoc cref="LongRead"/>
     public static ScenarioRun OldWriterAfterReboot(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
     {
-        db.Put("a", "1").CutOneWay("db1", AuroraCluster.Control);
+        db.Put("a", "1").CutOneWay("db1", AuroraCluster.ControlPlaneId);
         db.CutOneWay("c1", "db1");
         db.Put("a", "2").RunFor(10.Milliseconds());
         foreach (var node in AuroraCluster.Storage) db.Crash(node).Restart(node);

@@ -131,7 +131,7 @@ public static class AuroraScenarios
     public static ScenarioRun OldWriter(Schedule schedule, AuroraRules? rules = null) =>
         PlayScript(schedule, rules, (db, drawDelay) =>
         {
-            db.Put("a", "1").CutOneWay("db1", AuroraCluster.Control);
+            db.Put("a", "1").CutOneWay("db1", AuroraCluster.ControlPlaneId);
             db.CutOneWay("c1", "db1");
             db.Put("a", "2").RunFor(drawDelay(1, 50));
             db.Do("c2", client => schedule.Seed % 2 == 0 ? client.Get("a") : client.Put("a", "3"))
@@ -153,7 +153,7 @@ public static class AuroraScenarios
                 .. DrawCrashes(seed, every: 150.Milliseconds(), ["db1", "db2"]),
                 .. DrawPartitions(seed),
                 .. DrawCrashes(seed + 1, every: 100.Milliseconds(), AuroraCluster.Storage),
-                .. cuts.Draw(seed, ["db1", "c1", AuroraCluster.Control]),
+                .. cuts.Draw(seed, ["db1", "c1", AuroraCluster.ControlPlaneId]),
             ]);
     }
 
@@ -168,7 +168,7 @@ public static class AuroraScenarios
         var options = new AuroraOptions
         {
             CachedPages = random.Pick([0, 2, 9]),
-            Allocation = random.Pick([4, 9, 1000]),
+            LsnAllocationLimit = random.Pick([4, 9, 1000]),
         };
         string[] keys = random.Pick<string[]>([["a", "e"], ["a", "b", "bb", "c", "cc", "d", "dd", "e"]]);
         var databaseCount = random.Pick([1, 2, 2, 3]);
@@ -223,7 +223,8 @@ public static class AuroraScenarios
         var time = 50.Milliseconds();
         while (time < 1.Seconds())
         {
-            yield return new OneWayCutFault(time, 70.Milliseconds(), random.Pick(databases), AuroraCluster.Control);
+            yield return new OneWayCutFault(
+                time, 70.Milliseconds(), random.Pick(databases), AuroraCluster.ControlPlaneId);
             var database = random.Pick(databases);
             var delay = random.Next(TimeSpan.Zero, 100.Milliseconds());
             foreach (var node in AuroraCluster.Storage.Where(_ => random.Chance(0.6)))

@@ -37,7 +37,7 @@ public static class AuroraStories
     /// <summary>db2 takes over while db1 is still alive, and c2 still writes to db1.</summary>
     public static ScenarioRun OldWriter(AuroraRules? rules = null) => StartCluster(rules).Play(db =>
     {
-        db.Put("x", "old").CutOneWay("db1", AuroraCluster.Control);
+        db.Put("x", "old").CutOneWay("db1", AuroraCluster.ControlPlaneId);
         db.CutOneWay("c1", "db1");
         db.Put("x", "old").RunFor(5.Milliseconds()).DrawFromNow("c2", "db1", "A1", "db2", "c1");
         db.Explain(record => (record.Kind, record.Node.Name, record.Message) switch

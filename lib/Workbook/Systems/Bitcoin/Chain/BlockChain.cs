@@ -38,7 +38,7 @@ public sealed class BlockChain
         Tree = new BlockTree(rules, rulesInForce);
         ScriptCache = scriptCache ?? new CheckedScripts();
         _waitingBlocks = new WaitingBlocks<BitcoinBlock>(maxWaiting);
-        AppendToChain(Tree.First);
+        AppendToChain(Tree.FirstBlock);
     }
 
     /// <summary>The network's constants.</summary>
@@ -176,9 +176,9 @@ public sealed class BlockChain
 
     private void SwitchToBestBranch()
     {
-        while (Tree.Best != Tip)
+        while (Tree.BestTip != Tip)
         {
-            var failure = SwitchToBranch(Tree.Best);
+            var failure = SwitchToBranch(Tree.BestTip);
             if (failure is not null) Tree.MarkInvalid(failure.Value.Block, failure.Value.Fault);
         }
     }

@@ -61,7 +61,7 @@ internal sealed class BlockPacking
         var feeRate = (double)package.Sum(member => member.Fee) / package.Sum(member => member.Weight);
         var version = _versionByTransaction.GetValueOrDefault(transaction) + 1;
         _versionByTransaction[transaction] = version;
-        _queue.Enqueue(new QueueEntry(transaction, version), (-feeRate, transaction.Order));
+        _queue.Enqueue(new QueueEntry(transaction, version), (-feeRate, transaction.ArrivalIndex));
     }
 
     private IReadOnlyList<PooledTransaction> GetPackage(PooledTransaction transaction)

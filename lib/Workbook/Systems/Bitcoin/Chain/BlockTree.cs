@@ -22,9 +22,9 @@ public sealed class BlockTree
         ArgumentNullException.ThrowIfNull(rules);
         Rules = rules.Validate();
         RulesInForce = rulesInForce ?? BitcoinRules.All;
-        First = InsertBlock(rules.FirstBlock.Header, parent: null, height: 0);
-        Best = First;
-        First.Block = rules.FirstBlock;
+        FirstBlock = InsertBlock(rules.FirstBlock.Header, parent: null, height: 0);
+        BestTip = FirstBlock;
+        FirstBlock.Block = rules.FirstBlock;
     }
 
     /// <summary>Creates a tree that starts at a trusted header.</summary>
@@ -39,8 +39,8 @@ public sealed class BlockTree
             throw CreateFault(
                 BitcoinError.ProofOfWork, checkpoint, "has no proof of work, so it can't be a checkpoint");
 
-        First = InsertBlock(checkpoint, parent: null, height);
-        Best = First;
+        FirstBlock = InsertBlock(checkpoint, parent: null, height);
+        BestTip = FirstBlock;
     }
 
     /// <summary>The network's constants.</summary>
@@ -50,10 +50,10 @@ public sealed class BlockTree
     public BitcoinRules RulesInForce { get; }
 
     /// <summary>The network's first block, or a light client's checkpoint.</summary>
-    public KnownBlock First { get; }
+    public KnownBlock FirstBlock { get; }
 
     /// <summary>The last block of the best branch.</summary>
-    public KnownBlock Best { get; private set; }
+    public KnownBlock BestTip { get; private set; }
 
     /// <summary>
     /// The height of the first change of target after a checkpoint, if that target can't be
@@ -64,8 +64,8 @@ public sealed class BlockTree
         get
         {
             var interval = Rules.RetargetInterval;
-            if (interval <= 0 || First.Height % interval == 0) return null;
-            return ((First.Height / interval) + 1) * interval;
+            if (interval <= 0 || FirstBlock.Height % interval == 0) return null;
+            return ((FirstBlock.Height / interval) + 1) * interval;
         }
     }
 
@@ -75,7 +75,7 @@ public sealed class BlockTree
     /// <summary>
     /// The ends of all branches, in the order in which they came, the invalid ones too.
     /// </summary>
-    public IEnumerable<KnownBlock> Ends => _blocks.Where(block => block.Children.Count == 0);
+    public IEnumerable<KnownBlock> BranchTips => _blocks.Where(block => block.Children.Count == 0);
 
     /// <summary>The block of a hash; null if it is not known.</summary>
     public KnownBlock? Find(Hash256 hash) => _blockByHash.GetValueOrDefault(hash);
@@ -97,7 +97,7 @@ public sealed class BlockTree
 
         var parent = _blockByHash[header.Previous];
         var block = InsertBlock(header, parent, parent.Height + 1);
-        if (IsBetter(block, Best)) Best = block;
+        if (IsBetter(block, BestTip)) BestTip = block;
         return block;
     }
 
@@ -111,7 +111,7 @@ public sealed class BlockTree
     {
         ArgumentNullException.ThrowIfNull(block);
         ArgumentNullException.ThrowIfNull(reason);
-        if (block == First || Find(block.Hash) != block)
+        if (block == FirstBlock || Find(block.Hash) != block)
             throw new ArgumentException(
                 "Only a block of this tree that is not its first can be found to be invalid.", nameof(block));
 
@@ -122,11 +122,11 @@ public sealed class BlockTree
             foreach (var child in next.Children) toVisit.Push(child);
         }
 
-        if (Best.IsValid) return;
-        Best = First;
+        if (BestTip.IsValid) return;
+        BestTip = FirstBlock;
         foreach (var other in _blocks)
         {
-            if (other.IsValid && IsBetter(other, Best)) Best = other;
+            if (other.IsValid && IsBetter(other, BestTip)) BestTip = other;
         }
     }
 
@@ -142,9 +142,9 @@ public sealed class BlockTree
     private bool IsBetter(KnownBlock block, KnownBlock other)
     {
         var comparison = RulesInForce.MostWorkWins
-            ? block.Work.CompareTo(other.Work)
+            ? block.ChainWork.CompareTo(other.ChainWork)
             : block.Height.CompareTo(other.Height);
-        return comparison > 0 || (comparison == 0 && block.Order < other.Order);
+        return comparison > 0 || (comparison == 0 && block.ArrivalIndex < other.ArrivalIndex);
     }
 
     // The checks that a header must pass to enter the tree.
@@ -217,13 +217,13 @@ public sealed class BlockTree
         ArgumentNullException.ThrowIfNull(tag);
         return new BlockTemplate
         {
-            Previous = parent.Hash,
+            PreviousHash = parent.Hash,
             Height = parent.Height + 1,
             Target = GetNextTarget(parent),
             Time = (uint)Math.Clamp(now, parent.MedianTime + 1L, uint.MaxValue),
-            Reward = reward,
+            RewardScript = reward,
             Subsidy = Rules.SubsidyAt(parent.Height + 1),
-            Tag = tag,
+            CoinbaseText = tag,
         };
     }
 

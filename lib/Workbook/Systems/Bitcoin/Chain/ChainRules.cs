@@ -21,7 +21,7 @@ public sealed record ChainRules
     public required BitcoinBlock FirstBlock { get; init; }
 
     /// <summary>The easiest target allowed.</summary>
-    public CompactTarget EasiestTarget { get; init; } = CompactTarget.One;
+    public CompactTarget EasiestTarget { get; init; } = CompactTarget.DifficultyOne;
 
     /// <summary>
     /// Whether a block's hash must meet its target. Simulations that draw the mining time at random

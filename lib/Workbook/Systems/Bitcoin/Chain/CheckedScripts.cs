@@ -11,13 +11,13 @@ public sealed class CheckedScripts(int capacity = 100_000)
     private readonly Dictionary<Hash256, ScriptRules> _passedRulesByWtxid = [];
 
     /// <summary>The number of cache misses, for which scripts had to run.</summary>
-    public long Runs { get; private set; }
+    public long CacheMisses { get; private set; }
 
     internal bool HasPassed(BitcoinTransaction transaction, ScriptRules rules)
     {
         var isHit =
             _passedRulesByWtxid.TryGetValue(transaction.Wtxid, out var passedRules) && passedRules.HasFlag(rules);
-        if (!isHit) Runs++;
+        if (!isHit) CacheMisses++;
         return isHit;
     }
 

@@ -17,8 +17,8 @@ public sealed class KnownBlock : IDisplay
         Hash = hash;
         Parent = parent;
         Height = height;
-        Order = order;
-        Work = (parent?.Work ?? 0) + header.Bits.Work;
+        ArrivalIndex = order;
+        ChainWork = (parent?.ChainWork ?? 0) + header.Bits.Work;
         MedianTime = ComputeMedianTime();
     }
 
@@ -37,13 +37,13 @@ public sealed class KnownBlock : IDisplay
     /// <summary>
     /// The expected number of hashes needed to mine this block and its known ancestors (§4).
     /// </summary>
-    public BigInteger Work { get; }
+    public BigInteger ChainWork { get; }
 
     /// <summary>
     /// The number of blocks that were known before this one. It breaks ties between branches with
     /// equal work.
     /// </summary>
-    public int Order { get; }
+    public int ArrivalIndex { get; }
 
     /// <summary>
     /// The median of the times of this block and the ten before it, in seconds since 1970: it never
@@ -121,7 +121,7 @@ public sealed class KnownBlock : IDisplay
     public override string ToString()
     {
         var faultText = IsValid ? "" : $"; not valid: {Fault!.Message}";
-        return string.Create(CultureInfo.InvariantCulture, $"height {Height}: {Hash}, work {Work}{faultText}");
+        return string.Create(CultureInfo.InvariantCulture, $"height {Height}: {Hash}, work {ChainWork}{faultText}");
     }
 
     private uint ComputeMedianTime()

@@ -26,7 +26,7 @@ public sealed class LightClient : IDisplay
     public BlockTree Tree { get; }
 
     /// <summary>The last header of the branch with most work.</summary>
-    public KnownBlock Tip => Tree.Best;
+    public KnownBlock Tip => Tree.BestTip;
 
     /// <summary>The number of blocks before the last one.</summary>
     public int Height => Tip.Height;
@@ -36,7 +36,7 @@ public sealed class LightClient : IDisplay
     {
         get
         {
-            var checkpointHeight = Tree.First.Height;
+            var checkpointHeight = Tree.FirstBlock.Height;
             if (checkpointHeight > 0 && Height > checkpointHeight)
             {
                 var lastHeight = Math.Min(Height, checkpointHeight + KnownBlock.MedianBlockCount - 1);
@@ -110,7 +110,8 @@ public sealed class LightClient : IDisplay
     /// <summary>The best branch, and the checks that were incomplete.</summary>
     public override string ToString()
     {
-        var summary = $"The chain runs from height {Tree.First.Height:N0} to {Height:N0}, and ends with {Tip.Hash}.";
+        var summary =
+            $"The chain runs from height {Tree.FirstBlock.Height:N0} to {Height:N0}, and ends with {Tip.Hash}.";
         return string.Join('\n', Unchecked.Prepend(summary));
     }
 }

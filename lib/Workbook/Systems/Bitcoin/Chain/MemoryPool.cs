@@ -32,7 +32,8 @@ public sealed class MemoryPool
     /// <summary>
     /// The waiting transactions in order of arrival, so parents come before their children.
     /// </summary>
-    public IReadOnlyList<PooledTransaction> Transactions => [.. _entryByTxid.Values.OrderBy(entry => entry.Order)];
+    public IReadOnlyList<PooledTransaction> Transactions =>
+        [.. _entryByTxid.Values.OrderBy(entry => entry.ArrivalIndex)];
 
     /// <summary>The transaction of an id; null if it is not in the pool.</summary>
     public PooledTransaction? Find(Hash256 txid) => _entryByTxid.GetValueOrDefault(txid);

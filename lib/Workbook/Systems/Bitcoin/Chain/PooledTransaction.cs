@@ -13,7 +13,7 @@ public sealed class PooledTransaction : IDisplay
         Transaction = transaction;
         Fee = fee;
         SignatureChecks = signatureChecks;
-        Order = order;
+        ArrivalIndex = order;
         ParentList = [.. parents];
         Weight = transaction.Weight;
         foreach (var parent in ParentList) parent.ChildList.Add(this);
@@ -34,7 +34,7 @@ public sealed class PooledTransaction : IDisplay
     public long SignatureChecks { get; }
 
     /// <summary>The number of transactions that entered the pool before it.</summary>
-    public int Order { get; }
+    public int ArrivalIndex { get; }
 
     /// <summary>
     /// The transactions of the pool that it spends from: they must come before it.
@@ -73,6 +73,6 @@ public sealed class PooledTransaction : IDisplay
             }
         }
 
-        return [.. visited.OrderBy(entry => entry.Order)];
+        return [.. visited.OrderBy(entry => entry.ArrivalIndex)];
     }
 }

@@ -58,7 +58,7 @@ internal sealed class SpendCheck(
         var currentTime = UsesMedianTimeForLocks ? parent.MedianTime : blockTime;
         var currentHeightOrTime = lockTime < LockTimeThreshold ? (uint)Height : currentTime;
         if (lockTime < currentHeightOrTime) return null;
-        if (transaction.Inputs.All(input => input.Sequence == TxInput.Final)) return null;
+        if (transaction.Inputs.All(input => input.Sequence == TxInput.FinalSequence)) return null;
         return CreateFault(BitcoinError.NotFinal, transaction,
             $"is locked until {FormatLockTime(lockTime)} is past; "
                 + $"its block would be at {FormatLockTime(currentHeightOrTime)}");

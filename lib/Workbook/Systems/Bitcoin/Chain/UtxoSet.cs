@@ -17,7 +17,7 @@ public sealed class UtxoSet : IDisplay
     public int Count => _outputs.Count;
 
     /// <summary>Their total amount, in satoshis.</summary>
-    public long Total { get; private set; }
+    public long TotalAmount { get; private set; }
 
     /// <summary>Looks up an output. Returns null if it is spent or was never created.</summary>
     public UnspentOutput? Find(TxOutPoint outPoint) => _outputs.TryGetValue(outPoint, out var output) ? output : null;
@@ -47,7 +47,7 @@ public sealed class UtxoSet : IDisplay
 
     /// <summary><c>4,012 unspent outputs with 100,250 BTC</c></summary>
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{Count:N0} unspent outputs with {Satoshis.Format(Total)}");
+        string.Create(CultureInfo.InvariantCulture, $"{Count:N0} unspent outputs with {Satoshis.Format(TotalAmount)}");
 
     /// <summary>
     /// Removes the outputs that a transaction spends, and adds those that it creates.
@@ -85,7 +85,7 @@ public sealed class UtxoSet : IDisplay
         var oldOutput = Find(outPoint);
         if (oldOutput is null && newOutput is null) return;
         changes?.Add(new UtxoChange(outPoint, oldOutput));
-        Total += (newOutput?.Output.Amount ?? 0) - (oldOutput?.Output.Amount ?? 0);
+        TotalAmount += (newOutput?.Output.Amount ?? 0) - (oldOutput?.Output.Amount ?? 0);
         if (newOutput is { } output) _outputs[outPoint] = output;
         else _outputs.Remove(outPoint);
     }

@@ -24,7 +24,7 @@ public readonly record struct CompactTarget(uint Bits) : IDisplay
     /// <summary>
     /// The easiest target of the main network, that of the first block: its difficulty is 1.
     /// </summary>
-    public static CompactTarget One { get; } = new(0x1d00ffff);
+    public static CompactTarget DifficultyOne { get; } = new(0x1d00ffff);
 
     /// <summary>The target of the regression test network: every second hash meets it.</summary>
     public static CompactTarget Easiest { get; } = new(0x207fffff);
@@ -52,7 +52,7 @@ public readonly record struct CompactTarget(uint Bits) : IDisplay
 
     /// <summary>How many times harder this target is than that of Bitcoin's first block.</summary>
     /// <exception cref="BitcoinException">The target is not valid.</exception>
-    public double Difficulty => (double)One.Target / (double)Target;
+    public double Difficulty => (double)DifficultyOne.Target / (double)Target;
 
     private int Exponent => (int)(Bits >> 24);
 

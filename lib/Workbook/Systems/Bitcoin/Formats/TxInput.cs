@@ -11,14 +11,15 @@ namespace Workbook.Bitcoin;
 /// witness programs.
 /// </param>
 /// <param name="Sequence">
-/// Any value below <see cref="Final"/> makes the transaction's lock time apply. It can also give a
-/// minimum age for the spent output (BIP 68).
+/// Any value below <see cref="FinalSequence"/> makes the transaction's lock time apply. It can also
+/// give a minimum age for the spent output (BIP 68).
 /// </param>
 [TypeFormatterSource]
-public sealed record TxInput(TxOutPoint Previous, BitcoinScript ScriptSig, uint Sequence = TxInput.Final) : IDisplay
+public sealed record TxInput(TxOutPoint Previous, BitcoinScript ScriptSig, uint Sequence = TxInput.FinalSequence)
+    : IDisplay
 {
     /// <summary>The sequence number of an input that waits for nothing.</summary>
-    public const uint Final = uint.MaxValue;
+    public const uint FinalSequence = uint.MaxValue;
 
     /// <summary>The smallest size in bytes. An empty script takes one, for its length.</summary>
     internal const int MinSize = TxOutPoint.Size + 1 + SequenceSize;
@@ -38,7 +39,7 @@ public sealed record TxInput(TxOutPoint Previous, BitcoinScript ScriptSig, uint 
     public override string ToString()
     {
         var text = $"{Previous} {ScriptSig}";
-        if (Sequence != Final) text += $" sequence {Sequence:x8}";
+        if (Sequence != FinalSequence) text += $" sequence {Sequence:x8}";
         if (Witness.Count > 0) text += $" witness {Witness}";
 
         // An empty script leaves two spaces.

@@ -24,7 +24,7 @@ internal sealed class BitcoinCaptions(BitcoinCluster cluster, CoinLedger ledger)
         if (peer is DoubleSpender) return null;
         if (record.Event is BranchAbandoned)
         {
-            var switchCaption = DescribeSwitch(peer, peer.Switches[^1]);
+            var switchCaption = DescribeSwitch(peer, peer.ChainSwitches[^1]);
             var saleCaption = RecordAndDescribeSale(peer);
             return saleCaption is null ? switchCaption : $"{switchCaption} {saleCaption}";
         }

@@ -119,7 +119,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     internal static BitcoinClusterOptions ManualMiningOptions => new()
     {
         Peers = 3,
-        Power = 1e-12,
+        TotalHashPower = 1e-12,
         Confirmations = 2,
         Chain = ChainRules.Small with { BlockSeconds = 24 },
         Network = new NetworkOptions { Delay = Delay.Constant(1.Seconds()) },
@@ -133,7 +133,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     {
         // Peers counts only the honest peers, which are the two sellers.
         var options = ManualMiningOptions with { Peers = 2, Attacker = PeerStrategy.DoubleSpend, AttackerShare = 0.3 };
-        var cluster = new BitcoinCluster(schedule, options with { Names = Names, Rules = rules });
+        var cluster = new BitcoinCluster(schedule, options with { PeerNames = Names, Rules = rules });
         _ledger = new(cluster);
         _captions = new(cluster, _ledger);
         cluster.RunFor(2.Seconds());

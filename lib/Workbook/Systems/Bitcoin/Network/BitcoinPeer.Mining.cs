@@ -39,7 +39,7 @@ public partial class BitcoinPeer
 
     /// <summary>The block that it mines.</summary>
     private protected virtual BlockTemplate CreateMiningTemplate() =>
-        Pool.CreateTemplate(Wallet.Script, Clock, Self.Name);
+        Pool.CreateTemplate(Wallet.Script, UnixTime, Self.Name);
 
     /// <summary>Handles a block that this peer has found.</summary>
     private protected virtual void OnBlockFound(BitcoinBlock block) => ProcessBlock(block, from: null);
@@ -75,7 +75,7 @@ public partial class BitcoinPeer
     /// <summary>Hashes its next block with one more nonce, and keeps a block that wins.</summary>
     internal MiningAttempt TryNonce()
     {
-        if (_search is null || _search.Previous != MiningChain.Tip.Hash)
+        if (_search is null || _search.PreviousHash != MiningChain.Tip.Hash)
             _search = new StepwiseMiner(Self, CreateMiningTemplate(), extraNonce: Random.Next(int.MaxValue));
         var attempt = _search.TryNext();
         if (attempt.Wins) CompleteMining(_search.BuildBlock());

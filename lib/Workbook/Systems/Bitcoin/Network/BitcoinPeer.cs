@@ -64,10 +64,10 @@ public partial class BitcoinPeer : Process
     /// The occasions on which the peer dropped blocks from its chain and switched to another
     /// branch.
     /// </summary>
-    public IReadOnlyList<ChainSwitch> Switches => _switches;
+    public IReadOnlyList<ChainSwitch> ChainSwitches => _switches;
 
     /// <summary>The peer's clock, in seconds since 1970.</summary>
-    internal long Clock => _settings.Epoch + (long)Now.SinceStart.TotalSeconds;
+    internal long UnixTime => _settings.StartUnixTime + (long)Now.SinceStart.TotalSeconds;
 
     private protected PeerSettings Settings => _settings;
 
@@ -89,7 +89,7 @@ public partial class BitcoinPeer : Process
     /// <inheritdoc/>
     protected override void Start()
     {
-        foreach (var block in _settings.History) Chain.Add(block, Clock);
+        foreach (var block in _settings.InitialBlocks) Chain.Add(block, UnixTime);
         RecoverFromDisk();
 
         // The timer delays this request until neighbors that boot at the same instant are up.
@@ -154,7 +154,7 @@ public partial class BitcoinPeer : Process
     {
         var oldTip = Chain.Tip;
         var oldTarget = Chain.Tree.GetNextTarget(Chain.Tip);
-        var change = Chain.Add(block, Clock);
+        var change = Chain.Add(block, UnixTime);
         if (_hasAllRules) AssertChain(change, oldTip);
 
         // A valid header may arrive with a forged body. Then the peer keeps waiting for the real
@@ -190,12 +190,12 @@ public partial class BitcoinPeer : Process
     private void AssertChain(ChainChange change, KnownBlock oldTip)
     {
         // §5: a peer follows the valid branch with the most work, and does not switch on a tie.
-        Assert(Chain.Tip == Chain.Tree.Best && Chain.Tip.IsValid);
-        Assert(Chain.Tip == oldTip || Chain.Tip.Work > oldTip.Work);
+        Assert(Chain.Tip == Chain.Tree.BestTip && Chain.Tip.IsValid);
+        Assert(Chain.Tip == oldTip || Chain.Tip.ChainWork > oldTip.ChainWork);
         Assert(Chain.Tip == oldTip || change.Outcome is BlockOutcome.Extended or BlockOutcome.Reorganized);
 
         // §6: only subsidies create money.
-        Assert(Chain.Unspent.Total <= Chain.Height * Chain.Rules.Subsidy);
+        Assert(Chain.Unspent.TotalAmount <= Chain.Height * Chain.Rules.Subsidy);
     }
 
     private void OnChainChanged(ChainChange change, KnownBlock oldTip)
@@ -394,11 +394,11 @@ public partial class BitcoinPeer : Process
     /// <summary>Recovers the peer's blocks and its unconfirmed payments from disk.</summary>
     private void RecoverFromDisk()
     {
-        foreach (var block in BlockJournal.Read()) Chain.Add(BitcoinBlock.Parse(block.Hex), Clock);
+        foreach (var block in BlockJournal.Read()) Chain.Add(BitcoinBlock.Parse(block.Hex), UnixTime);
         foreach (var payment in PaymentJournal.Read()) _ownPayments.Add(BitcoinTransaction.Parse(payment.Hex));
         foreach (var payment in _ownPayments) Pool.Add(payment);
 
-        for (var height = _settings.History.Count + 1; height <= Chain.Height; height++)
+        for (var height = _settings.InitialBlocks.Count + 1; height <= Chain.Height; height++)
         {
             foreach (var transaction in Chain[height].Block!.Transactions) Wallet.TrackPayment(transaction);
         }

@@ -16,10 +16,10 @@ internal sealed record PeerSettings(
     public int Confirmations { get; init; }
 
     /// <summary>Blocks that it has from the start.</summary>
-    public IReadOnlyList<BitcoinBlock> History { get; init; } = [];
+    public IReadOnlyList<BitcoinBlock> InitialBlocks { get; init; } = [];
 
     /// <summary>The clock at the start of the run, in seconds since 1970.</summary>
-    public long Epoch { get; init; } = ChainRules.FirstTime;
+    public long StartUnixTime { get; init; } = ChainRules.FirstTime;
 
     /// <summary>Called for each block that the peer finds.</summary>
     public Action<NodeId, BitcoinBlock>? OnFound { get; init; }

@@ -19,7 +19,7 @@ public sealed record Payment : IDisplay
     /// An output below so many satoshis costs more to spend than it is worth; nodes do not pass it
     /// on.
     /// </summary>
-    public const long Dust = 546;
+    public const long DustLimit = 546;
 
     private Payment(IReadOnlyList<WalletCoin> coins) => Coins = coins;
 
@@ -76,7 +76,7 @@ public sealed record Payment : IDisplay
 
     /// <summary>
     /// Returns the amount left after the fee as change. If that is too small to be worth an output
-    /// (<see cref="Dust"/>), it also goes to the miner.
+    /// (<see cref="DustLimit"/>), it also goes to the miner.
     /// </summary>
     /// <param name="scriptPubKey">The script for the change, usually the payer's own.</param>
     /// <param name="fee">The miner's fee, in satoshis.</param>
@@ -94,7 +94,7 @@ public sealed record Payment : IDisplay
                     + "spend more coins or pay less.");
 
         var change = remainder - fee;
-        return change < Dust ? this : Pay(scriptPubKey, change);
+        return change < DustLimit ? this : Pay(scriptPubKey, change);
     }
 
     /// <summary>

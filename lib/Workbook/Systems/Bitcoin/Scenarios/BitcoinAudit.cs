@@ -116,7 +116,7 @@ internal sealed class BitcoinAudit
     }
 
     private static Violation? CheckWork(BitcoinPeer peer) =>
-        peer.Chain.Tree.Blocks.Any(knownBlock => knownBlock.IsValid && knownBlock.Work > peer.Chain.Tip.Work)
+        peer.Chain.Tree.Blocks.Any(knownBlock => knownBlock.IsValid && knownBlock.ChainWork > peer.Chain.Tip.ChainWork)
             ? new(FollowsMostWork, $"{peer.Self} knows a valid branch that has more of the work than its chain.")
             : null;
 

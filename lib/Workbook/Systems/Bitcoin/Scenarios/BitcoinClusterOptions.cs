@@ -36,7 +36,7 @@ public sealed record BitcoinClusterOptions
     public int Peers { get; init; } = 8;
 
     /// <summary>The number of connections that each peer opens; 2 by default.</summary>
-    public int Links { get; init; } = 2;
+    public int LinksPerPeer { get; init; } = 2;
 
     /// <summary>
     /// The network's constants. By default, the target is easy and never changes.
@@ -67,14 +67,14 @@ public sealed record BitcoinClusterOptions
     /// The total hash power of all peers. At the initial target, a power of 1 finds one block per
     /// <see cref="ChainRules.BlockSeconds"/> on average.
     /// </summary>
-    public double Power { get; init; } = 1;
+    public double TotalHashPower { get; init; } = 1;
 
     /// <summary>Other names for the peers, the attacker's last; empty for the usual ones.</summary>
-    internal IReadOnlyList<string> Names { get; init; } = [];
+    internal IReadOnlyList<string> PeerNames { get; init; } = [];
 
     /// <summary>The output script that pays a peer. The usual one asks for a signature.</summary>
     internal Func<NodeId, BitcoinScript> ScriptOf { get; init; } = BitcoinCluster.ScriptOf;
 
     /// <summary>The blocks that all peers start with; null for a coin per peer.</summary>
-    internal IReadOnlyList<BitcoinBlock>? History { get; init; }
+    internal IReadOnlyList<BitcoinBlock>? InitialBlocks { get; init; }
 }

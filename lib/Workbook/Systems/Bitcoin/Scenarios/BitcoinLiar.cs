@@ -32,7 +32,7 @@ internal sealed class BitcoinLiar
 
     public Task<string> Cheat(BitcoinPeer peer)
     {
-        var template = peer.Pool.CreateTemplate(peer.Wallet.Script, peer.Clock, tag: "cheat");
+        var template = peer.Pool.CreateTemplate(peer.Wallet.Script, peer.UnixTime, tag: "cheat");
         var ownCoins = peer.Wallet.Coins;
         if (ownCoins.Count > 0)
         {

@@ -20,13 +20,13 @@ public static partial class BitcoinScenarios
             var chain = cluster["p2"].Chain;
             cluster.Invoke<BitcoinPeer>("p2", peer => peer.Mine()).RunFor(10.Seconds());
             var tip = chain.Tip;
-            var money = chain.Unspent.Total;
+            var money = chain.Unspent.TotalAmount;
             cluster.AddFrame(
                 "p2 mines a block. p1 starts a branch at the block before it.", cluster.DrawChains(["p2"]));
             foreach (var (lie, block) in miner.MineInvalidBlocks())
             {
                 SendToP2(cluster, new BlockMessage(block), new BlockMessage(miner.MineOnTopOf(block)));
-                if (chain.Tip == tip && chain.Unspent.Total == money) continue;
+                if (chain.Tip == tip && chain.Unspent.TotalAmount == money) continue;
                 cluster.AddFrame($"p1 mines a block that {lie}, and a valid one on top.", cluster.DrawChains(["p2"]));
                 cluster.Run.Judge(ValidBlocks, $"p2's chain has changed because of a block that {lie}.");
             }
@@ -104,7 +104,7 @@ public static partial class BitcoinScenarios
         private const uint LongWait = 100;
 
         private readonly BlockTemplate _template =
-            peer.Pool.CreateTemplate(peer.Wallet.Script, peer.Clock, tag: "rival");
+            peer.Pool.CreateTemplate(peer.Wallet.Script, peer.UnixTime, tag: "rival");
         private readonly uint _medianTime = peer.Chain.Tip.MedianTime;
         private readonly WalletCoin _coin = peer.Wallet.Coins[0];
         private readonly WalletCoin _immatureCoin =
@@ -144,7 +144,12 @@ public static partial class BitcoinScenarios
         }
 
         public BitcoinBlock MineOnTopOf(BitcoinBlock parent) =>
-            Mine(_template with { Previous = parent.Hash, Height = _template.Height + 1, Time = _template.Time + 1 });
+            Mine(_template with
+            {
+                PreviousHash = parent.Hash,
+                Height = _template.Height + 1,
+                Time = _template.Time + 1,
+            });
 
         private static BitcoinBlock Mine(BlockTemplate template) => template.Mine(new MiningOptions { Threads = 1 });
 
@@ -160,7 +165,7 @@ public static partial class BitcoinScenarios
         private BitcoinBlock MineInventedCoin()
         {
             // No transaction has a block's hash as its id.
-            var inventedOutPoint = new TxOutPoint(_template.Previous, Index: 0);
+            var inventedOutPoint = new TxOutPoint(_template.PreviousHash, Index: 0);
             return MineWith(Spend(_coin with { OutPoint = inventedOutPoint }));
         }
 
@@ -182,7 +187,7 @@ public static partial class BitcoinScenarios
 
         /// <summary>The default sequence number is not final, so that a lock time counts.</summary>
         private BitcoinTransaction Spend(
-            WalletCoin coin, long fee = 0, uint lockTime = 0, uint sequence = TxInput.Final - 1)
+            WalletCoin coin, long fee = 0, uint lockTime = 0, uint sequence = TxInput.FinalSequence - 1)
         {
             var input = new TxInput(coin.OutPoint, BitcoinScript.Empty, sequence);
             var output = new TxOutput(coin.Amount - fee, peer.Wallet.Script);

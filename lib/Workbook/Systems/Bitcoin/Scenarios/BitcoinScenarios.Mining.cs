@@ -25,7 +25,7 @@ public static partial class BitcoinScenarios
             Chain = RetargetingChain,
             Attacker = PeerStrategy.TimeWarp,
             AttackerShare = 0.1,
-            Power = 64,
+            TotalHashPower = 64,
         });
         cluster.Run.Sometimes(
             "the difficulty followed the power", () => cluster["p1"].Chain.Tip.Header.Bits != CompactTarget.Easiest);
@@ -48,14 +48,14 @@ public static partial class BitcoinScenarios
                     cluster, "It fakes timestamps to keep its difficulty low, so its branch catches up.", shownPeers);
                 var workChart = ChainStrips.DrawBars(
                     "Hashes in each chain",
-                    ("p1", (double)honestChain.Tip.Work),
-                    ("attacker", (double)branch.Tip.Work));
+                    ("p1", (double)honestChain.Tip.ChainWork),
+                    ("attacker", (double)branch.Tip.ChainWork));
                 cluster.AddFrame("Those easy blocks took much less work.", workChart);
             }
 
             cluster.RunUntilBlocks(70);
-            var switchToLessWork = cluster.HonestPeers.SelectMany(peer => peer.Switches)
-                .FirstOrDefault(change => change.To.Work < change.From.Work);
+            var switchToLessWork = cluster.HonestPeers.SelectMany(peer => peer.ChainSwitches)
+                .FirstOrDefault(change => change.To.ChainWork < change.From.ChainWork);
             var reaction = switchToLessWork is null ? "keep their chain" : "switch branches";
             AddFrame(cluster, $"The honest peers {reaction}.", shownPeers);
             cluster.Run.Judge(FollowsMostWork, switchToLessWork is null ? null : DescribeLossOfWork(switchToLessWork));
@@ -170,8 +170,8 @@ public static partial class BitcoinScenarios
             {
                 AddFrame(
                     cluster, "It gets two blocks ahead. The others still build on an older block.", "p1", minerName);
-                var earlierSwitches = honestPeer.Switches.Count;
-                if (TryRunUntil(cluster, maxBlocks: 150, () => honestPeer.Switches.Count > earlierSwitches))
+                var earlierSwitches = honestPeer.ChainSwitches.Count;
+                if (TryRunUntil(cluster, maxBlocks: 150, () => honestPeer.ChainSwitches.Count > earlierSwitches))
                     AddFrame(
                         cluster,
                         "When they close in, it publishes. p1 has to drop the honest branch.",
@@ -208,7 +208,7 @@ public static partial class BitcoinScenarios
 
     private static string DescribeLossOfWork(ChainSwitch change)
     {
-        var workRatio = (double)change.To.Work / (double)change.From.Work;
+        var workRatio = (double)change.To.ChainWork / (double)change.From.ChainWork;
         var percentage = workRatio.ToString("P0", CultureInfo.InvariantCulture);
         return $"{change.Peer} dropped {change.Depth} blocks for a chain with {percentage} of the work.";
     }

@@ -39,7 +39,7 @@ public static partial class BitcoinScenarios
             var confirmedPayments =
                 payments.Where(payment => cluster["p1"].Chain.CountConfirmations(payment.Txid) > 0).ToList();
             cluster.Heal().RunFor(cluster.Interval * 3);
-            wasPaymentOrphaned = confirmedPayments.Count > 0 && cluster["p1"].Switches.Count > 0;
+            wasPaymentOrphaned = confirmedPayments.Count > 0 && cluster["p1"].ChainSwitches.Count > 0;
             AddFrame(
                 cluster, "The network heals, and each peer takes the longest branch that it hears of.", shownPeers);
 
@@ -369,7 +369,7 @@ public static partial class BitcoinScenarios
         var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions
         {
             Peers = random.Next(2, 6),
-            Links = random.Next(1, 3),
+            LinksPerPeer = random.Next(1, 3),
             Confirmations = random.Next(1, 7),
             Attacker = PeerStrategy.Selfish,
             AttackerShare = random.Pick([0, 0, 0, 0.3]), // One run in four has an attacker.
@@ -385,6 +385,6 @@ public static partial class BitcoinScenarios
         ClientOperation CreateCheatOperation(BitcoinPeer peer) =>
             new(peer.Self, "cheat", process => liar.Cheat((BitcoinPeer)process));
 
-        static bool HasAbandonedSixBlocks(BitcoinPeer peer) => peer.Switches.Any(change => change.Depth >= 6);
+        static bool HasAbandonedSixBlocks(BitcoinPeer peer) => peer.ChainSwitches.Any(change => change.Depth >= 6);
     }
 }

@@ -33,7 +33,8 @@ internal sealed class BitcoinWorkload(BitcoinCluster cluster, Rng random)
 
         var coinAfterFee = coins[0].Amount - Fee;
         var amount = random.Pick([1.Bitcoins(), coinAfterFee / 2, coinAfterFee, coins[0].Amount]);
-        if (amount < Payment.Dust || amount + Fee >= coins.Sum(coin => coin.Amount)) return "refused: too little money";
+        if (amount < Payment.DustLimit || amount + Fee >= coins.Sum(coin => coin.Amount))
+            return "refused: too little money";
 
         var requestedOutput = new TxOutput(amount, random.Pick(_payees));
         var payment = await peer.PayAndWait(requestedOutput.ScriptPubKey, amount);
@@ -57,7 +58,7 @@ internal sealed class BitcoinWorkload(BitcoinCluster cluster, Rng random)
         var cost = spentAmount - change;
 
         // Change below the dust limit goes to the miner, so a payment may cost that much more.
-        if (cost > requestedOutput.Amount + Fee + Payment.Dust) return $"gives away {Satoshis.Format(cost)}";
+        if (cost > requestedOutput.Amount + Fee + Payment.DustLimit) return $"gives away {Satoshis.Format(cost)}";
         return wallet.Accepted.Any(income => income.Txid == payment.Txid) ? "counts its own money as income" : null;
     }
 }

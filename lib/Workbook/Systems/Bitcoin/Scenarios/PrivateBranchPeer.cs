@@ -23,7 +23,9 @@ internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(s
         get
         {
             if (Branch is null) return false;
-            return Settings.Rules.MostWorkWins ? Branch.Tip.Work > Chain.Tip.Work : Branch.Height > Chain.Height;
+            return Settings.Rules.MostWorkWins
+                ? Branch.Tip.ChainWork > Chain.Tip.ChainWork
+                : Branch.Height > Chain.Height;
         }
     }
 
@@ -62,7 +64,7 @@ internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(s
         : BranchPool!.CreateTemplate(Wallet.Script, GetNextBlockTime(), Self.Name);
 
     /// <summary>The time that its next private block claims, in seconds since 1970.</summary>
-    protected virtual long GetNextBlockTime() => Clock;
+    protected virtual long GetNextBlockTime() => UnixTime;
 
     private protected override void OnBlockFound(BitcoinBlock block)
     {
@@ -194,7 +196,7 @@ internal sealed class TimeWarper(PeerSettings settings) : PrivateBranchPeer(sett
         var height = Branch!.Height + 1;
         var period = Settings.Chain.RetargetInterval;
         var isLastOfPeriod = period > 0 && (height + 1) % period == 0;
-        return isLastOfPeriod ? Clock + BlockTree.MaxSecondsAhead : ChainRules.FirstTime + height;
+        return isLastOfPeriod ? UnixTime + BlockTree.MaxSecondsAhead : ChainRules.FirstTime + height;
     }
 
     protected override void DecideNextMove()

@@ -116,7 +116,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected override BlockstackCluster Boot(Schedule schedule, BlockstackRules rules)
     {
-        var bitcoin = new BitcoinCluster(schedule, BitcoinStage.ManualMiningOptions with { Names = Users });
+        var bitcoin = new BitcoinCluster(schedule, BitcoinStage.ManualMiningOptions with { PeerNames = Users });
         var cluster = new BlockstackCluster(bitcoin, rules, confirmations: 2, Trick.None);
         cluster.RunFor(2.Seconds());
         _contest = new(cluster);

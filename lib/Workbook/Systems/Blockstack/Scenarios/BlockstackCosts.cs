@@ -26,6 +26,9 @@ internal static class BlockstackCosts
     {
         const int nameCount = 1000;
         const int years = 10;
+
+        // A name lasts one year, so its owner renews it yearly until the key is lost.
+        const int blocksPerYear = NameRecord.LifetimeBlocks;
         var withRule = CountUsableNames(BlockstackRules.All);
         var withoutRule = CountUsableNames(BlockstackRules.All with { ExpireNames = false });
         return $"After {years} years {withRule:N0} of {nameCount:N0} names can be used, "
@@ -42,10 +45,12 @@ internal static class BlockstackCosts
                 var keyLifetimeYears = random.NextExponential(20);
                 if (registrationYear + keyLifetimeYears >= years) return true;
 
-                var lastRenewalHeight =
-                    (int)((registrationYear + Math.Floor(keyLifetimeYears)) * NameRecord.LifetimeBlocks);
+                var lastRenewalYear = registrationYear + Math.Floor(keyLifetimeYears);
+                var lastRenewalHeight = (int)(lastRenewalYear * blocksPerYear);
                 var record = new NameRecord(Name: "", NameTable.BurnAddress, ZoneFileHash: "", lastRenewalHeight);
-                return record.IsExpired(years * NameRecord.LifetimeBlocks, rules);
+
+                // A name whose key is lost is usable only after it expires: then it is free again.
+                return record.IsExpired(years * blocksPerYear, rules);
             });
         }
     }
@@ -63,7 +68,7 @@ internal static class BlockstackCosts
             cluster.AddUser("stranger", "p1");
             for (var file = 0; file < 100; file++)
                 cluster.Ask("stranger", user => user.SendZoneFile($"{file:000}".PadRight(4000, '.')));
-            return cluster.Run.Process<AtlasPeer>("a1").Bytes;
+            return cluster.Run.Process<AtlasPeer>("a1").StoredBytes;
         }
     }
 }

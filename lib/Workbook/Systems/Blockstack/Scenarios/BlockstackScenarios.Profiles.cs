@@ -31,7 +31,7 @@ public static partial class BlockstackScenarios
             rtm.Account.Hub = "liar";
             SetUpAccount(cluster, rtm, "p1", WantedName, TodoApp);
             cluster.Ask("rtm", user => user.Save(TodoApp, ItemsFile, "milk"));
-            rtm.Account.Phone++;
+            rtm.Account.PhoneGeneration++;
             cluster.Ask("rtm", user => user.PublishProfile(TodoApp));
             cluster.Ask("rtm", user => user.Save(TodoApp, ItemsFile, "milk, bread"));
 

@@ -76,8 +76,8 @@ public static partial class BlockstackScenarios
                 AddFrame(cluster, "p5 preorders and registers while p1 still waits for confirmations.");
 
                 // The last frame has room only for the registrations.
-                cluster.Labels.Remove(claim.Txid);
-                cluster.Labels.Remove(copy.Txid);
+                cluster.LabelsByTxid.Remove(claim.Txid);
+                cluster.LabelsByTxid.Remove(copy.Txid);
             }
 
             claim = cluster.RunUntilConfirmed(claim).Register(claim);
@@ -104,7 +104,7 @@ public static partial class BlockstackScenarios
             cluster.RunUntilConfirmed(claim);
             AddFrame(cluster, $"p1 registers, and so reveals the name. {DescribeOwner(cluster, "p1")}");
 
-            cluster.Labels.Clear();
+            cluster.LabelsByTxid.Clear();
             copy = cluster.Preorder("p5", WantedName);
             cluster.RunUntilConfirmed(copy);
             cluster.RunUntilConfirmed(cluster.Register(copy));
@@ -204,15 +204,15 @@ public static partial class BlockstackScenarios
     {
         var x = cluster.AcquireName("p1", "x.id");
         var y = cluster.AcquireName("p2", "y.id");
-        cluster.Labels.Clear();
+        cluster.LabelsByTxid.Clear();
         cluster["p1"].Connect("p2");
         cluster["p2"].Connect("p1");
         cluster.Partition("p1", "p2");
 
         var transferOfX = cluster.Transfer(x, "p2");
         var wallet = cluster["p1"].Wallet;
-        var doubleSpend = Payment.Spend(x.GetOwnerCoin()).Pay(wallet.Script, Payment.Dust / 2).Sign(x.Owner);
-        cluster.Labels[doubleSpend.Txid] = "p1 spends the coin";
+        var doubleSpend = Payment.Spend(x.GetOwnerCoin()).Pay(wallet.Script, Payment.DustLimit / 2).Sign(x.Owner);
+        cluster.LabelsByTxid[doubleSpend.Txid] = "p1 spends the coin";
         cluster["p5"].Submit(doubleSpend);
         AddSwapFrame(cluster, "p1 and p2 are cut off from the other peers, such as p5. p1 transfers x.id to p2, in a "
             + "transaction that spends a coin. But p1 also gives p5 a transaction that spends the same coin.");
@@ -256,7 +256,7 @@ public static partial class BlockstackScenarios
     private static void AddFrame(BlockstackCluster cluster, string sentence, NodeId[] rows)
     {
         var chains =
-            cluster.Bitcoin.DrawChains(rows, transaction => cluster.Labels.GetValueOrDefault(transaction.Txid));
+            cluster.Bitcoin.DrawChains(rows, transaction => cluster.LabelsByTxid.GetValueOrDefault(transaction.Txid));
         cluster.AddFrame(sentence, chains);
     }
 
@@ -383,7 +383,7 @@ public static partial class BlockstackScenarios
         user.Account.Name = name;
         var claim = cluster.AcquireName(peer, name, preorder =>
         {
-            user.Account.Owner = preorder.Owner;
+            user.Account.OwnerKey = preorder.Owner;
             return user.ZoneFile.ToString();
         });
         cluster.Ask(user.Self, device => device.PublishProfile(applications));
@@ -394,7 +394,7 @@ public static partial class BlockstackScenarios
     {
         // The first Atlas peer has fetched the old zone file by then.
         cluster.RunFor(30.Minutes());
-        user.Account.Phone = 2;
+        user.Account.PhoneGeneration = 2;
         user.Account.Hub = "gaia2";
         cluster.RunUntilConfirmed(cluster.Update(claim, user.ZoneFile.ToString()));
         cluster.Ask(user.Self, device => device.PublishProfile(TodoApp));

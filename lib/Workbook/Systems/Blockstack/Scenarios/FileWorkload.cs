@@ -22,7 +22,7 @@ internal sealed class FileWorkload(string owner, (string App, string Name)[] fil
 
     public async Task<string> Save(BlockstackUser user, (string App, string Name) file)
     {
-        var write = new Write(_writesByText.Count + 1, file, user.Account.Phone);
+        var write = new Write(_writesByText.Count + 1, file, user.Account.PhoneGeneration);
         var text = $"{write.Number}";
         _writesByText[text] = write;
         var isAccepted = await user.Save(file.App, file.Name, text);
@@ -36,7 +36,7 @@ internal sealed class FileWorkload(string owner, (string App, string Name)[] fil
 
     public async Task<string> ChangePhones(BlockstackUser user)
     {
-        user.Account.Phone++;
+        user.Account.PhoneGeneration++;
         await user.PublishProfile(Apps);
         return "published";
     }

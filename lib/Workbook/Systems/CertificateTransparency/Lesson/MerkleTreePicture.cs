@@ -24,7 +24,7 @@ internal sealed class MerkleTreePicture(string name, LogEntry[] entries)
     public bool IsFakeRinged { get; init; }
 
     /// <summary>The number of tiles at the bottom.</summary>
-    public int Width => WholeTree.Parts.Sum(half => half.Parts.Length);
+    public int BottomTileCount => WholeTree.Parts.Sum(half => half.Parts.Length);
 
     private Subtree WholeTree => new(0, entries.Length);
 
@@ -70,7 +70,7 @@ internal sealed class MerkleTreePicture(string name, LogEntry[] entries)
     /// </summary>
     private StackView DrawInnerNode(Subtree node)
     {
-        var width = node == WholeTree ? Width : node.Parts.Length;
+        var width = node == WholeTree ? BottomTileCount : node.Parts.Length;
         var note = node == WholeTree ? "root" : null;
         var hashTile = new TileView(FormatHash(HashOf(node))) { Note = note, Hue = Hue.Gray };
         var tile = HighlightProof(node, hashTile) with { Weight = 1 };

@@ -113,8 +113,8 @@ internal sealed class TransparencyStagePicture
 
         MerkleTreePicture ownerTree = new("other tree", _log.Public);
         return StackView.Row(
-            new PanelView("For the browser", tree.Draw()) { Weight = tree.Width },
-            new PanelView("For the owner", ownerTree.Draw()) { Weight = ownerTree.Width });
+            new PanelView("For the browser", tree.Draw()) { Weight = tree.BottomTileCount },
+            new PanelView("For the owner", ownerTree.Draw()) { Weight = ownerTree.BottomTileCount });
     }
 
     /// <summary>

@@ -174,8 +174,8 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
         TileView DrawUpdate(long sequence, string? value)
         {
-            if (sequence > server.Acknowledged) return DrawValue(value, Finality.Tentative, "no ack yet");
-            return DrawValue(value, sequence == server.Acknowledged ? Finality.Final : Finality.Plain);
+            if (sequence > server.LastAcknowledged) return DrawValue(value, Finality.Tentative, "no ack yet");
+            return DrawValue(value, sequence == server.LastAcknowledged ? Finality.Final : Finality.Plain);
         }
     }
 

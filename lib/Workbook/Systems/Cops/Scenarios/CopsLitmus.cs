@@ -39,7 +39,7 @@ internal sealed class CopsLitmus : LitmusSystem
             servers: 2,
             seed: schedule,
             rules: question.CreateRules<CopsRules>());
-        return new(cops.Run, cops.Clients, [.. cops.Placement.All], RunStep);
+        return new(cops.Run, cops.Clients, [.. cops.Placement.AllServers], RunStep);
     }
 
     private static async Task<string?> RunStep(Process process, LitmusStep step)

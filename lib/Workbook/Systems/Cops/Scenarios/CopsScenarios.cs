@@ -21,7 +21,7 @@ public static class CopsScenarios
         var network = new NetworkOptions { Loss = 0.01 };
         var cops = new CopsCluster(datacenters: 3, servers: 2, clients: 6, schedule, rules, options, network);
         var random = new Rng(schedule.Seed).Fork("clocks");
-        foreach (var server in cops.Placement.All)
+        foreach (var server in cops.Placement.AllServers)
             cops.Run[server].Clock.SetOffset(random.Next(TimeSpan.Zero, 200.Milliseconds()));
         return cops.Play(_ =>
         {
@@ -45,7 +45,7 @@ public static class CopsScenarios
             foreach (var writer in cops.Clients.Take(WriterCount)) cops.Do(writer, user => ChangeKeys(user, cops));
             foreach (var reader in cops.Clients.Skip(WriterCount)) cops.Do(reader, user => ReadSnapshots(user, cops));
             cops.RunFor(Duration / 2).Quiesce();
-            foreach (var client in cops.Clients.Where(client => cops.Client(client).Restarts > 0))
+            foreach (var client in cops.Clients.Where(client => cops.Client(client).TransactionRestarts > 0))
                 cops.Run.Judge(CopsProperties.TwoRounds, $"{client} needs more than two rounds.");
         });
     }
@@ -60,7 +60,7 @@ public static class CopsScenarios
     {
         var random = new Rng(schedule.Seed).Fork("links");
         var cops = new CopsCluster(datacenters: 2, servers: 5, clients: 4, schedule, rules);
-        foreach (var server in cops.Placement.All)
+        foreach (var server in cops.Placement.AllServers)
         {
             // One server in three is slow.
             var delay = Delay.Uniform(1.Milliseconds(), random.Pick([2, 2, 100]).Milliseconds());

@@ -64,7 +64,7 @@ internal static class CopsStories
     public static CopsCluster FastClock(CopsRules? rules = null)
     {
         var cops = new CopsCluster(datacenters: 2, rules: rules, network: FastNetwork);
-        foreach (var server in cops.Placement.All.Where(server => cops.Placement.DatacenterOf(server) == "A"))
+        foreach (var server in cops.Placement.AllServers.Where(server => cops.Placement.DatacenterOf(server) == "A"))
             cops.Run[server].Clock.SetOffset(1.Hours());
 
         cops.Put("x", "1", client: "c1").RunFor(100.Milliseconds());

@@ -100,7 +100,8 @@ internal sealed class DynamoStagePicture(DynamoCluster dynamo)
 
     private IReadOnlyList<DataVersion> VersionsAt(NodeId node) => dynamo.CopyAt(node, CartKey)?.Siblings.Versions ?? [];
 
-    private IReadOnlyList<DataVersion> ParentsOf(DataVersion version) => dynamo.Ledger[version.Put].Seen.Versions;
+    private IReadOnlyList<DataVersion> ParentsOf(DataVersion version) =>
+        dynamo.Ledger[version.Put].ReplacedVersions.Versions;
 
     private List<DataVersion> FindLostVersions(Violation? violation)
     {

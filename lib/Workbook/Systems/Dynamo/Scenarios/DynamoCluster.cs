@@ -109,7 +109,7 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
         if (!Clients.Contains(client))
             throw new ArgumentException($"There is no client {client}: name one of {FormatNodes(Clients)}.");
         if (!Run[client].IsUp) throw new ArgumentException($"{client} is down: restart it, or name another client.");
-        if (via is { } contact) Run.Process<DynamoClient>(client).Contact = CheckNodeExists(contact);
+        if (via is { } contact) Run.Process<DynamoClient>(client).ContactNode = CheckNodeExists(contact);
 
         var result = default(T);
         var hasEnded = TryRunScript<DynamoClient>(client, async self => result = await script(self), ScriptTimeout);

@@ -69,10 +69,12 @@ internal sealed class DynamoLitmus : LitmusSystem
         async Task<string?> RunStep(Process process, LitmusStep step)
         {
             var client = (DynamoClient)process;
-            client.Contact = client.ScriptRandom.Pick(dynamo.Servers);
+            client.ContactNode = client.ScriptRandom.Pick(dynamo.Servers);
             if (step.Verb == LitmusVerb.Get)
             {
                 var siblings = await client.Get(step.Key);
+
+                // A retry may store a put twice. Both versions then carry the same put's name.
                 var values = siblings.Versions.DistinctBy(version => version.Put).Select(version => version.Value);
                 return ModelFor(question).CombineValues(values);
             }

@@ -49,7 +49,7 @@ public static partial class DynamoScenarios
             .. optionalNodes.Select(node => MakeRingOperation(dynamo, random.Pick(dynamo.Servers), node)),
         ];
         dynamo.Run.SometimesInTheEnd("a client merges siblings", () =>
-            dynamo.Ledger.Entries.Any(put => put.Seen.Versions.Count > 1));
+            dynamo.Ledger.Entries.Any(put => put.ReplacedVersions.Versions.Count > 1));
 
         // After all handoffs, such a node keeps a key only if it has coordinated a put of it.
         dynamo.Run.SometimesInTheEnd("a node that is not a replica has coordinated a put", () =>
@@ -117,7 +117,7 @@ public static partial class DynamoScenarios
         ClientOperation MakeOperation(string text, Func<DynamoClient, Task> script) =>
             DynamoCluster.MakeOperation(name, text, client =>
             {
-                client.Contact = client.ScriptRandom.Pick(servers);
+                client.ContactNode = client.ScriptRandom.Pick(servers);
                 return script(client);
             });
     }

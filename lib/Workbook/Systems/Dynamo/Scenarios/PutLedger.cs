@@ -120,7 +120,7 @@ internal sealed class PutLedger
             if (!_entriesByName.TryGetValue(version.Put, out var entry)) continue;
             if (entry.Put.Key != key || entry.Put.Value != version.Value)
                 return new(DynamoProperties.RightVersions, $"{holder} has {key} = {version}, which nobody has put.");
-            if (entry.Seen.Versions.FirstOrDefault(siblings.Versions.Contains) is { } old)
+            if (entry.ReplacedVersions.Versions.FirstOrDefault(siblings.Versions.Contains) is { } old)
                 return new(DynamoProperties.RightVersions, $"{holder} still has the replaced version {old}.");
         }
 
@@ -146,12 +146,12 @@ internal sealed class PutLedger
     /// <summary>One put. A set of puts is a number with one bit for each.</summary>
     /// <param name="Put">Its request.</param>
     /// <param name="Change">Its change to the cart; null for a plain put.</param>
-    /// <param name="Seen">The versions that it replaces.</param>
+    /// <param name="ReplacedVersions">The versions that it replaces.</param>
     /// <param name="OwnBit">Its own bit.</param>
     /// <param name="Past">This put and all its ancestors.</param>
     /// <param name="Canceled">The adds that a remove in its past had seen.</param>
     internal sealed record Entry(
-        NodeId Client, ClientPut Put, CartChange? Change, Siblings Seen,
+        NodeId Client, ClientPut Put, CartChange? Change, Siblings ReplacedVersions,
         BigInteger OwnBit, BigInteger Past, BigInteger Canceled)
     {
         public bool IsAcknowledged { get; set; }

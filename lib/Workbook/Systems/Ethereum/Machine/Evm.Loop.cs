@@ -32,7 +32,7 @@ internal sealed partial class Evm
             if (typeof(TTracing) == typeof(TracingOn)) TraceStep(frame, programCounter, height, gas);
             var opcode = Unsafe.Add(ref code, programCounter);
             var rule = Unsafe.Add(ref rules, (nint)opcode);
-            gas -= rule.Gas;
+            gas -= rule.FixedGas;
             if (gas < 0) return ExitReason.Halted;
 
             // One unsigned comparison catches both an underflow and an overflow of the stack.
@@ -123,16 +123,16 @@ internal sealed partial class Evm
                 case Opcode.PUSH2:
                     // This family also has all longer pushes, up to PUSH32.
                     ref var operandStart = ref Unsafe.Add(ref code, programCounter);
-                    WriteWord(ref Unsafe.Add(ref top, 1), ReadOperand(ref operandStart, rule.Number));
+                    WriteWord(ref Unsafe.Add(ref top, 1), ReadOperand(ref operandStart, rule.NumberInFamily));
                     height++;
-                    programCounter += rule.Number;
+                    programCounter += rule.NumberInFamily;
                     break;
                 case Opcode.DUP1:
-                    WriteWord(ref Unsafe.Add(ref top, 1), Unsafe.Add(ref top, 1 - rule.Number));
+                    WriteWord(ref Unsafe.Add(ref top, 1), Unsafe.Add(ref top, 1 - rule.NumberInFamily));
                     height++;
                     break;
                 case Opcode.SWAP1:
-                    ref var other = ref Unsafe.Add(ref top, -rule.Number);
+                    ref var other = ref Unsafe.Add(ref top, -rule.NumberInFamily);
                     var w0 = top.W0;
                     var w1 = top.W1;
                     var w2 = top.W2;
@@ -162,7 +162,7 @@ internal sealed partial class Evm
                     frame.ProgramCounter = programCounter;
                     frame.StackHeight = height;
                     frame.Gas = gas;
-                    var exitReason = RunSlowInstruction(frame, rule.Family, rule.Number);
+                    var exitReason = RunSlowInstruction(frame, rule.Family, rule.NumberInFamily);
                     if (frame.Gas < 0) return ExitReason.Halted;
                     if (exitReason != ExitReason.None) return exitReason;
                     height = frame.StackHeight;

@@ -192,7 +192,8 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
         var result = exitReason switch
         {
             ExitReason.Halted => CallResult.Halted,
-            ExitReason.Stopped when call.IsCreation => new(exitReason, frame.Gas, Output: [], Created: call.Self),
+            ExitReason.Stopped when call.IsCreation =>
+                new(exitReason, frame.Gas, Output: [], CreatedAddress: call.Self),
             _ => new(exitReason, frame.Gas, output),
         };
         OnCall?.Invoke(call, _frames.Count, result);
@@ -202,11 +203,11 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
     /// <summary>Resumes the caller with the call's status, output and remaining gas.</summary>
     private void ResumeCaller(Frame frame, in CallResult result)
     {
-        frame.Gas += result.Gas;
+        frame.Gas += result.GasLeft;
         frame.ReturnData = result.Output;
 
         // The status is 0 for a failure, and otherwise 1 or the new contract's address.
-        var successStatus = result.Created?.Word ?? 1;
+        var successStatus = result.CreatedAddress?.Word ?? 1;
         frame.Push(result.ExitReason == ExitReason.Stopped ? successStatus : UInt256.Zero);
 
         var (offset, size) = frame.OutputRange;

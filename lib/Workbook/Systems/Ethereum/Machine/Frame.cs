@@ -27,13 +27,14 @@ internal sealed record Call(Address Caller, Address Self, Code Code, byte[] Inpu
 
 /// <summary>The result of a call.</summary>
 /// <param name="ExitReason">Stopped, reverted, or halted.</param>
-/// <param name="Gas">The remaining gas.</param>
+/// <param name="GasLeft">The remaining gas.</param>
 /// <param name="Output">The bytes that the call returned.</param>
-/// <param name="Created">The new contract.</param>
-internal readonly record struct CallResult(ExitReason ExitReason, long Gas, byte[] Output, Address? Created = null)
+/// <param name="CreatedAddress">The new contract.</param>
+internal readonly record struct CallResult(
+    ExitReason ExitReason, long GasLeft, byte[] Output, Address? CreatedAddress = null)
 {
     /// <summary>The result of an exceptional halt.</summary>
-    public static CallResult Halted => new(ExitReason.Halted, Gas: 0, Output: []);
+    public static CallResult Halted => new(ExitReason.Halted, GasLeft: 0, Output: []);
 }
 
 /// <summary>The reason why the interpreter loop returned.</summary>

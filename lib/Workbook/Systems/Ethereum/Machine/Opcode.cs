@@ -22,7 +22,7 @@ public enum Opcode : byte
 }
 
 /// <summary>An instruction's stack use and minimum cost.</summary>
-/// <param name="Gas">The fixed part of its cost.</param>
+/// <param name="FixedGas">The fixed part of its cost.</param>
 /// <param name="Pops">
 /// The number of words that it pops. An invalid instruction pops more than the stack can hold.
 /// </param>
@@ -30,9 +30,9 @@ public enum Opcode : byte
 /// The maximum stack height after the pops that leaves room for its results.
 /// </param>
 /// <param name="Family">The first of its family, or itself.</param>
-/// <param name="Number">Its place in the family: 2 for DUP2.</param>
+/// <param name="NumberInFamily">Its place in the family: 2 for DUP2.</param>
 internal readonly record struct OpcodeRule(
-    ushort Gas, short Pops, short MaxHeightAfterPops, Opcode Family, byte Number);
+    ushort FixedGas, short Pops, short MaxHeightAfterPops, Opcode Family, byte NumberInFamily);
 
 /// <summary>The gas that is charged beyond an instruction's fixed cost.</summary>
 internal static class GasCosts
@@ -135,7 +135,7 @@ internal sealed class Fork
     {
         IsFrontier = isFrontier;
         var invalidRule = new OpcodeRule(
-            Gas: 0, Pops: short.MaxValue, MaxHeightAfterPops: 0, Opcode.INVALID, Number: 0);
+            FixedGas: 0, Pops: short.MaxValue, MaxHeightAfterPops: 0, Opcode.INVALID, NumberInFamily: 0);
         Array.Fill(Rules, invalidRule);
         foreach (var (gas, pops, pushes, opcodes) in Prices)
         {
@@ -177,7 +177,7 @@ internal sealed class Fork
             AddRule(Opcode.LOG0 + topics, Opcode.LOG0, topics, gas: 375 * (topics + 1), pops: topics + 2, pushes: 0);
     }
 
-    private void SetGas(Opcode opcode, ushort gas) => Rules[(int)opcode] = Rules[(int)opcode] with { Gas = gas };
+    private void SetGas(Opcode opcode, ushort gas) => Rules[(int)opcode] = Rules[(int)opcode] with { FixedGas = gas };
 
     private void AddRule(Opcode opcode, Opcode family, int number, int gas, int pops, int pushes) =>
         Rules[(int)opcode] = new((ushort)gas, (short)pops, (short)(StackLimit - pushes), family, (byte)number);

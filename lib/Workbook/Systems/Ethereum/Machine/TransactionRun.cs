@@ -137,8 +137,8 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
         var call = PrepareCall(transaction, sender);
         var result = evm.Run(call);
         var succeeded = result.ExitReason == ExitReason.Stopped;
-        var gasUsed = _rules.ChargeGas ? (long)transaction.GasLimit - result.Gas : 0;
-        if (!_rules.ChargeGas && result is { ExitReason: ExitReason.Halted, Gas: 0 })
+        var gasUsed = _rules.ChargeGas ? (long)transaction.GasLimit - result.GasLeft : 0;
+        if (!_rules.ChargeGas && result is { ExitReason: ExitReason.Halted, GasLeft: 0 })
             throw new EndlessProgramException();
         if (succeeded) gasUsed -= Math.Min(gasUsed / 5, state.Refund);
         GasUsed += gasUsed;
@@ -155,7 +155,8 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
         }
 
         state.SetBalance(block.Coinbase, state.BalanceOf(block.Coinbase) + (tip * (ulong)gasUsed));
-        var receipt = new Receipt(succeeded, gasUsed, succeeded ? [.. state.Logs] : [], result.Output, result.Created);
+        var receipt =
+            new Receipt(succeeded, gasUsed, succeeded ? [.. state.Logs] : [], result.Output, result.CreatedAddress);
         state.EndTransaction();
         return receipt;
     }

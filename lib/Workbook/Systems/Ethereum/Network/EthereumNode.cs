@@ -6,16 +6,16 @@ namespace Workbook.Ethereum;
 /// <summary>A node's configuration.</summary>
 /// <param name="GenesisState">The state before the first block.</param>
 /// <param name="Peers">The other nodes.</param>
-/// <param name="Interval">The mean time that this node alone needs to find a block.</param>
+/// <param name="MeanMiningTime">The mean time that this node alone needs to find a block.</param>
 /// <param name="ChainId">The chain that it follows.</param>
 /// <param name="Rules">The rules in force.</param>
 internal sealed record NodeSettings(
-    WorldState GenesisState, IReadOnlyList<NodeId> Peers, TimeSpan Interval, ulong ChainId, EthereumRules Rules)
+    WorldState GenesisState, IReadOnlyList<NodeId> Peers, TimeSpan MeanMiningTime, ulong ChainId, EthereumRules Rules)
 {
     /// <summary>
     /// A cheating node's change to the state of its own blocks, or null for an honest node.
     /// </summary>
-    public Action<WorldState>? Lie { get; init; }
+    public Action<WorldState>? FalsifyState { get; init; }
 }
 
 /// <summary>A block or a transaction on a node's disk, in hexadecimal digits.</summary>
@@ -130,7 +130,7 @@ public sealed class EthereumNode : Process
     /// </summary>
     private void ScheduleMining()
     {
-        var miningSeconds = Random.NextExponential(_settings.Interval.TotalSeconds);
+        var miningSeconds = Random.NextExponential(_settings.MeanMiningTime.TotalSeconds);
         After(TimeSpan.FromSeconds(miningSeconds), () =>
         {
             FindBlock();
@@ -147,7 +147,7 @@ public sealed class EthereumNode : Process
             var time = (ulong)Now.SinceStart.TotalSeconds;
             var randomness = new UInt256(Random.NextUInt64(), Random.NextUInt64());
             var header = BlockHeader.CreateBlank() with { Time = time, Coinbase = Coinbase, PrevRandao = randomness };
-            var block = Tree.MineBlock(header, _pool, lie ?? _settings.Lie);
+            var block = Tree.MineBlock(header, _pool, lie ?? _settings.FalsifyState);
             AcceptBlock(block, from: null);
 
             // Execution is deterministic, so a miner's own block passes the miner's own checks.

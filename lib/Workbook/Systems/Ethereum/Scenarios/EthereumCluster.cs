@@ -93,7 +93,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
             // Each of n nodes needs n intervals for a block, so together they need one.
             var settings = new NodeSettings(genesis, [.. peers], interval * nodes.Count, chainId, rules)
             {
-                Lie = index == nodes.Count - 1 ? lie : null,
+                FalsifyState = index == nodes.Count - 1 ? lie : null,
             };
             Run.Add(name, () => new EthereumNode(settings));
         }

@@ -57,7 +57,7 @@ internal static class FarmOperations
             var expectedByKey = new Dictionary<string, long>();
             for (var remaining = random.Next(1, 4); remaining > 0; remaining--)
             {
-                var key = random.Pick(FarmCluster.Keys);
+                var key = random.Pick(FarmCluster.DefaultKeys);
                 var value = random.Chance(0.8) ? await ReadAndCheck(key) : 0;
                 var skipsWrite = random.Chance(0.4);
                 if (skipsWrite) continue;

@@ -237,7 +237,7 @@ public static class FarmScenarios
             // A surviving client reads all objects.
             farm.Do("C3", machine => machine.Run(async transaction =>
             {
-                foreach (var key in FarmCluster.Keys) await transaction.Read(key);
+                foreach (var key in FarmCluster.DefaultKeys) await transaction.Read(key);
             })).RunFor(5.Milliseconds());
         });
     }
@@ -248,8 +248,8 @@ public static class FarmScenarios
         while (farm.Run.Now.SinceStart < until)
         {
             await machine.Sleep(machine.ScriptRandom.Next(TimeSpan.Zero, maxPause));
-            var key = machine.ScriptRandom.Pick(FarmCluster.Keys);
-            var otherKey = machine.ScriptRandom.Pick(FarmCluster.Keys);
+            var key = machine.ScriptRandom.Pick(FarmCluster.DefaultKeys);
+            var otherKey = machine.ScriptRandom.Pick(FarmCluster.DefaultKeys);
             Func<FarmTransaction, Task> code = machine.ScriptRandom.Next(4) switch
             {
                 0 => transaction => transaction.Read(key),

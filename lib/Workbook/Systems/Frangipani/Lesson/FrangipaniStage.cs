@@ -10,7 +10,7 @@ namespace Workbook.Frangipani;
 public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, FrangipaniRules>(FrangipaniRules.Table)
 {
     private static readonly FrangipaniOptions Options =
-        new() { Retry = 12.Seconds(), PollInterval = 100.Milliseconds() };
+        new() { RetryAfter = 12.Seconds(), PollInterval = 100.Milliseconds() };
 
     private DirectoryJudge _judge = null!;
     private FrangipaniCaptions _captions = null!;
@@ -125,7 +125,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     {
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
         var fs = new FrangipaniCluster(workstations: 2, schedule, rules, Options, network);
-        _judge = new DirectoryJudge(fs, Options.Margin);
+        _judge = new DirectoryJudge(fs, Options.LeaseMargin);
         _captions = new FrangipaniCaptions(fs, _judge);
         fs.RunFor(100.Milliseconds());
         _picture = new FrangipaniStagePicture(fs, _judge, _captions.LogLeaseByWorkstation);

@@ -186,7 +186,8 @@ public static class FrangipaniScenarios
         TimeSpan maxWriteDelay,
         Func<Rng, IEnumerable<PlannedFault>> drawFaults)
     {
-        var options = new FrangipaniOptions { Retry = maxWriteDelay + 1.Seconds(), PollInterval = 50.Milliseconds() };
+        var options =
+            new FrangipaniOptions { RetryAfter = maxWriteDelay + 1.Seconds(), PollInterval = 50.Milliseconds() };
         var fs = new FrangipaniCluster(workstations: 4, schedule, rules, options);
         foreach (var name in fs.Workstations.Take(2))
             fs.Run.Network.SetDelay(name, "petal", Delay.Uniform(TimeSpan.Zero, maxWriteDelay));

@@ -208,7 +208,7 @@ public static class GfsScenarios
 
         var gfs = new GfsCluster(chunkservers: random.Next(2, 6), clients: random.Next(1, 4), schedule, rules, options);
         gfs.Run.Operations = [.. gfs.Clients.SelectMany(new GfsWorkload(gfs).ListAllOperations)];
-        ExpectSometimes<GfsMaster>(gfs, "a copy made again", master => master.Clones);
+        ExpectSometimes<GfsMaster>(gfs, "a copy made again", master => master.FinishedClones);
         ExpectSometimes<GfsChunkserver>(gfs, "a refused order", server => server.OrdersRefused);
 
         // The master waits 10 % longer than a lease, which covers one fast and one slow clock.
@@ -254,10 +254,10 @@ public static class GfsScenarios
         foreach (var operation in gfs.Run.Script(PlanOperations(schedule.Seed, gfs.Clients)))
             gfs.Run.At(operation.At, () => gfs.Do(operation.Client, client => RunOperation(client, operation)));
 
-        ExpectSometimes<GfsMaster>(gfs, "a copy made again", master => master.Clones);
+        ExpectSometimes<GfsMaster>(gfs, "a copy made again", master => master.FinishedClones);
         if (network is { Reordering: > 0 })
         {
-            ExpectSometimes<GfsClient>(gfs, "a record that is there twice", client => client.Duplicates);
+            ExpectSometimes<GfsClient>(gfs, "a record that is there twice", client => client.DuplicatesFound);
             ExpectSometimes<GfsMaster>(gfs, "a lease that had to run out", master => master.LeasesOutwaited);
             ExpectSometimes<GfsChunkserver>(gfs, "an order of an old primary", server => server.OrdersRefused);
         }

@@ -176,14 +176,18 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     {
         // Some records, such as a partition, belong to no machine.
         if (record.Node.Name is null) return null;
-        _bars.Observe(record);
-        if (Run[record.Node].Process is Replica)
-        {
-            _picture.Observe(record.Node);
-            Violation ??= _letters.FindDoubledLetter(record.Node, Captions.GetX(record.Node));
-        }
-
+        UpdatePictureAndVerdict(record);
         return Captions.Explain(record);
+    }
+
+    /// <summary>A server whose x has a letter twice has executed an append twice.</summary>
+    private void UpdatePictureAndVerdict(TraceRecord record)
+    {
+        _bars.Observe(record);
+        if (Run[record.Node].Process is not Replica) return;
+
+        _picture.Observe(record.Node);
+        Violation ??= _letters.FindDoubledLetter(record.Node, Captions.GetX(record.Node));
     }
 
     private string? ExplainBlockedGet(TraceRecord record)

@@ -187,7 +187,7 @@ public static class KeyValueScenarios
         return store;
 
         void ExpectOnSomeServer(string name, Func<KeyValueServer, bool> isReached) =>
-            store.Run.SometimesInTheEnd(name, () => store.Up.Any(isReached));
+            store.Run.SometimesInTheEnd(name, () => store.RunningServers.Any(isReached));
     }
 
     private static void ExpectDiskHalts(Simulation run)

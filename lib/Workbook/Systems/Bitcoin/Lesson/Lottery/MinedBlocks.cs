@@ -42,9 +42,9 @@ internal sealed class MinedBlocks
     {
         _cluster = cluster;
         _tree = new BlockTree(rules);
-        foreach (var foundBlock in payment.History) Add(foundBlock);
-        _paymentBlock = _tree.Best;
-        HonestTip = _tree.Best;
+        foreach (var foundBlock in payment.InitialBlocks) Add(foundBlock);
+        _paymentBlock = _tree.BestTip;
+        HonestTip = _tree.BestTip;
         Update(deceivedPeer: null);
     }
 
@@ -127,13 +127,13 @@ internal sealed class MinedBlocks
 
     private ChainView Draw()
     {
-        var drawnBlocks = new HashSet<KnownBlock> { _tree.First };
+        var drawnBlocks = new HashSet<KnownBlock> { _tree.FirstBlock };
         BlockView[] nextHonestBlocks = _deceivedPeer is null ? [DrawNextBlock(HonestTip)] : [];
         List<ChainLane> lanes = [DrawLane(HonestTip, "The honest chain", nextHonestBlocks)];
         if (ForgedTip is not null)
             lanes.Add(DrawLane(ForgedTip, "eve’s copy", DrawUnminedCopies()) with { Hue = HueOf(Eve) });
 
-        var otherTips = _tree.Ends.Reverse().Where(tip => !drawnBlocks.Contains(tip)).ToList();
+        var otherTips = _tree.BranchTips.Reverse().Where(tip => !drawnBlocks.Contains(tip)).ToList();
         foreach (var tip in otherTips.Take(MaxLanes - lanes.Count))
         {
             var name = IsInSomeChain(tip) ? "A rival branch" : "A lost branch";

@@ -45,7 +45,7 @@ internal sealed class MiningLottery
     public int SearchNumber { get; private set; }
 
     /// <summary>The number of attempts in the latest search.</summary>
-    public int Attempts => _rounds.Sum(round => round.Length);
+    public int AttemptCount => _rounds.Sum(round => round.Length);
 
     /// <summary>The latest attempt; null before the first.</summary>
     public MiningAttempt? LastAttempt => _rounds.LastOrDefault()?.Last();

@@ -154,7 +154,8 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     /// <summary>The honest miners' lead over eve, or the attempts while there is no race.</summary>
     private (string Number, string Meaning) DescribeProgress()
     {
-        if (Blocks.ForgedTip is null) return ($"{Lottery.Attempts}", Lottery.Attempts == 1 ? "attempt" : "attempts");
+        if (Blocks.ForgedTip is null)
+            return ($"{Lottery.AttemptCount}", Lottery.AttemptCount == 1 ? "attempt" : "attempts");
         var lead = Blocks.HonestTip.Height - Blocks.ForgedTip.Height;
         return lead < 0 ? ($"{-lead}", "behind eve") : ($"{lead}", "ahead of eve");
     }
@@ -198,11 +199,11 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         var cluster = new BitcoinCluster(schedule, BitcoinStage.ManualMiningOptions with
         {
             Peers = 2, // The honest ones.
-            Names = [.. Miners.Select(miner => miner.Name)],
+            PeerNames = [.. Miners.Select(miner => miner.Name)],
             Attacker = PeerStrategy.Forge,
             AttackerShare = _evesPercent / 100.0,
             Chain = chain,
-            History = [.. _payment.History.Select(found => found.Block)],
+            InitialBlocks = [.. _payment.InitialBlocks.Select(found => found.Block)],
             ScriptOf = ShopPayment.ScriptOf,
             Network = new NetworkOptions { Delay = Delay.Constant(MiningLottery.RoundTime / 10) },
         });
@@ -257,7 +258,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             case BlockMined when HasLuckyEdit(Cluster[record.Node]):
                 return "By luck, its new hash is below the target. But block 3 still names the old hash.";
             case BlockMined mined when Lottery.LastAttempt is { Wins: true } last && last.Height == mined.Height:
-                return $"{last.Miner} finds block {last.Height} after {Words.Count(Lottery.Attempts, "attempt")}.";
+                return $"{last.Miner} finds block {last.Height} after {Words.Count(Lottery.AttemptCount, "attempt")}.";
             case BranchRevealed:
                 return "Now eve’s copy is the longest chain that she knows, so she publishes it.";
             case BranchAbandoned abandoned when record.Node != Eve:

@@ -20,7 +20,7 @@ internal sealed class ShopPayment
     public ShopPayment(ChainRules rules, NodeId buyer, NodeId miner)
     {
         var tree = new BlockTree(rules);
-        var rewardBlock = MineBlock(tree.First, buyer, payments: []);
+        var rewardBlock = MineBlock(tree.FirstBlock, buyer, payments: []);
         var reward = new TxOutPoint(rewardBlock.Transactions[0].Txid, Index: 0);
         var coin = new TxInput(reward, BitcoinScript.Of(EncodeName(buyer)));
 
@@ -30,7 +30,7 @@ internal sealed class ShopPayment
 
         var tip = tree.Add(rewardBlock.Header);
         var paymentBlock = MineBlock(tip, miner, [payment]);
-        History = [new(rewardBlock, buyer, TimeSpan.Zero), new(paymentBlock, miner, TimeSpan.Zero)];
+        InitialBlocks = [new(rewardBlock, buyer, TimeSpan.Zero), new(paymentBlock, miner, TimeSpan.Zero)];
 
         BitcoinBlock MineBlock(KnownBlock parent, NodeId blockMiner, BitcoinTransaction[] payments)
         {
@@ -42,7 +42,7 @@ internal sealed class ShopPayment
     }
 
     /// <summary>Blocks 1 and 2.</summary>
-    public IReadOnlyList<FoundBlock> History { get; }
+    public IReadOnlyList<FoundBlock> InitialBlocks { get; }
 
     /// <summary>The payment that eve would rather have made: the same coin, to herself.</summary>
     public BitcoinTransaction Refund { get; }

@@ -114,10 +114,10 @@ public sealed class Assembly
         return rule.Family switch
         {
             Opcode.INVALID => $"INVALID {opcode:x2}",
-            Opcode.PUSH1 or Opcode.PUSH2 => $"PUSH{rule.Number}",
-            Opcode.DUP1 => $"DUP{rule.Number}",
-            Opcode.SWAP1 => $"SWAP{rule.Number}",
-            Opcode.LOG0 => $"LOG{rule.Number}",
+            Opcode.PUSH1 or Opcode.PUSH2 => $"PUSH{rule.NumberInFamily}",
+            Opcode.DUP1 => $"DUP{rule.NumberInFamily}",
+            Opcode.SWAP1 => $"SWAP{rule.NumberInFamily}",
+            Opcode.LOG0 => $"LOG{rule.NumberInFamily}",
             var family => family.ToString(),
         };
     }
