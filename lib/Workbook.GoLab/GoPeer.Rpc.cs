@@ -52,7 +52,7 @@ internal sealed partial class GoPeer
         _outgoingById[id] = call;
 
         if (IsTraced) Note($"calls {method} on {call.To}: {GoMessages.FormatFields(fields)}");
-        Harness.Payloads.Add(request, new Payload(call, _go.ReadBytes(dataAddress, dataLength)));
+        Harness.ForeignPayloads.Add(request, new Payload(call, _go.ReadBytes(dataAddress, dataLength)));
         _outbox.Enqueue(() => Send(call.To, request));
 
         void FailCall() => RunEvent(() => FinishCall(_outgoingById[id], reply: []));
@@ -67,7 +67,7 @@ internal sealed partial class GoPeer
             ?? WrapUnknownMessage($"the reply to {call.Method}", fields, dataLength);
 
         if (IsTraced) Note($"replies to {from}: {GoMessages.FormatFields(fields)}");
-        Harness.Payloads.Add(reply, new Payload(call, _go.ReadBytes(dataAddress, dataLength)));
+        Harness.ForeignPayloads.Add(reply, new Payload(call, _go.ReadBytes(dataAddress, dataLength)));
         _outbox.Enqueue(() => from.Reply(reply));
     }
 
@@ -115,7 +115,7 @@ internal sealed partial class GoPeer
         _go.Step(GoEvent.Reply, call.Id);
     }
 
-    private Payload PayloadOf(Message message) => Harness.Payloads.TryGetValue(message, out var payload)
+    private Payload PayloadOf(Message message) => Harness.ForeignPayloads.TryGetValue(message, out var payload)
         ? (Payload)payload
         : throw new InvalidOperationException($"No Go server has sent {message}.");
 

@@ -43,7 +43,7 @@ internal sealed class GoRun(GoProgram program, string test, ulong seed)
     /// <summary>A reason why a correct Raft may be too slow in this run.</summary>
     public string? ReasonForDoubt { get; set; }
 
-    /// <inheritdoc cref="RuleMonitor.Obstacle"/>
+    /// <inheritdoc cref="RuleMonitor.MonitoringObstacle"/>
     public string? Obstacle { get; set; }
 
     public LabFailure? Failure { get; private set; }
@@ -65,7 +65,7 @@ internal sealed class GoRun(GoProgram program, string test, ulong seed)
         {
             LooksForWarnings = !HasStalls,
             ExplainsFailure = isRecorded && !HasStalls,
-            Trace = isRecorded ? TraceLimit.Unlimited : TraceLimit.Off,
+            TraceLimit = isRecorded ? TraceLimit.Unlimited : TraceLimit.Off,
         };
         var result = part.Test(test, _ => new GoPeer(this)).Play(options);
         Disks.Clear();
@@ -82,7 +82,7 @@ internal sealed class GoRun(GoProgram program, string test, ulong seed)
 
         Warning = result.Warning;
         Events = result.Scenario.Run.Events;
-        Obstacle ??= result.Obstacle;
+        Obstacle ??= result.MonitoringObstacle;
         return result;
     }
 }

@@ -18,7 +18,7 @@ public sealed class AdversaryTests
 
         raft.RunFor(10.Seconds());
 
-        Assert.Empty(raft.Safety.Leaders);
+        Assert.Empty(raft.Safety.LeaderByTerm);
         Assert.All(raft.Up, server => Assert.InRange(server.CurrentTerm, 33, 67));
         AssertOnlyDelayed(raft.Run, adversary, 310.Milliseconds());
         adversary.Stop();

@@ -45,7 +45,7 @@ public sealed class ScriptTests
     public void Any_other_result_is_shown_as_text()
     {
         var played = Mutant.Of("Paxos/PaxosProposer.cs", "Above(_highestSeen);", "Above(_highestSeen + 10);")
-            .Play("""return new PaxosCluster().Propose("p1").Proposer("p1").Number;""");
+            .Play("""return new PaxosCluster().Propose("p1").Proposer("p1").ProposalNumber;""");
 
         Assert.Equal("Without the edit: 1\nWith the edit: 11", $"{played}");
     }

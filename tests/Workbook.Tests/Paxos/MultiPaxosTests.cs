@@ -26,13 +26,13 @@ public sealed class MultiPaxosTests
             or AcceptedSlot { Proposal: { Number: 1, Slot: 2 or 7 } });
         foreach (var (place, name) in store.Clients.Index())
             store.Do(name, client => client.Put("x", $"{place + 1}")).RunFor(Moment).Crash(name);
-        Assert.Equal([1, 5, 6], store["s2"].Chosen.Keys);
+        Assert.Equal([1, 5, 6], store["s2"].ChosenBySlot.Keys);
 
         store.Crash("s1").Campaign("s2").RunFor(Moment).Restart("c1").Put("x", "8");
 
         Assert.Equal(
             ["x=1", "x=2", "no-op", "no-op", "x=5", "x=6", "x=7", "x=8"],
-            store["s2"].Chosen.Values.Select(chosen => PaxosDiagrams.FormatCommand(chosen.Command)));
+            store["s2"].ChosenBySlot.Values.Select(chosen => PaxosDiagrams.FormatCommand(chosen.Command)));
     }
 
     [Fact]
@@ -60,12 +60,12 @@ public sealed class MultiPaxosTests
     {
         var store = Led().Crash("s3").Put("x", "1").Put("y", "2").Restart("s3").RunFor(6 * Moment);
 
-        Assert.Equal((2, 0), (store["s3"].LastAppliedSlot, store["s3"].Accepted.Count));
+        Assert.Equal((2, 0), (store["s3"].LastAppliedSlot, store["s3"].AcceptedBySlot.Count));
     }
 
     [Fact]
     public void A_restarted_server_never_uses_a_number_again() =>
-        Assert.Equal(4, Led().Crash("s1").Restart("s1").Campaign("s1")["s1"].Number);
+        Assert.Equal(4, Led().Crash("s1").Restart("s1").Campaign("s1")["s1"].ProposalNumber);
 
     [Theory]
     [InlineData(nameof(MultiPaxosRules.FillGaps), "c2 has no answer")]

@@ -15,8 +15,8 @@ public sealed class PaxosTests
         var paxos = new PaxosCluster(network: Steady).Propose("p1", "x");
 
         Assert.True(paxos.Run.RunUntil(() => paxos.Chosen == "x", 1.Seconds()));
-        Assert.Equal((3.Milliseconds(), null), (paxos.Run.Now.SinceStart, paxos.Proposer("p1").Learned));
-        Assert.True(paxos.Run.RunUntil(() => paxos.Proposer("p1").Learned == "x", 1.Seconds()));
+        Assert.Equal((3.Milliseconds(), null), (paxos.Run.Now.SinceStart, paxos.Proposer("p1").LearnedValue));
+        Assert.True(paxos.Run.RunUntil(() => paxos.Proposer("p1").LearnedValue == "x", 1.Seconds()));
         Assert.Equal((4.Milliseconds(), 12), (paxos.Run.Now.SinceStart, paxos.RunFor(1.Seconds()).Run.Network.Sent));
     }
 
@@ -26,14 +26,14 @@ public sealed class PaxosTests
         var paxos = new PaxosCluster(acceptors: 4).Crash("a1").Crash("a2").Propose("p2").RunFor(1.Seconds());
 
         Assert.Null(paxos.Chosen);
-        Assert.Equal("Bob", paxos.Restart("a1").RunFor(2.Seconds()).Proposer("p2").Learned);
+        Assert.Equal("Bob", paxos.Restart("a1").RunFor(2.Seconds()).Proposer("p2").LearnedValue);
     }
 
     [Fact]
     public void A_proposer_outlasts_a_network_that_is_slower_than_its_timeout() => Assert.Equal(
         "Alice",
         new PaxosCluster(network: new() { Delay = Delay.Constant(100.Milliseconds()) })
-            .Propose("p1").RunFor(10.Seconds()).Proposer("p1").Learned);
+            .Propose("p1").RunFor(10.Seconds()).Proposer("p1").LearnedValue);
 
     /// <summary>§2.5.</summary>
     [Fact]
@@ -47,7 +47,7 @@ public sealed class PaxosTests
     {
         var script = new PaxosScript().Prepare("p2", "a1").Prepare("p2", "a1").Prepare("p1", "a1").Prepare("p1");
 
-        Assert.Equal(5, script.Cluster.Proposer("p1").Number);
+        Assert.Equal(5, script.Cluster.Proposer("p1").ProposalNumber);
     }
 
     [Theory]

@@ -15,7 +15,7 @@ public sealed class PbftTests
 
         sale.Propose(Bob, "r1", "r2");
 
-        Assert.Null(sale.Cluster["r2"].Log[1].Prepared);
+        Assert.Null(sale.Cluster["r2"].Log[1].PreparedCertificate);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class PbftTests
         sale.Propose(Bob, "r1", "r2");
 
         Assert.True(sale.Cluster["r1"] is { View: 1, IsChangingView: true });
-        Assert.Null(sale.Cluster["r2"].Log[1].Prepared);
+        Assert.Null(sale.Cluster["r2"].Log[1].PreparedCertificate);
     }
 
     [Fact]
@@ -101,7 +101,8 @@ public sealed class PbftTests
 
         pbft.Restart("r3").RunFor(200.Milliseconds());
 
-        Assert.Equal((8, 9, "123456789"), (pbft["r3"].Stable.Number, pbft["r3"].LastExecuted, pbft["r3"].Store["x"]));
+        Assert.Equal(
+            (8, 9, "123456789"), (pbft["r3"].StableCheckpoint.Number, pbft["r3"].LastExecuted, pbft["r3"].Store["x"]));
         Assert.Equal("123456789", pbft.Crash("r0").Get("x"));
     }
 

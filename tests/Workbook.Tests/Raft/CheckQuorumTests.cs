@@ -37,7 +37,8 @@ public sealed class CheckQuorumTests
 
             cluster.Start("x");
 
-            Assert.True(cluster.Run.RunUntil(() => cluster.Safety.Committed > 1, 10.Seconds()), $"{seed}\n{cluster}");
+            Assert.True(
+                cluster.Run.RunUntil(() => cluster.Safety.HighestCommitIndex > 1, 10.Seconds()), $"{seed}\n{cluster}");
         }
     }
 

@@ -16,7 +16,7 @@ public sealed class Figure8Tests
         Assert.Equal("124 12 12 1", Terms(cluster));
 
         ReturnOfS5(cluster);
-        Assert.Equal(("13 13 13 13", 1L), (Terms(cluster), cluster.Safety.Committed));
+        Assert.Equal(("13 13 13 13", 1L), (Terms(cluster), cluster.Safety.HighestCommitIndex));
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class Figure8Tests
         ReturnOfS5(cluster);
 
         Assert.Null(cluster.Leader);
-        Assert.Equal(("124 124 1 13", 3L), (Terms(cluster), cluster.Safety.Committed));
+        Assert.Equal(("124 124 1 13", 3L), (Terms(cluster), cluster.Safety.HighestCommitIndex));
     }
 
     internal static ScenarioRun Play(bool rule) => UntilC(rule).Play(ReturnOfS5);

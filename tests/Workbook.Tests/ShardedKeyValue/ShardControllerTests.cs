@@ -14,7 +14,7 @@ public sealed class ShardControllerTests
             var store = new ShardedKeyValueCluster(seed: seed);
             foreach (var group in store.Groups) store.Ask("admin", $"group {group.Id} joins");
             Assert.True(store.Run.RunUntil(() => store.Run.DescribeUnanswered() is null, 10.Seconds()));
-            Assert.Equal(3, store.Latest.Groups.Count);
+            Assert.Equal(3, store.LatestConfiguration.Groups.Count);
         }
     }
 
@@ -78,9 +78,9 @@ public sealed class ShardControllerTests
 
     private static ShardedKeyValueCluster Store() => new(groups: 4, clients: 1, replicas: 1);
 
-    private static string Owners(ShardedKeyValueCluster store) => string.Join(" ", store.Latest.Shards);
+    private static string Owners(ShardedKeyValueCluster store) => string.Join(" ", store.LatestConfiguration.Shards);
 
     [Fact]
     public void A_group_that_a_join_names_twice_joins_once() =>
-        Assert.Single(new ShardedKeyValueCluster(replicas: 1).Join(1, 1).Latest.Groups);
+        Assert.Single(new ShardedKeyValueCluster(replicas: 1).Join(1, 1).LatestConfiguration.Groups);
 }

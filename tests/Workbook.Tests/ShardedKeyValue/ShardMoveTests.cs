@@ -18,7 +18,7 @@ public sealed class ShardMoveTests
     public void A_group_that_has_not_joined_gets_no_shard()
     {
         var store = new ShardedKeyValueCluster(groups: 3).Join(1).Put("x", "1").Move(0, 2);
-        Assert.Equal(1, store.Latest.Shards[0]);
+        Assert.Equal(1, store.LatestConfiguration.Shards[0]);
         Assert.Equal("1", store.Join(3).RunFor(1.Seconds()).Get("x"));
     }
 

@@ -18,14 +18,15 @@ public sealed class ShardedKeyValueStoriesTests
             .Append("x", "3");
         Assert.Equal("123", store.Get("x"));
         Assert.Null(store.RunFor(1.Seconds()).DescribePendingMove());
-        Assert.All(store.Groups.SelectMany(group => group.Servers), server => Assert.Empty(store[server].Outgoing));
+        Assert.All(
+            store.Groups.SelectMany(group => group.Servers), server => Assert.Empty(store[server].OutgoingShards));
     }
 
     [Fact]
     public void Two_groups_that_wait_for_each_other_both_go_on()
     {
         var store = new ShardedKeyValueCluster(groups: 2).Join(1, 2).Put("x", "1").Put("1", "2");
-        var (first, second) = (store.Latest.Shards[0].Number, store.Latest.Shards[9].Number);
+        var (first, second) = (store.LatestConfiguration.Shards[0].Number, store.LatestConfiguration.Shards[9].Number);
         Assert.NotEqual(first, second);
         store.Move(0, second).Move(9, first).RunFor(1.Seconds());
         Assert.Null(store.DescribePendingMove());

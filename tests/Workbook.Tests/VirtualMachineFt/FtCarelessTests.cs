@@ -22,7 +22,7 @@ public sealed class FtCarelessTests
         Assert.Equal(12, pair.Crash(SharedDisk.Id).Restart(SharedDisk.Id).Request("c1"));
         Assert.Equal(
             13, pair.Crash("s1").RunFor(2.Seconds()).Crash(SharedDisk.Id).Restart(SharedDisk.Id).Request("c2"));
-        Assert.Equal("s2", pair.Run.Process<SharedDisk>(SharedDisk.Id).Flags[1]);
+        Assert.Equal("s2", pair.Run.Process<SharedDisk>(SharedDisk.Id).WinnerByPair[1]);
     }
 
     [Fact]

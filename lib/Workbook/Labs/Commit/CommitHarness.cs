@@ -143,7 +143,7 @@ internal sealed class CommitHarness : PacketHarness
         await Sleep(20.Milliseconds());
         _crashRule = null;
         StopLosing();
-        UseNetwork(Reliable);
+        UseNetwork(ReliableNetwork);
         await WaitUntil(() => Machines.All(machine => Run[machine].IsUp), TestTimeout);
         await Sleep(20.Milliseconds());
 

@@ -66,7 +66,7 @@ public static partial class CommitLab
 
     private static Task TestDuplicates(CommitHarness harness)
     {
-        harness.UseNetwork(Harness.Reliable with { Duplication = 1 });
+        harness.UseNetwork(Harness.ReliableNetwork with { Duplication = 1 });
         return harness.RunWithRetry("c1", Add("x", -1), Add("y", 1));
     }
 
@@ -88,9 +88,9 @@ public static partial class CommitLab
     /// </summary>
     private static async Task TestRepeatsWhileWaiting(CommitHarness harness)
     {
-        harness.UseNetwork(Harness.Reliable with { Duplication = 1 });
+        harness.UseNetwork(Harness.ReliableNetwork with { Duplication = 1 });
         await TestLostUpdate(harness);
-        harness.UseNetwork(Harness.Reliable);
+        harness.UseNetwork(Harness.ReliableNetwork);
         await harness.Sleep(2 * ShortDelay);
         await TestDeadlock(harness, "x", "u");
     }

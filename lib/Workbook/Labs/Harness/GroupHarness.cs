@@ -32,7 +32,7 @@ public abstract class GroupHarness : Harness
     {
         Run.View = KeyValueDiagrams.View;
         _servers = [.. groups.SelectMany(group => group)];
-        var recordsReplay = options.Trace == TraceLimit.Unlimited;
+        var recordsReplay = options.TraceLimit == TraceLimit.Unlimited;
         foreach (var (number, group) in groups.Index())
         {
             // The group's servers and its checker share this list, which BootServers fills.

@@ -56,7 +56,7 @@ public abstract class Harness
     protected Harness(HarnessOptions options)
     {
         Options = options;
-        Run = new Simulation(options.Schedule, Reliable) { OwnerThreadId = Environment.CurrentManagedThreadId };
+        Run = new Simulation(options.Schedule, ReliableNetwork) { OwnerThreadId = Environment.CurrentManagedThreadId };
         Random = Run.Random.Fork("test");
         _context = new ScriptContext(Run);
         Traffic = new Traffic(this);
@@ -97,7 +97,7 @@ public abstract class Harness
     /// shows the fields of the reader's classes.
     /// </summary>
     private protected virtual ReplayRecorder? Recorder =>
-        _recorder ??= Options.Trace == TraceLimit.Unlimited ? new(Run, ProcessFields.Of) : null;
+        _recorder ??= Options.TraceLimit == TraceLimit.Unlimited ? new(Run, ProcessFields.Of) : null;
 
     /// <summary>The first failure so far; null while there is none.</summary>
     internal LabFailure? Failure => _failure;
@@ -343,7 +343,7 @@ public abstract class Harness
         {
             Failure = failure,
             Warning = failure is null ? Monitor?.Warning : null,
-            Obstacle = Monitor?.Obstacle,
+            MonitoringObstacle = Monitor?.MonitoringObstacle,
             Figure3 = Figure3,
             Origin = (test, Options),
         };
@@ -361,7 +361,7 @@ public abstract class Harness
             BeforeShrinking = () => search.Restart(Run.Events),
             WithFaults = keptSteps =>
                 test.TrySmallerRun(
-                    search, Options with { LeftOut = SkipStepsExcept(keptSteps), Trace = TraceLimit.Off }),
+                    search, Options with { LeftOut = SkipStepsExcept(keptSteps), TraceLimit = TraceLimit.Off }),
             WithSchedule = schedule => test.TrySmallerRun(search, Options with { Schedule = schedule }),
         };
     }
@@ -369,31 +369,31 @@ public abstract class Harness
     // The faults that a test causes around the servers.
 
     /// <summary>A network that loses nothing; about 1 ms per message.</summary>
-    public static NetworkOptions Reliable { get; } = new();
+    public static NetworkOptions ReliableNetwork { get; } = new();
 
     /// <summary>
     /// The labs' unreliable network: one message in ten is lost, requests and replies alike, and
     /// all take up to 27 ms.
     /// </summary>
-    public static NetworkOptions Unreliable { get; } =
+    public static NetworkOptions UnreliableNetwork { get; } =
         new() { Delay = Delay.Uniform(0.5.Milliseconds(), 27.Milliseconds()), Loss = 0.1 };
 
     /// <summary>
-    /// The labs' long reordering: on top of <see cref="Unreliable"/>, two of three replies are
-    /// delayed by 0.2 to 2.2 s. So a leader gets replies from much earlier terms.
+    /// The labs' long reordering: on top of <see cref="UnreliableNetwork"/>, two of three replies
+    /// are delayed by 0.2 to 2.2 s. So a leader gets replies from much earlier terms.
     /// </summary>
     public static NetworkOptions LongReordering { get; } =
-        Unreliable with
+        UnreliableNetwork with
         {
             ReplyReordering = 2.0 / 3,
             ReorderDelay = Delay.Uniform(200.Milliseconds(), 2200.Milliseconds()),
         };
 
     /// <summary>
-    /// Whether the test takes all its steps. A shrunk run leaves some out, and must then skip the
-    /// checks that rely on them.
+    /// Whether the run leaves out some of the test's steps. It must then skip the checks that rely
+    /// on them.
     /// </summary>
-    internal bool TakesAllSteps => Options.LeftOut.Count == 0;
+    internal bool IsShrunkRun => Options.LeftOut.Count > 0;
 
     /// <summary>Changes the network from now on.</summary>
     public void UseNetwork(NetworkOptions network) => Run.Network.Options = network;
@@ -462,7 +462,7 @@ public abstract class Harness
     /// <summary>All servers up and connected, and a network that loses nothing.</summary>
     public void EndFaults()
     {
-        UseNetwork(Reliable);
+        UseNetwork(ReliableNetwork);
         Run.Network.Hold(null);
         Restart(Servers.Where(server => !Run[server].IsUp));
         Connect(Servers);

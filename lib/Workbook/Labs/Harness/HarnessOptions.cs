@@ -29,7 +29,7 @@ public sealed record HarnessOptions
     public Schedule Schedule { get; init; }
 
     /// <summary>The limit on the run's trace.</summary>
-    public TraceLimit Trace
+    public TraceLimit TraceLimit
     {
         get => Schedule.Trace ?? TraceLimit.Unlimited;
         init => Schedule = Schedule with { Trace = value };

@@ -39,7 +39,7 @@ public sealed class LabTest
     internal string Part { get; init; } = "0";
 
     /// <summary>The number of its lab. The labs that are named by subject follow lab 4.</summary>
-    internal int Lab => Part.Split(' ')[0] switch
+    internal int LabNumber => Part.Split(' ')[0] switch
     {
         "Lock" => LockLab.Number,
         "Commit" => CommitLab.Number,
@@ -50,7 +50,7 @@ public sealed class LabTest
 
     /// <summary>Runs it from one seed; the whole run is kept.</summary>
     public LabRun Run(ulong seed) =>
-        Run(new HarnessOptions(seed) { Trace = Sim.TraceLimit.Unlimited, LooksForWarnings = true });
+        Run(new HarnessOptions(seed) { TraceLimit = Sim.TraceLimit.Unlimited, LooksForWarnings = true });
 
     /// <summary>Runs it once.</summary>
     public LabRun Run(HarnessOptions options) => LabRunner.Play(this, options);
@@ -73,7 +73,7 @@ public sealed class LabTest
     internal ScenarioRun TrySmallerRun(ShrinkSearch search, HarnessOptions options)
     {
         // Only the search's final run keeps a trace. It gets drawn, so the budget does not apply.
-        if (search.IsBudgetSpent && options.Trace.MaxRecords == 0) return NoFailure;
+        if (search.IsBudgetSpent && options.TraceLimit.MaxRecords == 0) return NoFailure;
 
         var run = LabRunner.Play(this, options with { ShrinkSearch = search });
         search.ChargeBudget(run);
@@ -84,7 +84,7 @@ public sealed class LabTest
         if (!run.Failure!.IsCertain)
         {
             var referenceHarness =
-                _createReferenceHarness(options with { Trace = Sim.TraceLimit.Off, Watchdog = null });
+                _createReferenceHarness(options with { TraceLimit = Sim.TraceLimit.Off, Watchdog = null });
             var referenceRun = referenceHarness.Play(this);
             search.ChargeBudget(referenceRun);
             if (!referenceRun.Passed) return NoFailure;

@@ -4,9 +4,9 @@ namespace Workbook.Labs;
 
 /// <summary>A point in a run.</summary>
 /// <param name="Order">Counts the moments of the run, because many share one time.</param>
-/// <param name="Record">The index of its record, if the run keeps a trace.</param>
+/// <param name="RecordIndex">The index of its record, if the run keeps a trace.</param>
 /// <param name="Time">The virtual time.</param>
-internal sealed record Moment(long Order, long Record, Instant Time)
+internal sealed record Moment(long Order, long RecordIndex, Instant Time)
 {
     /// <summary>
     /// Whether this moment comes first. Null stands for an event that has not happened yet, so

@@ -38,7 +38,7 @@ internal abstract class PacketHarness : Harness
         : base(options)
     {
         Run.View = view;
-        if (options.Trace == TraceLimit.Unlimited) Recorder = new ReplayRecorder(Run, FieldsOf);
+        if (options.TraceLimit == TraceLimit.Unlimited) Recorder = new ReplayRecorder(Run, FieldsOf);
     }
 
     /// <summary>All messages so far, in the order in which they were sent.</summary>
@@ -111,7 +111,7 @@ internal abstract class PacketHarness : Harness
     public Moment AddRemark(NodeId node, string text)
     {
         var moment = NextMoment();
-        _ownRemarks.Add(moment.Record);
+        _ownRemarks.Add(moment.RecordIndex);
         Run[node].Host!.Note(TraceKind.Note, text);
         return moment;
     }
@@ -133,7 +133,7 @@ internal abstract class PacketHarness : Harness
         if (Run.Trace.IsOn && distinctCaptions.Count > 0) FocusPicture(distinctCaptions, context);
 
         var sentenceByRecord = new Dictionary<long, string>();
-        foreach (var caption in distinctCaptions) sentenceByRecord.TryAdd(caption.At.Record, caption.Sentence);
+        foreach (var caption in distinctCaptions) sentenceByRecord.TryAdd(caption.At.RecordIndex, caption.Sentence);
         var verdict = violation with { Explains = record => sentenceByRecord.GetValueOrDefault(record.Index) };
 
         // A failure that is not marked as certain is shrunk by leaving out steps, never messages. A
@@ -219,7 +219,7 @@ internal abstract class PacketHarness : Harness
         }
 
         var start = moments.Concat(drawnPackets.Select(packet => packet.SentAt)).MinBy(moment => moment.Order)!;
-        var markedRecords = moments.Select(moment => moment.Record).ToHashSet();
+        var markedRecords = moments.Select(moment => moment.RecordIndex).ToHashSet();
         markedRecords.UnionWith(FindRemarks(drawnPackets, start, end).TakeLast(MaxRemarks));
         Run.View = Run.View with
         {
@@ -228,7 +228,7 @@ internal abstract class PacketHarness : Harness
             Shows = contextMessages.Contains,
             Mark = record => markedRecords.Contains(record.Index) ? record.Text : null,
             // The picture rings the last event with a caption as the one that broke the run.
-            CanShowViolation = record => record.Index == end.Record,
+            CanShowViolation = record => record.Index == end.RecordIndex,
         };
     }
 
@@ -237,7 +237,7 @@ internal abstract class PacketHarness : Harness
         from record in Run.Trace.Records
         where record.Kind is TraceKind.Note or TraceKind.State
         where !_ownRemarks.Contains(record.Index)
-        where record.Index >= start.Record && record.Index <= end.Record
+        where record.Index >= start.RecordIndex && record.Index <= end.RecordIndex
         where packets.Exists(packet => packet.From == record.Node)
         select record.Index;
 

@@ -48,7 +48,7 @@ public sealed record Diagnosis(string Rule, string Message)
 
     /// <summary>A rule with the moment that shows its absence; null for an unknown rule.</summary>
     internal static Diagnosis? FromFact(string rule, LabTest test, ulong seed, string fact) =>
-        KnownMistakes.Of(test.Lab, rule) is { } mistake
+        KnownMistakes.Of(test.LabNumber, rule) is { } mistake
             ? new(rule, $"{mistake.Message} In {test.Name} with seed {seed}, {fact}.")
             : null;
 
@@ -111,12 +111,12 @@ public sealed record Diagnosis(string Rule, string Message)
             .GroupBy(outcome => outcome.Test.Part)
             .Where(part => !part.All(IsUnimplemented));
         var evidence = writtenParts.SelectMany(part => part)
-            .DistinctBy(outcome => (outcome.Test.Lab, outcome.Test.Name))
+            .DistinctBy(outcome => (outcome.Test.LabNumber, outcome.Test.Name))
             .ToList();
         if (evidence.Count < 2 || evidence.Sum(outcome => outcome.Failed) < 2) return null;
 
-        var lab = evidence[0].Test.Lab;
-        if (evidence.Exists(outcome => outcome.Test.Lab != lab)) return null;
+        var lab = evidence[0].Test.LabNumber;
+        if (evidence.Exists(outcome => outcome.Test.LabNumber != lab)) return null;
 
         var observedFailures = new FailureVector();
         foreach (var outcome in evidence)

@@ -15,7 +15,7 @@ internal sealed partial class RaftMonitor
     /// <summary>The last index that a leader has had the right to commit.</summary>
     private long _commitIndex;
 
-    private bool IsNetworkReliable => Run.Network.Options == Harness.Reliable;
+    private bool IsNetworkReliable => Run.Network.Options == Harness.ReliableNetwork;
 
     public void OnApply(NodeId id, long index, string command) => MarkActive(id).NewlyApplied.Add((index, command));
 

@@ -60,7 +60,7 @@ internal sealed partial class RaftMonitor
     private void GiveUpLogs(string obstacle)
     {
         _tracksLogs = false;
-        Obstacle = obstacle;
+        MonitoringObstacle = obstacle;
     }
 
     /// <summary>A leader may add a no-op (§8), if it hides that entry from its service.</summary>

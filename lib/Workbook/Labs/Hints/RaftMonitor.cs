@@ -148,11 +148,12 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         else if (server.HasNewSnapshot) CheckLogAfterSnapshot(server);
         CheckAppliedEntries(server);
 
-        if (_tracksLogs && server.SnapshotIndex > 0)
+        // Trimming is judged once after each boot or snapshot, which resets the verdict to null.
+        if (_tracksLogs && server.SnapshotIndex > 0 && server.IsTrimmed is null)
         {
             // A student's list may begin with one dummy entry, which stands for the snapshot.
             var trimmedLengthWithDummy = server.LastIndex - server.SnapshotIndex + 1;
-            server.IsTrimmed ??= FindLogs(server).All(list => list.Count <= trimmedLengthWithDummy);
+            server.IsTrimmed = FindLogs(server).All(list => list.Count <= trimmedLengthWithDummy);
         }
 
         server.IsBooting = false;

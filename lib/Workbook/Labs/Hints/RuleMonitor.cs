@@ -41,7 +41,7 @@ internal abstract class RuleMonitor
         _firstBreach is not null && DeservesWarning(_firstBreach.GeneralRule) ? _firstBreach : null;
 
     /// <summary>Something in the reader's code that the monitor could not follow.</summary>
-    public string? Obstacle { get; protected set; }
+    public string? MonitoringObstacle { get; protected set; }
 
     protected Simulation Run { get; }
 
@@ -63,7 +63,7 @@ internal abstract class RuleMonitor
     public void GiveUp(string? obstacle = null)
     {
         HasLostTrack = true;
-        if (obstacle is not null) Obstacle = obstacle;
+        if (obstacle is not null) MonitoringObstacle = obstacle;
     }
 
     /// <summary>Adds what the monitor has seen to the run's failure.</summary>

@@ -28,7 +28,7 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
     {
         base.OnSend(delivery);
         var sender = delivery.From.Id;
-        if (delivery.Message is Configuration configuration && harness.Controller.Contains(sender))
+        if (delivery.Message is Configuration configuration && harness.ControllerServers.Contains(sender))
         {
             var isWellFormed = configuration is { Shards.Count: Configuration.ShardCount, Groups: not null };
             if (isWellFormed) RecordAnnouncement(delivery.From.Host!, configuration);
@@ -42,7 +42,8 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
         }
     }
 
-    protected override bool IsDataServer(NodeId node) => base.IsDataServer(node) && !harness.Controller.Contains(node);
+    protected override bool IsDataServer(NodeId node) =>
+        base.IsDataServer(node) && !harness.ControllerServers.Contains(node);
 
     protected override void OnCommit(Entry entry)
     {

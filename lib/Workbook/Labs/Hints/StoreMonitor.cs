@@ -36,7 +36,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
     {
         var group = harness.GroupOf(server);
         if (raft is not RaftServer) GiveUp("the servers run on a Raft of your own");
-        raft.Applying = (index, command) => RunCheck(() =>
+        raft.BeforeApply = (index, command) => RunCheck(() =>
         {
             // Only the first server that applies an entry adds it to the group's log.
             if (index != LogOf(group).Count + 1) return;
@@ -46,7 +46,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
             operation?.Entries.Add(entry);
             OnCommit(entry);
         });
-        raft.Restoring = index => _restores.Add(new SnapshotRestore(group, index, Run.Events));
+        raft.BeforeRestore = index => _restores.Add(new SnapshotRestore(group, index, Run.Events));
     }
 
     public void OnCall(NodeId clerk, string function, string key, string? argument)

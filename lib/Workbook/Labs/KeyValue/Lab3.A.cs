@@ -37,17 +37,18 @@ public static partial class Lab3
         DefineTest(
             "TestPersistOneClient",
             "all servers crash and restart",
-            new StoreLoad { Clients = 1, Crashes = true }),
+            new StoreLoad { Clients = 1, CrashesServers = true }),
         DefineTest(
-            "TestPersistConcurrent", "the same with five clients", new StoreLoad { Clients = 5, Crashes = true }),
+            "TestPersistConcurrent", "the same with five clients",
+            new StoreLoad { Clients = 5, CrashesServers = true }),
         DefineTest("TestPersistConcurrentUnreliable", "the same over a network that loses one message in ten",
-            new StoreLoad { Clients = 5, Crashes = true, IsUnreliable = true }),
+            new StoreLoad { Clients = 5, CrashesServers = true, IsUnreliable = true }),
         DefineTest(
             "TestPersistPartition",
             "crashes and partitions",
-            new StoreLoad { Clients = 5, Crashes = true, IsPartitioned = true }),
+            new StoreLoad { Clients = 5, CrashesServers = true, IsPartitioned = true }),
         DefineTest("TestPersistPartitionUnreliable", "crashes, partitions and losses",
-            new StoreLoad { Clients = 5, Crashes = true, IsPartitioned = true, IsUnreliable = true }),
+            new StoreLoad { Clients = 5, CrashesServers = true, IsPartitioned = true, IsUnreliable = true }),
         DefineTest(
             "TestPersistPartitionUnreliableLinearizable",
             "the same with 7 servers and 15 clients who share their keys",
@@ -55,7 +56,7 @@ public static partial class Lab3
             {
                 Clients = 15,
                 Servers = 7,
-                Crashes = true,
+                CrashesServers = true,
                 IsPartitioned = true,
                 IsUnreliable = true,
                 SharesKeys = true,
@@ -102,7 +103,7 @@ public static partial class Lab3
 
     private static async Task TestUnreliableOneKey(StoreHarness harness)
     {
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         var clerk = harness.NewClerk();
         await clerk.Put("k", "");
 

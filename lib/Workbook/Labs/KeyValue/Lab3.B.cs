@@ -28,23 +28,23 @@ public static partial class Lab3
         DefineTest(
             "TestSnapshotRecover",
             "all servers crash and come back from snapshots",
-            new StoreLoad { Clients = 1, Crashes = true, MaxRaftState = MaxLogBytes }),
+            new StoreLoad { Clients = 1, CrashesServers = true, MaxRaftState = MaxLogBytes }),
         DefineTest(
             "TestSnapshotRecoverManyClients",
             "the same with 20 clients",
-            new StoreLoad { Clients = 20, Crashes = true, MaxRaftState = MaxLogBytes }),
+            new StoreLoad { Clients = 20, CrashesServers = true, MaxRaftState = MaxLogBytes }),
         DefineTest("TestSnapshotUnreliable", "five clients, and a network that loses one message in ten",
             new StoreLoad { Clients = 5, IsUnreliable = true, MaxRaftState = MaxLogBytes }),
         DefineTest(
             "TestSnapshotUnreliableRecover",
             "the same with crashes",
-            new StoreLoad { Clients = 5, IsUnreliable = true, Crashes = true, MaxRaftState = MaxLogBytes }),
+            new StoreLoad { Clients = 5, IsUnreliable = true, CrashesServers = true, MaxRaftState = MaxLogBytes }),
         DefineTest("TestSnapshotUnreliableRecoverConcurrentPartition", "the same with crashes and partitions",
             new StoreLoad
             {
                 Clients = 5,
                 IsUnreliable = true,
-                Crashes = true,
+                CrashesServers = true,
                 IsPartitioned = true,
                 MaxRaftState = MaxLogBytes,
             }),
@@ -56,7 +56,7 @@ public static partial class Lab3
                 Clients = 15,
                 Servers = 7,
                 IsUnreliable = true,
-                Crashes = true,
+                CrashesServers = true,
                 IsPartitioned = true,
                 SharesKeys = true,
                 MaxRaftState = MaxLogBytes,

@@ -19,7 +19,7 @@ internal sealed record StoreLoad
     public bool IsUnreliable { get; init; }
 
     /// <summary>Whether all servers crash and restart after each round.</summary>
-    public bool Crashes { get; init; }
+    public bool CrashesServers { get; init; }
 
     /// <summary>Whether the servers are divided, another way each second.</summary>
     public bool IsPartitioned { get; init; }
@@ -43,7 +43,7 @@ internal sealed record StoreLoad
 
     public async Task Play(StoreHarness harness)
     {
-        if (IsUnreliable) harness.UseNetwork(Harness.Unreliable);
+        if (IsUnreliable) harness.UseNetwork(Harness.UnreliableNetwork);
         List<LoadClient> clients = [.. Enumerable.Range(0, Clients)
             .Select(number => new LoadClient(harness, number, Clients, SharesKeys, ThinkTime))];
         foreach (var round in harness.Rounds(3))
@@ -58,7 +58,7 @@ internal sealed record StoreLoad
 
             if (IsPartitioned) await PartitionRepeatedly(harness, end);
             else await harness.Sleep(end - harness.Run.Now);
-            if (Crashes) await harness.RestartAll();
+            if (CrashesServers) await harness.RestartAll();
 
             await Task.WhenAll(clientTasks);
             foreach (var client in clients) await client.CheckAppends();

@@ -103,7 +103,7 @@ public static partial class LockLab
 
     private static Task RunLossyRace(VersionHarness harness, int clients, int rounds)
     {
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         return RunRace(harness, clients, rounds);
     }
 

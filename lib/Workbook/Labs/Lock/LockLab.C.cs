@@ -19,15 +19,16 @@ public static partial class LockLab
         DefineLockTest("TestMaybeReleased",
             "a release returns Maybe, and the next client already holds the lock", TestMaybeReleased),
         DefineLockTest("TestOneClientReliable",
-            "one client takes the lock again and again", harness => TakeTurns(harness, clients: 1, Harness.Reliable)),
+            "one client takes the lock again and again",
+            harness => TakeTurns(harness, clients: 1, Harness.ReliableNetwork)),
         DefineLockTest("TestManyClientsReliable",
-            "four clients take turns", harness => TakeTurns(harness, clients: 4, Harness.Reliable)),
+            "four clients take turns", harness => TakeTurns(harness, clients: 4, Harness.ReliableNetwork)),
         DefineLockTest("TestOneClientUnreliable",
             "one client, and one message in ten is lost",
-            harness => TakeTurns(harness, clients: 1, Harness.Unreliable)),
+            harness => TakeTurns(harness, clients: 1, Harness.UnreliableNetwork)),
         DefineLockTest("TestManyClientsUnreliable",
             "four clients, and one message in ten is lost",
-            harness => TakeTurns(harness, clients: 4, Harness.Unreliable)),
+            harness => TakeTurns(harness, clients: 4, Harness.UnreliableNetwork)),
     ]);
 
     private static TimeSpan ShortHold => 5.Milliseconds();

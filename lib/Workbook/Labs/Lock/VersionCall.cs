@@ -13,7 +13,7 @@ internal sealed class VersionCall(NodeId client, string key, PutVersion? put, Mo
 
     public string Key => key;
 
-    public PutVersion? Put => put;
+    public PutVersion? PutRequest => put;
 
     public Moment InvokedAt => invokedAt;
 

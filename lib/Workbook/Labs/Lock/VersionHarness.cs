@@ -94,11 +94,11 @@ internal sealed class VersionHarness(
         var pendingCall = RunOnNode(call.Client, async () =>
         {
             var clientClerk = Run.Process<VersionClerk>(call.Client);
-            call.Answer = call.Put is { } put
+            call.Answer = call.PutRequest is { } put
                 ? new(await clientClerk.Put(put.Key, put.Value, put.Version))
                 : await clientClerk.Get(call.Key);
 
-            var method = call.Put is null ? "Get" : "Put";
+            var method = call.PutRequest is null ? "Get" : "Put";
             call.ReturnedAt = AddRemark(call.Client, $"{method} returns {call.Outcome}");
             if (VersionJudge.Judge(call, _calls) is { } wrongAnswer) ReportWrongAnswer(wrongAnswer);
             return call.Answer;
@@ -138,7 +138,8 @@ internal sealed class VersionHarness(
         foreach (var call in calls)
         {
             // The lost messages of a get matter only if it is the whole proof.
-            if (call.Put is not null || calls.Count == 1) captions.AddRange(LockLabView.DescribeLoss(call.Packets));
+            if (call.PutRequest is not null || calls.Count == 1)
+                captions.AddRange(LockLabView.DescribeLoss(call.Packets));
             captions.Add(call.Caption);
         }
 

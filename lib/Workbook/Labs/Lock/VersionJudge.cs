@@ -43,7 +43,7 @@ internal static class VersionJudge
             .Where(other => other.ReturnedAt is not null && other.ReturnedAt.IsBefore(call.InvokedAt))
             .Where(other => other.ProvenVersion > 0)
             .MaxBy(other => other.ProvenVersion);
-        return call.Put is { } put ? JudgePut(call, put, others, latest) : JudgeGet(call, others, latest);
+        return call.PutRequest is { } put ? JudgePut(call, put, others, latest) : JudgeGet(call, others, latest);
     }
 
     /// <summary>Asks the linearizability checker about all calls; null unless it says no.</summary>
@@ -66,7 +66,7 @@ internal static class VersionJudge
         if (result is not (VersionResult.Done or VersionResult.NoKey))
             return new("Wrong result", "A get is refused", $"{fact}, but a get returns Done or NoKey.", get);
 
-        var writers = others.FindAll(other => other.Put?.Value == value);
+        var writers = others.FindAll(other => other.PutRequest?.Value == value);
         if (result == VersionResult.Done && writers.Count == 0)
         {
             if (latest is null && string.IsNullOrEmpty(value))
@@ -75,7 +75,7 @@ internal static class VersionJudge
                 $"{fact}, but nobody has put that value into {get.Key}.", latest, get);
         }
 
-        var writersOfVersion = writers.FindAll(writer => writer.Put!.Version + 1 == version);
+        var writersOfVersion = writers.FindAll(writer => writer.PutRequest!.Version + 1 == version);
         if (get.ProvenVersion < latest?.ProvenVersion && (result == VersionResult.NoKey || writersOfVersion.Count > 0))
         {
             return new(result == VersionResult.NoKey ? "Key is lost" : "Put is lost", "A put is lost",
@@ -89,7 +89,7 @@ internal static class VersionJudge
         var lastWriter = writers.FindLast(writer => !writer.IsRefused);
         if (lastWriter is null) return DescribeFalseRefusal(writers[^1], get);
 
-        var putVersion = lastWriter.Put!.Version;
+        var putVersion = lastWriter.PutRequest!.Version;
         var sentence = $"{fact}, but that value was put for version {putVersion}, "
             + $"so it must have version {putVersion + 1}.";
         if (lastWriter.Packets.Exists(packet => packet.Message is PutVersion put && put.Version != putVersion))
@@ -103,8 +103,8 @@ internal static class VersionJudge
         VersionCall call, PutVersion put, List<VersionCall> others, VersionCall? latest)
     {
         var possiblePutsByVersion = others
-            .Where(other => other.Put is not null && !other.IsRefused)
-            .ToLookup(other => other.Put!.Version);
+            .Where(other => other.PutRequest is not null && !other.IsRefused)
+            .ToLookup(other => other.PutRequest!.Version);
         var rivals = possiblePutsByVersion[put.Version];
 
         // During the call, the key's version is between these two.
@@ -155,7 +155,7 @@ internal static class VersionJudge
         WrongAnswer? JudgeRefusal(VersionResult result)
         {
             var witness = others.Find(other => HasRead(other, put));
-            var isValueUnique = rivals.All(rival => rival.Put!.Value != put.Value);
+            var isValueUnique = rivals.All(rival => rival.PutRequest!.Value != put.Value);
             if (witness is not null && isValueUnique) return DescribeFalseRefusal(call, witness);
 
             var hadRightVersion = put.Version == minVersion && minVersion == maxVersion;
@@ -181,7 +181,7 @@ internal static class VersionJudge
 
     /// <summary>Whether the call is a get that has seen the effect of this put.</summary>
     private static bool HasRead(VersionCall call, PutVersion put) =>
-        call is { Put: null, Answer.Result: VersionResult.Done }
+        call is { PutRequest: null, Answer.Result: VersionResult.Done }
         && call.Answer.Value == put.Value
         && call.Answer.Version == put.Version + 1;
 
@@ -196,7 +196,7 @@ internal static class VersionJudge
     {
         var isKnown = call.Answer is { Result: not VersionResult.Maybe };
         var putFunction = isKnown ? Put : MaybePut;
-        var function = call.Put is null ? Get : putFunction;
+        var function = call.PutRequest is null ? Get : putFunction;
 
         // A call with an unknown outcome never ends, so it needs a client of its own.
         var client = isKnown ? call.Client.Name : $"{call.Client.Name}/{call.InvokedAt.Order}";
@@ -204,8 +204,8 @@ internal static class VersionJudge
         return new(client, function, call.InvokedAt.Order, returnedAt)
         {
             Key = call.Key,
-            Argument = call.Put?.Value,
-            Expected = call.Put?.Version.ToString(CultureInfo.InvariantCulture),
+            Argument = call.PutRequest?.Value,
+            Expected = call.PutRequest?.Version.ToString(CultureInfo.InvariantCulture),
             Result = isKnown ? call.Outcome : null,
             Outcome = isKnown ? Outcome.Ok : Outcome.Unknown,
         };

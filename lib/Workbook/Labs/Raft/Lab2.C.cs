@@ -143,7 +143,7 @@ public static partial class Lab2
 
     private static async Task TestFigure8Unreliable(RaftHarness harness)
     {
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         await harness.AgreeOn(harness.NewCommand(), servers: 1, retry: true);
         foreach (var round in harness.Rounds(1000))
         {
@@ -156,14 +156,14 @@ public static partial class Lab2
 
         // While replies are delayed for seconds, even a correct Raft may not elect a leader in
         // time.
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         harness.Connect(harness.Servers);
         await harness.AgreeOn(harness.NewCommand(), servers: 5, retry: true);
     }
 
     private static async Task TestUnreliableAgree(RaftHarness harness)
     {
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         var backgroundAgreements = new List<Task>();
         foreach (var round in harness.Rounds(50))
         {
@@ -172,7 +172,7 @@ public static partial class Lab2
             await harness.AgreeOn($"{round}", servers: 1, retry: true);
         }
 
-        harness.UseNetwork(Harness.Reliable);
+        harness.UseNetwork(Harness.ReliableNetwork);
         await Task.WhenAll(backgroundAgreements);
         await harness.AgreeOn("100", servers: 5, retry: true);
     }
@@ -202,9 +202,9 @@ public static partial class Lab2
 
     // The tests in which servers come and go while clients work.
 
-    private static Task TestReliableChurn(RaftHarness harness) => RunChurn(harness, Harness.Reliable);
+    private static Task TestReliableChurn(RaftHarness harness) => RunChurn(harness, Harness.ReliableNetwork);
 
-    private static Task TestUnreliableChurn(RaftHarness harness) => RunChurn(harness, Harness.Unreliable);
+    private static Task TestUnreliableChurn(RaftHarness harness) => RunChurn(harness, Harness.UnreliableNetwork);
 
     private static async Task RunChurn(RaftHarness harness, NetworkOptions network)
     {

@@ -23,7 +23,8 @@ public static partial class Lab2
             harness => TestSnapshots(harness, isCutOff: true, isCrashed: false),
             snapshots: true),
         DefineTest("TestSnapshotInstallUnreliable", "the same over a network that loses one message in ten", servers: 3,
-            harness => TestSnapshots(harness, isCutOff: true, isCrashed: false, Harness.Unreliable), snapshots: true),
+            harness => TestSnapshots(harness, isCutOff: true, isCrashed: false, Harness.UnreliableNetwork),
+            snapshots: true),
         DefineTest(
             "TestSnapshotInstallCrash",
             "a server that had crashed gets a snapshot",
@@ -31,7 +32,8 @@ public static partial class Lab2
             harness => TestSnapshots(harness, isCutOff: false, isCrashed: true),
             snapshots: true),
         DefineTest("TestSnapshotInstallUnCrash", "the same over a network that loses one message in ten", servers: 3,
-            harness => TestSnapshots(harness, isCutOff: false, isCrashed: true, Harness.Unreliable), snapshots: true),
+            harness => TestSnapshots(harness, isCutOff: false, isCrashed: true, Harness.UnreliableNetwork),
+            snapshots: true),
         DefineTest(
             "TestSnapshotAllCrash",
             "all crash and come back from snapshot and log",

@@ -111,11 +111,11 @@ public static partial class Lab2
         harness.ServerWithoutSnapshots = follower;
 
         // Both followers store the next entry, and one stores three more. Their replies are slow.
-        var replies = network.AllowOnly("hold all replies back", message => message.From == leader);
+        var heldReplies = network.AllowOnly("hold all replies back", message => message.From == leader);
         harness.Start(leader, harness.NewCommand());
-        await harness.WaitUntil(() => replies.Exists(message => message.From == other), HeartbeatWait);
+        await harness.WaitUntil(() => heldReplies.Exists(message => message.From == other), HeartbeatWait);
         var isSent = false;
-        var laterReplies = network.AllowOnly($"let only {leader}'s requests to {follower} pass", message =>
+        var laterHeldReplies = network.AllowOnly($"let only {leader}'s requests to {follower} pass", message =>
         {
             if (message.To == follower && HasEntriesUpTo(message, snapshotIndex + 3)) isSent = true;
             return message.From == leader && message.To == follower;
@@ -123,18 +123,18 @@ public static partial class Lab2
         for (var count = 0; count < 3; count++) harness.Start(leader, harness.NewCommand());
         await harness.WaitUntil(() => isSent, HeartbeatWait);
         await harness.Sleep(5.Milliseconds());
-        replies.AddRange(laterReplies);
+        heldReplies.AddRange(laterHeldReplies);
 
         // The leader commits the one entry, takes a snapshot, and sends it to the follower.
         var requests = network.HoldAll();
         await network.Deliver(
-            $"{other}'s replies", replies.Where(message => IsAnswer(message) && message.From == other));
+            $"{other}'s replies", heldReplies.Where(message => IsAnswer(message) && message.From == other));
         harness.Start(leader, harness.NewCommand());
         await harness.WaitUntil(() => requests.Exists(IsSnapshotForFollower), HeartbeatWait);
 
         // Before the snapshot arrives, the follower's replies commit the three entries.
         await network.Deliver(
-            $"{follower}'s replies", replies.Where(message => IsAnswer(message) && message.From == follower));
+            $"{follower}'s replies", heldReplies.Where(message => IsAnswer(message) && message.From == follower));
         if (isApplied)
         {
             network.ConnectOnly(leader, follower);
@@ -197,7 +197,10 @@ public static partial class Lab2
         {
             if (!IsAmong(message, follower, staleServer)) return false;
             if (message.To == follower || message.Message is InstallSnapshot) return true;
-            return message.Message is AppendEntries request && request.PrevLogIndex >= lastIndex && !IsInstalled();
+
+            // The stale server refuses such a probe, which tells the sender that it is behind.
+            var isProbe = message.Message is AppendEntries request && request.PrevLogIndex >= lastIndex;
+            return isProbe && !IsInstalled();
         });
         await harness.WaitUntil(IsInstalled, Harness.ElectionTimeout);
         await RequireLostElection(
@@ -216,15 +219,15 @@ public static partial class Lab2
             var follower = harness.ServerAfter(leader, 1);
             var other = harness.ServerAfter(leader, 2);
             await PassNextSnapshot();
-            var replies = network.AllowOnly(
+            var heldReplies = network.AllowOnly(
                 $"hold {follower}'s reply to a snapshot back", message => message.Message is not InstallSnapshotReply);
-            await harness.WaitUntil(() => replies.Count > 0, HeartbeatWait);
+            await harness.WaitUntil(() => heldReplies.Count > 0, HeartbeatWait);
 
             // The leader takes its next snapshot, and logs an entry that nobody else gets.
             await PassNextSnapshot();
             network.HoldAll();
             harness.Start(leader, harness.NewCommand());
-            await network.Deliver("the reply", replies);
+            await network.Deliver("the reply", heldReplies);
 
             // In the first round, the follower must catch up with this leader. In the second, a new
             // leader overwrites that entry.
@@ -264,7 +267,9 @@ public static partial class Lab2
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
         var hasWon = await network.TryElect(staleServer, [voter], 3 * Harness.ElectionTimeout);
-        if (!hasWon || !harness.TakesAllSteps) return;
+
+        // A shrunk run may lack the steps that made the candidate fall behind, so it may win.
+        if (!hasWon || harness.IsShrunkRun) return;
         harness.Fail("Outdated leader",
             $"{staleServer} lacks committed entries, but {voter} has elected it. {reason}.", isCertain: true);
     }

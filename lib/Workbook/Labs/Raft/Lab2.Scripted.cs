@@ -142,7 +142,7 @@ public static partial class Lab2
             await harness.WaitUntil(() => voterByTerm.Count == 2, 3 * Harness.ElectionTimeout);
             await harness.Sleep(5.Milliseconds());
 
-            if (harness.TakesAllSteps && voterByTerm.Count > 1)
+            if (!harness.IsShrunkRun && voterByTerm.Count > 1)
             {
                 var (term, isLeader) = harness.GetState(candidate!.Value);
                 if (isLeader && term > voterByTerm.Keys.Min())

@@ -44,7 +44,7 @@ public sealed class RaftHarness : GroupHarness
     {
         _createPeer = make;
         _script = script;
-        Snapshots = snapshots;
+        TakesSnapshots = snapshots;
 
         // A picture blames the last event that can show it. Only an event at the very time of
         // the failure may match: if the test's own check fails later, no message is to blame.
@@ -52,14 +52,14 @@ public sealed class RaftHarness : GroupHarness
     }
 
     /// <summary>Whether the services take a snapshot after every tenth command (lab 2D).</summary>
-    public bool Snapshots { get; }
+    public bool TakesSnapshots { get; }
 
     /// <summary>
     /// For each message of a foreign peer, the same message in that peer's own form. It is kept in
     /// this table because Raft's messages could not be sent over real sockets if they had a field
     /// of type object.
     /// </summary>
-    internal ConditionalWeakTable<Message, object> Payloads => field ??= [];
+    internal ConditionalWeakTable<Message, object> ForeignPayloads => field ??= [];
 
     private RaftMonitor? RaftMonitor => (RaftMonitor?)Monitor;
 
@@ -296,7 +296,7 @@ public sealed class RaftHarness : GroupHarness
         {
             if (index > _agreedLog.Count) _agreedLog.Add((command, server));
             _lastAppliedByServer[server] = index;
-            if (!Snapshots || server == ServerWithoutSnapshots || !IsSnapshotIndex(index)) return;
+            if (!TakesSnapshots || server == ServerWithoutSnapshots || !IsSnapshotIndex(index)) return;
 
             RaftMonitor?.BeforeSnapshot(server, index);
             PeerOf(server)!.Snapshot(index, SnapshotAt(index));

@@ -73,6 +73,6 @@ internal static class FailedRuns
     private static LabRun RecordWholeRun(LabRun run)
     {
         var (test, options) = run.Origin!.Value;
-        return test.Run(options with { Trace = TraceLimit.Unlimited, ExplainsFailure = true });
+        return test.Run(options with { TraceLimit = TraceLimit.Unlimited, ExplainsFailure = true });
     }
 }

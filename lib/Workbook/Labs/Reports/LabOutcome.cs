@@ -53,8 +53,8 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// <summary>A rule that a server broke with seed 0, although that run passed.</summary>
     internal Breach? Warning { get; private init; }
 
-    /// <inheritdoc cref="RuleMonitor.Obstacle"/>
-    internal string? Obstacle { get => field ?? Counterexample?.Obstacle; private init; }
+    /// <inheritdoc cref="RuleMonitor.MonitoringObstacle"/>
+    internal string? MonitoringObstacle { get => field ?? Counterexample?.MonitoringObstacle; private init; }
 
     /// <summary>Plays the test from seeds 0, 1, 2…</summary>
     /// <param name="seeds">The number of seeds.</param>
@@ -105,7 +105,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
             SometimesReached = reachedSituations.CountBy(situation => situation).ToDictionary(),
             PrintedLineCount = printedLines,
             Warning = firstRun?.Warning,
-            Obstacle = firstRun?.Obstacle,
+            MonitoringObstacle = firstRun?.MonitoringObstacle,
         };
     }
 
@@ -123,7 +123,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
         // differently.
         var trace = isDrawn ? TraceLimit.WithoutStates : TraceLimit.Off;
         var secondRun = LabRunner.Play(
-            test, new HarnessOptions(failedRun.Seed) { Trace = trace, Figure3 = figure3, ExplainsFailure = true });
+            test, new HarnessOptions(failedRun.Seed) { TraceLimit = trace, Figure3 = figure3, ExplainsFailure = true });
         if (secondRun.Message != failedRun.Message && failedRun.Failure.Kind != LabFailures.Standstill)
             return secondRun.MarkUnrepeatable(failedRun.Message!);
         if (!isDrawn || secondRun.Failure?.Kind == LabFailures.Standstill) return secondRun;

@@ -123,7 +123,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
 
     private string? DescribeObstacle()
     {
-        var obstacle = Outcomes.FirstOrDefault(outcome => outcome.Obstacle is not null)?.Obstacle;
+        var obstacle = Outcomes.FirstOrDefault(outcome => outcome.MonitoringObstacle is not null)?.MonitoringObstacle;
         return obstacle is null ? null : $"Some hints and warnings may be missing, because {obstacle}.";
     }
 

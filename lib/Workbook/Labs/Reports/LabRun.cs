@@ -41,8 +41,8 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <summary>A rule that a server broke although the test passed.</summary>
     internal Breach? Warning { get; init; }
 
-    /// <inheritdoc cref="RuleMonitor.Obstacle"/>
-    internal string? Obstacle { get; init; }
+    /// <inheritdoc cref="RuleMonitor.MonitoringObstacle"/>
+    internal string? MonitoringObstacle { get; init; }
 
     /// <summary>The test and the settings that made this run, before any shrinking.</summary>
     internal (LabTest Test, HarnessOptions Options)? Origin { get; init; }
@@ -75,7 +75,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
         if (Scenario.CreateReplay is not null || Origin is null || Failure is { CanBeRepeated: false }) return this;
 
         var (test, options) = Origin.Value;
-        return test.Run(options with { Trace = TraceLimit.Unlimited });
+        return test.Run(options with { TraceLimit = TraceLimit.Unlimited });
     }
 
     /// <summary>

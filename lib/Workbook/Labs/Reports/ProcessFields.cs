@@ -62,7 +62,11 @@ internal static class ProcessFields
                 var sessions = store.Sessions.Select(pair => $"{pair.Key}#{pair.Value.Sequence}");
                 return [("data", ReplayView.List(data)), ("sessions", ReplayView.List(sessions))];
             case ShardServer server:
-                return [("configuration", server.Current.Num), ("shards", ReplayView.List(DescribeShards(server)))];
+                return
+                [
+                    ("configuration", server.CurrentConfiguration.Num),
+                    ("shards", ReplayView.List(DescribeShards(server))),
+                ];
             case ShardController controller:
                 var owners = controller.Configurations.Select(configuration => string.Join(" ", configuration.Shards));
                 return [("configurations", ReplayView.List(owners))];

@@ -58,7 +58,7 @@ public static partial class Lab4
 
         // The next leader has computed the configuration on its own.
         var before = await admin.Query();
-        var leader = harness.FindLatestLeader(harness.Controller);
+        var leader = harness.FindLatestLeader(harness.ControllerServers);
         harness.Crash(leader);
         var after = await admin.Query(before.Num);
         if (FormatConfiguration(before) != FormatConfiguration(after))
@@ -74,7 +74,7 @@ public static partial class Lab4
     private static async Task CheckOldConfigurations(
         ShardHarness harness, LabAdministrator admin, IReadOnlyList<Configuration> history)
     {
-        foreach (var server in harness.Controller)
+        foreach (var server in harness.ControllerServers)
         {
             harness.Crash(server);
             foreach (var old in history)
@@ -129,7 +129,7 @@ public static partial class Lab4
     {
         var waiter = harness.NewAdministrator();
         var before = await admin.Query();
-        foreach (var server in harness.Controller) harness.Run.CutOneWay(server, waiter.Name);
+        foreach (var server in harness.ControllerServers) harness.Run.CutOneWay(server, waiter.Name);
         var join = waiter.Join(CreateGroup(7));
         await harness.Sleep(Harness.ElectionTimeout);
         await admin.Leave(7);

@@ -171,7 +171,7 @@ public static partial class Lab4
     {
         var admin = harness.NewAdministrator();
         var groups = harness.Groups;
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         await admin.Join(groups[0]);
         var keys = await ShardKeys.Populate(harness, count: 10);
         await admin.Join(groups[1]);
@@ -232,7 +232,7 @@ public static partial class Lab4
     {
         var admin = harness.NewAdministrator();
         var groups = harness.Groups;
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         await admin.Join(groups[0]);
         var keys = await ShardKeys.Populate(harness, count: 10);
         await admin.Join(groups[1]);
@@ -253,7 +253,7 @@ public static partial class Lab4
     {
         var admin = harness.NewAdministrator();
         var groups = harness.Groups;
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         await admin.Join([.. groups]);
         await harness.Sleep(1.Seconds());
         var keys = await ShardKeys.Populate(harness, count: 10);
@@ -354,7 +354,7 @@ public static partial class Lab4
 
     private static Task RunUnreliable(ShardHarness harness, bool sharesKeys)
     {
-        harness.UseNetwork(Harness.Unreliable);
+        harness.UseNetwork(Harness.UnreliableNetwork);
         return RunUnderLoad(harness, async (admin, groups) =>
         {
             await harness.Sleep(150.Milliseconds());
@@ -390,7 +390,7 @@ public static partial class Lab4
 
         await changes(admin, harness.Groups);
         isOver = true;
-        harness.UseNetwork(Harness.Reliable);
+        harness.UseNetwork(Harness.ReliableNetwork);
         await Task.WhenAll(clientTasks);
         foreach (var client in clients) await client.CheckAppends();
     }

@@ -15,7 +15,7 @@ public static partial class Lab4
             var waiters = Enumerable.Range(0, 4).Select(_ => harness.NewAdministrator()).ToList();
             await OldWaiters.Play(
                 harness,
-                harness.Controller,
+                harness.ControllerServers,
                 [.. waiters.Select(waiter => waiter.Name)],
                 sendRequests: () => Task.WhenAll(waiters.Select(JoinNext)),
                 write: () => JoinNext(writer));
@@ -77,13 +77,15 @@ public static partial class Lab4
         // The shards reach a leader that can't commit them, so its successor needs them again.
         var newOwners = groups[1].Servers;
         var leader = harness.FindLatestLeader(newOwners);
-        var network = new ScriptedNetwork(harness, newOwners);
-        network.HoldAll();
+        var raftNetwork = new ScriptedNetwork(harness, newOwners);
+        raftNetwork.HoldAll();
+
+        // This mends the links between the groups. The new owners' Raft messages stay held.
         harness.Run.Heal();
         await harness.Sleep(Harness.ElectionTimeout);
-        network.ConnectOnly([.. newOwners.Except([leader])]);
+        raftNetwork.ConnectOnly([.. newOwners.Except([leader])]);
         await harness.Sleep(Harness.ElectionTimeout);
-        network.Heal();
+        raftNetwork.Heal();
         await checking;
     }
 

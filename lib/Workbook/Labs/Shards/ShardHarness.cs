@@ -40,7 +40,7 @@ public sealed class ShardHarness : ClerkHarness
         _shards = shards;
         _maxRaftState = maxRaftState;
         _script = script;
-        Controller = NameServers(3);
+        ControllerServers = NameServers(3);
         Groups = [.. Enumerable.Range(FirstGroup, groups).Select(number => new Group(number, NameMembers(number)))];
         foreach (var group in Groups)
         {
@@ -49,7 +49,7 @@ public sealed class ShardHarness : ClerkHarness
     }
 
     /// <summary>The controller's servers.</summary>
-    public IReadOnlyList<NodeId> Controller { get; }
+    public IReadOnlyList<NodeId> ControllerServers { get; }
 
     /// <summary>The groups, whether they have joined or not.</summary>
     public IReadOnlyList<Group> Groups { get; }
@@ -70,7 +70,7 @@ public sealed class ShardHarness : ClerkHarness
     {
         _administratorCount++;
         NodeId name = $"a{_administratorCount}";
-        Run.Add(name, () => new Administrator(Controller));
+        Run.Add(name, () => new Administrator(ControllerServers));
         return new LabAdministrator(this, name);
     }
 
@@ -93,22 +93,22 @@ public sealed class ShardHarness : ClerkHarness
 
     private protected override RuleMonitor NewMonitor() => new ShardMonitor(this);
 
-    private protected override Clerk MakeClerk() => _shards.Clerk(Controller);
+    private protected override Clerk MakeClerk() => _shards.Clerk(ControllerServers);
 
     private protected override Replica CreateReplica(NodeId server)
     {
         var group = _groupByServer.GetValueOrDefault(server);
-        var peers = group?.Servers ?? Controller;
+        var peers = group?.Servers ?? ControllerServers;
         var raft = GuardMessagesOf(RequireInstance(_shards.Raft(peers), "Raft peer"));
         var service = group is null
             ? RequireInstance(_shards.Controller(), "controller")
-            : RequireInstance(_shards.Server(group.Id, Controller, _maxRaftState), "server");
+            : RequireInstance(_shards.Server(group.Id, ControllerServers, _maxRaftState), "server");
         return new Replica(raft, GuardMessagesOf(service));
     }
 
     private protected override string DescribeLeaders()
     {
-        if (!HasLeader(Controller)) return "the controller has no leader";
+        if (!HasLeader(ControllerServers)) return "the controller has no leader";
         foreach (var group in Groups)
         {
             if (!HasLeader(group.Servers)) return $"group {group.Id} has no leader";

@@ -144,7 +144,7 @@ public sealed class Database(
 
     private async Task ReplicateLogTo(NodeId replica)
     {
-        var timeout = options.RepeatAfter + (2 * options.Lag);
+        var timeout = options.RepeatAfter + (2 * options.ReplicationLag);
         while (true)
         {
             Assert(_replicatedCount <= _log.Count);

@@ -14,7 +14,7 @@ public sealed record MemcacheOptions
     public TimeSpan LogReadAfter { get; init; } = 20.Milliseconds();
 
     /// <summary>The replication lag of the other region's database; 1 s by default.</summary>
-    public TimeSpan Lag { get; init; } = 1.Seconds();
+    public TimeSpan ReplicationLag { get; init; } = 1.Seconds();
 
     /// <summary>
     /// The length of a lease, during which only one web server may fill a key (§3.2.1); 10 s by

@@ -56,7 +56,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     internal IWebServerObserver Observer { get; }
 
     /// <summary>The number of reads that gave up on the cache.</summary>
-    internal int Bypasses { get; private set; }
+    internal int CacheBypassCount { get; private set; }
 
     /// <summary>A value that nobody has written before: <c>c1.14</c></summary>
     public string NewValue()
@@ -170,7 +170,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         }
 
         // Without a token, the database's answer is not cached (§3.1).
-        Bypasses++;
+        CacheBypassCount++;
         return (await CallDatabase<Answer>(_backends.Master, new Query(key))).Row;
     }
 

@@ -17,7 +17,7 @@ public sealed partial class MultiPaxosServer
     private long _highestChosenSlot;
 
     /// <summary>The proposals that it knows to be chosen, by slot. There may be gaps.</summary>
-    public IReadOnlyDictionary<long, SlotProposal> Chosen => _chosenBySlot;
+    public IReadOnlyDictionary<long, SlotProposal> ChosenBySlot => _chosenBySlot;
 
     /// <summary>It knows and has applied every slot up to this one; 0 at first.</summary>
     public long LastAppliedSlot { get; private set; }

@@ -14,7 +14,7 @@ public sealed partial class MultiPaxosServer
     private long _lastSlot;
 
     /// <summary>The number with which it leads or tries to lead; 0 while it follows.</summary>
-    public long Number { get; private set; }
+    public long ProposalNumber { get; private set; }
 
     /// <summary>
     /// Whether a majority has promised its number, and it has seen no higher one.
@@ -32,14 +32,14 @@ public sealed partial class MultiPaxosServer
     {
         // The server saves the number as its own promise before it sends anything. So it picks a
         // higher one next time, even after a crash.
-        RaisePromise(_numbers.NextAbove(Promised));
-        Number = Promised;
-        foreach (var server in _servers) Send(server, new PrepareSlots(Number, LastAppliedSlot + 1));
+        RaisePromise(_numbers.NextAbove(PromisedNumber));
+        ProposalNumber = PromisedNumber;
+        foreach (var server in _servers) Send(server, new PrepareSlots(ProposalNumber, LastAppliedSlot + 1));
     }
 
     private void OnPromise(PromiseSlots promise, NodeId from)
     {
-        if (promise.Number != Number || IsLeader) return;
+        if (promise.Number != ProposalNumber || IsLeader) return;
         _promiseByServer[from] = promise;
         if (_promiseByServer.Count >= Majority) BecomeLeader();
     }
@@ -48,7 +48,7 @@ public sealed partial class MultiPaxosServer
     private void BecomeLeader()
     {
         _leader = Self;
-        RecordEvent(new BecameLeader(Number));
+        RecordEvent(new BecameLeader(ProposalNumber));
 
         var reports = _promiseByServer.Values.SelectMany(promise => promise.Accepted);
         var reportsBySlot = reports.ToLookup(proposal => proposal.Slot);
@@ -87,15 +87,15 @@ public sealed partial class MultiPaxosServer
     /// <summary>Phase 2a. The leader does not wait for earlier slots.</summary>
     private void Propose(long slot, KeyValueRequest? command)
     {
-        Assert(IsLeader && Number == Promised && !_openSlots.ContainsKey(slot));
-        var proposal = new SlotProposal(slot, Number, command);
+        Assert(IsLeader && ProposalNumber == PromisedNumber && !_openSlots.ContainsKey(slot));
+        var proposal = new SlotProposal(slot, ProposalNumber, command);
         _openSlots[slot] = new(proposal, Now);
         foreach (var server in _servers) Send(server, new AcceptSlot(proposal));
     }
 
     private void OnAccepted(SlotProposal proposal, NodeId from)
     {
-        if (proposal.Number != Number || !_openSlots.TryGetValue(proposal.Slot, out var openSlot)) return;
+        if (proposal.Number != ProposalNumber || !_openSlots.TryGetValue(proposal.Slot, out var openSlot)) return;
         openSlot.Acceptors.Add(from);
         if (openSlot.Acceptors.Count < Majority) return;
 
@@ -109,7 +109,7 @@ public sealed partial class MultiPaxosServer
     /// </summary>
     private void SendHeartbeats()
     {
-        foreach (var server in OtherServers) Send(server, new Heartbeat(Number, _highestChosenSlot));
+        foreach (var server in OtherServers) Send(server, new Heartbeat(ProposalNumber, _highestChosenSlot));
 
         var overdueSlots = _openSlots.Values.Where(slot => Now - slot.ProposedAt >= _options.HeartbeatInterval);
         foreach (var openSlot in overdueSlots)
@@ -125,7 +125,7 @@ public sealed partial class MultiPaxosServer
     private void StepDown()
     {
         if (IsLeader) RecordEvent(new SteppedDown());
-        Number = 0;
+        ProposalNumber = 0;
         _leader = null;
         _promiseByServer.Clear();
         _openSlots.Clear();
@@ -134,7 +134,7 @@ public sealed partial class MultiPaxosServer
 
     private void Follow(NodeId leader)
     {
-        Assert(Number == 0);
+        Assert(ProposalNumber == 0);
         _leader = leader;
         AwaitLeader();
     }

@@ -30,10 +30,10 @@ public sealed partial class MultiPaxosServer : Process
     }
 
     /// <summary>It accepts no lower number. One promise covers all slots.</summary>
-    public long Promised { get; private set; }
+    public long PromisedNumber { get; private set; }
 
     /// <summary>The proposal that it accepted last in each slot. There may be gaps.</summary>
-    public IReadOnlyDictionary<long, SlotProposal> Accepted => _acceptedBySlot;
+    public IReadOnlyDictionary<long, SlotProposal> AcceptedBySlot => _acceptedBySlot;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -76,7 +76,7 @@ public sealed partial class MultiPaxosServer : Process
         if (!TryPromise(proposal.Number, from)) return;
         var previous = _acceptedBySlot.GetValueOrDefault(proposal.Slot);
         Assert(previous is null || previous.Number < proposal.Number || previous == proposal);
-        if (previous != proposal) Persist(new(Promised, proposal));
+        if (previous != proposal) Persist(new(PromisedNumber, proposal));
         Send(from, new AcceptedSlot(proposal));
     }
 
@@ -86,9 +86,9 @@ public sealed partial class MultiPaxosServer : Process
     /// </summary>
     private bool TryPromise(long number, NodeId from)
     {
-        if (number < Promised)
+        if (number < PromisedNumber)
         {
-            Send(from, new Refused(number, Promised));
+            Send(from, new Refused(number, PromisedNumber));
             return false;
         }
 
@@ -102,21 +102,21 @@ public sealed partial class MultiPaxosServer : Process
     /// </summary>
     private void RaisePromise(long number)
     {
-        if (number <= Promised) return;
+        if (number <= PromisedNumber) return;
         Persist(new(number, Accepted: null));
         StepDown();
     }
 
     private void Persist(SlotState state)
     {
-        Assert(state.Promised >= Promised);
+        Assert(state.Promised >= PromisedNumber);
         _journal.Append([state]);
         ApplyState(state);
     }
 
     private void ApplyState(SlotState state)
     {
-        Promised = state.Promised;
+        PromisedNumber = state.Promised;
         if (state.Accepted is { } proposal) _acceptedBySlot[proposal.Slot] = proposal;
     }
 }

@@ -49,7 +49,7 @@ public sealed class PaxosProposer : Process
     /// <summary>
     /// The number of its current attempt; 0 before the first attempt since its boot.
     /// </summary>
-    public long Number { get; private set; }
+    public long ProposalNumber { get; private set; }
 
     /// <summary>The proposal of its current attempt; null while it waits for promises.</summary>
     public Proposal? Proposal { get; private set; }
@@ -60,7 +60,7 @@ public sealed class PaxosProposer : Process
     public bool IsBackingOff { get; private set; }
 
     /// <summary>The chosen value; null until this proposer knows it.</summary>
-    public string? Learned { get; private set; }
+    public string? LearnedValue { get; private set; }
 
     private int Majority => (_acceptors.Count / 2) + 1;
 
@@ -70,16 +70,16 @@ public sealed class PaxosProposer : Process
     public Task<string> Propose(string value)
     {
         OwnValue = value;
-        if (Learned is null) SendPrepare();
+        if (LearnedValue is null) SendPrepare();
         return _outcome.Task;
     }
 
     /// <summary><c>p1: knows that Alice is chosen</c></summary>
     public override string ToString()
     {
-        if (Learned is not null) return $"{Self}: knows that {Learned} is chosen";
+        if (LearnedValue is not null) return $"{Self}: knows that {LearnedValue} is chosen";
         if (Proposal is not null) return $"{Self}: proposes {Proposal}";
-        if (Number > 0) return $"{Self}: prepares {Number}";
+        if (ProposalNumber > 0) return $"{Self}: prepares {ProposalNumber}";
         return $"{Self}: idle";
     }
 
@@ -93,7 +93,7 @@ public sealed class PaxosProposer : Process
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (Number == 0 || Learned is not null) return;
+        if (ProposalNumber == 0 || LearnedValue is not null) return;
         if (message is Promise promise) OnPromise(promise, from);
         if (message is Accepted accepted) OnAccepted(accepted.Proposal, from);
         if (message is Refused refused) OnRefused(refused);
@@ -105,13 +105,13 @@ public sealed class PaxosProposer : Process
     private void SendPrepare()
     {
         _highestSeen = _numbers.NextAbove(_highestSeen);
-        Number = _highestSeen;
-        if (_rules.NeverReuseNumber) _journal.Append([new UsedNumber(Number)]);
+        ProposalNumber = _highestSeen;
+        if (_rules.NeverReuseNumber) _journal.Append([new UsedNumber(ProposalNumber)]);
 
         Proposal = null;
         IsBackingOff = false;
         _promises.Clear();
-        foreach (var acceptor in _acceptors) Send(acceptor, new Prepare(Number));
+        foreach (var acceptor in _acceptors) Send(acceptor, new Prepare(ProposalNumber));
         SetTimer(_options.Timeout, BackOff);
     }
 
@@ -119,11 +119,11 @@ public sealed class PaxosProposer : Process
     private void OnPromise(Promise promise, NodeId acceptor)
     {
         if (Proposal is not null) return;
-        if (_rules.MatchReplies && promise.Number != Number) return;
+        if (_rules.MatchReplies && promise.Number != ProposalNumber) return;
         if (_rules.CountAcceptorsOnce && _promises.Exists(entry => entry.Acceptor == acceptor)) return;
         _promises.Add((acceptor, promise.Accepted));
         if (_promises.Count < Majority) return;
-        Proposal = new Proposal(Number, PickSafeValue());
+        Proposal = new Proposal(ProposalNumber, PickSafeValue());
         foreach (var receiver in _acceptors) Send(receiver, new Accept(Proposal));
     }
 
@@ -146,11 +146,11 @@ public sealed class PaxosProposer : Process
         _learner.RecordAcceptance(acceptor, proposal);
         if (!_learner.IsChosen(proposal)) return;
 
-        Learned = proposal.Value;
+        LearnedValue = proposal.Value;
         IsBackingOff = false;
         _timer!.Cancel();
-        RecordEvent(new ValueLearned(Learned));
-        _outcome.SetResult(Learned);
+        RecordEvent(new ValueLearned(LearnedValue));
+        _outcome.SetResult(LearnedValue);
     }
 
     /// <summary>
@@ -160,7 +160,7 @@ public sealed class PaxosProposer : Process
     private void OnRefused(Refused refused)
     {
         _highestSeen = Math.Max(_highestSeen, refused.Promised);
-        if (refused.Promised > Number && !IsBackingOff) BackOff();
+        if (refused.Promised > ProposalNumber && !IsBackingOff) BackOff();
     }
 
     /// <summary>

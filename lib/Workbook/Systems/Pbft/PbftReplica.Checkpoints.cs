@@ -29,7 +29,7 @@ public partial class PbftReplica
     private void OnCheckpoint(Checkpoint checkpoint)
     {
         var number = checkpoint.Number;
-        if (!_proofs.IsInWindow(number, Stable)) return;
+        if (!_proofs.IsInWindow(number, StableCheckpoint)) return;
 
         _checkpointVotes.TryAdd(number, []);
         var votes = _checkpointVotes[number];
@@ -48,9 +48,9 @@ public partial class PbftReplica
     {
         var (stable, state) = transfer;
         var isStateNeeded = state?.Number == stable.Number
-            && stable.Number >= Stable.Number
+            && stable.Number >= StableCheckpoint.Number
             && stable.Number > LastExecuted;
-        if (!isStateNeeded && stable.Number <= Stable.Number) return;
+        if (!isStateNeeded && stable.Number <= StableCheckpoint.Number) return;
 
         if (isStateNeeded)
         {
@@ -65,8 +65,8 @@ public partial class PbftReplica
     /// <summary>Raises the water marks, and drops all that the checkpoint covers.</summary>
     private void AdoptStableCheckpoint(StableCheckpoint stable)
     {
-        Assert(stable.Number >= Stable.Number);
-        Stable = stable;
+        Assert(stable.Number >= StableCheckpoint.Number);
+        StableCheckpoint = stable;
         DropUpTo(stable.Number, _log);
         DropUpTo(stable.Number, _checkpointVotes);
         DropUpTo(stable.Number - 1, _snapshots);

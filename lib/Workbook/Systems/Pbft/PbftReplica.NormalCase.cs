@@ -35,9 +35,9 @@ public partial class PbftReplica
         var proposals = _log.Values.Select(ProposalIn).OfType<PrePrepare>().ToList();
         var proposedRequests = proposals.Select(proposal => proposal.Request);
         var request = _pendingRequests.Find(candidate => !proposedRequests.Contains(candidate));
-        var lastNumber = proposals.LastOrDefault()?.Number ?? Stable.Number;
+        var lastNumber = proposals.LastOrDefault()?.Number ?? StableCheckpoint.Number;
         var number = lastNumber + 1;
-        if (request is null || !_proofs.IsInWindow(number, Stable)) return false;
+        if (request is null || !_proofs.IsInWindow(number, StableCheckpoint)) return false;
 
         var newProposal = key.Sign(new PrePrepare(View, number, request));
         Persist(newProposal);
@@ -48,7 +48,7 @@ public partial class PbftReplica
 
     private void OnPrePrepare(PrePrepare proposal)
     {
-        if (IsChangingView || proposal.View != View || !_proofs.IsInWindow(proposal.Number, Stable)) return;
+        if (IsChangingView || proposal.View != View || !_proofs.IsInWindow(proposal.Number, StableCheckpoint)) return;
         var slot = SlotOf(proposal.Number);
         if (ProposalIn(slot) == proposal) return;
 
@@ -60,7 +60,7 @@ public partial class PbftReplica
 
     private void OnVote(Vote vote)
     {
-        if (vote.View < View || !_proofs.IsInWindow(vote.Number, Stable)) return;
+        if (vote.View < View || !_proofs.IsInWindow(vote.Number, StableCheckpoint)) return;
         var slot = SlotOf(vote.Number);
         slot.Add(vote);
         AdvanceSlot(slot);
@@ -72,13 +72,13 @@ public partial class PbftReplica
         if (ProposalIn(slot) is not { } proposal) return;
         if (!rules.WaitForVotes)
         {
-            slot.Decided ??= proposal.Request;
+            slot.DecidedRequest ??= proposal.Request;
             return;
         }
 
         // Prepared: a quorum has accepted this proposal, so no rival can be prepared in this view.
         if (!IsPrimary) CastVote(slot.Prepares, new Prepare(View, proposal.Number, proposal.Request));
-        if (slot.Prepared?.PrePrepare != proposal)
+        if (slot.PreparedCertificate?.PrePrepare != proposal)
         {
             // The pre-prepare counts as one more vote, that of the primary.
             var prepares = slot.Prepares.Values.Where(proposal.Matches).ToList();
@@ -89,7 +89,7 @@ public partial class PbftReplica
 
         if (!rules.CommitPhase)
         {
-            slot.Decided ??= proposal.Request;
+            slot.DecidedRequest ??= proposal.Request;
             return;
         }
 
@@ -119,13 +119,13 @@ public partial class PbftReplica
 
     private static void Decide(Slot slot, CommitCertificate certificate)
     {
-        slot.Committed ??= certificate;
-        slot.Decided ??= certificate.Commits[0].Request;
+        slot.CommitCertificate ??= certificate;
+        slot.DecidedRequest ??= certificate.Commits[0].Request;
     }
 
     private void ExecuteInOrder()
     {
-        while (_log.GetValueOrDefault(LastExecuted + 1)?.Decided is { } request)
+        while (_log.GetValueOrDefault(LastExecuted + 1)?.DecidedRequest is { } request)
         {
             LastExecuted++;
 

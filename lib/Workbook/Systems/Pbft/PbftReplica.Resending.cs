@@ -7,7 +7,7 @@ public partial class PbftReplica
 {
     private void MulticastStatus()
     {
-        Multicast(new Status(View, IsChangingView, Stable.Number, LastExecuted));
+        Multicast(new Status(View, IsChangingView, StableCheckpoint.Number, LastExecuted));
         After(options.StatusEvery, MulticastStatus);
     }
 
@@ -16,8 +16,11 @@ public partial class PbftReplica
         var isPeerBehindInView = status.View < View || (status.View == View && status.IsChangingView);
         if (isPeerBehindInView) Resend(_viewMessage);
 
-        var state = status.Executed < Stable.Number ? _snapshots.GetValueOrDefault(Stable.Number) : null;
-        if (status.Stable < Stable.Number || state is not null) Resend(new StateTransfer(Stable, state));
+        var state = status.Executed < StableCheckpoint.Number
+            ? _snapshots.GetValueOrDefault(StableCheckpoint.Number)
+            : null;
+        if (status.Stable < StableCheckpoint.Number || state is not null)
+            Resend(new StateTransfer(StableCheckpoint, state));
 
         foreach (var (number, votes) in _checkpointVotes)
         {
@@ -27,8 +30,8 @@ public partial class PbftReplica
         foreach (var (number, slot) in _log)
         {
             if (number <= status.Executed) continue;
-            Resend(slot.Committed);
-            if (slot.Committed is not null || status.View != View) continue;
+            Resend(slot.CommitCertificate);
+            if (slot.CommitCertificate is not null || status.View != View) continue;
             if (ProposalIn(slot) is not { } proposal) continue;
             Resend(IsPrimary ? proposal : slot.Prepares.GetValueOrDefault(Self));
             Resend(slot.Commits.GetValueOrDefault(Self));
@@ -47,6 +50,6 @@ public partial class PbftReplica
     private void OnCommitCertificate(CommitCertificate certificate)
     {
         var number = certificate.Commits[0].Number;
-        if (_proofs.IsInWindow(number, Stable)) Decide(SlotOf(number), certificate);
+        if (_proofs.IsInWindow(number, StableCheckpoint)) Decide(SlotOf(number), certificate);
     }
 }

@@ -80,8 +80,8 @@ public partial class PbftReplica
         StopTimer();
         if (hasTimedOut) _timeoutsInARow++;
 
-        var certificates = _log.Values.Select(slot => slot.Prepared).OfType<PreparedCertificate>();
-        var change = key.Sign(new ViewChange(view, Stable, rules.CarryCertificates ? [.. certificates] : []));
+        var certificates = _log.Values.Select(slot => slot.PreparedCertificate).OfType<PreparedCertificate>();
+        var change = key.Sign(new ViewChange(view, StableCheckpoint, rules.CarryCertificates ? [.. certificates] : []));
         Persist(change);
         ReportEvent(new LeftView(view, hasTimedOut));
         Multicast(change);
@@ -129,8 +129,8 @@ public partial class PbftReplica
         Apply(newView);
 
         var stable = Proofs.FindNewestCheckpoint(newView.ViewChanges);
-        if (stable.Number > Stable.Number) AdoptStableCheckpoint(stable);
-        foreach (var proposal in newView.PrePrepares.Where(proposal => proposal.Number > Stable.Number))
+        if (stable.Number > StableCheckpoint.Number) AdoptStableCheckpoint(stable);
+        foreach (var proposal in newView.PrePrepares.Where(proposal => proposal.Number > StableCheckpoint.Number))
             Apply(proposal);
         PersistAll();
 

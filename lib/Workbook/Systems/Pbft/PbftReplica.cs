@@ -36,7 +36,7 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     public long LastExecuted { get; private set; }
 
     /// <summary>Its newest stable checkpoint, whose number is the low water mark.</summary>
-    public StableCheckpoint Stable { get; private set; } = StableCheckpoint.Initial;
+    public StableCheckpoint StableCheckpoint { get; private set; } = StableCheckpoint.Initial;
 
     /// <summary>Its copy of the store.</summary>
     public IReadOnlyDictionary<string, string> Store => _store;
@@ -55,7 +55,7 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     protected override void Start()
     {
         foreach (var record in new Journal<PbftMessage>(Disk, LogFile).Read()) Apply(record);
-        if (_snapshots.TryGetValue(Stable.Number, out var state)) InstallSnapshot(state);
+        if (_snapshots.TryGetValue(StableCheckpoint.Number, out var state)) InstallSnapshot(state);
         foreach (var slot in _log.Values) AdvanceSlot(slot);
         MakeProgress();
         After(options.StatusEvery, MulticastStatus);
@@ -129,11 +129,11 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     {
         PbftMessage?[] records =
         [
-            Stable,
+            StableCheckpoint,
             .. _snapshots.Values,
             _viewMessage,
             .. _log.Values.Select(slot => slot.PrePrepare),
-            .. _log.Values.Select(slot => slot.Prepared),
+            .. _log.Values.Select(slot => slot.PreparedCertificate),
         ];
         Disk.Delete(NextLogFile);
         new Journal<PbftMessage>(Disk, NextLogFile).Append(records.OfType<PbftMessage>());
@@ -149,13 +149,13 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
                 SlotOf(proposal.Number).PrePrepare = proposal;
                 break;
             case PreparedCertificate certificate:
-                SlotOf(certificate.PrePrepare.Number).Prepared = certificate;
+                SlotOf(certificate.PrePrepare.Number).PreparedCertificate = certificate;
                 break;
             case Snapshot state:
                 _snapshots[state.Number] = state;
                 break;
             case StableCheckpoint stable:
-                Stable = stable;
+                StableCheckpoint = stable;
                 break;
             case ViewChange change:
                 View = change.View;

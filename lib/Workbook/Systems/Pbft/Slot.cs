@@ -12,16 +12,16 @@ internal sealed class Slot
     public Dictionary<NodeId, Prepare> Prepares { get; } = [];
 
     /// <summary>The certificate from the highest view in which the replica was prepared.</summary>
-    public PreparedCertificate? Prepared { get; set; }
+    public PreparedCertificate? PreparedCertificate { get; set; }
 
     /// <summary>Each replica's latest commit.</summary>
     public Dictionary<NodeId, Commit> Commits { get; } = [];
 
     /// <summary>The proof of the decision, for replicas that have missed it.</summary>
-    public CommitCertificate? Committed { get; set; }
+    public CommitCertificate? CommitCertificate { get; set; }
 
     /// <summary>The request that has this number for good.</summary>
-    public Request? Decided { get; set; }
+    public Request? DecidedRequest { get; set; }
 
     /// <summary>Logs a prepare or a commit, unless its signer has voted in a later view.</summary>
     public void Add(Vote vote)

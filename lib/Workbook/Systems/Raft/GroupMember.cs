@@ -94,7 +94,8 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     private long _ledTerm;
 
     /// <summary>
-    /// The index of the <c>Beginning</c> entry of <c>_ledTerm</c>. <c>Life</c> is this index or 0.
+    /// The index of the <c>LifeStartEntry</c> of <c>_ledTerm</c>. <c>LifeStartIndex</c> is
+    /// this index or 0.
     /// </summary>
     private long _beginningIndex;
 
@@ -102,13 +103,13 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     /// The log index at which the current life began, so a later life has a higher number; 0 while
     /// the server may not serve.
     /// </summary>
-    public long Life { get; private set; }
+    public long LifeStartIndex { get; private set; }
 
     /// <inheritdoc/>
     protected sealed override EmptyState State { get; set; } = new();
 
     /// <summary>The log entry that marks the start of a new life.</summary>
-    protected abstract TEntry Beginning { get; }
+    protected abstract TEntry LifeStartEntry { get; }
 
     /// <summary>
     /// Starts a life with empty memory, after all earlier entries have been applied.
@@ -151,22 +152,23 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     protected bool IsServing()
     {
         UpdateLife();
-        return Life > 0;
+        return LifeStartIndex > 0;
     }
 
     /// <summary>
-    /// A deposed leader ends its life. A new leader logs a <c>Beginning</c>, and its life starts
-    /// when that entry is applied. A single machine applies it before <c>Propose</c> returns.
+    /// A deposed leader ends its life. A new leader logs a <c>LifeStartEntry</c>, and its life
+    /// starts when that entry is applied. A single machine applies it before <c>Propose</c>
+    /// returns.
     /// </summary>
     private void UpdateLife()
     {
         var (term, isLeader) = Raft.GetState();
-        if (!isLeader || term != _ledTerm) Life = 0;
+        if (!isLeader || term != _ledTerm) LifeStartIndex = 0;
         if (isLeader && term != _ledTerm)
         {
             _ledTerm = term;
             _pendingWrites.Clear();
-            _beginningIndex = Propose(Beginning).Index;
+            _beginningIndex = Propose(LifeStartEntry).Index;
             if (_beginningIndex <= LastApplied) BeginLifeAt(_beginningIndex);
         }
     }
@@ -190,7 +192,7 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
 
     private void BeginLifeAt(long index)
     {
-        Life = index;
+        LifeStartIndex = index;
         BeginLife();
     }
 
@@ -208,7 +210,7 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     protected Task ForceToLog(TEntry entry, long life)
     {
         var completion = new TaskCompletionSource();
-        if (!IsServing() || life != Life) return completion.Task;
+        if (!IsServing() || life != LifeStartIndex) return completion.Task;
 
         var (index, _, isLeader) = Propose(entry);
         if (!isLeader) return completion.Task;

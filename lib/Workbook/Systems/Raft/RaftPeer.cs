@@ -60,7 +60,7 @@ public abstract class RaftPeer : Process
     protected void Apply(long index, string command)
     {
         LastDeliveredIndex = index;
-        Applying?.Invoke(index, command);
+        BeforeApply?.Invoke(index, command);
         _service?.Applied(index, command);
     }
 
@@ -71,7 +71,7 @@ public abstract class RaftPeer : Process
     protected void ApplySnapshot(long index, string state)
     {
         LastDeliveredIndex = index;
-        Restoring?.Invoke(index);
+        BeforeRestore?.Invoke(index);
         _service?.Restored(index, state);
     }
 
@@ -105,10 +105,10 @@ public abstract class RaftPeer : Process
     internal long LastDeliveredIndex { get; private set; }
 
     /// <summary>Lets a lab see each command before the service does.</summary>
-    internal Action<long, string>? Applying { get; set; }
+    internal Action<long, string>? BeforeApply { get; set; }
 
     /// <summary>Lets a lab see the index of each snapshot that the service gets.</summary>
-    internal Action<long>? Restoring { get; set; }
+    internal Action<long>? BeforeRestore { get; set; }
 
     private StateFile File => _file ??= new StateFile(Disk);
 

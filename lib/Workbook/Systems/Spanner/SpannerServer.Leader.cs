@@ -96,7 +96,7 @@ internal sealed partial class SpannerServer
                 Spawn(async () =>
                 {
                     _lastTimestamp = Max(_lastTimestamp, advance.To);
-                    await ForceToLog(new Promise(_lastTimestamp), Life);
+                    await ForceToLog(new Promise(_lastTimestamp), LifeStartIndex);
                     from.Reply(new Advanced());
                 });
                 break;
@@ -157,7 +157,7 @@ internal sealed partial class SpannerServer
 
     private async Task LockAndRead(Read read, Sender from)
     {
-        var life = Life;
+        var life = LifeStartIndex;
         var name = read.Ticket.Name;
         if (!_sessionsByTransaction.TryGetValue(name, out var session))
         {
@@ -167,7 +167,7 @@ internal sealed partial class SpannerServer
 
         session.LastHeard = Now;
         var isGranted = await AcquireLock(read.Key, read.Ticket, isExclusive: false);
-        if (life != Life) return;
+        if (life != LifeStartIndex) return;
         from.Reply(isGranted ? new ReadReply(NewestVersionOf(read.Key), session.Id, read) : new Wounded());
     }
 
@@ -182,7 +182,7 @@ internal sealed partial class SpannerServer
     private LockSession OpenSession(string name)
     {
         _sessionCount++;
-        var session = new LockSession { Id = $"{Life}/{_sessionCount}" };
+        var session = new LockSession { Id = $"{LifeStartIndex}/{_sessionCount}" };
         _sessionsByTransaction[name] = session;
         return session;
     }
@@ -213,13 +213,13 @@ internal sealed partial class SpannerServer
         }
 
         if (coordinator is null) return false;
-        var life = Life;
+        var life = LifeStartIndex;
         var refusal = new Prepared(victim.Name, group, At: null);
         _protectedTransactions[victim.Name] = null;
         Spawn(() => Ask<Decided>(coordinator, refusal, options.RetryAfter, IsUndecided));
         return false;
 
-        bool IsUndecided() => life == Life && !_outcomes.ContainsKey(victim.Name);
+        bool IsUndecided() => life == LifeStartIndex && !_outcomes.ContainsKey(victim.Name);
     }
 
     private void CloseSession(string name)
@@ -232,7 +232,7 @@ internal sealed partial class SpannerServer
     private async Task Commit(CommitRequest request)
     {
         var name = request.Ticket.Name;
-        var life = Life;
+        var life = LifeStartIndex;
         var arrivalTime = clock.Now().Latest;
         if (!_sessionsByTransaction.TryGetValue(name, out var session)) session = OpenSession(name);
         session.IsCommitting = true;
@@ -247,7 +247,7 @@ internal sealed partial class SpannerServer
         var hasAllLocks = request.Session is null || request.Session == session.Id;
         foreach (var key in request.Writes.Keys)
             hasAllLocks &= await AcquireLock(key, request.Ticket, isExclusive: true);
-        if (life != Life) return;
+        if (life != LifeStartIndex) return;
 
         // An older transaction may have wounded this one while it waited.
         var isSessionOpen = _sessionsByTransaction.GetValueOrDefault(name) == session;
@@ -267,18 +267,19 @@ internal sealed partial class SpannerServer
         List<string> locks = [.. _locks.KeysLockedBy(name)];
         var timestamp = AssignTimestamp(name, clock.Now().Latest);
         var prepare = new Prepare(name, timestamp, request.Coordinator, request.Writes, locks);
-        await ForceToLog(prepare, Life);
+        await ForceToLog(prepare, LifeStartIndex);
         await VoteYesAndAwaitDecision(prepare);
     }
 
     private async Task VoteNo(CommitRequest request)
     {
         var name = request.Ticket.Name;
-        var life = Life;
+        var life = LifeStartIndex;
         CloseSession(name);
         var refusal = new Prepared(name, group, At: null);
-        var outcome = await Ask<Decided>(request.Coordinator, refusal, options.RetryAfter, () => life == Life);
-        if (outcome is not null && life == Life) AnnounceOutcome(outcome);
+        var outcome =
+            await Ask<Decided>(request.Coordinator, refusal, options.RetryAfter, () => life == LifeStartIndex);
+        if (outcome is not null && life == LifeStartIndex) AnnounceOutcome(outcome);
     }
 
     /// <summary>
@@ -286,27 +287,27 @@ internal sealed partial class SpannerServer
     /// </summary>
     private async Task VoteYesAndAwaitDecision(Prepare prepare)
     {
-        var life = Life;
+        var life = LifeStartIndex;
         var vote = new Prepared(prepare.Name, group, prepare.At);
         var outcome = await Ask<Decided>(prepare.Coordinator, vote, options.RetryAfter, IsUndecided);
-        if (outcome is null || life != Life) return;
+        if (outcome is null || life != LifeStartIndex) return;
         Assert(_isRuleOff || prepare.Locks.SequenceEqual(_locks.KeysLockedBy(prepare.Name)));
         _lastTimestamp = Max(_lastTimestamp, outcome.At);
         await ForceToLog(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes), life);
         AnnounceOutcome(outcome);
 
-        bool IsUndecided() => life == Life && _preparesByTransaction.ContainsKey(prepare.Name);
+        bool IsUndecided() => life == LifeStartIndex && _preparesByTransaction.ContainsKey(prepare.Name);
     }
 
     private async Task CoordinateCommit(CommitRequest request, bool canCommit, TimeSpan arrivalTime)
     {
         var name = request.Ticket.Name;
-        var life = Life;
+        var life = LifeStartIndex;
         var votes = GetOrStartVoting(name);
         votes.RequiredCount = request.Groups - 1;
         votes.CloseIfComplete();
         var haveAllVotedYes = canCommit && await votes.Result.Task;
-        if (life != Life) return;
+        if (life != LifeStartIndex) return;
 
         var isCommitted = haveAllVotedYes && (_sessionsByTransaction.ContainsKey(name) || !rules.RefuseLostLocks);
         Assert(_isRuleOff || !isCommitted || request.Writes.Keys.All(_locks.KeysLockedBy(name).Contains));
@@ -358,7 +359,7 @@ internal sealed partial class SpannerServer
             if (!wasVoteOpen || !_committingTransactions.Contains(name))
             {
                 var abort = new Decision(name, TimeSpan.Zero, IsCommitted: false, new Dictionary<string, long>());
-                Spawn(() => LogAndAnnounce(abort, Life));
+                Spawn(() => LogAndAnnounce(abort, LifeStartIndex));
             }
         });
         return votes;

@@ -57,7 +57,7 @@ internal sealed partial class SpannerServer(
     private TimeSpan _loggedUpTo;
 
     /// <summary>Whether this replica believes that it leads, and is ready to serve.</summary>
-    public bool IsLeader => Life > 0;
+    public bool IsLeader => LifeStartIndex > 0;
 
     /// <summary>The locked records and their holders. Only the leader knows them.</summary>
     public IEnumerable<(string Key, string Holder)> HeldLocks => _locks.HeldLocks;
@@ -81,7 +81,7 @@ internal sealed partial class SpannerServer(
     }
 
     /// <inheritdoc/>
-    protected override SpannerEntry Beginning { get; } = new LeaderBegins();
+    protected override SpannerEntry LifeStartEntry { get; } = new LeaderBegins();
 
     /// <summary>The newest version of a record.</summary>
     public TimestampedValue NewestVersionOf(string key) => VersionAt(key, TimeSpan.MaxValue);

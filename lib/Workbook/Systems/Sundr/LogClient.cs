@@ -53,7 +53,7 @@ internal sealed class LogClient(SundrConfig config) : SundrClient(config)
             {
                 throw new LieException($"{entry.User}'s signature on “{entry}” does not match the lines before it")
                 {
-                    Signer = entry.User,
+                    MismatchedSigner = entry.User,
                 };
             }
 

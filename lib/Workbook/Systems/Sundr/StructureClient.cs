@@ -189,7 +189,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
 
     private async Task StoreBlocks(IReadOnlyList<string> texts)
     {
-        await Ask<Done>(SundrConfig.Store, new Store(texts));
+        await Ask<Done>(SundrConfig.BlockStore, new Store(texts));
         foreach (var text in texts) _blockCache[SundrKeys.HashOf(text)] = text;
     }
 
@@ -200,7 +200,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
     private async Task<string> FetchBlock(string hash)
     {
         if (_blockCache.TryGetValue(hash, out var cachedText)) return cachedText;
-        var text = (await Ask<Block>(SundrConfig.Store, new Retrieve(hash))).Text;
+        var text = (await Ask<Block>(SundrConfig.BlockStore, new Retrieve(hash))).Text;
         if (Config.Rules.CheckBlockHashes && SundrKeys.HashOf(text) != hash)
             throw new LieException("the file's contents do not match their hash");
         _blockCache[hash] = text;

@@ -9,7 +9,7 @@ namespace Workbook.Sundr;
 internal sealed class LieException(string message) : Exception(message)
 {
     /// <summary>The user whose signature does not fit the log, if that shows the lie.</summary>
-    public string? Signer { get; init; }
+    public string? MismatchedSigner { get; init; }
 }
 
 /// <summary>The configuration that all clients share.</summary>
@@ -27,7 +27,7 @@ internal sealed record SundrConfig(
     public static readonly NodeId Server = "server";
 
     /// <summary>The block store.</summary>
-    public static readonly NodeId Store = "store";
+    public static readonly NodeId BlockStore = "store";
 
     /// <summary>The timeout after which a client retries a request.</summary>
     public static readonly TimeSpan RetryTimeout = 1.Seconds();
@@ -127,7 +127,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
     {
         if (DetectedLie is not null) return;
         DetectedLie = lie.Message;
-        Note(new LieCaught(DetectedLie, lie.Signer));
+        Note(new LieCaught(DetectedLie, lie.MismatchedSigner));
         Disk.WriteAtomically(LieFile, Encoding.UTF8.GetBytes(DetectedLie));
         Disk.Flush();
         ReleaseLock();

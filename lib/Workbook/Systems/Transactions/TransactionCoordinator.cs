@@ -45,7 +45,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     public IEnumerable<string> UnacknowledgedCommits => _commitsByTransaction.Keys;
 
     /// <inheritdoc/>
-    protected override CoordinatorEntry Beginning { get; } = new CoordinatorBegins();
+    protected override CoordinatorEntry LifeStartEntry { get; } = new CoordinatorBegins();
 
     /// <summary>Resends the logged commits, because some servers may have missed them.</summary>
     protected override void BeginLife()
@@ -69,7 +69,8 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         {
             case Begin:
                 _transactionCount++;
-                from.Reply(new Begun(Life == 1 ? $"T{_transactionCount}" : $"T{_transactionCount}.{Life}"));
+                var name = LifeStartIndex == 1 ? $"T{_transactionCount}" : $"T{_transactionCount}.{LifeStartIndex}";
+                from.Reply(new Begun(name));
                 break;
             case TryToCommit request:
                 var outcome = DecideOnce(request);
@@ -85,7 +86,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
                 {
                     if (decision.IsCompleted) from.Reply(new Decide(inquire.Transaction, decision.Result));
                 }
-                else if (LifeOf(inquire.Transaction) <= Life)
+                else if (LifeOf(inquire.Transaction) <= LifeStartIndex)
                 {
                     Note($"has no record of {inquire.Transaction}, so {from.Node} must abort");
                     from.Reply(new Decide(inquire.Transaction, IsCommitted: false));
@@ -103,7 +104,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     {
         if (_decisionsByTransaction.TryGetValue(request.Transaction, out var earlierDecision)) return earlierDecision;
         if (_commitsByTransaction.ContainsKey(request.Transaction)) return Task.FromResult(true);
-        if (LifeOf(request.Transaction) != Life) return null;
+        if (LifeOf(request.Transaction) != LifeStartIndex) return null;
 
         var decision = RunTwoPhaseCommit(request);
         _decisionsByTransaction[request.Transaction] = decision;
@@ -121,7 +122,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     private async Task<bool> RunTwoPhaseCommit(TryToCommit request)
     {
         var name = request.Transaction;
-        var life = Life;
+        var life = LifeStartIndex;
         var votes = await Task.WhenAll(request.Shares.Select(share => AskForVote(name, share)));
         IReadOnlyList<string> servers = [.. request.Shares.Select(share => share.Server)];
         if (!votes.All(isYes => isYes))
@@ -159,18 +160,18 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     /// </summary>
     private async Task AnnounceCommit(Committed committed)
     {
-        var life = Life;
+        var life = LifeStartIndex;
         var commit = new Decide(committed.Transaction, IsCommitted: true);
         var acks = await Task.WhenAll(committed.Servers.Select(server =>
             Ask<Acknowledged>(server, commit, options.RetryAfter, ShouldRetry)));
-        if (life != Life) return;
+        if (life != LifeStartIndex) return;
         if (acks.Contains(null)) Note($"forgets {committed.Transaction} before all have acknowledged");
 
         // A server that asks after this is told to abort, so none may still need to ask.
         Assert(_isRuleOff || !acks.Contains(null));
         await ForceToLog(new Finished(committed.Transaction), life);
 
-        bool ShouldRetry() => life == Life && rules.ForgetAfterAllAcks;
+        bool ShouldRetry() => life == LifeStartIndex && rules.ForgetAfterAllAcks;
     }
 
     /// <summary><c>tc, 1 decision not yet known to all</c></summary>

@@ -30,7 +30,7 @@ public sealed partial class Hypervisor
     private void OnClone(Clone clone, NodeId from)
     {
         if (CanAccept(clone)) JoinPair(FtRole.Backup, clone.Pair, from, clone.Machine.Copy());
-        if (Role == FtRole.Backup && clone.Pair == Pair) SendAck();
+        if (Role == FtRole.Backup && clone.Pair == PairNumber) SendAck();
     }
 
     private void OnLogEntries(LogEntries entries)
@@ -61,7 +61,7 @@ public sealed partial class Hypervisor
         else if (entry.Kind == EntryKind.Disk) _diskResult = entry.Data;
     }
 
-    private void SendAck() => Send(_peer, new LogAck(Pair, _lastReceived, Guest!.Executed));
+    private void SendAck() => Send(_peer, new LogAck(PairNumber, _lastReceived, Guest!.Executed));
 
     /// <summary>
     /// Gives the guest the entries for its current instruction. Returns the instruction count up to

@@ -138,7 +138,7 @@ public sealed partial class Hypervisor
         Assert(_isRuleOff || entry.At == Guest!.Executed);
         if (_unackedEntries.Count == 0) _lastProgressAt = Now;
         _unackedEntries.Add(entry);
-        Send(_peer, new LogEntries(Pair, LastLogged, [entry]));
+        Send(_peer, new LogEntries(PairNumber, LastLogged, [entry]));
         if (_resendTimer is null) ScheduleResend(options.ResendAfter);
     }
 
@@ -155,7 +155,7 @@ public sealed partial class Hypervisor
         if (Role != FtRole.Primary || isAllAcknowledged) return;
 
         if (_unackedClone is not null) Send(_peer, _unackedClone);
-        if (_unackedEntries.Count > 0) Send(_peer, new LogEntries(Pair, _lastAcked + 1, [.. _unackedEntries]));
+        if (_unackedEntries.Count > 0) Send(_peer, new LogEntries(PairNumber, _lastAcked + 1, [.. _unackedEntries]));
 
         var nextTimeout = _resendTimeout < options.FailureTimeout ? 2 * _resendTimeout : _resendTimeout;
         ScheduleResend(nextTimeout);
@@ -236,9 +236,9 @@ public sealed partial class Hypervisor
     {
         // The clone replaces all history, so the new pair starts with an empty log.
         Assert(_isRuleOff || (LastLogged == 0 && HeldOutputs == 0));
-        JoinPair(FtRole.Primary, Pair + 1, spare, Guest!);
+        JoinPair(FtRole.Primary, PairNumber + 1, spare, Guest!);
         _lastProgressAt = Now;
-        _unackedClone = new Clone(Pair, offer, Guest!.Copy());
+        _unackedClone = new Clone(PairNumber, offer, Guest!.Copy());
         Send(spare, _unackedClone);
         if (_resendTimer is null) ScheduleResend(options.ResendAfter);
     }

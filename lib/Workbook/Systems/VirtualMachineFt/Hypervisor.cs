@@ -63,7 +63,7 @@ public sealed partial class Hypervisor(
     public FtRole Role { get; private set; } = bootRole;
 
     /// <summary>The number of the computer's current or last pair.</summary>
-    public int Pair { get; private set; }
+    public int PairNumber { get; private set; }
 
     /// <summary>The guest; null in a spare.</summary>
     public Cpu? Guest { get; private set; }
@@ -100,20 +100,20 @@ public sealed partial class Hypervisor(
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is Heartbeat heartbeat && heartbeat.Pair == Pair) _lastHeardAt = Now;
+        if (message is Heartbeat heartbeat && heartbeat.Pair == PairNumber) _lastHeardAt = Now;
         if (message is Spare spare && Role == FtRole.Live) CloneTo(from, spare.Offer);
         if (message is Clone clone) OnClone(clone, from);
-        if (message is LogEntries entries && entries.Pair == Pair && Role == FtRole.Backup) OnLogEntries(entries);
-        if (message is LogAck ack && ack.Pair == Pair && Role == FtRole.Primary) OnLogAck(ack);
+        if (message is LogEntries entries && entries.Pair == PairNumber && Role == FtRole.Backup) OnLogEntries(entries);
+        if (message is LogAck ack && ack.Pair == PairNumber && Role == FtRole.Primary) OnLogAck(ack);
         if (message is Packet packet && IsServing) OnPacket(packet);
     }
 
     private void JoinPair(FtRole role, int pair, NodeId peer, Cpu guest)
     {
         // Each pair has its own flag on the disk, so a pair's number is never used again.
-        Assert(_isRuleOff || pair > Pair);
+        Assert(_isRuleOff || pair > PairNumber);
         Role = role;
-        Pair = pair;
+        PairNumber = pair;
         _peer = peer;
         Guest = guest;
         _lastHeardAt = Now;
@@ -228,7 +228,7 @@ public sealed partial class Hypervisor(
         }
         else if (Role != FtRole.Live)
         {
-            Send(_peer, new Heartbeat(Pair));
+            Send(_peer, new Heartbeat(PairNumber));
 
             // A backup that has won the test-and-set must not ask again while it replays its log.
             // The late reply could arrive when it is the primary of a new pair, and cause split
@@ -248,7 +248,7 @@ public sealed partial class Hypervisor(
     {
         _isAskingToGoLive = true;
         Note(new PeerFellSilent(_peer));
-        if (rules.TestAndSet && await AskDisk(new TestAndSet(Pair)) is TestAndSetReply { Won: false })
+        if (rules.TestAndSet && await AskDisk(new TestAndSet(PairNumber)) is TestAndSetReply { Won: false })
             Halt($"{_peer} was first");
         _isAskingToGoLive = false;
         if (Role == FtRole.Backup) TakeOver();

@@ -16,7 +16,7 @@ public sealed class InputRecording(int pair, NodeId node, Cpu machine)
     private long? _finalInstruction;
 
     /// <summary>The pair.</summary>
-    public int Pair => pair;
+    public int PairNumber => pair;
 
     /// <summary>The computer.</summary>
     public NodeId Node => node;

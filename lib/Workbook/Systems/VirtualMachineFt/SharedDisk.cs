@@ -21,7 +21,7 @@ public sealed class SharedDisk(FtRules rules) : Process
     private sealed record Winner(int Pair, NodeId Node) : Message;
 
     /// <summary>The winner of each pair's test-and-set.</summary>
-    public IReadOnlyDictionary<int, NodeId> Flags => _winnerByPair;
+    public IReadOnlyDictionary<int, NodeId> WinnerByPair => _winnerByPair;
 
     /// <inheritdoc/>
     protected override void Start()

@@ -103,7 +103,7 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
     public ConnectionId Id => id;
 
     /// <summary>The client's first request.</summary>
-    public Connect? Greeting { get; set; }
+    public Connect? ConnectRequest { get; set; }
 
     /// <summary>The client's session, from the moment that it is served; 0 before.</summary>
     public long Session { get; set; }

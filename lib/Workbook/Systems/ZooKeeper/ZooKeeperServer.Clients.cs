@@ -68,7 +68,7 @@ public sealed partial class ZooKeeperServer
         if (request is Connect greeting)
         {
             var isFollowing = TryFollowLeader();
-            connection.Greeting = greeting;
+            connection.ConnectRequest = greeting;
             _connections[connection.Id] = connection;
             if (isFollowing) ForwardToLeader(connection, greeting);
             else HangUp(connection.Id);
@@ -134,7 +134,7 @@ public sealed partial class ZooKeeperServer
 
     private void OnRevalidated(Connection connection, bool isAlive)
     {
-        if (isAlive && connection.Greeting is { } greeting)
+        if (isAlive && connection.ConnectRequest is { } greeting)
         {
             var clientZxid = Rules.CatchUpBeforeServing ? greeting.LastZxidSeen : 0;
             var requiredZxid = Math.Max(_consistentFromZxid, clientZxid);
@@ -167,7 +167,7 @@ public sealed partial class ZooKeeperServer
         _connectionBySession[session] = connection;
         connection.Session = session;
         _activeSessions.Add(session);
-        connection.Send(new Connected(session, password, connection.Greeting!.Timeout));
+        connection.Send(new Connected(session, password, connection.ConnectRequest!.Timeout));
     }
 
     /// <summary>

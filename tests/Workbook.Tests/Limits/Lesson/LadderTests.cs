@@ -66,7 +66,7 @@ public sealed class LadderTests
             var verdicts = Rung.ForOperations.Select(rung => rung.Judge(history).Holds!.Value).ToList();
 
             Assert.True(verdicts.SequenceEqual(verdicts.Order()), text);
-            Assert.True(Rung.Top.Judge(history).Holds == verdicts[0], text);
+            Assert.True(Rung.Strongest.Judge(history).Holds == verdicts[0], text);
             heights.Add(verdicts.Count(holds => holds));
         }
 

@@ -94,7 +94,7 @@ public static class KeyValueExercises
         if (gets.Count == 0) return ExerciseResult.NotYet("No client has an answer to a get yet.");
         var verdict = StoreJudge.CheckLinearizability(history);
         if (verdict.Verdict == Verdict.No) return ExerciseResult.Right($"Stale, and provably so: {verdict.Reason}");
-        return ExerciseResult.NotYet(store.Raft.Safety.Leaders.Count < 2
+        return ExerciseResult.NotYet(store.Raft.Safety.LeaderByTerm.Count < 2
             ? "All is linearizable so far, and there was only one leader: cut it off, with a client on its side, and wait until the others have another."
             : "All is linearizable so far. Ask the old leader after the new one has acknowledged a put, and in the name of a client that still reaches it.");
     }

@@ -183,7 +183,7 @@ public static class KeyValueScenarios
             "a client had to retry, because another entry took its request's index",
             server => server.DisplacedClients > 0);
         ExpectOnSomeServer("a server that started from a snapshot", server => server.Restores > 0);
-        store.Run.SometimesInTheEnd("a second leader", () => store.Raft.Safety.Leaders.Count > 1);
+        store.Run.SometimesInTheEnd("a second leader", () => store.Raft.Safety.LeaderByTerm.Count > 1);
         return store;
 
         void ExpectOnSomeServer(string name, Func<KeyValueServer, bool> isReached) =>

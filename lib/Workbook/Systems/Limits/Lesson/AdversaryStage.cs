@@ -40,10 +40,10 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
         get
         {
             var rounds = new PanelView("", RoundsView with { Weight = 1 }) { Weight = 0.6 };
-            var currentMessagesFirst = Adversary.Traveling.OrderBy(IsOutOfDate).ToList();
+            var currentMessagesFirst = Adversary.MessagesInFlight.OrderBy(IsOutOfDate).ToList();
             var travelingPanel = DrawPanel("Under way", "click one to hold it", currentMessagesFirst, "hold", HoldAll);
             var heldPanel = DrawPanel(
-                "Held by you", "gray ones are out of date", Adversary.Held, "release", ReleaseAll);
+                "Held by you", "gray ones are out of date", Adversary.HeldMessages, "release", ReleaseAll);
             var panels = StackView.Column(rounds, travelingPanel, heldPanel) with { Weight = 1.3 };
             return StackView.Row(MachinesView with { Weight = 1 }, panels) with { TurnsOnPhone = true };
         }
@@ -61,7 +61,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
     [
         Player.CreateMove("hold all", () =>
         {
-            foreach (var message in Adversary.Traveling) Adversary.Hold(message);
+            foreach (var message in Adversary.MessagesInFlight) Adversary.Hold(message);
         }),
         Player.CreateMove("release all", () => Adversary.Stop()),
         Player.CreateMove("start the script", StartStrategy),
@@ -82,7 +82,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
 
     /// <summary>The messages that have not arrived yet.</summary>
     private protected IEnumerable<Message> UndeliveredMessages =>
-        Adversary.Traveling.Concat(Adversary.Held).Select(sent => sent.Message);
+        Adversary.MessagesInFlight.Concat(Adversary.HeldMessages).Select(sent => sent.Message);
 
     /// <summary>The machines in their places.</summary>
     private protected abstract StageView MachinesView { get; }
@@ -108,7 +108,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
     private protected Scoreboard CreateScoreboard(string safetyProperty, string roundsNoun) => new(
         safetyProperty,
         Violation is null,
-        ($"{Adversary.Held.Count}", "held"),
+        ($"{Adversary.HeldMessages.Count}", "held"),
         ($"{SpoiledRounds.Count}", $"{roundsNoun} spoiled"));
 
     /// <summary>Boots the cluster, with its first attempt under way.</summary>

@@ -165,9 +165,9 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         PaxosAcceptor { Accepted: { } accepted } =>
             new($"has {accepted.Value}", Emphasis.Active, HueOf(accepted.Number)),
         PaxosAcceptor { Promised: > 0 } acceptor => new($"promised {acceptor.Promised}"),
-        PaxosProposer { Learned: { } value } => new($"learned {value}"),
+        PaxosProposer { LearnedValue: { } value } => new($"learned {value}"),
         PaxosProposer { OwnValue: { } ownValue } proposer =>
-            new($"wants {ownValue}", Emphasis.Candidate, HueOf(proposer.Number)),
+            new($"wants {ownValue}", Emphasis.Candidate, HueOf(proposer.ProposalNumber)),
         _ => new(""),
     };
 
@@ -184,7 +184,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         }
 
         if (record.Kind != TraceKind.Delivered) return null;
-        if (Observer.Chosen is [.., var proposal])
+        if (Observer.ChosenProposals is [.., var proposal])
             return OnlyFirstTime($"Two of three acceptors have accepted {proposal.Value}: a decision.");
 
         string? explanation = null;
@@ -219,7 +219,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         var isOutOfDate = Run[sent.To].Process switch
         {
             PaxosAcceptor acceptor => acceptor.Promised > number,
-            PaxosProposer proposer => proposer.Number > number,
+            PaxosProposer proposer => proposer.ProposalNumber > number,
             _ => true,
         };
         return isOutOfDate || sent.Message is Refused ? Hue.Gray : HueOf(number);
@@ -243,7 +243,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
     };
 
     private bool WasAccepted(string value) =>
-        Observer.Proposed.Any(proposal => proposal.Value == value && Observer.AcceptorsOf(proposal).Count > 0);
+        Observer.SentProposals.Any(proposal => proposal.Value == value && Observer.AcceptorsOf(proposal).Count > 0);
 
     private string? ExplainIfAliceIsChosen() => Cluster.Chosen == Alice ? "Alice is chosen, and that is final." : null;
 
@@ -265,10 +265,10 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         if (index >= _attempts.Count) return new("") { Note = "not begun", Hue = Hue.Gray, IsHatched = true };
         var number = _attempts[index].Number;
         var tile = new TileView($"no. {number}") { Key = $"try {index}", Hue = HueOf(number) };
-        var chosenProposal = Observer.Chosen.FirstOrDefault(proposal => proposal.Number == number);
+        var chosenProposal = Observer.ChosenProposals.FirstOrDefault(proposal => proposal.Number == number);
         if (chosenProposal is not null)
         {
-            var firstChoice = Observer.Chosen.First(proposal => proposal.Value == chosenProposal.Value);
+            var firstChoice = Observer.ChosenProposals.First(proposal => proposal.Value == chosenProposal.Value);
             return tile with
             {
                 Text = chosenProposal.Value,
@@ -280,7 +280,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         }
 
         if (SpoiledRounds.Contains(number)) return MarkSpoiled(tile);
-        if (Observer.Chosen.Count == 0) return tile with { Note = "open", Finality = Finality.Tentative };
+        if (Observer.ChosenProposals.Count == 0) return tile with { Note = "open", Finality = Finality.Tentative };
         return tile with { Note = "too late", Hue = Hue.Gray };
     }
 }

@@ -28,7 +28,7 @@ public sealed class Adversary
     }
 
     /// <summary>The messages that are held now, oldest first.</summary>
-    public IReadOnlyList<HeldMessage> Held =>
+    public IReadOnlyList<HeldMessage> HeldMessages =>
         [.. _trackedMessages.Where(message => message.IsHeld).Select(message => message.Envelope)];
 
     /// <summary>The longest time that a message has taken, or has been under way so far.</summary>
@@ -38,7 +38,7 @@ public sealed class Adversary
     public bool IsPlaying => _shouldHold is not null;
 
     /// <summary>The messages that travel now, oldest first.</summary>
-    internal IReadOnlyList<HeldMessage> Traveling =>
+    internal IReadOnlyList<HeldMessage> MessagesInFlight =>
         [.. _trackedMessages.Where(message => message.IsTraveling).Select(message => message.Envelope)];
 
     /// <summary>Plays a strategy from now on.</summary>
@@ -57,7 +57,7 @@ public sealed class Adversary
     public Adversary Stop()
     {
         _shouldHold = null;
-        foreach (var message in Held) Release(message);
+        foreach (var message in HeldMessages) Release(message);
         return this;
     }
 

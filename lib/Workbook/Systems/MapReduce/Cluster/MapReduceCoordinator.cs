@@ -33,7 +33,7 @@ public sealed record CoordinatorSettings(JobDescription Description)
     public TimeSpan BackupAfter { get; init; } = TimeSpan.Zero;
 
     /// <summary>The nodes that hold a copy of each split; empty if unknown.</summary>
-    public IReadOnlyList<IReadOnlyList<NodeId>> Replicas { get; init; } = [];
+    public IReadOnlyList<IReadOnlyList<NodeId>> ReplicasBySplit { get; init; } = [];
 }
 
 /// <summary>
@@ -66,7 +66,7 @@ public sealed class MapReduceCoordinator : Process
     {
         _settings = settings;
         _isRuleOff = settings.Rules != MapReduceRules.All;
-        var replicas = settings.Rules.Locality ? settings.Replicas : [];
+        var replicas = settings.Rules.Locality ? settings.ReplicasBySplit : [];
         _maps = new TaskBoard(TaskKind.Map, settings.Description.Splits.Count, replicas);
         _acceptedAttemptByMap = new TaskAttempt?[settings.Description.Splits.Count];
         _reduces = new TaskBoard(TaskKind.Reduce, settings.Description.Reducers, replicas: []);

@@ -32,10 +32,10 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     public bool HasLeft { get; private set; }
 
     /// <summary>Called when the worker leaves.</summary>
-    public Action? Left { get; init; }
+    public Action? OnLeave { get; init; }
 
     /// <summary>The kinds of tasks that the worker asks for: usually both.</summary>
-    internal IReadOnlyList<TaskKind> Slots { get; init; } = [TaskKind.Map, TaskKind.Reduce];
+    internal IReadOnlyList<TaskKind> TaskKinds { get; init; } = [TaskKind.Map, TaskKind.Reduce];
 
     /// <summary>The task in each busy slot.</summary>
     internal IReadOnlyDictionary<TaskKind, int> RunningTasks => _taskBySlot;
@@ -104,7 +104,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
         if (job is null) return;
 
         await PrepareJob(job);
-        foreach (var kind in Slots) Spawn(() => RunSlot(kind, job.Number));
+        foreach (var kind in TaskKinds) Spawn(() => RunSlot(kind, job.Number));
     }
 
     private async Task RunSlot(TaskKind kind, int job)
@@ -159,6 +159,6 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
         if (HasLeft) return;
         HasLeft = true;
         RecordEvent(new WorkerLeft());
-        Left?.Invoke();
+        OnLeave?.Invoke();
     }
 }

@@ -57,9 +57,10 @@ internal sealed class MapReduceCaptions(MapReduceCluster cluster, WordCountFlow 
     private bool HasResult(TaskAttempt attempt)
     {
         if (attempt.Kind == TaskKind.Map)
-            return flow.Maps.Any(result => result.Worker.Self == attempt.Worker && result.Map == attempt.Task);
-        return flow.Reduces.Any(execution =>
-            execution.IsDone && execution.Worker.Self == attempt.Worker && execution.Reduce == attempt.Task);
+            return flow.MapResults.Any(
+                result => result.Worker.Self == attempt.Worker && result.MapTask == attempt.Task);
+        return flow.ReduceExecutions.Any(execution =>
+            execution.IsDone && execution.Worker.Self == attempt.Worker && execution.ReduceTask == attempt.Task);
     }
 
     private string ExplainReduceStart(NodeId reducer)
@@ -76,10 +77,10 @@ internal sealed class MapReduceCaptions(MapReduceCluster cluster, WordCountFlow 
         // caption.
         if (Run[machine].IsUp) return null;
 
-        var lastReduce = flow.Reduces.LastOrDefault(execution => execution.Worker.Self == machine);
+        var lastReduce = flow.ReduceExecutions.LastOrDefault(execution => execution.Worker.Self == machine);
         if (lastReduce is { IsDone: true })
-            return $"{machine} crashes, but mr-out-{lastReduce.Reduce} is safe in the shared file system.";
-        if (flow.Maps.Any(result => result.Worker.Self == machine))
+            return $"{machine} crashes, but mr-out-{lastReduce.ReduceTask} is safe in the shared file system.";
+        if (flow.MapResults.Any(result => result.Worker.Self == machine))
             return $"{machine} crashes, and nobody can fetch the pairs on its disk any more.";
         return null;
     }

@@ -134,7 +134,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 seed 1 until 9s; without AtomicRename
                 2700ms w5 slow down — w5 has begun to write. Make it so slow that w4 gets its task, too.
                 """,
-            WhyTooLate = () => Coordinator.IsDone && !_flow.Reduces.Any(CanGarbleOutput)
+            WhyTooLate = () => Coordinator.IsDone && !_flow.ReduceExecutions.Any(CanGarbleOutput)
                 ? "The job is done, and no two reducers wrote the same output at once."
                 : null,
             HowRulePrevents = record => Cluster.Rules.AtomicRename && IsEndOfConcurrentWrite(record)
@@ -168,7 +168,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         {
             Rules = rules,
             Workers = Mappers.Length + Reducers.Length,
-            Slots = worker => [Mappers.Contains(worker) ? TaskKind.Map : TaskKind.Reduce],
+            TaskKindsOf = worker => [Mappers.Contains(worker) ? TaskKind.Map : TaskKind.Reduce],
             Slowness = [0.88, 0.94, 1, 1, 1.25],
             Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
             Costs = new(Map: 1220.Milliseconds(), Reduce: 600.Milliseconds(), Write: 200.Milliseconds()),
@@ -248,7 +248,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     private bool IsEndOfConcurrentWrite(TraceRecord record)
     {
         if (record.Event is not TaskDone { Kind: TaskKind.Reduce }) return false;
-        var lastReduce = _flow.Reduces.LastOrDefault(execution => execution.Worker.Self == record.Node);
+        var lastReduce = _flow.ReduceExecutions.LastOrDefault(execution => execution.Worker.Self == record.Node);
         return lastReduce is { HasConcurrentWriter: true };
     }
 

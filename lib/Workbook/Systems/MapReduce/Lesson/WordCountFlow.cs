@@ -17,10 +17,10 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
     private readonly Dictionary<ReadOnlyMemory<byte>, (NodeId Worker, string[] Words)> _contentsBySegment = [];
 
     /// <summary>The results of map tasks, from the oldest on.</summary>
-    public IReadOnlyList<MapResult> Maps => _maps;
+    public IReadOnlyList<MapResult> MapResults => _maps;
 
     /// <summary>The executions of reduce tasks, from the oldest on.</summary>
-    public IReadOnlyList<ReduceExecution> Reduces => _reduces;
+    public IReadOnlyList<ReduceExecution> ReduceExecutions => _reduces;
 
     /// <summary>The right counts, from the sequential program, for each output file.</summary>
     public IReadOnlyList<Dictionary<string, int>> ExpectedCounts { get; } =
@@ -121,7 +121,7 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
     {
         // The result replaces those from before the machine's reboot, and an older one of this map.
         _maps.RemoveAll(old => old.Worker.Self == worker.Self && old.Worker != worker);
-        _maps.RemoveAll(old => old.Worker == worker && old.Map == map);
+        _maps.RemoveAll(old => old.Worker == worker && old.MapTask == map);
 
         var partitions = worker.ReadSegments(map).Select(segment => ParseWords(segment));
         _maps.Add(new(worker, map, [.. partitions]));
@@ -129,7 +129,7 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
 
     private void MarkConcurrentWriters(int reduce)
     {
-        foreach (var execution in _reduces.Where(execution => execution.Reduce == reduce))
+        foreach (var execution in _reduces.Where(execution => execution.ReduceTask == reduce))
         {
             var isWriting = IsAlive(execution.Worker) && execution.File is not null && !execution.IsDone;
             if (isWriting) execution.HasConcurrentWriter = true;
@@ -138,16 +138,16 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
 
     /// <summary>The pairs that a map task has left on its worker's disk.</summary>
     /// <param name="Worker">The process that ran the task.</param>
-    /// <param name="Map">The task.</param>
+    /// <param name="MapTask">The task.</param>
     /// <param name="Partitions">For each reduce task, the words of its pairs.</param>
-    internal sealed record MapResult(DataWorker Worker, int Map, IReadOnlyList<string[]> Partitions);
+    internal sealed record MapResult(DataWorker Worker, int MapTask, IReadOnlyList<string[]> Partitions);
 
     /// <summary>One execution of a reduce task.</summary>
     internal sealed class ReduceExecution(DataWorker worker, int reduce, ReduceInput input)
     {
         public DataWorker Worker => worker;
 
-        public int Reduce => reduce;
+        public int ReduceTask => reduce;
 
         public ReduceInput Input => input;
 

@@ -87,7 +87,7 @@ internal sealed class WordCountPicture
     /// </summary>
     private BucketView DrawSplit(int split)
     {
-        var partitions = _flow.Maps.LastOrDefault(result => result.Map == split)?.Partitions;
+        var partitions = _flow.MapResults.LastOrDefault(result => result.MapTask == split)?.Partitions;
         var words = _input.TokensBySplit[split].Select((token, index) =>
             new BucketItem(token.Text.Trim(), WordKey(split, index)) { Hue = HueOf(token.Word) });
         return new(SplitKey(split), [.. words]) { IsPaper = true, Key = SplitKey(split), Weight = 1 };
@@ -111,21 +111,21 @@ internal sealed class WordCountPicture
     /// </summary>
     private BucketView DrawPartition(NodeId mapper, int reduce)
     {
-        var results = _flow.Maps.Where(result => result.Worker.Self == mapper).Reverse().ToList();
+        var results = _flow.MapResults.Where(result => result.Worker.Self == mapper).Reverse().ToList();
         var pairs = new List<BucketItem>();
         foreach (var result in results)
         {
-            foreach (var (index, token) in _input.TokensBySplit[result.Map].Index())
+            foreach (var (index, token) in _input.TokensBySplit[result.MapTask].Index())
             {
                 if (!result.Partitions[reduce].Contains(token.Word)) continue;
-                var wordKey = WordKey(result.Map, index);
+                var wordKey = WordKey(result.MapTask, index);
                 pairs.Add(new($"({token.Word}, 1)", $"{mapper} {wordKey}") { Hue = reduce, From = wordKey });
             }
         }
 
         var output = _outputs[reduce];
         var isOvercounted = output.Piles.Any(pile => pile.Count > pile.ShouldBe);
-        var isFetchedTwice = results.Exists(result => output.Execution?.Input.CountCopies(result.Map) > 1);
+        var isFetchedTwice = results.Exists(result => output.Execution?.Input.CountCopies(result.MapTask) > 1);
         return new($"{reduce}", [.. pairs])
         {
             Key = PartitionKey(mapper, reduce),
@@ -143,7 +143,7 @@ internal sealed class WordCountPicture
         foreach (var mapper in MapReduceStage.Mappers)
         {
             if (_cluster.Run[mapper].Process is not DataWorker worker) continue;
-            var maps = _flow.Maps.Where(result => result.Worker == worker).Select(result => result.Map);
+            var maps = _flow.MapResults.Where(result => result.Worker == worker).Select(result => result.MapTask);
             foreach (var map in maps.Union(worker.RunningTasks.Values))
                 yield return DrawArrow(SplitKey(map), mapper.Name, Hue.Gray);
         }
@@ -211,8 +211,8 @@ internal sealed class WordCountPicture
         }
     }
 
-    private WordCountFlow.ReduceExecution? FindFurthestExecution(int reduce) => _flow.Reduces
-        .Where(execution => execution.Reduce == reduce)
+    private WordCountFlow.ReduceExecution? FindFurthestExecution(int reduce) => _flow.ReduceExecutions
+        .Where(execution => execution.ReduceTask == reduce)
         .OrderByDescending(execution => execution.IsDone)
         .ThenByDescending(execution => _flow.IsAlive(execution.Worker))
         .ThenByDescending(execution => execution.File is not null)

@@ -80,8 +80,8 @@ internal sealed class MemcacheCaptions(MemcacheCluster site, Func<int> countWrit
 
     private string? ExplainBypass(NodeId name)
     {
-        if (site.Run[name].Process is not WebServer { Bypasses: > 0 } server) return null;
-        if (!TryMarkExplained("bypass", occasion: (server, server.Bypasses))) return null;
+        if (site.Run[name].Process is not WebServer { CacheBypassCount: > 0 } server) return null;
+        if (!TryMarkExplained("bypass", occasion: (server, server.CacheBypassCount))) return null;
 
         HasBypassed = true;
         return $"{name} has waited long enough for the cache, and goes straight to the database.";

@@ -75,7 +75,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
             options.LogReadAfter, options.LeaseFor, options.AskAgainAfter, options.WaitAtMost, options.GetTimeout,
             options.RepeatAfter);
         _gutterFor = hasGutter ? options.GutterFor : TimeSpan.Zero;
-        _lag = east ? options.Lag : TimeSpan.Zero;
+        _lag = east ? options.ReplicationLag : TimeSpan.Zero;
 
         NodeId[] clusters = east ? ["X", "Y", "Z"] : ["X", "Y"];
         Run.View = MemcacheDiagrams.View;
@@ -104,7 +104,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
         {
             Run.Add(West, () => new Database(caches: ["X", "Y"], follower: East, remoteCaches: ["Z"], rules, options));
             Run.Add(East, () => new Database(caches: ["Z"], follower: null, remoteCaches: [], rules, options));
-            Run.Network.SetDelay(West, East, Delay.Constant(options.Lag));
+            Run.Network.SetDelay(West, East, Delay.Constant(options.ReplicationLag));
         }
         else
         {

@@ -11,7 +11,7 @@ internal sealed class MemcacheLitmus : LitmusSystem
     /// The lag between the regions is about as short as the delays within one. So the pauses
     /// between a test's steps can hit both kinds of race.
     /// </summary>
-    private static readonly MemcacheOptions Options = new() { Lag = 30.Milliseconds() };
+    private static readonly MemcacheOptions Options = new() { ReplicationLag = 30.Milliseconds() };
 
     public override string Name => "Memcache";
 

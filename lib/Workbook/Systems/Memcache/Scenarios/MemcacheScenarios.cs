@@ -14,7 +14,7 @@ public static class MemcacheScenarios
     private static readonly string[] Keys = ["a", "b", "c"];
     private static readonly MemcacheOptions ShortTimeouts = new()
     {
-        Lag = 60.Milliseconds(),
+        ReplicationLag = 60.Milliseconds(),
         LeaseFor = 100.Milliseconds(),
         GutterFor = 150.Milliseconds(),
     };
@@ -164,7 +164,7 @@ public static class MemcacheScenarios
         }
 
         site.Run.SometimesInTheEnd("a read gives up on its cache", () => site.WebServers.Any(
-            name => site.Run[name].Process is WebServer { Bypasses: > 0 }));
+            name => site.Run[name].Process is WebServer { CacheBypassCount: > 0 }));
         return HardScenario.Play(site, new Swarm(Request: 8.Milliseconds(), Timeout: 100.Milliseconds()));
     }
 

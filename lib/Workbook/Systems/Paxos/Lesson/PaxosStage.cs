@@ -53,7 +53,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("get a value chosen that no proposer knows", () => Observer.Chosen.Count > 0 && !CanAnybodyLearn())
+        new("get a value chosen that no proposer knows", () => Observer.ChosenProposals.Count > 0 && !CanAnybodyLearn())
         {
             Hint = "A value is chosen as soon as two acceptors accept it. Who has to be alive for that?",
             Lesson = "The seat is sold, and no machine knows it: each acceptor sees only its own cell. The next "
@@ -123,12 +123,13 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
 
     private PaxosObserver Observer => Cluster.Observer;
 
-    private int ChosenValueCount => Observer.Chosen.DistinctBy(chosen => chosen.Value).Count();
+    private int ChosenValueCount => Observer.ChosenProposals.DistinctBy(chosen => chosen.Value).Count();
 
     private IEnumerable<PaxosProposer> InformedProposers =>
-        Run.Nodes.Select(node => node.Process).OfType<PaxosProposer>().Where(proposer => proposer.Learned is not null);
+        Run.Nodes.Select(node => node.Process).OfType<PaxosProposer>()
+            .Where(proposer => proposer.LearnedValue is not null);
 
-    private int RefusedProposalCount => Observer.Proposed.Count(IsRefusedByMajority);
+    private int RefusedProposalCount => Observer.SentProposals.Count(IsRefusedByMajority);
 
     protected internal override Shape ShapeOf(NodeId machine) =>
         machine.Name.StartsWith('p') ? Shape.Person : Shape.Server;
@@ -155,12 +156,12 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
     {
         PaxosAcceptor { Promised: 0 } => new("no promise"),
         PaxosAcceptor acceptor => new($"promise {acceptor.Promised}"),
-        PaxosProposer { Learned: { } value } => new($"sold to {value}"),
+        PaxosProposer { LearnedValue: { } value } => new($"sold to {value}"),
         PaxosProposer { IsBackingOff: true } => new("will try again"),
         PaxosProposer { Proposal.Value: var value } =>
             new($"proposes {value}", Emphasis.Active, PaxosGrid.HueOf(value)),
-        PaxosProposer { Number: > 0, OwnValue: { } ownValue } proposer =>
-            new($"prepares {proposer.Number}", Emphasis.Active, PaxosGrid.HueOf(ownValue)),
+        PaxosProposer { ProposalNumber: > 0, OwnValue: { } ownValue } proposer =>
+            new($"prepares {proposer.ProposalNumber}", Emphasis.Active, PaxosGrid.HueOf(ownValue)),
         _ => new($"wants {OwnValueOf(process.Self)}"),
     };
 
@@ -207,7 +208,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
     private Task<string> BookSeat(Process process)
     {
         var proposer = (PaxosProposer)process;
-        if (proposer.Learned is { } value)
+        if (proposer.LearnedValue is { } value)
             Say($"{proposer.Self} already knows that the seat is sold to {value}. Press “Start over” for a new seat.");
         return proposer.Propose(OwnValueOf(proposer.Self));
     }
@@ -231,7 +232,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
     private string ExplainAcceptance(NodeId acceptor, Proposal proposal)
     {
         var sentence = $"{acceptor} accepts {proposal.Value} under number {proposal.Number}.";
-        if (!Observer.Chosen.Contains(proposal) || _announcedChoices.Contains(proposal)) return sentence;
+        if (!Observer.ChosenProposals.Contains(proposal) || _announcedChoices.Contains(proposal)) return sentence;
 
         _announcedChoices.Add(proposal);
         return $"{sentence} That makes a majority, so {proposal.Value} is chosen.";
@@ -248,7 +249,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
         Cluster.Acceptors.Count(acceptor => _refusals.Contains((proposal.Number, acceptor))) >= Majority;
 
     private bool WasAccepted(string value) =>
-        Observer.Proposed.Any(proposal => proposal.Value == value && Observer.AcceptorsOf(proposal).Count > 0);
+        Observer.SentProposals.Any(proposal => proposal.Value == value && Observer.AcceptorsOf(proposal).Count > 0);
 
     /// <summary>
     /// Whether a proposer knows the value, or still waits for the answers that tell it.
@@ -256,5 +257,6 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
     private bool CanAnybodyLearn() => InformedProposers.Any() || Run.Nodes.Any(IsAboutToLearn);
 
     private bool IsAboutToLearn(Node node) =>
-        node.Process is PaxosProposer { IsBackingOff: false } proposer && Observer.Chosen.Contains(proposer.Proposal);
+        node.Process is PaxosProposer { IsBackingOff: false } proposer
+            && Observer.ChosenProposals.Contains(proposer.Proposal);
 }

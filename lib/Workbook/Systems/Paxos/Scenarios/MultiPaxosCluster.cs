@@ -53,7 +53,8 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     public override IReadOnlyList<NodeId> Servers { get; }
 
     /// <summary>The running leader with the highest number; null while there is none.</summary>
-    public MultiPaxosServer? Leader => RunningServers.Where(server => server.IsLeader).MaxBy(server => server.Number);
+    public MultiPaxosServer? Leader =>
+        RunningServers.Where(server => server.IsLeader).MaxBy(server => server.ProposalNumber);
 
     internal MultiPaxosObserver Observer { get; }
 
@@ -103,7 +104,7 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
         var differences =
             from server in RunningServers
             from other in RunningServers
-            where server.Chosen.Keys.SequenceEqual(other.Chosen.Keys)
+            where server.ChosenBySlot.Keys.SequenceEqual(other.ChosenBySlot.Keys)
             where !server.Data.SequenceEqual(other.Data)
             select new Violation(
                 PaxosProperties.SameState,

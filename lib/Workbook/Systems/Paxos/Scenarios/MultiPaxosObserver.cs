@@ -21,7 +21,7 @@ internal sealed class MultiPaxosObserver
     }
 
     /// <summary>The first proposal that a majority has accepted, by slot.</summary>
-    public IReadOnlyDictionary<long, SlotProposal> Chosen => _chosenBySlot;
+    public IReadOnlyDictionary<long, SlotProposal> ChosenBySlot => _chosenBySlot;
 
     /// <summary>The highest slot that is chosen; 0 at first.</summary>
     public long HighestChosen { get; private set; }

@@ -30,7 +30,7 @@ public static class MultiPaxosScenarios
             ShowLogs(store, "Slot 3 is chosen all the same. Nobody can apply it before slot 2.");
 
             store.Crash("s1").Campaign("s2").RunFor(StepTime);
-            var reaction = store["s2"].Accepted.ContainsKey(2) ? "fills it with a no-op" : "leaves it empty";
+            var reaction = store["s2"].AcceptedBySlot.ContainsKey(2) ? "fills it with a no-op" : "leaves it empty";
             ShowLogs(
                 store, $"s1 crashes, and s2 takes over. No promise reports anything for slot 2, and s2 {reaction}.");
 
@@ -127,7 +127,7 @@ public static class MultiPaxosScenarios
         store.Run.Plan(PlanFaultBursts(store, random));
         store.Run.SometimesInTheEnd("a slot is chosen under two numbers", () => store.Observer.HasChosenAgain);
         store.Run.SometimesInTheEnd(
-            "a no-op fills a gap", () => store.Observer.Chosen.Values.Any(chosen => chosen.Command is null));
+            "a no-op fills a gap", () => store.Observer.ChosenBySlot.Values.Any(chosen => chosen.Command is null));
         return HardScenario.Play(store, new Swarm(Request: 4.Milliseconds(), Timeout: 40.Milliseconds())
         {
             ClockDrift = 0.2,

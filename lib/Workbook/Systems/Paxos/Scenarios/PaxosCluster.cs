@@ -81,7 +81,7 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     /// <summary>
     /// The chosen value, even if no machine knows it yet; null while there is none.
     /// </summary>
-    public string? Chosen => Observer.Chosen is [var first, ..] ? first.Value : null;
+    public string? Chosen => Observer.ChosenProposals is [var first, ..] ? first.Value : null;
 
     internal PaxosObserver Observer { get; }
 
@@ -157,7 +157,7 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
         {
             if (node.Process is not PaxosProposer { OwnValue: { } ownValue } proposer) continue;
             Observer.RecordOwnValue(ownValue);
-            if (proposer.Learned is { } value) Observer.RecordLearnedValue(node.Id, value);
+            if (proposer.LearnedValue is { } value) Observer.RecordLearnedValue(node.Id, value);
         }
 
         return Observer.Violation;

@@ -45,7 +45,7 @@ internal static class PaxosDiagrams
     public static StripDiagram DrawLogs(MultiPaxosCluster store)
     {
         var runningServers = store.Servers.Select(name => store.Run[name].Process).OfType<MultiPaxosServer>();
-        var acceptedSlots = runningServers.SelectMany(server => server.Accepted.Keys);
+        var acceptedSlots = runningServers.SelectMany(server => server.AcceptedBySlot.Keys);
         var lastUsedSlot = acceptedSlots.Append(store.Observer.HighestChosen).Max();
         var lastSlot = Math.Max(lastUsedSlot, MinSlots);
         var firstSlot = Math.Max(1, lastSlot - MaxSlots + 1);
@@ -74,8 +74,8 @@ internal static class PaxosDiagrams
 
     private static StripCell? DrawSlot(MultiPaxosServer server, long slot)
     {
-        var chosenProposal = server.Chosen.GetValueOrDefault(slot);
-        var proposal = chosenProposal ?? server.Accepted.GetValueOrDefault(slot);
+        var chosenProposal = server.ChosenBySlot.GetValueOrDefault(slot);
+        var proposal = chosenProposal ?? server.AcceptedBySlot.GetValueOrDefault(slot);
         if (proposal is null) return null;
 
         var isNoOp = proposal.Command is null;

@@ -134,10 +134,11 @@ internal sealed class PaxosExplanation
 
     private void AnnounceChoices(Phase phase)
     {
-        while (_announcedChoiceCount < _observer.Chosen.Count)
+        while (_announcedChoiceCount < _observer.ChosenProposals.Count)
         {
-            var value = _observer.Chosen[_announcedChoiceCount].Value;
-            var wasChosenBefore = _observer.Chosen.Take(_announcedChoiceCount).Any(choice => choice.Value == value);
+            var value = _observer.ChosenProposals[_announcedChoiceCount].Value;
+            var wasChosenBefore = _observer.ChosenProposals.Take(_announcedChoiceCount)
+                .Any(choice => choice.Value == value);
             phase.Remarks.Add(wasChosenBefore ? $"{value} is chosen once more." : $"{value} is chosen.");
             _announcedChoiceCount++;
         }

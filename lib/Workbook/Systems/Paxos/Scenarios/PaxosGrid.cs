@@ -133,7 +133,8 @@ internal sealed class PaxosGrid
     private List<Column> SelectColumns()
     {
         var lastNumber = Math.Max(_observer.HighestNumber, MinColumns);
-        var chosenNumbers = _observer.Chosen.DistinctBy(choice => choice.Value).Select(choice => choice.Number);
+        var chosenNumbers = _observer.ChosenProposals.DistinctBy(choice => choice.Value)
+            .Select(choice => choice.Number);
         var latestNumbers = Enumerable.Range(0, MaxColumns)
             .Select(offset => lastNumber - offset)
             .Where(number => number > 0);
@@ -142,7 +143,7 @@ internal sealed class PaxosGrid
         var columns = new List<Column>();
         foreach (var number in shownNumbers)
         {
-            var proposals = _observer.Proposed.Where(proposal => proposal.Number == number).ToList();
+            var proposals = _observer.SentProposals.Where(proposal => proposal.Number == number).ToList();
             if (proposals.Count == 0) columns.Add(new(number, Proposal: null));
             foreach (var proposal in proposals) columns.Add(new(number, proposal));
         }
@@ -159,7 +160,7 @@ internal sealed class PaxosGrid
     private Proposal? StoredProposalOf(NodeId name) =>
         ProcessOf(name) is { } acceptor ? acceptor.Accepted : _observer.LastAcceptedBy(name);
 
-    private bool IsChosen(Column column) => _observer.Chosen.Contains(column.Proposal);
+    private bool IsChosen(Column column) => _observer.ChosenProposals.Contains(column.Proposal);
 
     private bool HasAccepted(NodeId acceptor, Column column) =>
         column.Proposal is { } proposal && _observer.AcceptorsOf(proposal).Contains(acceptor);
@@ -198,7 +199,7 @@ internal sealed class PaxosGrid
 
     private SlotView DrawAcceptance(NodeId acceptor, Proposal proposal)
     {
-        var isChosen = _observer.Chosen.Contains(proposal);
+        var isChosen = _observer.ChosenProposals.Contains(proposal);
         var storedProposal = StoredProposalOf(acceptor);
         var isStillStored = storedProposal == proposal;
         var reasonIfGone = storedProposal is null ? "forgotten" : "replaced";

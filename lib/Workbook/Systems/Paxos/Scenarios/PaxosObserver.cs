@@ -27,10 +27,10 @@ internal sealed class PaxosObserver
     public IReadOnlyList<NodeId> Acceptors { get; }
 
     /// <summary>The proposals that a majority has accepted, in the order in which it did.</summary>
-    public IReadOnlyList<Proposal> Chosen => _chosenProposals;
+    public IReadOnlyList<Proposal> ChosenProposals => _chosenProposals;
 
     /// <summary>The proposals that have been sent, each once.</summary>
-    public IEnumerable<Proposal> Proposed => _sentProposals.Select(sent => sent.Proposal);
+    public IEnumerable<Proposal> SentProposals => _sentProposals.Select(sent => sent.Proposal);
 
     /// <summary>The highest number that anybody has prepared or proposed.</summary>
     public long HighestNumber { get; private set; }

@@ -87,7 +87,7 @@ public static class PaxosScenarios
     {
         var script = new PaxosScript(rules, schedule)
             .Prepare("p1", "a1", "a2").Accept(1, "a1", "a2").Restart("p1").BeginAttempt("p1", "Carol");
-        var number = script.Cluster.Proposer("p1").Number;
+        var number = script.Cluster.Proposer("p1").ProposalNumber;
         return script.Say($"p1 now wants Carol, and takes number {number}. Copies of the two old promises arrive.")
             .RepeatPromises("p1", "a1", "a2").Accept(number, "a1", "a2").Verdict();
     }
@@ -171,8 +171,8 @@ public static class PaxosScenarios
         var valueRandom = new Rng(schedule.Seed).Fork("values");
         run.Operations = [.. run.Operations.Select(operation => operation with { Do = ProposeNewValue })];
         run.Plan(PlanOpeningRush(paxos, random).OrderBy(planned => planned.At));
-        run.SometimesInTheEnd("a value is chosen under two numbers", () => observer.Chosen.Count > 1);
-        run.SometimesInTheEnd("an accepted value loses", () => observer.Proposed.Any(WasAcceptedInVain));
+        run.SometimesInTheEnd("a value is chosen under two numbers", () => observer.ChosenProposals.Count > 1);
+        run.SometimesInTheEnd("an accepted value loses", () => observer.SentProposals.Any(WasAcceptedInVain));
         return HardScenario.Play(paxos, new Swarm(Request: 4.Milliseconds(), Timeout: 10.Milliseconds())
         {
             ClockDrift = 0.2,

@@ -63,7 +63,7 @@ public sealed class PaxosScript : IDisplay
         if (!IsOver)
         {
             BeginAttempt(proposer);
-            if (Cluster.Proposer(proposer).Learned is { } value)
+            if (Cluster.Proposer(proposer).LearnedValue is { } value)
                 return Say($"{proposer} already knows that {value} is chosen, so it does not try again.");
         }
 
@@ -77,7 +77,7 @@ public sealed class PaxosScript : IDisplay
     public PaxosScript Accept(long number, params NodeId[] acceptors)
     {
         ValidateAcceptors(acceptors);
-        var proposals = Cluster.Observer.Proposed.Where(proposal => proposal.Number == number).ToList();
+        var proposals = Cluster.Observer.SentProposals.Where(proposal => proposal.Number == number).ToList();
         if (proposals.Count == 0)
         {
             HasSkippedStep = true;
@@ -132,7 +132,7 @@ public sealed class PaxosScript : IDisplay
     /// <summary>A proposer's current Prepare reaches these acceptors.</summary>
     internal PaxosScript DeliverPrepare(NodeId proposer, params NodeId[] acceptors)
     {
-        var prepare = new Prepare(Cluster.Proposer(proposer).Number);
+        var prepare = new Prepare(Cluster.Proposer(proposer).ProposalNumber);
         ValidateAcceptors(acceptors);
         DeliverRequest(prepare, acceptors);
         return this;

@@ -55,7 +55,7 @@ internal sealed class BallotSheets(
         var slot = replica?.Log.GetValueOrDefault(SeatSale.WinningNumber) ?? new Slot();
         var view = slot.PrePrepare?.View ?? replica?.View;
         Vote?[] prepares = [slot.PrePrepare, .. slot.Prepares.Values];
-        var commits = slot.Commits.Values.Concat(slot.Committed?.Commits ?? []).Distinct();
+        var commits = slot.Commits.Values.Concat(slot.CommitCertificate?.Commits ?? []).Distinct();
 
         var contents = StackView.Column(
         [
@@ -72,7 +72,7 @@ internal sealed class BallotSheets(
     {
         if (pbft.Monitor.GetExecutedRequest(name, SeatSale.WinningNumber) is { } sale)
             return new($"Sold to {sale.Signer}", Finality.Final) { Hue = SeatSale.HueOf(sale), IsRinged = isSoldTwice };
-        if (slot.Prepared?.PrePrepare.Request is { } request)
+        if (slot.PreparedCertificate?.PrePrepare.Request is { } request)
             return new($"{request.Signer}", Finality.Tentative) { Hue = SeatSale.HueOf(request), Note = "certificate" };
         return new("not sold") { Hue = Hue.Gray };
     }

@@ -295,7 +295,8 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     private bool IsNewViewMissingCertificate(TraceRecord record) =>
         record.Event is EnteredView { Start.PrePrepares: [] }
-        && Cluster.HonestReplicas.Any(replica => replica.Log.GetValueOrDefault(WinningNumber)?.Prepared is not null);
+        && Cluster.HonestReplicas.Any(
+            replica => replica.Log.GetValueOrDefault(WinningNumber)?.PreparedCertificate is not null);
 
     private bool IsSoldWithoutOneBackup()
     {

@@ -122,7 +122,7 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         if (Liars.Contains(name)) return "lies";
         if (Run[name].Process is not PbftReplica replica) return "down";
         return $"{PbftDiagrams.RoleOf(replica)}, executed up to {replica.LastExecuted}, "
-            + $"stable checkpoint {replica.Stable.Number}";
+            + $"stable checkpoint {replica.StableCheckpoint.Number}";
     }
 
     /// <summary>Checks the clients' history, and that every quorum was real.</summary>

@@ -130,8 +130,8 @@ internal sealed class RandomLiar : PbftReplica
             case ViewChange change when ShouldTell(Lie.Echoes):
                 EchoViewChange(from.Node, change.View);
                 break;
-            case Status status when status.Executed < Stable.Number && ShouldTell(Lie.FalseStates):
-                Send(from.Node, _forger.ForgeStateTransfer(Stable));
+            case Status status when status.Executed < StableCheckpoint.Number && ShouldTell(Lie.FalseStates):
+                Send(from.Node, _forger.ForgeStateTransfer(StableCheckpoint));
                 break;
         }
     }
@@ -243,7 +243,7 @@ internal sealed class RandomLiar : PbftReplica
 
     private void AskForNextView()
     {
-        var change = _key.Sign(new ViewChange(View + 1, Stable, Certificates: []));
+        var change = _key.Sign(new ViewChange(View + 1, StableCheckpoint, Certificates: []));
         foreach (var replica in Others) Send(replica, Falsify(change));
     }
 

@@ -154,7 +154,7 @@ public sealed class SeatSale : IDisplay
         return new(replica.Self.Name,
         [
             DrawProposal(column: 0, slot?.PrePrepare),
-            DrawProposal(column: 1, slot?.Prepared?.PrePrepare),
+            DrawProposal(column: 1, slot?.PreparedCertificate?.PrePrepare),
             DrawExecution(column: 2, Cluster.Monitor.GetExecutedRequest(replica.Self, WinningNumber)),
         ]);
     }

@@ -171,7 +171,7 @@ public sealed class DebuggingStage : ReplicationStage
     private int CountLeaders(long term)
     {
         if (Violation is not null) return 2;
-        return Cluster.Safety.Leaders.ContainsKey(term) ? 1 : 0;
+        return Cluster.Safety.LeaderByTerm.ContainsKey(term) ? 1 : 0;
     }
 
     private string? ExplainSurvivingLog(TraceRecord record)

@@ -106,7 +106,7 @@ internal sealed class ElectionCaptions(RaftCluster cluster)
     private string? ExplainSplitVote(long term)
     {
         if (term == _lastSplitTerm || _termsWithDoubleVote.Contains(term)) return null;
-        if (cluster.Safety.Leaders.ContainsKey(term)) return null;
+        if (cluster.Safety.LeaderByTerm.ContainsKey(term)) return null;
         if (cluster.Up.Any(server => server.CurrentTerm != term || server.VotedFor is null || IsLeader(server)))
             return null;
         var tally = cluster.Up.CountBy(server => server.VotedFor!.Value).ToList();

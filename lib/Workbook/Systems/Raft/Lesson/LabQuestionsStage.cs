@@ -79,7 +79,7 @@ public sealed class LabQuestionsStage : ReplicationStage
             var missingCount = Logs.FindMissingCopies().Count;
             if (Violation is not null && missingCount == 0) return new(Violation.Property.Definition, Holds: false);
             return new("Every copy that the leader counts exists.", Violation is null,
-                ($"{Cluster.Safety.Committed}", "committed"), ($"{missingCount}", "missing"));
+                ($"{Cluster.Safety.HighestCommitIndex}", "committed"), ($"{missingCount}", "missing"));
         }
     }
 

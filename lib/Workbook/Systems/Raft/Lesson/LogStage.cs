@@ -56,7 +56,7 @@ public sealed class LogStage : ReplicationStage
     {
         get
         {
-            var committed = ($"{Cluster.Safety.Committed}", "committed");
+            var committed = ($"{Cluster.Safety.HighestCommitIndex}", "committed");
             var lostCount = Logs.FindLostEntries(Violation is not null).Count;
             return Violation is not null && lostCount == 0
                 ? new(Violation.Property.Definition, Holds: false)

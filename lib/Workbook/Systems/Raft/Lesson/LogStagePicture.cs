@@ -29,7 +29,8 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
     private RaftSafety Safety => cluster.Safety;
 
     /// <summary>The winner of the latest term that had one, even if it has crashed since.</summary>
-    public NodeId? Winner => Safety.Leaders.Count > 0 ? Safety.Leaders[Safety.Leaders.Keys.Max()] : default(NodeId?);
+    public NodeId? Winner =>
+        Safety.LeaderByTerm.Count > 0 ? Safety.LeaderByTerm[Safety.LeaderByTerm.Keys.Max()] : default(NodeId?);
 
     /// <summary>
     /// Notes who has been asked for a vote, and which leader sent each entry. The picture moves a
@@ -88,7 +89,7 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
         _servers.Select(server => EntryAt(server, index)).OfType<LogEntry>().Distinct();
 
     /// <summary>The committed entries that a server's log lacks.</summary>
-    public IEnumerable<LogEntry> FindMissingEntries(NodeId server) => ListIndexes(1, Safety.Committed)
+    public IEnumerable<LogEntry> FindMissingEntries(NodeId server) => ListIndexes(1, Safety.HighestCommitIndex)
         .Where(index => EntryAt(server, index) != Safety.CommittedAt(index))
         .Select(index => Safety.CommittedAt(index)!);
 
@@ -107,7 +108,7 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
     /// <param name="isOver">Whether a broken property has ended the run.</param>
     public RowsView GetPicture(bool isOver)
     {
-        object[] cacheKey = [(isOver, Safety.Committed), .. _servers.Select(CacheKeyOf)];
+        object[] cacheKey = [(isOver, Safety.HighestCommitIndex), .. _servers.Select(CacheKeyOf)];
         if (_cache is null || !_cache.Value.Key.SequenceEqual(cacheKey)) _cache = (cacheKey, Draw(isOver));
         return _cache.Value.Picture;
 
@@ -128,7 +129,7 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
             lostEntries,
             IsOtherViolation: isOver && lostEntries is [],
             MissingCopies: isOver ? FindMissingCopies() : []);
-        var committedColumns = columns.Count(column => column.Last <= Safety.Committed);
+        var committedColumns = columns.Count(column => column.Last <= Safety.HighestCommitIndex);
         var rows = _servers.Select((_, place) => DrawRow(place, columns, highlights));
         return new([.. columns.Select(DrawColumn)], [.. rows])
         {
@@ -187,7 +188,7 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
     /// style, and the “committed” line does not run between them.
     /// </summary>
     private bool IsLikePrevious(long index) =>
-        index != Safety.Committed + 1
+        index != Safety.HighestCommitIndex + 1
         && _servers.All(server => FinalityAt(server, index) == FinalityAt(server, index - 1));
 
     private Finality? FinalityAt(NodeId server, long index)

@@ -97,7 +97,7 @@ internal sealed class ReplicationCaptions(
             return $"{name} hears of the later term {term}, and steps down.";
 
         var isNewCandidate = server.Role == Role.Candidate && term != before.Term;
-        if (!isNewCandidate || cluster.Safety.Leaders.Count == 0) return null;
+        if (!isNewCandidate || cluster.Safety.LeaderByTerm.Count == 0) return null;
         return stage.LacksMajority(server)
             ? sayOnce($"{name} times out and asks for votes, but it can't reach a majority.")
             : $"{name} times out and asks for votes in term {term}.";
@@ -145,7 +145,7 @@ internal sealed class ReplicationCaptions(
     {
         var index = reply.MatchIndex;
         if (server.Role != Role.Leader || server.CurrentTerm != reply.Term) return null;
-        if (index <= cluster.Safety.Committed || !server.Log.Has(index)) return null;
+        if (index <= cluster.Safety.HighestCommitIndex || !server.Log.Has(index)) return null;
 
         // The leader's own copy counts, too.
         var copyCount = 1 + server.Followers.Count(follower => follower.MatchIndex >= index);

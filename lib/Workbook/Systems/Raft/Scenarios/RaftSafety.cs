@@ -101,10 +101,10 @@ public sealed class RaftSafety
     public Violation? Violation { get; private set; }
 
     /// <summary>The leader of each term.</summary>
-    public IReadOnlyDictionary<long, NodeId> Leaders => _leaderByTerm;
+    public IReadOnlyDictionary<long, NodeId> LeaderByTerm => _leaderByTerm;
 
     /// <summary>The highest index that any server has considered committed.</summary>
-    public long Committed => _commitments.Count;
+    public long HighestCommitIndex => _commitments.Count;
 
     /// <summary>The entry that was committed at that index first; null if none is known.</summary>
     public LogEntry? CommittedAt(long index) => CommitmentAt(index)?.Entry;
@@ -242,9 +242,9 @@ public sealed class RaftSafety
             Report(CommitIndex, $"{server.Self} had executed the log up to entry {state.CommitIndex}, and falls back "
                 + $"to entry {server.CommitIndex}.", Explainer.ExplainMissingCopy(server.Self, state.CommitIndex));
 
-        for (var index = Math.Min(state.CommitIndex, Committed) + 1; index <= server.CommitIndex; index++)
+        for (var index = Math.Min(state.CommitIndex, HighestCommitIndex) + 1; index <= server.CommitIndex; index++)
         {
-            if (index > Committed)
+            if (index > HighestCommitIndex)
                 RecordCommit(server, index);
             else if (server.Log.Has(index) && CommittedAt(index) is { } knownEntry && knownEntry != server.Log[index])
                 ReportDifferentEntry(server, index, knownEntry);

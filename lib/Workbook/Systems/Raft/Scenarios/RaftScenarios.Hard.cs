@@ -53,7 +53,7 @@ public static partial class RaftScenarios
         ReadAtStaleLeaders(cluster);
         cluster.Run.SometimesInTheEnd(
             "a newcomer led the group",
-            () => cluster.Safety.Leaders.Values.Intersect(cluster.Servers.Skip(size)).Any());
+            () => cluster.Safety.LeaderByTerm.Values.Intersect(cluster.Servers.Skip(size)).Any());
         ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback);
         var result = HardScenario.Play(cluster, HardSwarm);
         var hasFailed = result.Message is not null;
@@ -284,7 +284,8 @@ public static partial class RaftScenarios
         {
             foreach (var node in nodes)
             {
-                if (LeaderOn(node) is not { } leader || leader.LastApplied >= cluster.Safety.Committed) continue;
+                if (LeaderOn(node) is not { } leader || leader.LastApplied >= cluster.Safety.HighestCommitIndex)
+                    continue;
                 if (stateAtLastRead.GetValueOrDefault(leader) == (leader.CurrentTerm, leader.HasLease)) continue;
                 stateAtLastRead[leader] = (leader.CurrentTerm, leader.HasLease);
                 cluster.Run.At(cluster.Run.Now.SinceStart, () => CheckRead(cluster, node.Id));
@@ -302,7 +303,7 @@ public static partial class RaftScenarios
     private static void CheckRead(RaftCluster cluster, NodeId leader, ReadMode mode)
     {
         if (!cluster.Run[leader].IsUp) return;
-        var committed = cluster.Safety.Committed;
+        var committed = cluster.Safety.HighestCommitIndex;
         cluster.Invoke(leader, server => server.Read(mode, isConfirmed =>
         {
             if (!isConfirmed || server.LastApplied >= committed) return;

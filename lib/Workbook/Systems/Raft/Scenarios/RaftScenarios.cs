@@ -18,13 +18,13 @@ public static partial class RaftScenarios
     private const string LastCommand = "the last one";
 
     private static readonly CoverageGoal LeaderElected =
-        new("a leader was elected", cluster => cluster.Safety.Leaders.Count > 0);
+        new("a leader was elected", cluster => cluster.Safety.LeaderByTerm.Count > 0);
 
     private static readonly CoverageGoal SecondLeader =
-        new("a later term had a new leader", cluster => cluster.Safety.Leaders.Count > 1);
+        new("a later term had a new leader", cluster => cluster.Safety.LeaderByTerm.Count > 1);
 
     private static readonly CoverageGoal EntryCommitted =
-        new("an entry was committed", cluster => cluster.Safety.Committed > 0);
+        new("an entry was committed", cluster => cluster.Safety.HighestCommitIndex > 0);
 
     private static readonly CoverageGoal Compaction =
         new("a log was replaced by a snapshot", cluster => cluster.Up.Any(server => server.Log.SnapshotIndex > 0));
@@ -152,7 +152,7 @@ public static partial class RaftScenarios
         {
             cluster.StartElection("s1").RunFor(20.Milliseconds()).DrawFromNow().Crash("s5");
             var run = cluster.Run;
-            var committedBefore = cluster.Safety.Committed;
+            var committedBefore = cluster.Safety.HighestCommitIndex;
             var stepDownDeadline = run.Now + 500.Milliseconds();
             cluster.Explain(record => (record.Kind, record.Node.Name, record.Peer.Name, record.Message) switch
             {
@@ -176,7 +176,7 @@ public static partial class RaftScenarios
             {
                 if (cluster.Leader is { } leader && lastProposalTerm < leader.CurrentTerm)
                     lastProposalTerm = leader.Start("x").Term;
-                if (cluster.Safety.Committed > committedBefore) return null;
+                if (cluster.Safety.HighestCommitIndex > committedBefore) return null;
                 return "s2, s3 and s4 reach each other, but they have committed nothing";
             }
         });
@@ -209,7 +209,7 @@ public static partial class RaftScenarios
                 var voter = cluster.Up.FirstOrDefault(server => server.VotedFor is { } vote && vote != server.Self);
                 if (voter is not null)
                 {
-                    hasVoterCrashedEarly |= !cluster.Safety.Leaders.ContainsKey(voter.CurrentTerm);
+                    hasVoterCrashedEarly |= !cluster.Safety.LeaderByTerm.ContainsKey(voter.CurrentTerm);
                     cluster.Crash(voter).Restart(voter.Self);
                 }
             }

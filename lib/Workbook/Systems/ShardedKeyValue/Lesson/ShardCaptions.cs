@@ -30,7 +30,7 @@ internal sealed class ShardCaptions(ShardStage stage, ShardedKeyValueCluster clu
     private static ShardState StateOfX(ShardServer server) => server.Shards[ShardStage.ShardOfX].State;
 
     private static ServerSnapshot TakeSnapshot(ShardServer server) =>
-        new(server, StateOfX(server), server.Outgoing.Count);
+        new(server, StateOfX(server), server.OutgoingShards.Count);
 
     /// <summary>Explains the step of a move that this server has just taken, if any.</summary>
     private string? ExplainMoveStep(ShardServer server)
@@ -41,8 +41,8 @@ internal sealed class ShardCaptions(ShardStage stage, ShardedKeyValueCluster clu
         var hasRebooted = before.Server != server;
         if (hasRebooted) return null;
 
-        var hasNewCopy = server.Outgoing.Count > before.FrozenCopies;
-        var hasDeletedCopy = server.Outgoing.Count < before.FrozenCopies;
+        var hasNewCopy = server.OutgoingShards.Count > before.FrozenCopies;
+        var hasDeletedCopy = server.OutgoingShards.Count < before.FrozenCopies;
         var isDeletedEarly = stage.DisabledRule == nameof(ShardedKeyValueRules.KeepUntilInstalled);
         return (before.StateOfX, StateOfX(server)) switch
         {

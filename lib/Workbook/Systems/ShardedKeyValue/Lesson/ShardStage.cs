@@ -156,7 +156,7 @@ public sealed class ShardStage()
 
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
-        Replica { Service: ShardServer server } => new($"knows config {server.Current.Num}",
+        Replica { Service: ShardServer server } => new($"knows config {server.CurrentConfiguration.Num}",
             server.Shards[ShardOfX].State == ShardState.Awaited ? Emphasis.Active : Emphasis.None),
         Replica => new("controller"),
         StoreClient client => client.IsWaiting ? new("waits", Emphasis.Active) : new("client"),
@@ -202,8 +202,8 @@ public sealed class ShardStage()
         }
 
         if (record is not { Kind: TraceKind.Delivered, Message: Move }) return null;
-        var owner = OwnerOf(Cluster.Latest, X);
-        var sentence = $"The controller writes configuration {Cluster.Latest.Num}: {owner} owns x. "
+        var owner = OwnerOf(Cluster.LatestConfiguration, X);
+        var sentence = $"The controller writes configuration {Cluster.LatestConfiguration.Num}: {owner} owns x. "
             + "The groups will find out when they next ask.";
         return OnlyFirstTime(sentence);
     }

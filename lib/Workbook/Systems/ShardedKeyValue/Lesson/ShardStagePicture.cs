@@ -23,7 +23,7 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
 
     /// <summary>The last value of x that each group had.</summary>
     private readonly Dictionary<NodeId, string> _lastValueByServer = [];
-    private Configuration _latestConfiguration = cluster.Latest;
+    private Configuration _latestConfiguration = cluster.LatestConfiguration;
     private string _lastLetter = AppendedLetters.FirstLetter;
 
     /// <summary>
@@ -55,7 +55,7 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
 
         // A rebooted server is at configuration 0 until it has replayed its log. Until then, keep
         // drawing the old process.
-        if (replica.Service is ShardServer { Current.Num: > 0 } server) _servers[record.Node] = server;
+        if (replica.Service is ShardServer { CurrentConfiguration.Num: > 0 } server) _servers[record.Node] = server;
         if (replica.Service is not ShardController { Configurations: [.., var latest] }) return;
         if (latest.Num > _latestConfiguration.Num) _latestConfiguration = latest;
     }
@@ -114,7 +114,7 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
     {
         var contents = server.Shards[ShardOfX].Contents;
         if (contents.Data.ContainsKey(X)) return contents;
-        return server.Outgoing.LastOrDefault(copy => copy.Contents.Data.ContainsKey(X))?.Contents;
+        return server.OutgoingShards.LastOrDefault(copy => copy.Contents.Data.ContainsKey(X))?.Contents;
     }
 
     private static IEnumerable<int> ShardsOf(Configuration configuration, ShardServer server) =>
@@ -165,7 +165,8 @@ internal sealed class ShardStagePicture(ShardedKeyValueCluster cluster, Appended
 
     private PanelView DrawGroup(ShardServer server, Violation? violation)
     {
-        var otherShards = ShardsOf(server.Current, server).Where(shard => shard != ShardOfX).Select(DrawOtherShard);
+        var otherShards = ShardsOf(server.CurrentConfiguration, server).Where(shard => shard != ShardOfX)
+            .Select(DrawOtherShard);
         var margin = StackView.Row() with { Weight = 0 };
         var shards = StackView.Column(DrawShardOfX(server, violation) with { Weight = 1 }, StackView.Row(otherShards));
         var paddedShards = StackView.Row(margin, shards, margin) with { Weight = 1 };

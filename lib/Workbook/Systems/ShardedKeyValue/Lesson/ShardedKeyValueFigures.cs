@@ -37,7 +37,7 @@ public static class ShardedKeyValueFigures
         var store = new ShardedKeyValueCluster(groups, clients: 1, replicas: 1);
         store.Join([.. Enumerable.Range(1, groups)]);
 
-        var owners = store.Latest.Shards;
+        var owners = store.LatestConfiguration.Shards;
         Route[] routes = [.. owners.Select(group => new Route("request").To($"group {group}", 1.Milliseconds()))];
         var load = new ClosedLoop(clients: 500, client => client.Random.Pick(routes)).Run(12.Seconds());
 

@@ -22,7 +22,7 @@ public static class ShardedKeyValueStories
             store.Put("x", "old").RunFor(10.Milliseconds());
             var leaders = FindLeaders(store);
             var network = store.Run.Network;
-            var nextNum = store.Latest.Num + 1;
+            var nextNum = store.LatestConfiguration.Num + 1;
             store.DrawFromNow(["c1", .. leaders]).Explain(record => ExplainLatePut(record, leaders[0], nextNum));
 
             // Keep group 1's leader from committing the new configuration until the put has
@@ -92,7 +92,7 @@ public static class ShardedKeyValueStories
         Play(rules, replicas: 3, script: store =>
         {
             var leaders = FindLeaders(store);
-            foreach (var server in store.Controller) store.CutOneWay(leaders[0], server);
+            foreach (var server in store.ControllerServers) store.CutOneWay(leaders[0], server);
             store.Explain(record => record.Event switch
             {
                 LinkCut => $"{leaders[0]}, the leader of group 1, can't reach the controller.",

@@ -112,7 +112,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         {
             if (Violation is not null && _staleRead is null) return new(Violation.Property.Definition, Holds: false);
 
-            var writtenValue = _picture.Clash?.Write.Number ?? _finishedValue;
+            var writtenValue = _picture.StaleRead?.Write.Number ?? _finishedValue;
             var readText = _lastReadValue is null ? "–" : $"x={_lastReadValue}";
             var isCorrect = _staleRead is null;
             return new(
@@ -311,7 +311,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         var expectedValue = _finishedValue;
         var clock = Cluster.ClockOf(client.Self);
         var readStamp = DisabledRule == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
-        var read = new StampedOperation(client, Run.Now.SinceStart) { Stamp = past ?? readStamp };
+        var read = new StampedOperation(client, Run.Now.SinceStart) { Timestamp = past ?? readStamp };
         _picture.Reads.Add(read);
         var values = await client.ReadSnapshot([Key], replica: 2, past);
         read.EndedAt = Run.Now.SinceStart;
@@ -323,7 +323,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         if (past is null && TimestampOf(number) < TimestampOf(expectedValue))
         {
             var missedWrite = _picture.Writes.First(write => write.Number == expectedValue);
-            _picture.Clash = (missedWrite, read);
+            _picture.StaleRead = (missedWrite, read);
             _lastReadValue = number;
             _isStampTooEarly = readStamp < TimestampOf(expectedValue);
             var sentence = $"c2 reads the old x = {number}, but x = {expectedValue} was done before the read began.";

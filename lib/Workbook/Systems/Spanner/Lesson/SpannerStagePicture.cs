@@ -13,7 +13,7 @@ internal sealed record StampedOperation(Process Client, TimeSpan BeganAt)
     public long? Number { get; set; }
 
     /// <summary>Its timestamp. A write shows it once a majority has stored it.</summary>
-    public TimeSpan? Stamp { get; set; }
+    public TimeSpan? Timestamp { get; set; }
 
     /// <summary>The time at which a majority had stored the write.</summary>
     public TimeSpan? StoredAt { get; set; }
@@ -56,7 +56,7 @@ internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaption
     public List<StampedOperation> Reads { get; } = [];
 
     /// <summary>A finished write, and the later read that has missed it.</summary>
-    public (StampedOperation Write, StampedOperation Read)? Clash { get; set; }
+    public (StampedOperation Write, StampedOperation Read)? StaleRead { get; set; }
 
     public StageView Current => StackView.Column(Cities with { Weight = 0 }, DrawTimeline());
 
@@ -75,10 +75,10 @@ internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaption
     public void Observe(TraceRecord record)
     {
         if (record is { Kind: TraceKind.Sent, Message: AppendEntries }) _leader = record.Node;
-        foreach (var write in Writes.Where(write => write.Stamp is null))
+        foreach (var write in Writes.Where(write => write.Timestamp is null))
         {
             if (!captions.StampsByValue.TryGetValue(write.Number!.Value, out var stamp)) continue;
-            write.Stamp = stamp;
+            write.Timestamp = stamp;
             write.StoredAt = Now;
         }
 
@@ -139,8 +139,8 @@ internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaption
         var band = new TimeBand(ToMs(write.BeganAt), ToMs(waitsSince), $"write {write.Number}", $"{write.Number}")
         {
             Hue = HueOf(write.Number),
-            Finality = write is { EndedAt: not null, Stamp: null } ? Finality.Lost : Finality.Final,
-            IsRinged = Clash?.Write == write && !IsStampTooEarly(),
+            Finality = write is { EndedAt: not null, Timestamp: null } ? Finality.Lost : Finality.Final,
+            IsRinged = StaleRead?.Write == write && !IsStampTooEarly(),
         };
         if (band.End >= AxisStart) yield return band;
         if (waitsSince < end)
@@ -162,10 +162,10 @@ internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaption
                 { EndedAt: null } => Finality.Tentative,
                 _ => Finality.Lost,
             },
-            IsRinged = Clash?.Read == read && !IsStampTooEarly(),
+            IsRinged = StaleRead?.Read == read && !IsStampTooEarly(),
         };
 
-    private bool IsStampTooEarly() => Clash is { } clash && clash.Read.Stamp < clash.Write.Stamp;
+    private bool IsStampTooEarly() => StaleRead is { } clash && clash.Read.Timestamp < clash.Write.Timestamp;
 
     /// <summary>Each version holds from its timestamp until the next one's.</summary>
     private IEnumerable<TimeBand> DrawVersions(double end)
@@ -184,11 +184,11 @@ internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaption
     /// <summary>The timestamps of the latest write and read, or of the two that clash.</summary>
     private IEnumerable<TimeMark> DrawTimestamps()
     {
-        var write = Clash?.Write ?? Writes.FindLast(write => write.Stamp is not null);
-        var read = Clash?.Read ?? Reads.LastOrDefault();
+        var write = StaleRead?.Write ?? Writes.FindLast(write => write.Timestamp is not null);
+        var read = StaleRead?.Read ?? Reads.LastOrDefault();
         foreach (var (lane, operation) in new[] { (WriteLaneName, write), (ReadLaneName, read) })
         {
-            if (operation?.Stamp is not { } stamp || ToMs(stamp) < AxisStart) continue;
+            if (operation?.Timestamp is not { } stamp || ToMs(stamp) < AxisStart) continue;
             yield return new TimePoint(lane, ToMs(stamp))
             {
                 Text = SpannerCaptions.FormatTime(stamp),
@@ -203,7 +203,7 @@ internal sealed class SpannerStagePicture(SpannerCluster cluster, SpannerCaption
     /// <summary>Shows London's safe time, while it lacks a version that a read needs.</summary>
     private IEnumerable<TimeBand> DrawLag()
     {
-        if (Reads.LastOrDefault()?.Stamp is not { } readStamp) yield break;
+        if (Reads.LastOrDefault()?.Timestamp is not { } readStamp) yield break;
         if (cluster.ServerOn("A2") is not { } replica) yield break;
 
         var newestStamp = replica.NewestVersionOf(SpannerStage.Key).At;

@@ -15,7 +15,7 @@ internal sealed class ReplyForger(SundrConfig config, Rng random)
     private readonly double _alterationChance = random.Pick([0, 0.1, 0.5]);
 
     public void InterceptReplies(Simulation run) =>
-        _tamperer.Intercept(run, [SundrConfig.Server, SundrConfig.Store], AlterReply);
+        _tamperer.Intercept(run, [SundrConfig.Server, SundrConfig.BlockStore], AlterReply);
 
     private Message? AlterReply(NodeId user, Message request, Message reply)
     {

@@ -32,7 +32,7 @@ internal static class SundrCosts
     public static double MeasureThroughput(SundrDesign design)
     {
         var files = new SundrCluster(design, "A B C D E", seed: Schedule.FromSeed(1) with { Trace = TraceLimit.Off });
-        foreach (var node in new[] { SundrConfig.Server, SundrConfig.Store })
+        foreach (var node in new[] { SundrConfig.Server, SundrConfig.BlockStore })
         {
             files.Run.Network.SetDelay("E", node, Delay.Constant(100.Milliseconds()));
             files.Run.Network.SetDelay(node, "E", Delay.Constant(100.Milliseconds()));

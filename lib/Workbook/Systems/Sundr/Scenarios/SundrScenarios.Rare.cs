@@ -51,7 +51,7 @@ public static partial class SundrScenarios
         new SundrCluster(users: "A B", groups: "g: A B", seed: schedule, rules: rules).Play(files =>
         {
             files.MarkServerAsLiar().Write("B", "g/f", "real").AddStep("B writes the group's file f.");
-            files.Invoke<BlockStore>(SundrConfig.Store, store => store.SubstituteBlock("g/f A", original: "g/f B"))
+            files.Invoke<BlockStore>(SundrConfig.BlockStore, store => store.SubstituteBlock("g/f A", original: "g/f B"))
                 .DoAndWait("A", user => Task.WhenAll(user.Write("g/h", "new"), user.Read("A/f")))
                 .AddStep("A writes another file of the group, and gets a forged directory.");
             var hasSigned = files.Server.SignedStructures.Any(structure => structure.User == "A");

@@ -104,7 +104,7 @@ public static partial class SundrScenarios
             });
             files.MarkServerAsLiar().Write("A", "login.c", "password");
             files.Invoke<BlockStore>(
-                SundrConfig.Store, store => store.SubstituteBlock("back door", original: "password"));
+                SundrConfig.BlockStore, store => store.SubstituteBlock("back door", original: "password"));
             files.Read("B", "A/login.c");
         }).WithHarm("B reads a forged file", "B does not hash them, so it believes that A wrote the back door.");
 

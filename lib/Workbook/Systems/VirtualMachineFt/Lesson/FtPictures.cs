@@ -45,7 +45,8 @@ public static class FtPictures
     public static Table ShowLog(this FtCluster pair, int last = 12)
     {
         // The primary has the longer recording of the newest pair.
-        var primaryRecording = pair.Recordings.OrderBy(side => side.Pair).ThenBy(side => side.Entries.Count).Last();
+        var primaryRecording = pair.Recordings.OrderBy(side => side.PairNumber).ThenBy(side => side.Entries.Count)
+            .Last();
         return Table.Of(
             "The log",
             primaryRecording.Entries.TakeLast(last),

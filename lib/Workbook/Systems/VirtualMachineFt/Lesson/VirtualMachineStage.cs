@@ -127,7 +127,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
     {
         Hypervisor { Guest: null } => new("empty spare"),
         Hypervisor server => DescribeServer(server),
-        SharedDisk { Flags.Count: > 0 } disk => new($"flag: {LatestWinnerOf(disk)}"),
+        SharedDisk { WinnerByPair.Count: > 0 } disk => new($"flag: {LatestWinnerOf(disk)}"),
         _ => new(""),
     };
 
@@ -167,7 +167,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
     private static bool IsLostTestAndSet(TraceRecord record) =>
         record is { Kind: TraceKind.Delivered, Message: TestAndSetReply { Won: false } };
 
-    private static NodeId LatestWinnerOf(SharedDisk disk) => disk.Flags.MaxBy(flag => flag.Key).Value;
+    private static NodeId LatestWinnerOf(SharedDisk disk) => disk.WinnerByPair.MaxBy(flag => flag.Key).Value;
 
     private static long CountInputs(long entryCount) => entryCount / EntriesPerInput;
 

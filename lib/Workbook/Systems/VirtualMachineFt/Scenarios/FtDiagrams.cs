@@ -103,14 +103,15 @@ public static class FtDiagrams
         ],
         Hypervisor => [("role", ReplayView.Text("Spare", (int)FtRole.Spare))],
         FtClient client => [("requests", client.Requests), ("last answer", client.Answer)],
-        SharedDisk disk => [("flags", ReplayView.List(disk.Flags.Select(flag => $"pair {flag.Key}: {flag.Value}")))],
+        SharedDisk disk =>
+            [("flags", ReplayView.List(disk.WinnerByPair.Select(flag => $"pair {flag.Key}: {flag.Value}")))],
         _ => [],
     };
 
     /// <summary>The two recordings of the last pair that had both a primary and a backup.</summary>
     private static InputRecording[] FindSides(FtCluster pair)
     {
-        var sides = pair.Recordings.GroupBy(side => side.Pair).Last(group => group.Count() == 2);
+        var sides = pair.Recordings.GroupBy(side => side.PairNumber).Last(group => group.Count() == 2);
         return [.. sides.OrderBy(side => side.Node.Name)];
     }
 

@@ -77,7 +77,7 @@ public static class FtJudge
     /// <summary>Primary and backup are in the same state after the same instruction.</summary>
     public static Violation? CheckLockStep(IEnumerable<InputRecording> recordings)
     {
-        foreach (var pair in recordings.GroupBy(recording => recording.Pair))
+        foreach (var pair in recordings.GroupBy(recording => recording.PairNumber))
         {
             if (pair.ToList() is not [var left, var right]) continue;
             if (DescribeDivergence(left, right) is { } message) return new(Replay, message);

@@ -170,7 +170,7 @@ public static class FtScenarios
         pair.Run.Plan(PlanFaults(random).OrderBy(fault => fault.At));
         pair.Run.SometimesInTheEnd(
             "an answer given twice", () => ClientsOf(pair).Any(client => client.DuplicateAnswers > 0));
-        pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.Pair >= 3));
+        pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.PairNumber >= 3));
         pair.Run.Sometimes("a loser that halts", () => pair.Servers.Any(server => pair.Run[server].Halted is not null));
         return pair.Play(cluster => cluster.FinishWithoutRestarts());
     }
@@ -204,7 +204,7 @@ public static class FtScenarios
         var network = new NetworkOptions { InOrder = random.Chance(0.3) };
 
         var pair = new FtCluster(program, schedule, rules, options, servers, clients, network);
-        pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.Pair >= 3));
+        pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.PairNumber >= 3));
         pair.Run.Operations = [.. pair.Run.Operations.Select(WithRandomData)];
         ScheduleRestarts();
         return HardScenario.Play(pair, new Swarm(Request: 4.Milliseconds(), Timeout: options.FailureTimeout));

@@ -82,7 +82,7 @@ internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> 
             var frame = bytes.Slice(offset + HeaderBytes, length);
             offset = frameEnd;
             if (connection.IsClosed) continue;
-            if (connection.Greeting is null)
+            if (connection.ConnectRequest is null)
             {
                 server.OnRequest(connection, ClientProtocol.ReadGreeting(frame));
                 continue;

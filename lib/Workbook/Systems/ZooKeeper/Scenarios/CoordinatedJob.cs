@@ -62,7 +62,7 @@ public sealed class FileServer(bool isFencing = true) : Process
 public static class CoordinatedJob
 {
     /// <summary>The machine with the files.</summary>
-    public const string Files = "files";
+    public const string FileServer = "files";
 
     private const int Reducers = 2;
     private static readonly string[] Texts =
@@ -152,7 +152,7 @@ public static class CoordinatedJob
 
     /// <summary>Sends a request to the file server, and retries until it answers.</summary>
     internal static Task<FileReply> CallFileServer(this ZooKeeperClient client, Message request) =>
-        client.CallOutside<FileReply>(Files, request);
+        client.CallOutside<FileReply>(FileServer, request);
 
     private static bool IsMap(string task) => task.StartsWith("map", StringComparison.Ordinal);
 

@@ -53,7 +53,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     /// <summary>
     /// The number of times that a client continued its session at another server.
     /// </summary>
-    public int Moves { get; private set; }
+    public int SessionMoveCount { get; private set; }
 
     /// <summary>
     /// The number of notifications that arrived right after a reconnect, for changes that the
@@ -90,7 +90,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     void IZooKeeperObserver.OnConnected(ZooKeeperClient client)
     {
         var state = _clients[client.Self];
-        if (state.Server is { } previousServer && previousServer != client.Server) Moves++;
+        if (state.Server is { } previousServer && previousServer != client.Server) SessionMoveCount++;
         state.Server = client.Server;
         state.HasJustConnected = true;
     }

@@ -187,9 +187,9 @@ public static class ZooKeeperScenarios
     private static ZooKeeperCluster WithCoverageChecks(ZooKeeperCluster cluster)
     {
         cluster.Run
-            .SometimesInTheEnd("a second leader", () => cluster.Raft.Safety.Leaders.Count > 1)
+            .SometimesInTheEnd("a second leader", () => cluster.Raft.Safety.LeaderByTerm.Count > 1)
             .SometimesInTheEnd("a session that ended", () => cluster.Checker.EndedSessionCount > 0)
-            .SometimesInTheEnd("a client that went to another server", () => cluster.Checker.Moves > 0)
+            .SometimesInTheEnd("a client that went to another server", () => cluster.Checker.SessionMoveCount > 0)
             .SometimesInTheEnd(
                 "an event that came late because its client had moved", () => cluster.Checker.LateEvents > 0)
             .SometimesInTheEnd(

@@ -181,15 +181,15 @@ public static class ZooKeeperStories
     public static ScenarioRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
     {
         var cluster = CreateCluster(schedule, rules);
-        cluster.Run.Add(CoordinatedJob.Files, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
-        cluster.Run.Always(() => cluster.Run.Process<FileServer>(CoordinatedJob.Files).FencingViolation);
+        cluster.Run.Add(CoordinatedJob.FileServer, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
+        cluster.Run.Always(() => cluster.Run.Process<FileServer>(CoordinatedJob.FileServer).FencingViolation);
         return cluster.Play(_ =>
         {
             cluster.Create("/mr").Create("/mr/state");
             var epoch = cluster.DoAndWait("c1", session => session.WinElection("/mr/c"));
             cluster.Do("c2", TakeOverAndWrite).RunFor(50.Milliseconds());
 
-            HideReplication(cluster.DrawFromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
+            HideReplication(cluster.DrawFromNow("s1", "s3", "c2", CoordinatedJob.FileServer, "c1"))
                 .Explain(record => ExplainDeposed(record, showsFiles: cluster.Options.Rules.RefuseClosedSessions));
             foreach (var server in cluster.Servers) cluster.CutOneWay("c1", server);
             cluster.RunFor(1.5.Seconds()).Do("c1", session => WriteState(session, epoch))
@@ -220,7 +220,7 @@ public static class ZooKeeperStories
     public static ScenarioRun Coordinators(Schedule schedule, ZooKeeperRules? rules = null)
     {
         var cluster = CreateCluster(schedule, rules, clients: 5);
-        cluster.Run.Add(CoordinatedJob.Files, () => new FileServer());
+        cluster.Run.Add(CoordinatedJob.FileServer, () => new FileServer());
         return cluster.Play(_ =>
         {
             CoordinatedJob.Submit(cluster);
@@ -228,7 +228,7 @@ public static class ZooKeeperStories
             cluster.Do("c2", CoordinatedJob.RunCoordinator);
             foreach (var worker in cluster.Clients.Skip(2)) cluster.Do(worker, CoordinatedJob.RunWorker);
             cluster.RunFor(250.Milliseconds()).Crash("c1");
-            var files = cluster.Run.Process<FileServer>(CoordinatedJob.Files);
+            var files = cluster.Run.Process<FileServer>(CoordinatedJob.FileServer);
             cluster.Run.Eventually(ZooKeeperProperties.JobEnds, () => files["done"] == "c2", 5.Seconds())
                 .RunToDeadlines();
             cluster.Run.Judge(ZooKeeperProperties.RightAnswer, CoordinatedJob.FindOutputDifference(files));

@@ -37,7 +37,7 @@ public sealed class LadderToy : Toy
         get
         {
             // If the text can't be parsed or judged, the reason holds the error message.
-            var verdict = _verdictByRung[Rung.Top];
+            var verdict = _verdictByRung[Rung.Strongest];
             if (verdict.Holds is null) return Words.Cut(verdict.Reason, MaxErrorLength);
 
             var outcome = HighestRung is null ? "stays **on the ground**" : $"climbs to **{HighestRung.Name}**";
@@ -46,7 +46,7 @@ public sealed class LadderToy : Toy
     }
 
     /// <inheritdoc/>
-    protected internal override Scoreboard? Score => _verdictByRung[Rung.Top].Holds is { } holds
+    protected internal override Scoreboard? Score => _verdictByRung[Rung.Strongest].Holds is { } holds
         ? new("The store looks like one machine.", holds,
             ($"{RungsClimbed} of {RungsFromGround.Count}", "rungs climbed"))
         : null;
@@ -59,7 +59,7 @@ public sealed class LadderToy : Toy
             var picture = _history is null ? null : new LadderPicture(_history);
             var ladder = _history?.Sessions is null ? TransactionsLadder : OperationsLadder;
             return new LadderView(
-                DrawRung(Rung.Top),
+                DrawRung(Rung.Strongest),
                 ("Single operations", [.. Rung.ForOperations.Select(DrawRung)]),
                 ("Transactions", [.. Rung.ForTransactions.Select(DrawRung)]))
             {
@@ -125,7 +125,7 @@ public sealed class LadderToy : Toy
     protected internal override IEnumerable<Challenge> Challenges =>
     [
         new("lift “A stale read” to the top with the same values",
-            () => HighestRung == Rung.Top && CountChangesFrom(StaleRead) == 0)
+            () => HighestRung == Rung.Strongest && CountChangesFrom(StaleRead) == 0)
         {
             StartingScript = ScriptOf(StaleRead),
             Hint = "The dot makes c2 wait until the write has finished.",
@@ -163,7 +163,7 @@ public sealed class LadderToy : Toy
         get
         {
             var rungsFromTop = _history?.Sessions is null ? Rung.ForTransactions : Rung.ForOperations;
-            return [.. rungsFromTop.Reverse(), Rung.Top];
+            return [.. rungsFromTop.Reverse(), Rung.Strongest];
         }
     }
 
@@ -188,7 +188,7 @@ public sealed class LadderToy : Toy
             parseError = exception.Message;
         }
 
-        Rung[] allRungs = [Rung.Top, .. Rung.ForOperations, .. Rung.ForTransactions];
+        Rung[] allRungs = [Rung.Strongest, .. Rung.ForOperations, .. Rung.ForTransactions];
         foreach (var rung in allRungs)
             _verdictByRung[rung] = _history is null ? new(Holds: null, parseError) : rung.Judge(_history);
     }

@@ -30,7 +30,7 @@ internal sealed partial record Rung(
     public bool IsBesideNext { get; private init; }
 
     /// <summary>The model that implies all others.</summary>
-    public static Rung Top { get; } = new(
+    public static Rung Strongest { get; } = new(
         "Strictly serializable", "Spanner, FaRM",
         "Transactions must take effect one at a time, in real-time order.",
         history => JudgeTransactions(history, history.Transactions.IsStrictlySerializable));

@@ -130,7 +130,7 @@ internal sealed class ModelMachines
             WorkerTimeout = 100.Seconds(),
             BackupWhenDone = Model.BackupWhenDone,
             MaxBackups = Model.MaxBackups,
-            Replicas = [.. splits.Select(_ => DrawReplicas())],
+            ReplicasBySplit = [.. splits.Select(_ => DrawReplicas())],
         };
         var coordinator = new MapReduceCoordinator(settings);
         Simulation.Add(CoordinatorId, () => coordinator);
