@@ -100,7 +100,10 @@ internal sealed class CellPlan
     private static bool IsExtension(MethodDeclarationSyntax method) =>
         method.ParameterList.Parameters.Any(parameter => parameter.Modifiers.Any(SyntaxKind.ThisKeyword));
 
-    /// <summary>A magic command counts, too: a page lacks .NET Interactive's kernel.</summary>
+    /// <summary>
+    /// Whether a cell needs a NuGet package. A magic command (<c>#!</c>) needs one, too: it runs in
+    /// .NET Interactive's kernel, which the site's pages do not load.
+    /// </summary>
     private static bool AsksForPackage(CompilationUnitSyntax cell) =>
         cell.GetFirstDirective(line => line.ToString().StartsWith("#!", StringComparison.Ordinal)) is not null
         || cell.GetReferenceDirectives()

@@ -148,7 +148,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
         if (divergence is not null)
         {
             var frameIndex = subjects.FindIndex(subject => IsSameEvent(divergence.Record, subject));
-            return (frameIndex, divergence.Otherwise);
+            return (frameIndex, divergence.SentenceWithRule);
         }
 
         var sentence = withRule is { Message: null } ? "With the rule, the same scenario breaks nothing." : "";
@@ -240,7 +240,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     private bool IsDrawn(TraceRecord record)
     {
         var view = _run.View;
-        if (record.Time.SinceStart < view.Begins || TracePictures.IsDroppedByShrinking(record)) return false;
+        if (record.Time.SinceStart < view.StartTime || TracePictures.IsDroppedByShrinking(record)) return false;
         if (view.Nodes.Count > 0 && !ListMachines(record).All(view.Nodes.Contains)) return false;
         if (record.Message is { } message) return view.Shows(message);
         return _words.ClauseOf(record) is not null;

@@ -5,8 +5,8 @@ namespace Workbook.Check;
 
 /// <summary>The place where a run without a rule first differs from the run with it.</summary>
 /// <param name="Record">The event of the run without the rule.</param>
-/// <param name="Otherwise">A sentence that says what happens there with the rule.</param>
-internal sealed record Divergence(TraceRecord Record, string Otherwise)
+/// <param name="SentenceWithRule">A sentence that says what happens there with the rule.</param>
+internal sealed record Divergence(TraceRecord Record, string SentenceWithRule)
 {
     /// <summary>A shorter wait is a side effect, such as a message of another size.</summary>
     private static readonly TimeSpan MinNoticeableDelay = TimeSpan.FromMilliseconds(0.5);
@@ -99,7 +99,7 @@ internal sealed record Divergence(TraceRecord Record, string Otherwise)
         foreach (var record in run.Trace.Records)
         {
             if (record.Node.Name is null || record.Kind == TraceKind.Dropped) continue;
-            if (record.Time.SinceStart < run.View.Begins) continue;
+            if (record.Time.SinceStart < run.View.StartTime) continue;
             if (record.Message is { } message && !run.View.Shows(message)) continue;
             if (words.ClauseOf(record) is { } clause) steps.Add(new Step(record, clause));
         }

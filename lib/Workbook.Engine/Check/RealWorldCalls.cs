@@ -18,7 +18,7 @@ internal static class RealWorldCalls
     public static string? FindFirstIn(Node node)
     {
         if (node.ProcessType is null || CodePlace.IsLibraryCode(node.ProcessType)) return null;
-        return FindCallCached(node.ProcessType) ?? FindCallCached(node.Factory.Method);
+        return FindCallCached(node.ProcessType) ?? FindCallCached(node.ProcessFactory.Method);
     }
 
     private static string? FindCallCached(MemberInfo code)

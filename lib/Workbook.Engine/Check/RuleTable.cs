@@ -25,7 +25,7 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
     /// <summary>
     /// The minimum number of seeds to explore, for an anomaly that is rare; 1 by default.
     /// </summary>
-    public int Seeds { get; init; } = 1;
+    public int MinSeeds { get; init; } = 1;
 
     /// <summary>
     /// The scenario without the rule as a reader would write it: a function of its schedule.
@@ -113,7 +113,7 @@ public sealed class RuleTable<TRules>(
         {
             Without = otherRules,
             Scenario = (schedule, isOn) => scenario(schedule, isOn ? allRules : otherRules),
-            Seeds = seeds,
+            MinSeeds = seeds,
             ScenarioCode = text,
             CodeWithoutRule = FormatScenarioCode(text, $"{typeof(TRules).Name}.All with {{ {name} = false }}"),
         });
@@ -133,7 +133,7 @@ public sealed class RuleTable<TRules>(
         _rules.Add(new(name, source, prevents)
         {
             Scenario = scenario,
-            Seeds = seeds,
+            MinSeeds = seeds,
             ScenarioCode = text,
             CodeWithoutRule = FormatScenarioCode(text, "false"),
         });
@@ -242,7 +242,7 @@ public sealed class RuleTable<TRules>(
             if (replayedRow is not null) return replayedRow;
         }
 
-        return row.FromScenario(Math.Max(seeds, rule.Seeds), PlayWithoutRule, rule.CodeWithoutRule);
+        return row.FromScenario(Math.Max(seeds, rule.MinSeeds), PlayWithoutRule, rule.CodeWithoutRule);
 
         ScenarioRun PlayWithRule(Schedule schedule) => rule.Scenario!(schedule, true);
 

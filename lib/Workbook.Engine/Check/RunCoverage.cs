@@ -4,20 +4,20 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>Counts the work that runs have done. A yes means nothing without such work.</summary>
-/// <param name="Events">The events that happened.</param>
+/// <param name="EventCount">The events that happened.</param>
 /// <param name="DeliveredMessages">The messages that arrived.</param>
 /// <param name="StartedOperations">
 /// The operations that clients began, as far as the scenario records them.
 /// </param>
 /// <param name="AnsweredOperations">The operations that were answered.</param>
-/// <param name="Checks">The number of times that the properties were checked.</param>
+/// <param name="PropertyCheckCount">The number of times that the properties were checked.</param>
 /// <param name="FinishedRuns">The runs that no limit cut off.</param>
 internal readonly record struct RunCoverage(
-    long Events,
+    long EventCount,
     long DeliveredMessages,
     long StartedOperations,
     long AnsweredOperations,
-    long Checks,
+    long PropertyCheckCount,
     long FinishedRuns)
 {
     /// <summary>A call that leaves the simulation, in words; null if there is none.</summary>
@@ -48,9 +48,9 @@ internal readonly record struct RunCoverage(
     {
         { RealWorldCall: { } code } =>
             $"{code}, which a run cannot follow. Use Spawn, Now, Sleep, After, Call and Disk instead.",
-        { Events: 0 } => "No event happened. Add nodes that do something, and call RunFor.",
+        { EventCount: 0 } => "No event happened. Add nodes that do something, and call RunFor.",
         { UsefulHistories: 0, HistoryGap: { } gap } => gap,
-        { Checks: 0 } =>
+        { PropertyCheckCount: 0 } =>
             "No property was checked. Call Always or Eventually before RunFor, or Judge or WithViolation after it.",
         { StartedOperations: > 0, AnsweredOperations: 0 } =>
             "No operation was answered. Let the runs last longer, or plan fewer faults.",
@@ -71,11 +71,11 @@ internal readonly record struct RunCoverage(
         var answeredCalls = calls.Count(call => call.Outcome == Outcome.Ok);
         var isCutOff = run.IsTruncated || run.ChosenOrder is { IsTruncated: true };
         return new(
-            Events: run.Events,
+            EventCount: run.Events,
             DeliveredMessages: run.Network.Delivered,
             StartedOperations: Math.Max(run.Requests.Count, calls.Count),
             AnsweredOperations: Math.Max(answeredRequests, answeredCalls),
-            Checks: run.Checks + (scenario.IsJudged ? 1 : 0),
+            PropertyCheckCount: run.PropertyCheckCount + (scenario.IsJudged ? 1 : 0),
             FinishedRuns: isCutOff ? 0 : 1)
         {
             RealWorldCall = run.Nodes.Select(RealWorldCalls.FindFirstIn).OfType<string>().FirstOrDefault(),
@@ -89,11 +89,11 @@ internal readonly record struct RunCoverage(
     }
 
     public RunCoverage Plus(RunCoverage other) => new(
-        Events + other.Events,
+        EventCount + other.EventCount,
         DeliveredMessages + other.DeliveredMessages,
         StartedOperations + other.StartedOperations,
         AnsweredOperations + other.AnsweredOperations,
-        Checks + other.Checks,
+        PropertyCheckCount + other.PropertyCheckCount,
         FinishedRuns + other.FinishedRuns)
     {
         RealWorldCall = RealWorldCall ?? other.RealWorldCall,
@@ -109,7 +109,7 @@ internal readonly record struct RunCoverage(
     public override string ToString()
     {
         List<string> counts = [];
-        if (Events > 0) counts.Add(FormatCount(Events, "event"));
+        if (EventCount > 0) counts.Add(FormatCount(EventCount, "event"));
         if (DeliveredMessages > 0) counts.Add(FormatCount(DeliveredMessages, "message"));
         if (AnsweredOperations > 0) counts.Add(FormatCount(AnsweredOperations, "answered operation"));
         return $"The properties held through {Words.List(counts)}.";

@@ -92,7 +92,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <param name="nodes">The nodes that pictures show; all by default.</param>
     public TSelf DrawFromNow(params NodeId[] nodes)
     {
-        Run.View = Run.View with { Begins = Run.Now.SinceStart, Nodes = [.. nodes.Select(node => node.Name)] };
+        Run.View = Run.View with { StartTime = Run.Now.SinceStart, Nodes = [.. nodes.Select(node => node.Name)] };
         return Self;
     }
 

@@ -79,9 +79,17 @@ public static class RecordText
     /// The name with its namespace. If the type has no namespace, the result begins with a dot, so
     /// it still differs from the short name.
     /// </summary>
-    private static string FullNameOf(Type type) => type.IsGenericType
-        ? throw new ArgumentException($"{type.Name} would not come back from the log: give it no type parameters.")
-        : $"{type.Namespace}.{ShortNameOf(type)}";
+    private static string FullNameOf(Type type)
+    {
+        ThrowIfGeneric(type);
+        return $"{type.Namespace}.{ShortNameOf(type)}";
+    }
+
+    private static void ThrowIfGeneric(Type type)
+    {
+        if (type.IsGenericType)
+            throw new ArgumentException($"{type.Name} would not come back from the log: give it no type parameters.");
+    }
 
     private static string FormatLine(object record, Type declaredType, string name)
     {
@@ -160,7 +168,8 @@ public static class RecordText
         var type = isNamed ? ReadType(ref json, declaredType) : declaredType;
         var shape = GetShape(type);
         var isDerived = type != declaredType;
-        if (isDerived && shape.NotebookKey is { } key && LastWrittenTypes.GetValueOrDefault(key, type) != type)
+        if (isDerived && shape.NotebookKey is { } key
+            && LastWrittenTypes.TryGetValue(key, out var lastWrittenType) && lastWrittenType != type)
             throw new FormatException(
                 $"{key.Name} was declared again, so it may mean two types: run the cells that use it again, too.");
         return shape.Read(ref json);
@@ -382,7 +391,8 @@ public static class RecordText
             private string? ChooseName(Type type)
             {
                 if (!declaredType.IsAbstract) return null;
-                return declaredType == typeof(Message) || type.IsGenericType ? FullNameOf(type) : ShortNameOf(type);
+                ThrowIfGeneric(type);
+                return declaredType == typeof(Message) ? FullNameOf(type) : ShortNameOf(type);
             }
         }
     }

@@ -64,7 +64,7 @@ public sealed class Node
     internal Type? ProcessType { get; private set; }
 
     /// <summary>The code that builds the process.</summary>
-    internal Func<Process> Factory => _program;
+    internal Func<Process> ProcessFactory => _program;
 
     /// <summary>The number of the run's event in which it last sent a message.</summary>
     internal long EventOfLastSend { get; set; } = -1;

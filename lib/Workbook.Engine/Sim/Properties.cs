@@ -102,7 +102,7 @@ internal sealed class Properties(Simulation run)
 
     public void Check()
     {
-        if (InvariantCount + _goals.Count > 0) run.Checks++;
+        if (InvariantCount + _goals.Count > 0) run.PropertyCheckCount++;
         _checkedInvariantCount = InvariantCount;
 
         CheckInvariants();

@@ -87,7 +87,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         try
         {
             if (delivery.Kind == DeliveryKind.Reply) CompleteCall(delivery);
-            else Process!.Deliver(delivery.Message, new Sender(this, delivery.From.Id, delivery.Call));
+            else Process!.Deliver(delivery.Message, new Sender(this, delivery.From.Id, delivery.CallNumber));
         }
         catch (Exception exception) when (exception is not SimulationException)
         {
@@ -112,11 +112,11 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         // All attempts of a request share one call number, so a reply to any of them matches.
         var number = attempts is { Number: > 0 } ? attempts.Number : node.TakeCallNumber();
         var call = new PendingCall(this, number, to, attempts);
-        if (attempts is not null) attempts.Number = call.Number;
-        _calls.Add(call.Number, call);
+        if (attempts is not null) attempts.Number = call.NumberOnLink;
+        _calls.Add(call.NumberOnLink, call);
 
         if (timeout < TimeSpan.MaxValue) Simulation.Plan(ToDueTime(timeout), call);
-        Send(to, request, DeliveryKind.Request, call.Number);
+        Send(to, request, DeliveryKind.Request, call.NumberOnLink);
         Simulation.AfterCall?.Invoke(this, call, request);
         return call.Task;
     }
@@ -187,7 +187,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     /// </summary>
     public void GiveUp(PendingCall call)
     {
-        _calls.GiveUp(call.Number, call);
+        _calls.GiveUp(call.NumberOnLink, call);
         RunCode(() => call.Complete(reply: null));
     }
 
@@ -206,7 +206,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     private void CompleteCall(Delivery delivery)
     {
-        var call = _calls.MatchReply(delivery.From.Id, delivery.Call, delivery.Message);
+        var call = _calls.MatchReply(delivery.From.Id, delivery.CallNumber, delivery.Message);
         if (call is null) return;
         Simulation.Cancel(call);
         call.Complete(delivery.Message);

@@ -14,7 +14,7 @@ public sealed partial class Simulation
     public IReadOnlyList<string> SometimesReached => _properties.ReachedNames;
 
     /// <summary>The number of times that a property which can break was checked.</summary>
-    internal long Checks { get; set; }
+    internal long PropertyCheckCount { get; set; }
 
     /// <summary>The properties that <see cref="Always(Property, Func{bool})"/> watches.</summary>
     internal IReadOnlyList<(string Name, Func<bool> Holds)> Invariants =>
@@ -116,7 +116,7 @@ public sealed partial class Simulation
     /// <exception cref="SimulationException">There is a violation.</exception>
     public Simulation Judge(Violation? violation)
     {
-        Checks++;
+        PropertyCheckCount++;
         if (violation is not null) ReportViolation(violation);
         ThrowIfFailed();
         return this;

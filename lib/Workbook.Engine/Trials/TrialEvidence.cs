@@ -20,7 +20,7 @@ public sealed record FaultEvidence(RecordedFault Fault, int Calls, int Answers, 
     /// The reason why this fault tested nothing; null if it did. A crash needs no calls while it
     /// lasts: the only server cannot answer then, and lost data shows after the restart.
     /// </summary>
-    internal string? Gap => this switch
+    internal string? WhyInsufficient => this switch
     {
         { Calls: 0, Fault.What: not RecordedFault.Down } =>
             $"No client made a call while {Fault}. Let the fault last longer.",
@@ -52,14 +52,14 @@ public sealed record FaultEvidence(RecordedFault Fault, int Calls, int Answers, 
 public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyList<FaultEvidence> Faults)
 {
     /// <summary>The reason why the evidence is not enough for a yes; null if it is.</summary>
-    public string? Gap => this switch
+    public string? WhyInsufficient => this switch
     {
         { Answers: 0 } => "No call was answered. Wait for answers before you judge.",
         { Reads: 0 } => "Clients only wrote, so they could not see a mistake. Let a client read.",
         { HasWrite: false } => "No write was acknowledged, so the reads had nothing to miss. Let a client write.",
         { SeesWrite: false } => "No read saw a write. Read the keys that were written.",
         { HasUnstartedPlans: true } => "The faults that were planned have not begun. Wait for them before you judge.",
-        _ => Faults.Select(fault => fault.Gap).FirstOrDefault(gap => gap is not null),
+        _ => Faults.Select(fault => fault.WhyInsufficient).FirstOrDefault(gap => gap is not null),
     };
 
     private bool HasWrite { get; init; }

@@ -22,9 +22,9 @@ public sealed class TrialVerdict : IDisplay
         _property = property;
 
         // A gap is a reason why the trial could not have shown a mistake.
-        _isUntested = evidence.Answers == 0 || (checkerVerdict == Verdict.Yes && evidence.Gap is not null);
+        _isUntested = evidence.Answers == 0 || (checkerVerdict == Verdict.Yes && evidence.WhyInsufficient is not null);
         Verdict = _isUntested ? Verdict.Unknown : checkerVerdict;
-        Reason = _isUntested ? string.Join('\n', [evidence.Gap, .. recording.CommonFailures]) : reason;
+        Reason = _isUntested ? string.Join('\n', [evidence.WhyInsufficient, .. recording.CommonFailures]) : reason;
     }
 
     /// <summary>Yes, no or unknown.</summary>

@@ -18,7 +18,7 @@ public sealed record Challenge(string Goal, Func<bool> IsMet)
     /// rule that must be off, if any. A move may end in a cue, a sentence after “ — ” that asks the
     /// reader to make it. The moves before the first cue also happen when the reader tries alone.
     /// </summary>
-    public required string Solution { get; init; }
+    public required string SolutionScript { get; init; }
 
     /// <summary>
     /// The script from which the reader starts, where the solution is a change of the inputs. By

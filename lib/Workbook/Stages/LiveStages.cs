@@ -43,7 +43,7 @@ internal sealed class LiveStages
         run.PlayTo(run.Script.Until is { } until && until > from ? until : from);
         var flightLimit = recording.Flights.Count + MessagesPerSegment;
         for (var step = 0; step < MaxSteps && recording.Flights.Count < flightLimit; step++)
-            run.PlayTo(run.Now + run.Stage.Pace / StepsPerSecond);
+            run.PlayTo(run.Now + run.Stage.VirtualTimePerSecond / StepsPerSecond);
         return recording.TakeSegment().Text;
     }
 

@@ -69,7 +69,7 @@ internal sealed class RandomVisit
         {
             var takesLongBreak = random.Chance(0.01);
             var seconds = random.NextLogUniform(0.001, takesLongBreak ? 300 : maxGapSeconds);
-            Run.PlayTo(Run.Now + Stage.Pace * seconds + Tick);
+            Run.PlayTo(Run.Now + Stage.VirtualTimePerSecond * seconds + Tick);
             if (Run.IsOver) return;
 
             // When a script is repeated, its moves run before all other events of the same time.
@@ -112,10 +112,14 @@ internal sealed class RandomVisit
     }
 
     private HeldMessageFault? PickHeldMessage(Rng random, TimeSpan at) =>
-        PickTravelingMessage(random) is { } message ? new(at, message.From.Id, message.To.Id, message.Number) : null;
+        PickTravelingMessage(random) is { } message
+            ? new(at, message.From.Id, message.To.Id, message.NumberOnLink)
+            : null;
 
     private LostMessageFault? PickLostMessage(Rng random, TimeSpan at) =>
-        PickTravelingMessage(random) is { } message ? new(at, message.From.Id, message.To.Id, message.Number) : null;
+        PickTravelingMessage(random) is { } message
+            ? new(at, message.From.Id, message.To.Id, message.NumberOnLink)
+            : null;
 
     /// <summary>
     /// A message under way. Labeled messages are easier to hit than routine ones.
@@ -150,7 +154,7 @@ internal sealed class RandomVisit
         foreach (var flight in _recording.UnderWay.Where(flight => flight.IsHeld))
         {
             var message = flight.Delivery;
-            repairs.Add(new HeldMessageFault(at, message.From.Id, message.To.Id, message.Number, IsHeld: false));
+            repairs.Add(new HeldMessageFault(at, message.From.Id, message.To.Id, message.NumberOnLink, IsHeld: false));
         }
 
         return repairs;
@@ -234,7 +238,7 @@ internal sealed class RandomVisit
         while (secondsWithoutAnswer < MaxWaitSeconds && Run.OpenRequests.Count > 0 && Stage.Violation is null)
         {
             var openBefore = Run.OpenRequests.Count;
-            Run.PlayTo(Run.Now + Stage.Pace);
+            Run.PlayTo(Run.Now + Stage.VirtualTimePerSecond);
             secondsWithoutAnswer = Run.OpenRequests.Count < openBefore ? 0 : secondsWithoutAnswer + 1;
         }
 

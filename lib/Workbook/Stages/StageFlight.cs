@@ -61,7 +61,7 @@ internal sealed class StageFlight(Delivery delivery, string label, Instant sentA
     [
         machines.IndexOf(delivery.From),
         machines.IndexOf(delivery.To),
-        delivery.Number,
+        delivery.NumberOnLink,
         labelIndex,
         Hue.FromNumber(hue),
         StatusCode,

@@ -25,7 +25,7 @@ internal sealed class StagePage
         _showsScore = !_isSmall || stage.ShowsScore;
         if (scripts.Count == 0) scripts.Add(StageScript.Read(stage.Script ?? stage.OpeningScript));
         Recordings = [.. scripts.Select(script => StageRecording.Of(stage.GetType(), script))];
-        _people = new(_isSmall ? "" : FirstRun.Stage.People);
+        _people = new(_isSmall ? "" : FirstRun.Stage.PeopleAtMachines);
 
         // Scenarios have put their steps' texts into _lines. Without any, we use the run's
         // sentences.
@@ -56,7 +56,7 @@ internal sealed class StagePage
         ("type", StageName.Of(FirstRun.Stage.GetType())),
         ("title", FirstRun.Stage.Title),
         ("invitation", FirstRun.Stage.FreePlayPrompt),
-        ("pace", FirstRun.Stage.Pace),
+        ("pace", FirstRun.Stage.VirtualTimePerSecond),
         ("playsAfterMove", FirstRun.Stage.PlaysAfterMove),
         ("onlyDelays", FirstRun.Stage.AllowsOnlyDelays),
         ("showsScore", _showsScore),
@@ -74,7 +74,7 @@ internal sealed class StagePage
 
     private static StageJson WriteChallenge(Challenge challenge)
     {
-        var solution = WriteScript(StageScript.Read(challenge.Solution));
+        var solution = WriteScript(StageScript.Read(challenge.SolutionScript));
         var start = challenge.StartingScript is null ? null : WriteScript(StageScript.Read(challenge.StartingScript));
         return StageJson.Of((challenge.Goal, challenge.Hint, challenge.Lesson, solution, start));
     }
@@ -92,7 +92,7 @@ internal sealed class StagePage
         List<StageJson> challenges = [];
         foreach (var challenge in FirstRun.Challenges)
         {
-            var rule = StageScript.Read(challenge.Solution).DisabledRule;
+            var rule = StageScript.Read(challenge.SolutionScript).DisabledRule;
             if (rule == "" || _isSmall) continue;
 
             var goal = _people.InsertNames(challenge.Goal);
@@ -113,7 +113,8 @@ internal sealed class StagePage
     {
         var text = stage.Script ?? stage.OpeningScript;
         var end = new StageRun(stage.GetType(), StageScript.Read(text)).End;
-        return new(caption, new GuidedStep(Headline: "", caption) { Script = text, Until = end, MaxSeconds = 10 });
+        return new(
+            caption, new GuidedStep(Headline: "", caption) { Script = text, Until = end, MaxPlaybackSeconds = 10 });
     }
 
     public static StageJson WriteScript(StageScript script) => StageJson.Object(
@@ -135,9 +136,10 @@ internal sealed class StagePage
 
             var guess = step.Guess is null ? null : StageJson.Object(StageJson.PropertiesOf(step.Guess));
             steps.Add(StageJson.Object(
-                ("headline", step.Headline), ("text", step.Text), ("button", step.Button), ("run", scripts.Count - 1),
-                ("since", since), ("until", step.Until), ("seconds", step.MaxSeconds),
-                ("showsControls", step.ShowsControls), ("move", step.Move),
+                ("headline", step.Headline), ("text", step.Text), ("button", step.ButtonLabel), (
+                    "run", scripts.Count - 1),
+                ("since", since), ("until", step.Until), ("seconds", step.MaxPlaybackSeconds),
+                ("showsControls", step.ShowsControls), ("move", step.EquivalentPictureMove),
                 ("guess", guess)));
         }
 

@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Workbook.Stages;
 
 /// <summary>
-/// The names in <see cref="SystemStage.People"/>. <c>Player/stage-people.js</c> shows them.
+/// The names in <see cref="SystemStage.PeopleAtMachines"/>. <c>Player/stage-people.js</c> shows
+/// them.
 /// </summary>
 internal sealed partial class StagePeople(string people)
 {

@@ -50,7 +50,7 @@ internal sealed class StageRun
         Stage.BootedCluster = Stage.Boot(schedule);
         foreach (var input in script.Inputs.Keys) RequireKnown(input, Stage.InputsRead, "input");
 
-        _people = new(Stage.People);
+        _people = new(Stage.PeopleAtMachines);
         Buttons = [.. Stage.Buttons];
         Run.Operations = [.. Buttons, .. Stage.PictureMoves];
         Challenges = [.. Stage.Challenges];
@@ -109,7 +109,7 @@ internal sealed class StageRun
     public TimeSpan Now => ToStageTime(Run.Now);
 
     /// <summary>The script's end, or a while after its last move.</summary>
-    public TimeSpan End => Script.Until ?? (Script.LastMoveTime + SecondsAfterLastMove * Stage.Pace);
+    public TimeSpan End => Script.Until ?? (Script.LastMoveTime + SecondsAfterLastMove * Stage.VirtualTimePerSecond);
 
     /// <summary>Whether the run can't go on: a property is broken, or it is too long.</summary>
     public bool IsOver => Stage.Violation is not null || Run.Events >= _eventLimit;
@@ -164,8 +164,8 @@ internal sealed class StageRun
         foreach (var record in Run.Trace.Since(_recordsRead)) ExplainRecord(record);
 
         var hasEffect = Run.Trace.Total > _recordsRead;
-        if (Stage.Sentences.Count == 0 && DescribeMove(_currentMove, hasEffect) is { } sentence)
-            Stage.Sentences.Add(sentence);
+        if (Stage.CurrentSentences.Count == 0 && DescribeMove(_currentMove, hasEffect) is { } sentence)
+            Stage.CurrentSentences.Add(sentence);
         _recordsRead = Run.Trace.Total;
         _currentMove = null;
 
@@ -174,11 +174,11 @@ internal sealed class StageRun
         if (Death is null && Stage.BootedCluster.UnrecoverableReason is { } why)
         {
             Death = (Now, why);
-            Stage.Sentences.Add(why);
+            Stage.CurrentSentences.Add(why);
         }
 
-        if (Stage.Sentences.Count > 0) Lines.Add((Now, string.Join(' ', Stage.Sentences.Distinct())));
-        Stage.Sentences.Clear();
+        if (Stage.CurrentSentences.Count > 0) Lines.Add((Now, string.Join(' ', Stage.CurrentSentences.Distinct())));
+        Stage.CurrentSentences.Clear();
         CheckChallenges();
     }
 
@@ -202,7 +202,7 @@ internal sealed class StageRun
 
     private void ExplainRecord(TraceRecord record)
     {
-        if (Stage.Explain(record) is { } sentence) Stage.Sentences.Add(sentence);
+        if (Stage.Explain(record) is { } sentence) Stage.CurrentSentences.Add(sentence);
         for (var index = 0; index < Challenges.Count; index++)
         {
             if (Challenges[index].HowRulePrevents?.Invoke(record) is { } how)
@@ -225,9 +225,10 @@ internal sealed class StageRun
             LastAnsweredByClient[client] = endedRequest;
             if (endedRequest.Answer is not { Length: > 0 } answer) continue;
 
-            var isExplained = Stage.Sentences.Count > 0 || Lines[^1].At == Now;
+            var isExplained = Stage.CurrentSentences.Count > 0 || Lines[^1].At == Now;
             if (!isExplained)
-                Stage.Sentences.Add($"{NameMachine(client)} gets its answer to “{name}”: {answer.TrimEnd('.')}.");
+                Stage.CurrentSentences.Add(
+                    $"{NameMachine(client)} gets its answer to “{name}”: {answer.TrimEnd('.')}.");
             Stage.Violation ??= Stage.Judge();
         }
     }

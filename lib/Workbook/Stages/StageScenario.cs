@@ -23,7 +23,7 @@ public sealed record StageScenario(string Title, params GuidedStep[] Steps)
 
             text += $"\n{step.Script}";
             var script = StageScript.Read(text) with { Until = step.Until };
-            yield return (step, script, step.Since ?? since);
+            yield return (step, script, step.SkipTo ?? since);
             since = step.Until;
         }
     }
@@ -35,12 +35,12 @@ public sealed record StageScenario(string Title, params GuidedStep[] Steps)
 public sealed record GuidedStep(string Headline, string Text)
 {
     /// <summary>The words on the button that leads to this step. The first step has none.</summary>
-    public string Button { get; init; } = "";
+    public string ButtonLabel { get; init; } = "";
 
     /// <summary>
     /// A move in the picture that does the same as the button, instead of beginning free play.
     /// </summary>
-    public string Move { get; init; } = "";
+    public string EquivalentPictureMove { get; init; } = "";
 
     /// <summary>
     /// The step's moves, which are added to the run of the step before. A script that begins with
@@ -52,10 +52,10 @@ public sealed record GuidedStep(string Headline, string Text)
     public TimeSpan Until { get; init; }
 
     /// <summary>A later time for the step's first frame, to skip a part of the run.</summary>
-    public TimeSpan? Since { get; init; }
+    public TimeSpan? SkipTo { get; init; }
 
     /// <summary>The most seconds that the step takes. A longer one plays faster.</summary>
-    public double MaxSeconds { get; init; } = 5;
+    public double MaxPlaybackSeconds { get; init; } = 5;
 
     /// <summary>Shows the stage's own controls already, and not only in free play.</summary>
     public bool ShowsControls { get; init; }

@@ -44,7 +44,7 @@ public abstract class SystemStage : IDisplay
     /// The people at the client machines: <c>c1 Alice, c2 Bob</c>. The picture and the sentences
     /// use these names. Scripts, and small stages beside code, use the machines' names.
     /// </summary>
-    protected internal virtual string People => "";
+    protected internal virtual string PeopleAtMachines => "";
 
     /// <summary>The stage's heading, best as a question: <c>When is an entry safe?</c></summary>
     protected internal virtual string Title => Run.View.Title;
@@ -87,7 +87,7 @@ public abstract class SystemStage : IDisplay
     /// The virtual time that passes in one real second, while no labeled message is under way. The
     /// longest timeout that matters should last two to six real seconds.
     /// </summary>
-    protected internal abstract TimeSpan Pace { get; }
+    protected internal abstract TimeSpan VirtualTimePerSecond { get; }
 
     /// <summary>
     /// Whether a paused stage plays on as soon as the reader makes a move. This suits a system that
@@ -141,7 +141,7 @@ public abstract class SystemStage : IDisplay
     internal HashSet<string> InputsRead { get; } = [];
 
     /// <summary>The sentences about the current event.</summary>
-    internal List<string> Sentences { get; } = [];
+    internal List<string> CurrentSentences { get; } = [];
 
     /// <summary>The machines of <see cref="VisibleMachines"/>.</summary>
     internal IEnumerable<Node> Machines =>
@@ -247,7 +247,7 @@ public abstract class SystemStage : IDisplay
     }
 
     /// <summary>Says a sentence now, for a button whose work leaves no record to explain.</summary>
-    protected void Say(string sentence) => Sentences.Add(sentence);
+    protected void Say(string sentence) => CurrentSentences.Add(sentence);
 
     /// <summary>Returns a sentence the first time in a run, and null after that.</summary>
     protected string? OnlyFirstTime(string? sentence) =>

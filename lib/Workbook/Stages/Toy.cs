@@ -18,7 +18,7 @@ public abstract class Toy : SystemStage
     protected internal sealed override string VisibleMachines => "";
 
     /// <inheritdoc/>
-    protected internal sealed override TimeSpan Pace => TimeSpan.Zero;
+    protected internal sealed override TimeSpan VirtualTimePerSecond => TimeSpan.Zero;
 
     /// <inheritdoc/>
     protected internal sealed override IEnumerable<(string Name, string Prevents)> Rules => [];

@@ -54,7 +54,7 @@ internal sealed class OpenNotebook : IAsyncDisposable
             protected override string FreePlayPrompt => "Click.";
             protected override string Introduction => "Three servers.";
             protected override string VisibleMachines => "s1 s2 s3";
-            protected override TimeSpan Pace => TimeSpan.FromMilliseconds(60);
+            protected override TimeSpan VirtualTimePerSecond => TimeSpan.FromMilliseconds(60);
             protected override RaftCluster Boot(Schedule schedule, RaftRules rules) => new(3, schedule, rules);
             protected override MachineAppearance AppearanceOf(Process process) => new("{{look}}");
             protected override string Explain(TraceRecord record)

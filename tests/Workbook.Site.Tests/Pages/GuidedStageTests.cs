@@ -212,7 +212,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
 
     private sealed class Story() : SystemStage<RaftCluster, RaftRules>(RaftRules.Table)
     {
-        protected internal override string People => "s1 Alice, s2 Bob";
+        protected internal override string PeopleAtMachines => "s1 Alice, s2 Bob";
 
         protected internal override string FreePlayPrompt => "Crash s1.";
 
@@ -220,7 +220,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
 
         protected internal override string VisibleMachines => "s1 s2 s3";
 
-        protected internal override TimeSpan Pace => 60.Milliseconds();
+        protected internal override TimeSpan VirtualTimePerSecond => 60.Milliseconds();
 
         protected internal override Scoreboard Score => new("s1 is up.", Run["s1"].IsUp);
 
@@ -234,7 +234,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
         ];
 
         protected internal override IEnumerable<Challenge> Challenges =>
-            [new("make s1 fly", () => false) { Hint = "", Lesson = "", Solution = "1ms crash s1 — Push." }];
+            [new("make s1 fly", () => false) { Hint = "", Lesson = "", SolutionScript = "1ms crash s1 — Push." }];
 
         protected internal override StageView Picture => new RowsView(
             [new("idle") { WaitsForFreePlay = true }, new("s1's disk, not s10's")],
@@ -249,11 +249,12 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
                 },
                 new("Nobody leads.", string.Concat(Enumerable.Repeat("The others wait for their timeouts. ", 8)))
                 {
-                    Button = "Crash s1", Move = "crash s1", Script = "2ms crash s1", Until = 3.Milliseconds(),
+                    ButtonLabel = "Crash s1", EquivalentPictureMove = "crash s1",
+                    Script = "2ms crash s1", Until = 3.Milliseconds(),
                     Guess = new("Who follows s1?", ["s2", "Nobody", "Both of the other two"], "Nobody"),
-                    MaxSeconds = 0.2,
+                    MaxPlaybackSeconds = 0.2,
                 },
-                new("Again.", "Now the timeouts are random.") { Button = "Try a rule", Script = "seed 1" }),
+                new("Again.", "Now the timeouts are random.") { ButtonLabel = "Try a rule", Script = "seed 1" }),
         ];
 
         protected internal override string LabelOf(Message message) => "vote for s1";

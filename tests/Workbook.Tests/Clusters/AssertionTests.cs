@@ -81,7 +81,7 @@ public sealed class AssertionTests
 
         protected internal override string VisibleMachines => "s1";
 
-        protected internal override TimeSpan Pace => 10.Milliseconds();
+        protected internal override TimeSpan VirtualTimePerSecond => 10.Milliseconds();
 
         protected internal override MachineAppearance AppearanceOf(Process process) => new("runs");
 

@@ -37,7 +37,8 @@ public sealed class MistakesTests
         var switchedOff = (from type in Scenarios.Stages.Values
                            let run = new StageRun(type, StageScript.Read(""))
                            from challenge in run.Challenges
-                           select run.Stage.NameInAtlas(StageScript.Read(challenge.Solution).DisabledRule)).ToHashSet();
+                           select run.Stage.NameInAtlas(StageScript.Read(challenge.SolutionScript).DisabledRule))
+                               .ToHashSet();
 
         Complaints.None(
             from kind in Sorted().GroupBy(entry => entry.Kind, entry => entry.Rule)

@@ -80,10 +80,10 @@ public sealed class LogGridTests
     public void Different_or_missing_entries_are_ringed()
     {
         var leader = LogRow.Of("s1", "1:x 1:y 3 3");
-        Assert.Equal([2, 4], LogRow.Of("s2", "1:x 1:z 3").ComparedTo(leader).Ringed);
-        Assert.Equal([3, 4, 5], LogRow.Of("s3", "1:x 1:y 2 2 2").ComparedTo(leader).Ringed);
-        Assert.Equal([4], (LogRow.Of("s4", "3", 3) with { Snapshot = 2 }).ComparedTo(leader).Ringed);
-        Assert.Empty(leader.ComparedTo(leader).Ringed);
+        Assert.Equal([2, 4], LogRow.Of("s2", "1:x 1:z 3").ComparedTo(leader).RingedIndexes);
+        Assert.Equal([3, 4, 5], LogRow.Of("s3", "1:x 1:y 2 2 2").ComparedTo(leader).RingedIndexes);
+        Assert.Equal([4], (LogRow.Of("s4", "3", 3) with { Snapshot = 2 }).ComparedTo(leader).RingedIndexes);
+        Assert.Empty(leader.ComparedTo(leader).RingedIndexes);
 
         var grid = new LogGrid(
             "t",

@@ -114,7 +114,7 @@ public sealed class FaultyStoreTests
 
         protected internal override string VisibleMachines => "c1 s1 c2";
 
-        protected internal override TimeSpan Pace => 50.Milliseconds();
+        protected internal override TimeSpan VirtualTimePerSecond => 50.Milliseconds();
 
         protected internal override MachineAppearance AppearanceOf(Process process) => new("");
 

@@ -48,7 +48,8 @@ internal static class StageRules
                 yield return $"“{step.Headline}” shows the break before the reader has guessed.";
         }
 
-        var shown = new StagePeople(Opening(stage).Run.Stage.People).InsertNames(new StagePage(New(stage)).ToJson());
+        var shown = new StagePeople(Opening(stage).Run.Stage.PeopleAtMachines)
+            .InsertNames(new StagePage(New(stage)).ToJson());
         foreach (var client in Regex.Matches(shown, @"\bc\d\b").Select(found => found.Value).Distinct())
             yield return $"The client {client} needs a name in People.";
     }
@@ -75,7 +76,8 @@ internal static class StageRules
         {
             var name = $"“{step.Headline}”";
             if (place == 0 && !step.StartsRun) yield return $"{name} is a first step, but starts no run.";
-            if ((place == 0) != (step.Button == "")) yield return $"{name}: all steps but the first need a button.";
+            if ((place == 0) != (step.ButtonLabel == ""))
+                yield return $"{name}: all steps but the first need a button.";
             if (step.Text.Split(' ').Length > MaxWords) yield return $"{name} has more than {MaxWords} words.";
             if (step.Guess?.Question.Split(' ').Length > MaxQuestionWords)
                 yield return $"{name} has a question of more than {MaxQuestionWords} words.";
@@ -94,7 +96,7 @@ internal static class StageRules
 
     private static IEnumerable<string> OfChallenge(Type stage, int place, Challenge challenge)
     {
-        var solution = StageScript.Read(challenge.Solution);
+        var solution = StageScript.Read(challenge.SolutionScript);
         if (challenge.StartingScript is null && solution.Moves.All(move => move.Cue == ""))
             yield return "Its solution needs a cue, or the challenge needs a start.";
         var solved = StageRecording.Of(stage, solution);
@@ -135,7 +137,7 @@ internal static class StageRules
         foreach (var (fault, _) in run.Script.Moves.Where(move => move.Fault is LostMessageFault or HeldMessageFault))
         {
             var isHit = recording.Flights.Any(flight => flight is { Label: not "", Delivery: var sent }
-                && $"{fault}".EndsWith($"message {sent.Number} from {sent.From.Id} to {sent.To.Id}")
+                && $"{fault}".EndsWith($"message {sent.NumberOnLink} from {sent.From.Id} to {sent.To.Id}")
                 && run.ToStageTime(flight.Path.First().At) < fault.At
                 && flight.Path.Any(point => run.ToStageTime(point.At) == fault.At));
             if (!isHit) yield return $"No labeled message is under way for “{fault}”.";

@@ -14,7 +14,7 @@ internal sealed record Explanation(string Reason)
     private const int RecentOperationCount = 20;
 
     /// <summary>The operations that rule out every order.</summary>
-    public IReadOnlyList<Operation> Core { get; init; } = [];
+    public IReadOnlyList<Operation> ConflictingOperations { get; init; } = [];
 
     public IReadOnlyList<Constraint> Cycle { get; init; } = [];
 
@@ -22,7 +22,7 @@ internal sealed record Explanation(string Reason)
     public IReadOnlyList<Operation> LongestPrefix { get; init; } = [];
 
     /// <summary>The operation that no order gets past.</summary>
-    public required Operation Stuck { get; init; }
+    public required Operation StuckOperation { get; init; }
 
     /// <summary>A value that was seen, and that nothing wrote, if that is the reason.</summary>
     public string? UnwrittenValue { get; init; }
@@ -40,8 +40,12 @@ internal sealed record Explanation(string Reason)
         }
         catch (Exception exception) when (exception is ModelFailedException or OutOfMemoryException)
         {
-            var stuck = verdict.Stuck!;
-            return new(DescribeDeadEnd(stuck, states: [], model)) { Stuck = stuck, LongestPrefix = verdict.Order };
+            var stuck = verdict.StuckOperation!;
+            return new(DescribeDeadEnd(stuck, states: [], model))
+            {
+                StuckOperation = stuck,
+                LongestPrefix = verdict.Order,
+            };
         }
     }
 
@@ -55,7 +59,7 @@ internal sealed record Explanation(string Reason)
         var search = new LinearizationSearch(timeline, space, MaxMemoryBytes, looksAhead: false);
         var isExhaustive = search.Run(MaxSteps, shouldStop) == SearchEnd.NoOrder;
 
-        var stuck = verdict.Stuck!;
+        var stuck = verdict.StuckOperation!;
         var longestPrefix = verdict.Order;
         List<string> states = [];
         if (isExhaustive)
@@ -65,7 +69,7 @@ internal sealed record Explanation(string Reason)
             states = [.. search.StatesAt(search.LatestMoment).Select(space.Describe).Distinct()];
         }
 
-        var explanation = new Explanation(Reason: "") { Stuck = stuck, LongestPrefix = longestPrefix };
+        var explanation = new Explanation(Reason: "") { StuckOperation = stuck, LongestPrefix = longestPrefix };
 
         // The simplest reason is a result that is wrong in itself.
         var finding = FindGarbageRead([stuck], partition, model)
@@ -75,7 +79,7 @@ internal sealed record Explanation(string Reason)
             return explanation with
             {
                 Reason = finding.Sentence,
-                Core = finding.Operations,
+                ConflictingOperations = finding.Operations,
                 UnwrittenValue = finding.UnwrittenValue,
             };
         }
@@ -98,14 +102,19 @@ internal sealed record Explanation(string Reason)
         if (FindGarbageRead(core, partition, model) is { } garbage)
             explanation = explanation with { Reason = garbage.Sentence, UnwrittenValue = garbage.UnwrittenValue };
 
-        var coreAndCycle = core.Union<Operation>(explanation.Core, ReferenceEqualityComparer.Instance);
-        return explanation with { Core = [.. coreAndCycle.OrderBy(operation => operation.Invoked)] };
+        var coreAndCycle = core.Union<Operation>(explanation.ConflictingOperations, ReferenceEqualityComparer.Instance);
+        return explanation with { ConflictingOperations = [.. coreAndCycle.OrderBy(operation => operation.Invoked)] };
     }
 
     private Explanation WithCycle(IReadOnlyList<Constraint> cycle, Model model)
     {
         var description = new CycleDescription(cycle, model);
-        return this with { Reason = description.ToString(), Cycle = cycle, Core = description.Operations };
+        return this with
+        {
+            Reason = description.ToString(),
+            Cycle = cycle,
+            ConflictingOperations = description.Operations,
+        };
     }
 
     /// <summary>

@@ -108,10 +108,10 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
             Key = key,
             Reason = reason,
             UnwrittenValue = explanation.UnwrittenValue,
-            Core = explanation.Core,
+            Core = explanation.ConflictingOperations,
             Cycle = explanation.Cycle,
             LongestPrefix = explanation.LongestPrefix,
-            Stuck = explanation.Stuck,
+            Stuck = explanation.StuckOperation,
         };
     }
 

@@ -10,7 +10,7 @@ internal sealed record PartitionVerdict(SearchEnd End)
     /// The first operation to return that was not in the longest order; null when an order was
     /// found.
     /// </summary>
-    public Operation? Stuck { get; init; }
+    public Operation? StuckOperation { get; init; }
 
     /// <summary>The reason why there is no order, if it was found without a search.</summary>
     public Explanation? Explanation { get; init; }
@@ -41,7 +41,7 @@ internal sealed record PartitionVerdict(SearchEnd End)
             return new(end)
             {
                 Order = timeline.ToOperations(order),
-                Stuck = end == SearchEnd.NoOrder ? search.StuckOperation : null,
+                StuckOperation = end == SearchEnd.NoOrder ? search.StuckOperation : null,
                 Steps = search.Steps,
                 Configurations = search.ConfigurationCount,
                 WasMemoryFull = search.WasMemoryFull,

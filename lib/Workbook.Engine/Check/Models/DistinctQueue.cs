@@ -351,5 +351,9 @@ internal sealed class DistinctQueue
 
     private static Explanation CreateExplanation(
         string sentence, Operation stuck, params IEnumerable<Operation> others) =>
-        new(sentence) { Stuck = stuck, Core = [.. others.Append(stuck).OrderBy(operation => operation.Invoked)] };
+        new(sentence)
+        {
+            StuckOperation = stuck,
+            ConflictingOperations = [.. others.Append(stuck).OrderBy(operation => operation.Invoked)],
+        };
 }

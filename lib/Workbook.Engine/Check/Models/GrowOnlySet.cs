@@ -230,8 +230,8 @@ internal sealed class GrowOnlySet
     private static Explanation ExplainUnknownElement(Operation reader, Element element) =>
         new($"{reader.Description} saw {element.Name}, which nothing added.")
         {
-            Stuck = reader,
-            Core = [reader],
+            StuckOperation = reader,
+            ConflictingOperations = [reader],
             UnwrittenValue = element.Name,
         };
 
@@ -278,9 +278,9 @@ internal sealed class GrowOnlySet
         };
         return new(reason)
         {
-            Stuck = earlier,
+            StuckOperation = earlier,
             Cycle = cycle,
-            Core = [.. steps.Select(step => step.Operation).OrderBy(operation => operation.Invoked)],
+            ConflictingOperations = [.. steps.Select(step => step.Operation).OrderBy(operation => operation.Invoked)],
         };
     }
 
@@ -295,6 +295,10 @@ internal sealed class GrowOnlySet
         var reason = read.Operation.Precedes(other.Operation)
             ? $"{first} was seen by {reader}; {otherReader} began later, and does not see it."
             : $"{reader} sees {first} and not {second}, but {otherReader} sees {second} and not {first}.";
-        return new(reason) { Stuck = other.Operation, Core = [read.Operation, other.Operation] };
+        return new(reason)
+        {
+            StuckOperation = other.Operation,
+            ConflictingOperations = [read.Operation, other.Operation],
+        };
     }
 }

@@ -198,5 +198,6 @@ public sealed class Playback
     }
 
     private HeldMessage? FindHeld(HeldMessageFault move) => Run.Network.Held
-        .FirstOrDefault(held => held.From == move.From && held.To == move.To && held.Delivery.Number == move.Number);
+        .FirstOrDefault(
+            held => held.From == move.From && held.To == move.To && held.Delivery.NumberOnLink == move.Number);
 }

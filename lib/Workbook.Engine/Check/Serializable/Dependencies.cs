@@ -13,9 +13,9 @@ internal sealed record VersionChain(int Key, int Head, int LastWriter, IReadOnly
 {
     /// <summary>
     /// The node that must come after the previous chain's last write. Usually it is the head. Under
-    /// snapshot isolation, the head is a transaction's commit, and this is its start.
+    /// snapshot isolation, the head is a transaction's commit, and this node takes its snapshot.
     /// </summary>
-    public int Start { get; init; } = Head;
+    public int SnapshotNode { get; init; } = Head;
 }
 
 /// <summary>Two transactions that read the same version of a record, and both wrote it.</summary>

@@ -14,7 +14,8 @@ internal sealed partial class SerialOrderSearch
     private long _choiceCount;
 
     /// <summary>
-    /// The edges of the choices that rest on no guess. After a no, the graph has a cycle with them.
+    /// The edges of the choices that rest on no guess. If the search finds no serial order, these
+    /// edges close a cycle in the graph.
     /// </summary>
     public IReadOnlyList<Edge> ForcedEdges => _forcedEdges;
 
@@ -38,7 +39,7 @@ internal sealed partial class SerialOrderSearch
 
             if (guessesAgainstOrder is not null)
             {
-                AssumeOrder(order.Swapped, guessesAgainstOrder);
+                ForceOrder(order.Swapped, guessesAgainstOrder);
                 return true;
             }
 
@@ -59,7 +60,8 @@ internal sealed partial class SerialOrderSearch
         // so we take the swap whose first chain was called farthest ahead of its second.
         var bestSwap = possibleSwaps.MinBy(swap => swap.First.Head - swap.Second.Head)!;
         var isForced = possibleSwaps.Count == 1;
-        AssumeOrder(bestSwap, guesses: isForced ? guesses : null);
+        if (isForced) ForceOrder(bestSwap, guesses);
+        else GuessOrder(bestSwap);
         return true;
     }
 
@@ -71,30 +73,34 @@ internal sealed partial class SerialOrderSearch
         if (guesses.MaxBy(guess => guess.Number) is not { } latest)
         {
             // The search has failed. We record these orders so that ForcedEdges shows the cycle.
-            foreach (var order in closingOrders) AssumeOrder(order, guesses: []);
+            foreach (var order in closingOrders) ForceOrder(order, guesses: []);
             return false;
         }
 
         foreach (var choice in latest.Consequences)
         {
             var laterChain = choice.Order.Second;
-            _assumedWaitsByNode[laterChain.Start].RemoveAll(wait => wait.Choice == choice);
+            _assumedWaitsByNode[laterChain.SnapshotNode].RemoveAll(wait => wait.Choice == choice);
             _assumedWaitsByNode.GetValueOrDefault(laterChain.Head)?.RemoveAll(wait => wait.Choice == choice);
         }
 
         guesses.Remove(latest);
-        AssumeOrder(latest.Order.Swapped, guesses);
+        ForceOrder(latest.Order.Swapped, guesses);
         return true;
     }
 
-    /// <param name="order">The order of two chains.</param>
-    /// <param name="guesses">The guesses from which it follows; null if it is a new guess.</param>
-    private void AssumeOrder(ChainOrder order, HashSet<Choice>? guesses)
+    private void GuessOrder(ChainOrder order) => AddChoice(new Choice(order, _choiceCount));
+
+    /// <summary>Chooses an order that follows from the history and the given guesses.</summary>
+    private void ForceOrder(ChainOrder order, HashSet<Choice> guesses) =>
+        AddChoice(new Choice(order, _choiceCount) { Guesses = guesses });
+
+    private void AddChoice(Choice choice)
     {
-        var choice = new Choice(order, _choiceCount, guesses);
+        var order = choice.Order;
         _choiceCount++;
         foreach (var guess in choice.Guesses) guess.Consequences.Add(choice);
-        UndoFrom(order.Second.Start);
+        UndoFrom(order.Second.SnapshotNode);
         foreach (var edge in order.Edges)
         {
             if (!_assumedWaitsByNode.TryGetValue(edge.To, out var waits))
@@ -114,7 +120,7 @@ internal sealed partial class SerialOrderSearch
     /// <summary>The guesses by which an order closes a cycle; null if it closes none.</summary>
     private HashSet<Choice>? FindGuessesAgainst(ChainOrder order) =>
         FindGuessesOnPath(order.Second.Head, order.First.Readers)
-        ?? FindGuessesOnPath(order.Second.Start, [order.First.LastWriter]);
+        ?? FindGuessesOnPath(order.Second.SnapshotNode, [order.First.LastWriter]);
 
     /// <summary>
     /// The guesses on a path from the source to any target; null if there is no path. The search
@@ -166,7 +172,8 @@ internal sealed partial class SerialOrderSearch
         {
             get
             {
-                yield return new(First.LastWriter, Second.Start, PrecedenceKind.WriteWrite, First.Key, IsAssumed: true);
+                yield return new(
+                    First.LastWriter, Second.SnapshotNode, PrecedenceKind.WriteWrite, First.Key, IsAssumed: true);
                 foreach (var reader in First.Readers)
                     yield return new(reader, Second.Head, PrecedenceKind.ReadWrite, First.Key, IsAssumed: true);
             }
@@ -176,11 +183,11 @@ internal sealed partial class SerialOrderSearch
     /// <summary>An order that the search has chosen. A guess rests on itself.</summary>
     private sealed class Choice
     {
-        public Choice(ChainOrder order, long number, HashSet<Choice>? guesses)
+        public Choice(ChainOrder order, long number)
         {
             Order = order;
             Number = number;
-            Guesses = guesses ?? [this];
+            Guesses = [this];
         }
 
         public ChainOrder Order { get; }
@@ -188,7 +195,7 @@ internal sealed partial class SerialOrderSearch
         /// <summary>Later choices have higher numbers.</summary>
         public long Number { get; }
 
-        public HashSet<Choice> Guesses { get; }
+        public HashSet<Choice> Guesses { get; init; }
 
         /// <summary>The choices that rest on this guess.</summary>
         public List<Choice> Consequences { get; } = [];

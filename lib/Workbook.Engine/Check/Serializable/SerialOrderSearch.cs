@@ -203,7 +203,8 @@ internal sealed partial class SerialOrderSearch
             var readersLock = 2 * chain.Key;
             var writersLock = readersLock + 1;
             yield return new(chain, readersLock, chain.Head, chain.Readers);
-            if (chain.Start != chain.Head) yield return new(chain, writersLock, chain.Start, [chain.LastWriter]);
+            if (chain.SnapshotNode != chain.Head)
+                yield return new(chain, writersLock, chain.SnapshotNode, [chain.LastWriter]);
         }
     }
 }

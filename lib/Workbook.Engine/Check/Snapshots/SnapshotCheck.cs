@@ -110,7 +110,7 @@ internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits
     /// <summary>A chain's writes happen at commits, and its reads at starts.</summary>
     private static VersionChain ToPointChain(VersionChain chain) => chain with
     {
-        Start = StartOf(chain.Head),
+        SnapshotNode = StartOf(chain.Head),
         Head = CommitOf(chain.Head),
         LastWriter = CommitOf(chain.LastWriter),
         Readers = [.. chain.Readers.Select(StartOf)],

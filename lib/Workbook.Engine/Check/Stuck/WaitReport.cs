@@ -39,7 +39,7 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     {
         var exchanges = _traffic.ToLookup(IdentifyCall);
         var latestAttempts = log.Calls.Where(call => !call.Host.IsOver)
-            .GroupBy(call => (call.Host, call.Pending.Number))
+            .GroupBy(call => (call.Host, call.Pending.NumberOnLink))
             .Select(attempts => attempts.Last());
 
         List<(bool IsOver, string Text)> waits = [];
@@ -48,7 +48,7 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
             foreach (var (host, pending, request) in ListUnansweredCalls(calls))
             {
                 if (pending.Attempts?.Quorum is { IsCompleted: true }) continue;
-                var exchange = exchanges[(host.Self, pending.Number)].ToList();
+                var exchange = exchanges[(host.Self, pending.NumberOnLink)].ToList();
                 if (DescribeFate(exchange, pending) is not { } fate) continue;
 
                 var verb = pending.IsOver ? "timed out waiting" : "waits";
@@ -80,7 +80,7 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     private (NodeId Caller, long Number) IdentifyCall(TraceRecord record)
     {
         var message = log.Messages[record.MessageId];
-        return (IsReply(record) ? message.To.Id : message.From.Id, message.Call);
+        return (IsReply(record) ? message.To.Id : message.From.Id, message.CallNumber);
     }
 
     /// <summary>The fate of a request and its reply; null if an answer may be on its way.</summary>

@@ -154,10 +154,10 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> nextReque
 
                 _stepIndex++;
                 now += step.Length;
-                if (step.Questions is { } questions)
+                if (step.ParallelRoutes is { } questions)
                 {
-                    SendQuestions(questions, step.Answers, now);
-                    if (step.Answers > 0) return;
+                    SendQuestions(questions, step.AnswersNeeded, now);
+                    if (step.AnswersNeeded > 0) return;
                 }
             }
 

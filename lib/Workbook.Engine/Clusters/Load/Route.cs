@@ -19,16 +19,16 @@ public sealed class Route(string kind)
     /// <summary>A visit to a server, questions to several, or a wait.</summary>
     /// <param name="Length">The service time at the server, or the length of the wait.</param>
     /// <param name="Server">The server; null for a wait.</param>
-    /// <param name="Questions">
+    /// <param name="ParallelRoutes">
     /// The routes that are followed in parallel; null for other steps.
     /// </param>
-    /// <param name="Answers">The number of answers to wait for.</param>
+    /// <param name="AnswersNeeded">The number of answers to wait for.</param>
     /// <param name="ChooseSteps">Decides where to go next; null for other steps.</param>
     internal readonly record struct Step(
         TimeSpan Length,
         NodeId? Server = null,
-        IReadOnlyList<Route>? Questions = null,
-        int Answers = 0,
+        IReadOnlyList<Route>? ParallelRoutes = null,
+        int AnswersNeeded = 0,
         Func<TimeSpan, Route?>? ChooseSteps = null);
 
     /// <summary>The kind of request.</summary>
@@ -73,7 +73,7 @@ public sealed class Route(string kind)
         if (answers < 0 || answers > questions.Count)
             throw new ArgumentOutOfRangeException(
                 nameof(answers), answers, $"Wait for 0 to {questions.Count} answers: that many are asked.");
-        return WithStep(new Step(TimeSpan.Zero, Questions: questions, Answers: answers ?? questions.Count));
+        return WithStep(new Step(TimeSpan.Zero, ParallelRoutes: questions, AnswersNeeded: answers ?? questions.Count));
     }
 
     /// <summary>

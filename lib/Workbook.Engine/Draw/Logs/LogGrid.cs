@@ -123,12 +123,12 @@ public sealed record LogGrid : IDisplay
     /// <summary>A row's notes, in words.</summary>
     private static string FormatRemarks(LogRow row)
     {
-        var ringedIndexes = Words.List(row.Ringed.Select(index => $"{index}"));
+        var ringedIndexes = Words.List(row.RingedIndexes.Select(index => $"{index}"));
         var remarks = new List<string>();
         if (row.Note.Length > 0) remarks.Add(row.Note);
         if (row.IsDown) remarks.Add("down");
         if (row.Committed > 0) remarks.Add($"committed up to {row.Committed}");
-        if (row.Ringed.Count > 0) remarks.Add($"{RingLegend}: {ringedIndexes}");
+        if (row.RingedIndexes.Count > 0) remarks.Add($"{RingLegend}: {ringedIndexes}");
         if (row.Snapshot > 0) remarks.Add($"snapshot up to {row.Snapshot}");
         return string.Concat(remarks.Select(remark => $"  ({remark})"));
     }

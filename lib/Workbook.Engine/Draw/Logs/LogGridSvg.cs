@@ -163,7 +163,7 @@ internal sealed class LogGridSvg
     /// <summary>Consecutive ringed indexes share one ring.</summary>
     private IEnumerable<XElement> DrawRings(LogRow row)
     {
-        var indexes = row.Ringed.Intersect(_block).Order().ToList();
+        var indexes = row.RingedIndexes.Intersect(_block).Order().ToList();
         var ringStarts = indexes.Where(index => !indexes.Contains(index - 1));
         foreach (var first in ringStarts)
         {
@@ -246,7 +246,7 @@ internal sealed class LogGridSvg
             entries.AddRange([("wb-lg-committed", "committed"), ("wb-lg-open", "not known to be committed")]);
         if (_grid.Rows.Any(row => row.Snapshot >= _grid.FirstShownIndex))
             entries.Add(("wb-lg-hatched", "in a snapshot"));
-        if (_grid.Rows.Any(row => row.Ringed.Any(index => index >= _grid.FirstShownIndex)))
+        if (_grid.Rows.Any(row => row.RingedIndexes.Any(index => index >= _grid.FirstShownIndex)))
             entries.Add(("wb-lg-ring", LogGrid.RingLegend));
         return entries;
     }

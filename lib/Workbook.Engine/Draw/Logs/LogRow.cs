@@ -26,7 +26,7 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     public bool IsDown { get; init; }
 
     /// <summary>The indexes to ring, because their entries are wrong or missing.</summary>
-    public IReadOnlyList<long> Ringed { get; init; } = [];
+    public IReadOnlyList<long> RingedIndexes { get; init; } = [];
 
     /// <summary>
     /// The index of the last entry; one below <see cref="First"/> when there is none.
@@ -50,7 +50,7 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
             if (this[index] != other[index]) differingIndexes.Add(index);
         }
 
-        return this with { Ringed = differingIndexes };
+        return this with { RingedIndexes = differingIndexes };
     }
 
     /// <summary>

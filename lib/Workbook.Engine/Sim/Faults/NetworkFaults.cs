@@ -55,7 +55,7 @@ internal sealed record LateDeliveryFault(TimeSpan At, TimeSpan By, Delivery Deli
     /// </summary>
     private void DeliverCopy(Simulation run)
     {
-        var wasSent = Delivery.Number > 0;
+        var wasSent = Delivery.NumberOnLink > 0;
         if (wasSent) new OldMessagesFault(Ends, [Delivery]).Apply(run);
     }
 

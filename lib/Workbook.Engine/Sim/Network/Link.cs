@@ -45,7 +45,7 @@ internal sealed class Link(Node from, Node to, Rng random)
     public Instant LastArrival { get; set; }
 
     /// <summary>The messages that wait to be put on the wire.</summary>
-    public ServiceQueue Wire { get; } = new();
+    public ServiceQueue TransmitQueue { get; } = new();
 }
 
 /// <summary>The links from one node, found by their other end's name.</summary>

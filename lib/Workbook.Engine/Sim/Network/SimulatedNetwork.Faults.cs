@@ -98,8 +98,8 @@ public sealed partial class SimulatedNetwork
         if (FindInFlight(link, number) is null) return;
         foreach (var delivery in _simulation.ListInFlight().Where(delivery => delivery.Link == link))
         {
-            var mustWaitBehind = Options.InOrder && delivery.Number > number;
-            if (delivery.Number != number && !mustWaitBehind) continue;
+            var mustWaitBehind = Options.InOrder && delivery.NumberOnLink > number;
+            if (delivery.NumberOnLink != number && !mustWaitBehind) continue;
 
             link.Parked ??= [];
             link.Parked.Add((delivery, delivery.Due - _simulation.Now));
@@ -113,11 +113,11 @@ public sealed partial class SimulatedNetwork
     internal void UnparkMessage(NodeId from, NodeId to, int number)
     {
         var link = GetLink(from, to);
-        if (link.Parked is null || !link.Parked.Exists(parked => parked.Delivery.Number == number)) return;
+        if (link.Parked is null || !link.Parked.Exists(parked => parked.Delivery.NumberOnLink == number)) return;
 
-        foreach (var parked in link.Parked.OrderBy(parked => parked.Delivery.Number).ToList())
+        foreach (var parked in link.Parked.OrderBy(parked => parked.Delivery.NumberOnLink).ToList())
         {
-            if (parked.Delivery.Number != number && !Options.InOrder) continue;
+            if (parked.Delivery.NumberOnLink != number && !Options.InOrder) continue;
             link.Parked.Remove(parked);
             var arrival = KeepInOrder(link, _simulation.Now + parked.TimeLeft);
             _simulation.Replan(arrival, parked.Delivery);
@@ -138,7 +138,7 @@ public sealed partial class SimulatedNetwork
         select parked.Delivery;
 
     private Delivery? FindInFlight(Link link, int number) =>
-        _simulation.ListInFlight().Find(delivery => delivery.Link == link && delivery.Number == number);
+        _simulation.ListInFlight().Find(delivery => delivery.Link == link && delivery.NumberOnLink == number);
 
     /// <summary>Multiplies the delays of all future messages by the factor.</summary>
     internal void ScaleDelays(double factor)

@@ -116,7 +116,7 @@ public sealed partial class SimulatedNetwork
         delivery.Link.SentCount++;
         var number = delivery.Link.SentCount;
         delivery.MessageId = Sent;
-        delivery.Number = number;
+        delivery.NumberOnLink = number;
         Sending?.Invoke(delivery);
         _simulation.Record(TraceKind.Sent, delivery);
 
@@ -232,7 +232,7 @@ public sealed partial class SimulatedNetwork
         if (Options.LinkBytesPerSecond is { } rate)
         {
             var wireTime = ServiceQueue.ComputeServiceTime(delivery.Message.WireBytes(), rate);
-            departure = link.Wire.Serve(departure, wireTime);
+            departure = link.TransmitQueue.Serve(departure, wireTime);
         }
 
         var arrival = departure + delay + delivery.ExtraDelay;

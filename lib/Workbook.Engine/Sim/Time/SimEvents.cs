@@ -29,12 +29,12 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     public DeliveryKind Kind => kind;
 
     /// <summary>The number of the call that it belongs to; 0 for a plain message.</summary>
-    public long Call => call;
+    public long CallNumber => call;
 
     public long MessageId { get; set; }
 
     /// <summary>Its place among all messages of its link, from 1.</summary>
-    public int Number { get; set; }
+    public int NumberOnLink { get; set; }
 
     /// <summary>Whether it answers a message: it was sent by <see cref="Sender.Reply"/>.</summary>
     public bool IsAnswer { get; init; }
@@ -54,7 +54,7 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     public Delivery Duplicate() => new(link, Message, kind, call)
     {
         MessageId = MessageId,
-        Number = Number,
+        NumberOnLink = NumberOnLink,
         NicTime = NicTime,
         IsAnswer = IsAnswer,
         Fingerprint = Fingerprint
@@ -95,7 +95,7 @@ internal sealed class PendingCall(SimulatedHost host, long number, NodeId to, At
 
     private readonly TaskCompletionSource<Message?> _reply = new();
 
-    public long Number => number;
+    public long NumberOnLink => number;
 
     public NodeId To => to;
 

@@ -13,7 +13,7 @@ public sealed record TraceView
     /// The time at which the picture begins, since the start of the run. Earlier events are not
     /// drawn.
     /// </summary>
-    public TimeSpan Begins { get; init; }
+    public TimeSpan StartTime { get; init; }
 
     /// <summary>The nodes that pictures show; all nodes if it is empty.</summary>
     public IReadOnlyCollection<string> Nodes { get; init; } = [];
@@ -84,7 +84,7 @@ public sealed record TraceView
     /// <summary>
     /// A sentence for each event that explains the run, and null for all others. A picture always
     /// draws such an event, thick and numbered, and lists the sentences. Each sentence is used
-    /// once, for the first event since <see cref="Begins"/> that gets it.
+    /// once, for the first event since <see cref="StartTime"/> that gets it.
     /// </summary>
     public Func<TraceRecord, string?> Explains { get; init; } = _ => null;
 

@@ -71,8 +71,8 @@ internal sealed partial class InteractiveKernels
     }
 
     /// <summary>
-    /// The kernel's command for a magic. A value's body is sent directly, because .NET
-    /// Interactive's parser would end it at a line such as <c>#r a</c>.
+    /// The kernel's command for a magic. The body of a <c>#!value</c> is sent directly, because
+    /// .NET Interactive's parser would end it at a line such as <c>#r a</c>.
     /// </summary>
     private static KernelCommand CommandOf(CellPart magic)
     {

@@ -170,7 +170,7 @@ internal abstract class PacketHarness : Harness
     {
         var request = delivery.Kind == DeliveryKind.Request
             ? null
-            : _requestsByCall.GetValueOrDefault((delivery.To.Id, delivery.From.Id, delivery.Call));
+            : _requestsByCall.GetValueOrDefault((delivery.To.Id, delivery.From.Id, delivery.CallNumber));
         var packet = new Packet(delivery, NextMoment(), request);
         _packetsById[delivery.MessageId] = packet;
         _packets.Add(packet);
@@ -179,7 +179,7 @@ internal abstract class PacketHarness : Harness
         if (_lossFilter is not null && _lossFilter(packet))
         {
             delivery.Link.NumbersToLose ??= [];
-            delivery.Link.NumbersToLose.Add(delivery.Number);
+            delivery.Link.NumbersToLose.Add(delivery.NumberOnLink);
         }
     }
 
@@ -187,7 +187,8 @@ internal abstract class PacketHarness : Harness
     {
         var packet = _packetsById[delivery.MessageId];
         packet.Arrivals.Add(NextMoment());
-        if (delivery.Kind != DeliveryKind.Reply) _requestsByCall[(packet.From, packet.To, delivery.Call)] = packet;
+        if (delivery.Kind != DeliveryKind.Reply)
+            _requestsByCall[(packet.From, packet.To, delivery.CallNumber)] = packet;
         OnArrival(packet);
     }
 
@@ -224,7 +225,7 @@ internal abstract class PacketHarness : Harness
         Run.View = Run.View with
         {
             Nodes = [.. ChooseLanes(drawnPackets).Select(node => node.Name)],
-            Begins = start.Time.SinceStart,
+            StartTime = start.Time.SinceStart,
             Shows = contextMessages.Contains,
             Mark = record => markedRecords.Contains(record.Index) ? record.Text : null,
             // The picture rings the last event with a caption as the one that broke the run.

@@ -41,7 +41,7 @@ public abstract class PeerStage : SystemStage
     /// <summary>Every pair of the servers has a link.</summary>
     protected internal sealed override string LinkedGroups => VisibleMachines;
 
-    protected internal override TimeSpan Pace => 150.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 150.Milliseconds();
 
     protected internal sealed override IEnumerable<(string Name, string Prevents)> Rules => [];
 

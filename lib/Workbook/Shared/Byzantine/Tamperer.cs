@@ -88,8 +88,8 @@ internal sealed class Tamperer(Rng random)
 
             Remember(envelope.Message);
             if (!envelope.IsAnswer)
-                requestByCall[(envelope.From.Id, envelope.Call)] = envelope.Message;
-            else if (isByLiar && requestByCall.TryGetValue((envelope.To.Id, envelope.Call), out var request))
+                requestByCall[(envelope.From.Id, envelope.CallNumber)] = envelope.Message;
+            else if (isByLiar && requestByCall.TryGetValue((envelope.To.Id, envelope.CallNumber), out var request))
                 envelope.Message = lie(envelope.To.Id, request, envelope.Message) ?? envelope.Message;
         };
     }

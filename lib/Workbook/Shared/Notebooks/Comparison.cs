@@ -49,13 +49,13 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     /// Names the constants that were chosen to match the paper's results, in a sentence or two. It
     /// is shown with the numbers, and is empty when nothing was fitted.
     /// </summary>
-    public string Fitted { get; init; } = "";
+    public string FittedConstants { get; init; } = "";
 
     /// <summary>
     /// The title of the figure that draws these numbers in the same notebook; empty when there is
     /// none.
     /// </summary>
-    public string Drawn { get; init; } = "";
+    public string DrawnInFigure { get; init; } = "";
 
     /// <summary>
     /// Digits after the point of every number, 0 to 12; ours are rounded to them before they are
@@ -95,12 +95,12 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     public Comparison Because(string reason) => this with { Reason = reason };
 
     /// <summary>Says which constants were chosen to match the paper's results.</summary>
-    public Comparison FittedBy(string constants) => this with { Fitted = constants };
+    public Comparison FittedBy(string constants) => this with { FittedConstants = constants };
 
     /// <summary>
     /// Gives the title of the figure that plots these numbers in the same notebook.
     /// </summary>
-    public Comparison DrawnAs(string title) => this with { Drawn = title };
+    public Comparison DrawnAs(string title) => this with { DrawnInFigure = title };
 
     /// <summary>
     /// Adds a column for settings other than the compared one, with one number per row.
@@ -141,20 +141,23 @@ public sealed record Comparison(string Source, string Figure, string About = "")
         ["figure"] = Figure,
         ["about"] = About,
         ["reason"] = Reason,
-        ["fitted"] = Fitted,
-        ["drawn"] = Drawn,
+        ["fitted"] = FittedConstants,
+        ["drawn"] = DrawnInFigure,
         ["rows"] = new JsonArray([.. Rows.Select(ToJsonObject)]),
     }.ToJsonString();
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
-        var note = Fitted.Length == 0 ? "" : $"<p class=\"wb-reason\">Fitted: {WebUtility.HtmlEncode(Fitted)}</p>";
+        var note = FittedConstants.Length == 0
+            ? ""
+            : $"<p class=\"wb-reason\">Fitted: {WebUtility.HtmlEncode(FittedConstants)}</p>";
         return new(ToTable().ToHtml() + note, ToString()) { Facts = (ComparisonFormatters.Json, ToJson()) };
     }
 
     /// <summary>The table as text, and the fitted constants below it.</summary>
-    public override string ToString() => ToTable().ToText() + (Fitted.Length == 0 ? "" : $"\nFitted: {Fitted}");
+    public override string ToString() =>
+        ToTable().ToText() + (FittedConstants.Length == 0 ? "" : $"\nFitted: {FittedConstants}");
 
     private static JsonObject ToJsonObject(ComparedNumber row) => new()
     {

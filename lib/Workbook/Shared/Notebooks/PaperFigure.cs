@@ -55,11 +55,11 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
     /// <summary>Why ours differ from the paper's, in a sentence or two.</summary>
     public string Reason { get; init; } = "";
 
-    /// <inheritdoc cref="Comparison.Fitted"/>
-    public string Fitted { get; init; } = "";
+    /// <inheritdoc cref="Comparison.FittedConstants"/>
+    public string FittedConstants { get; init; } = "";
 
     /// <summary>The figure's name and subject. It says so if our numbers were fitted.</summary>
-    public string Title => Fitted.Length == 0 ? $"{Name}: {About}" : $"{Name} (fitted): {About}";
+    public string Title => FittedConstants.Length == 0 ? $"{Name}: {About}" : $"{Name} (fitted): {About}";
 
     /// <summary>The number with this panel, category and series.</summary>
     /// <exception cref="ArgumentException">There is none, or more than one.</exception>
@@ -168,7 +168,7 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
     /// </summary>
     public Comparison ToComparison()
     {
-        var comparison = _quotedNumbers with { Reason = Reason, Fitted = Fitted };
+        var comparison = _quotedNumbers with { Reason = Reason, FittedConstants = FittedConstants };
         foreach (var number in Numbers)
         {
             if (number.Paper is not { } paperValue) continue;

@@ -48,8 +48,8 @@ internal sealed class CheckVisit(CheckStage stage, Rng random)
         // crashes.
         PlannedFault move = (random.Next(6), flight?.Delivery) switch
         {
-            (0, { } message) => new LostMessageFault(at, message.From.Id, message.To.Id, message.Number),
-            (1, { } message) => new HeldMessageFault(at, message.From.Id, message.To.Id, message.Number),
+            (0, { } message) => new LostMessageFault(at, message.From.Id, message.To.Id, message.NumberOnLink),
+            (1, { } message) => new HeldMessageFault(at, message.From.Id, message.To.Id, message.NumberOnLink),
             (2, { } message) => new LinkFault(at, message.From.Id, message.To.Id),
             (3, _) => new LinkFault(at, node, Other: null),
             _ => new CrashFault(at, node),

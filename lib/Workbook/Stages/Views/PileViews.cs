@@ -10,8 +10,8 @@ public sealed record Pile(string Label, int Count, Finality Finality = Finality.
     public bool IsCounted { get; init; }
 
     /// <summary>
-    /// The right count, if the pile has another one. The pile is then ringed, its extra tiles are
-    /// crossed out, and its missing tiles are ghosts.
+    /// The correct number of tiles, for a pile that has too many or too few. The pile is then
+    /// ringed, its extra tiles are crossed out, and its missing tiles are ghosts.
     /// </summary>
     public int? ShouldBe { get; init; }
 
@@ -63,8 +63,8 @@ public sealed record BucketView(string Label, IReadOnlyList<BucketItem> Items) :
 }
 
 /// <summary>
-/// One phase of a pipeline: a column with a heading, for a row that turns on a phone. There the
-/// title runs along the left edge, and only screen readers get the note.
+/// One phase of a pipeline: a column with a heading. On a narrow screen, the phases are stacked,
+/// each title runs along the left edge, and only screen readers get the note.
 /// </summary>
 /// <param name="Title">One word.</param>
 /// <param name="Note">What happens here, in a few words.</param>

@@ -26,11 +26,11 @@ internal sealed partial record Formula(string Token, params Formula[] Operands)
     public bool IsComparison => Comparisons.Contains(Token);
 
     /// <summary>This formula, and all that it is made of.</summary>
-    public IEnumerable<Formula> Parts => Operands.SelectMany(operand => operand.Parts).Prepend(this);
+    public IEnumerable<Formula> Subformulas => Operands.SelectMany(operand => operand.Subformulas).Prepend(this);
 
     /// <summary>The leaves that are not numbers.</summary>
     public IEnumerable<string> Names =>
-        Parts.Where(part => part.Operands is [] && ParseNumber(part.Token) is null).Select(part => part.Token);
+        Subformulas.Where(part => part.Operands is [] && ParseNumber(part.Token) is null).Select(part => part.Token);
 
     private bool IsLogical => Operands is not [] && (OrOperators.Contains(Token) || AndOperators.Contains(Token));
 
@@ -51,7 +51,7 @@ internal sealed partial record Formula(string Token, params Formula[] Operands)
         var tokens = new Queue<string>(TokenPattern().Matches(text).Select(token => token.Value));
         var root = ReadExpression(level: 0);
         if (tokens.Count > 0 || root.IsCondition != isCondition) throw CreateSyntaxError();
-        if (!root.Parts.All(part => part.HasValidOperands)) throw CreateSyntaxError();
+        if (!root.Subformulas.All(part => part.HasValidOperands)) throw CreateSyntaxError();
         return root;
 
         Formula ReadExpression(int level)

@@ -152,7 +152,7 @@ internal static partial class LitmusParser
     /// </summary>
     private static void CheckFormulas(LitmusTest test, LitmusStep step)
     {
-        foreach (var part in test.FormulasOf(step).SelectMany(formula => formula.Parts))
+        foreach (var part in test.FormulasOf(step).SelectMany(formula => formula.Subformulas))
         {
             var keys = part.Names.Where(test.Keys.Contains).ToList();
             var unread = keys.Find(key => test.FindLastRead(key, step, GetBestCaseResult) is null);

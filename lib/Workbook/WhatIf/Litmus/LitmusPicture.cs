@@ -25,7 +25,7 @@ internal sealed partial class LitmusPicture
     private SpaceTimeDiagram Draw()
     {
         var simulation = _run.Cluster.Run;
-        var messageFilter = _run.Cluster.Shows;
+        var messageFilter = _run.Cluster.ShowsMessage;
         simulation.View = simulation.View with { Nodes = [.. _laneByMachine.Keys, .. _servers] };
         var fullDiagram = simulation.SpaceTime(all: messageFilter is not null, shows: messageFilter);
         var arrows = fullDiagram.Arrows.Where(arrow => arrow.Sent >= _run.StartTime).Select(arrow => arrow with

@@ -143,5 +143,5 @@ internal sealed record LitmusCluster(
     /// <summary>
     /// Picks the messages that a picture shows; null takes the system's own choice.
     /// </summary>
-    public Func<Message, bool>? Shows { get; init; }
+    public Func<Message, bool>? ShowsMessage { get; init; }
 }

@@ -55,7 +55,7 @@ internal sealed class LiveOutcomes
     public static string FormatProgress(OutcomeList list)
     {
         var witnesses = list.Outcomes.Where(outcome => outcome.IsFound).Select(outcome => outcome.Witness!.Number);
-        int[] numbers = [list.Runs, list.Unanswered, .. witnesses];
+        int[] numbers = [list.Runs, list.UnansweredRuns, .. witnesses];
         return string.Join(' ', numbers);
     }
 

@@ -30,7 +30,7 @@ public sealed class OutcomeList : IDisplay
         _search = earlier._search;
         _outcomes = [.. earlier._outcomes];
         Runs = earlier.Runs;
-        Unanswered = earlier.Unanswered;
+        UnansweredRuns = earlier.UnansweredRuns;
         CostInEvents = earlier.CostInEvents;
     }
 
@@ -55,7 +55,7 @@ public sealed class OutcomeList : IDisplay
     /// <summary>
     /// The number of runs without an outcome, because a step got no clear answer.
     /// </summary>
-    public int Unanswered { get; private set; }
+    public int UnansweredRuns { get; private set; }
 
     /// <summary>
     /// Whether every possible outcome has been found. We can know that only with all rules on,
@@ -105,8 +105,8 @@ public sealed class OutcomeList : IDisplay
             foreach (var note in Question.System.ListNotes(Question)) yield return note;
             if (Question.Failures)
                 yield return "A run has up to two crashes or network faults, which are repaired. No client crashes.";
-            if (Unanswered > 0)
-                yield return $"The list omits {Words.Count(Unanswered, "run")} in which a step got no clear answer.";
+            if (UnansweredRuns > 0)
+                yield return $"The list omits {Words.Count(UnansweredRuns, "run")} in which a step got no clear answer.";
         }
     }
 
@@ -195,7 +195,7 @@ public sealed class OutcomeList : IDisplay
         }
 
         list.Runs = runs;
-        list.Unanswered = unanswered;
+        list.UnansweredRuns = unanswered;
         return list;
     }
 
@@ -209,7 +209,7 @@ public sealed class OutcomeList : IDisplay
         CostInEvents += run.CostInEvents;
         if (run.Outcome is not { } text)
         {
-            Unanswered++;
+            UnansweredRuns++;
             return;
         }
 

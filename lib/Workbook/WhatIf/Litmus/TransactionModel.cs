@@ -16,8 +16,8 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
         isStrict: false);
 
     /// <summary>
-    /// An order in which the transactions run one at a time. The system aborts nothing in such a
-    /// run, so we give none if a transaction aborts that could have committed.
+    /// An order in which the transactions run one at a time. Null if the execution aborts a
+    /// transaction that could have committed, because a serial run would not abort it.
     /// </summary>
     public override IReadOnlyList<LitmusStep>? FindSerialOrder(Execution execution)
     {
@@ -29,15 +29,24 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
 
         // The checker's order lacks the waits, and the transactions that roll back.
         var committedSteps = result.Order.SelectMany(transaction => FindSteps(transaction.Name));
-        return [.. committedSteps.Concat(test.Steps).SelectMany(WithEarlierSteps).Distinct()];
+        var order = new List<LitmusStep>();
+        foreach (var step in committedSteps) PlaceWithPredecessors(step);
+        foreach (var step in test.Steps) PlaceWithPredecessors(step);
+        return order;
 
         IEnumerable<LitmusStep> FindSteps(string transactionName) =>
             test.Transactions.First(transaction => transaction.Name == transactionName).Steps;
 
         int CountPredecessors(LitmusStep step) => test.Steps.Count(other => test.Precedes(other, step));
 
-        IEnumerable<LitmusStep> WithEarlierSteps(LitmusStep step) =>
-            test.Steps.Where(earlier => test.Precedes(earlier, step)).OrderBy(CountPredecessors).Append(step);
+        void PlaceWithPredecessors(LitmusStep step)
+        {
+            var predecessors = test.Steps.Where(earlier => test.Precedes(earlier, step)).OrderBy(CountPredecessors);
+            foreach (var next in predecessors.Append(step))
+            {
+                if (!order.Contains(next)) order.Add(next);
+            }
+        }
     }
 
     public override string? FindViolation(Execution execution)

@@ -62,7 +62,8 @@ public sealed class RaftStageTests
     [Fact]
     public void The_other_bugs_ring_their_two_events() => Assert.Equal(
         [[], ["stores A", "lacks A"], ["executes A", "executes B"]],
-        new DebuggingStage().Challenges.Select(challenge => RingedBands(Play<DebuggingStage>(challenge.Solution))));
+        new DebuggingStage().Challenges
+            .Select(challenge => RingedBands(Play<DebuggingStage>(challenge.SolutionScript))));
 
     [Fact]
     public void A_late_message_erases_a_committed_entry_unless_only_a_conflict_erases()

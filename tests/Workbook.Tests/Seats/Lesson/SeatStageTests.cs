@@ -43,8 +43,8 @@ public sealed class SeatStageTests
 
     [Fact]
     public void A_step_that_a_click_in_the_picture_leads_to_begins_with_that_move() => Assert.All(
-        SeatStory.Scenario.Steps.Where(step => step.Move != ""),
-        step => Assert.EndsWith(step.Move, step.Script.Split(';')[0]));
+        SeatStory.Scenario.Steps.Where(step => step.EquivalentPictureMove != ""),
+        step => Assert.EndsWith(step.EquivalentPictureMove, step.Script.Split(';')[0]));
 
     [Fact]
     public void A_server_that_is_reconnected_does_not_repair_the_cable() => Assert.Contains(

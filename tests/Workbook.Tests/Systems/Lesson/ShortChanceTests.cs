@@ -29,7 +29,7 @@ public sealed class ShortChanceTests
     public void A_slow_reader_is_too_late_and_the_solution_is_not(Type stage, int place, string slow, string why)
     {
         var run = new StageRun(stage, StageScript.Read(slow));
-        var solution = StageScript.Read(run.Challenges[place].Solution);
+        var solution = StageScript.Read(run.Challenges[place].SolutionScript);
 
         Assert.Contains(why, Assert.Single(Misses(run, place)));
         Assert.Empty(Misses(new(stage, solution), place));

@@ -36,12 +36,12 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override string VisibleMachines => "c1 control A1 A2 db1 B1 B2 C1 C2";
 
-    protected internal override string People => "c1 Alice";
+    protected internal override string PeopleAtMachines => "c1 Alice";
 
     protected internal override string LinkedGroups =>
         "db1 c1, db1 control, db1 A1, db1 A2, db1 B1, db1 B2, db1 C1, db1 C2";
 
-    protected internal override TimeSpan Pace => 2.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 2.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(AuroraRules.WriteQuorumOfFour),
@@ -62,7 +62,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
             Hint = "db1 asks storage only for a page that it does not have in its cache.",
             Lesson = "A normal read needs no quorum. db1 remembers which nodes have confirmed which records, so it "
                 + "can ask a single node that is up to date. Only recovery needs three answers.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.08s
                 0.1ms crash C1 — Five disks are left.
                 0.2ms crash C2 — Four.
@@ -78,14 +78,15 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
             Hint = "db1 is not the only machine that talks to a storage node. Be patient.",
             Lesson = "Storage nodes compare their logs and fill each other's gaps. This is called gossip. "
                 + "So the database can move on after four answers, and never has to look after the slow nodes.",
-            Solution = "seed 1; 0.1ms cut db1 B1 — B1 will miss the next record.; 0.2ms c1 put x — Who will tell B1?",
+            SolutionScript =
+                "seed 1; 0.1ms cut db1 B1 — B1 will miss the next record.; 0.2ms c1 put x — Who will tell B1?",
         },
         new("reboot db1, and keep a put with one copy", () => _captions.HasRescuedRecord)
         {
             Hint = "Only A1 has this put. db1 believes the first three logs that it gets after a crash.",
             Lesson = "db1 can't know whether the three silent nodes have the put, too. It may have been done, so db1 "
                 + "keeps it, and copies it. A put without an answer may or may not have happened.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 0ms crash A2; 0ms crash B1; 0ms crash B2; 0ms crash C1; 0ms crash C2; 0.1ms c1 put x
                 1.2ms crash db1 — db1 forgets that this put was never done.
@@ -100,7 +101,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
             Hint = "All storage is down now. Look at the logs: whose x would be old? And when does db1 ask?",
             Lesson = "Aurora reads from a single node, not from a quorum. That is safe only because the database "
                 + "numbers its log records, and takes a page only from a node that has all of them.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.03s; without ReadWhereComplete
                 0ms crash C1; 0ms crash C2; 0.1ms c1 put x
                 1.2ms crash A1; 1.2ms crash A2; 1.2ms crash B1; 1.2ms crash B2
@@ -128,11 +129,11 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     {
         var options = new AuroraOptions
         {
-            HeartbeatInterval = 1.5 * Pace,
-            Lease = 4 * Pace,
-            FailureTimeout = 5 * Pace,
-            RetryAfter = 8 * Pace,
-            GossipEvery = 6 * Pace,
+            HeartbeatInterval = 1.5 * VirtualTimePerSecond,
+            Lease = 4 * VirtualTimePerSecond,
+            FailureTimeout = 5 * VirtualTimePerSecond,
+            RetryAfter = 8 * VirtualTimePerSecond,
+            GossipEvery = 6 * VirtualTimePerSecond,
             KeepsWholeLog = true,
         };
         var network = new NetworkOptions { Delay = Delay.Constant(0.2.Milliseconds()) };

@@ -25,7 +25,7 @@ internal static class AuroraStageScenarios
             "B2, C1 and C2 are rebooting, so they miss x=1. After a crash, db1 rebuilds its log from the first "
             + "three disks that answer.")
         {
-            Button = "Stop three, and put x",
+            ButtonLabel = "Stop three, and put x",
             Script = PutOnThreeScript,
             Until = 1.2.Milliseconds(),
         },
@@ -33,7 +33,7 @@ internal static class AuroraStageScenarios
             "A fire takes zone A, and B1 and db1 crash. The other three disks are back, but they never saw x=1. "
             + "So db1 ends its log at x=0.")
         {
-            Button = "Crash the other three",
+            ButtonLabel = "Crash the other three",
             Guess = new(
                 "A1, A2, B1 and db1 crash, and the other disks come back. What does db1 find after its restart?",
                 ["x=1", "Too few disks", "x=0"],
@@ -45,7 +45,7 @@ internal static class AuroraStageScenarios
             "The rule: **a put is done only when four disks have it**. That is the **write quorum**. db1 drops x=1 "
             + "again, but this time Alice never heard “done”, so no promise is broken.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {PutOnThreeScript}; {ZoneFireScript}; 1.7ms restart B2",
             Until = 14.Milliseconds(),
         },
@@ -53,11 +53,11 @@ internal static class AuroraStageScenarios
             "Only zone C missed this put. After the same fire, B2 still has it, and db1 copies it "
             + "to zone C. Out of six disks, **any four and any three overlap**.")
         {
-            Button = "Try it with four copies",
+            ButtonLabel = "Try it with four copies",
             Script = $"seed 1; 0.1ms crash C1; 0.1ms crash C2; 0.2ms c1 put x; {ZoneFireScript}; 6ms restart B1; "
                 + "24ms c1 get x",
             Until = 50.Milliseconds(),
-            MaxSeconds = 8,
+            MaxPlaybackSeconds = 8,
         },
     ]);
 }

@@ -37,7 +37,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     /// <summary>Every two machines of this group have a link.</summary>
     protected internal override string LinkedGroups => "eve cafe shop";
 
-    protected internal override TimeSpan Pace => 6.Seconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 6.Seconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         PickRules(nameof(BitcoinRules.WaitForConfirmations), nameof(BitcoinRules.SpendOnlyUnspentOnThisBranch));
@@ -58,7 +58,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
             Hint = "The coin is spent, but eve's key still works. Who would notice a second payment?",
             Lesson = "A signature shows who owned a coin, but not that they still own it. "
                 + "So every real peer checks every payment against its chain, and rejects a block that cheats.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 30s; without SpendOnlyUnspentOnThisBranch; 1ms eve pay cafe; 6000ms cafe mine
                 12000ms eve pay shop — Spend the same coin again.
                 20000ms shop mine — Does the second payment get into a block?
@@ -72,7 +72,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
             Hint = "A peer that has never heard of the payment can mine, too.",
             Lesson = "The payment's block lost a fork. But the coin is unspent on the winning branch, so the payment "
                 + "goes back to the waiting ones. Nobody has cheated, and still a confirmation has vanished.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 50s
                 1ms isolate shop — Keep the news from shop.
                 1000ms eve pay cafe — Only cafe will hear of this payment.
@@ -87,7 +87,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
             Hint = "A seller counts the blocks of the longest chain that it knows. What if it knows too little?",
             Lesson = "Confirmations protect only a seller who hears from most of the miners. A seller who is cut off "
                 + "trusts a branch that will lose. An attacker who arranges that makes an eclipse attack.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 20s
                 1ms eve pay cafe — Give the coin to cafe.
                 100ms isolate cafe — Don't let cafe tell anybody.
@@ -103,7 +103,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
             Hint = "Peers follow the longest chain, whoever has mined it and however late it appears.",
             Lesson = "You let one side win the lottery again and again. To count on that, eve needs more computing "
                 + "power than all others together: a 51% attack. With less, each confirmation shrinks her chance.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 40s; 1ms eve pay cafe; 6000ms shop mine; 12000ms shop mine
                 18000ms eve mine in secret — eve has her coffee. She starts again from before her payment.
                 22000ms eve mine in secret — She is still one block behind.

@@ -22,7 +22,7 @@ internal static class BitcoinStageScenarios
             "Both signatures are good, and neither seller has heard of the other payment yet. This is **double "
             + "spending**. Only one of them can get the coin.")
         {
-            Button = "Pay both sellers",
+            ButtonLabel = "Pay both sellers",
             Guess = new(
                 "eve signs two payments with her one coin, and sends one to each seller. How many sellers "
                 + "deliver?",
@@ -34,7 +34,7 @@ internal static class BitcoinStageScenarios
             "The rule: **deliver only when the payment is two blocks deep in the chain**. A chain spends each coin "
             + "only once, so it will choose between the two payments.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {PayBoth}",
             Until = 5.Seconds(),
         },
@@ -42,7 +42,7 @@ internal static class BitcoinStageScenarios
             "By bad luck, both sellers find a block at the same moment. Each block holds its miner's own payment. "
             + "So one block is not enough: each seller sees a chain in which it is paid.")
         {
-            Button = "Let both mine",
+            ButtonLabel = "Let both mine",
             Script = "6000ms cafe mine; 6100ms shop mine",
             Until = 11.Seconds(),
         },
@@ -50,8 +50,8 @@ internal static class BitcoinStageScenarios
             "The next block breaks the tie, because every peer follows the **longest chain**. cafe abandons its "
             + "block, and its payment with it. But cafe has waited, so it still has its coffee.")
         {
-            Button = "Let shop mine again",
-            Move = "shop mine",
+            ButtonLabel = "Let shop mine again",
+            EquivalentPictureMove = "shop mine",
             Script = "12000ms shop mine",
             Until = 19.Seconds(),
         },

@@ -37,12 +37,12 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override string VisibleMachines => "ann bob eve";
 
-    protected internal override string People => "ann Ann, bob Bob, eve Eve";
+    protected internal override string PeopleAtMachines => "ann Ann, bob Bob, eve Eve";
 
     /// <summary>Every pair of these three has a link.</summary>
     protected internal override string LinkedGroups => "ann eve bob";
 
-    protected internal override TimeSpan Pace => 6.Seconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 6.Seconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(BlockstackRules.PreorderFirst),
@@ -66,7 +66,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
             Hint = "A preorder costs money. Does it reserve anything, if nobody can read it?",
             Lesson = "Miners know nothing about names, so both claims got into the chain. But everybody reads them in "
                 + "the same order, and the first valid one wins. That makes names unique with nobody in charge.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 36s; 1ms ann preorder
                 100ms eve preorder — By chance, eve wants the same name.
                 6000ms bob mine — Both have paid. Put their preorders into a block.
@@ -82,7 +82,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
             Hint = "eve has just read ann's waiting claim. Is it really too late for her to preorder?",
             Lesson = "eve's preorder and claim got into one block, ahead of ann's claim. So Blockstack demands the "
                 + "preorder in an earlier block. By the time a thief learns the name, the owner is a block ahead.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 42s; without PreorderInEarlierBlock
                 1ms ann preorder; 6000ms bob mine; 12000ms ann claim
                 16000ms eve preorder — eve has just learned which name ann wants.
@@ -102,7 +102,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
             Hint = "eve has been cut off since before ann's claim. Which chain do peers believe?",
             Lesson = "A name is only as safe as the chain under it. Blockstack left Namecoin for Bitcoin "
                 + "because one mining pool had more than half of Namecoin's power, and could have done this.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 90s; 1ms ann preorder; 100ms eve preorder; 6000ms bob mine; 11000ms isolate eve
                 12000ms ann claim; 17000ms bob mine; 18000ms bob mine
                 24000ms eve claim — ann owns the name. But in eve's chain it is still free.

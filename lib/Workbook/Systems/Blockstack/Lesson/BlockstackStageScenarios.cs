@@ -20,8 +20,8 @@ internal static class BlockstackStageScenarios
             "Ann's claim must wait for a block, and meanwhile every peer can read it. Eve likes the name, too. She "
             + "sends her own claim, and offers the miner ten times the fee.")
         {
-            Button = "Send Ann's claim",
-            Move = "ann claim",
+            ButtonLabel = "Send Ann's claim",
+            EquivalentPictureMove = "ann claim",
             Script = "1ms ann claim; 4000ms eve claim",
             Until = 9.Seconds(),
         },
@@ -29,12 +29,12 @@ internal static class BlockstackStageScenarios
             "Bob puts the highest fee first, so Eve's claim comes before Ann's. With a second block on top, it "
             + "counts. This theft is called **front-running**.")
         {
-            Button = "Mine two blocks",
+            ButtonLabel = "Mine two blocks",
             Guess = new(
                 "Ann's claim reached Bob first. But a miner chooses the order in its block, and wants to earn "
                 + "fees. Who gets the name?",
                 ["Ann", "Eve", "Neither"], "Eve"),
-            Move = "bob mine",
+            EquivalentPictureMove = "bob mine",
             Script = "10000ms bob mine; 15000ms bob mine",
             Until = 21.Seconds(),
         },
@@ -42,7 +42,7 @@ internal static class BlockstackStageScenarios
             "The rule: **a claim counts only if an earlier block holds its hash**. That hash is the **preorder**. "
             + "It covers the name and its owner, but Eve can't read the name from it.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = "seed 1; 1ms ann preorder; 5000ms bob mine",
             Until = 10.Seconds(),
         },
@@ -50,11 +50,11 @@ internal static class BlockstackStageScenarios
             "Ann reveals the name, and Eve copies it again. Eve's claim still comes first in the block. But she has "
             + "no preorder, so everybody ignores her claim.")
         {
-            Button = "Reveal the name",
-            Move = "ann claim",
+            ButtonLabel = "Reveal the name",
+            EquivalentPictureMove = "ann claim",
             Script = "11000ms ann claim; 15000ms eve claim; 20000ms bob mine; 25000ms bob mine",
             Until = 30.Seconds(),
-            MaxSeconds = 8,
+            MaxPlaybackSeconds = 8,
         },
     ]);
 }

@@ -38,7 +38,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
     protected internal override string VisibleMachines => "browser owner M log";
 
-    protected internal override string People => "M Mallory";
+    protected internal override string PeopleAtMachines => "M Mallory";
 
     protected internal override string LinkedGroups => "browser owner log, browser M, M log";
 
@@ -46,7 +46,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
     /// At this pace, only the reader's buttons cause events, because the parties' own timers take
     /// hours.
     /// </summary>
-    protected internal override TimeSpan Pace => 10.Seconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 10.Seconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(TransparencyRules.RequirePromise),
@@ -72,7 +72,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
             Hint = "What does the browser demand during a visit, and who hands it over?",
             Lesson = "The log's promise travels with the certificate, so a visit never waits for a log. The web "
                 + "works while logs are down. The price is that a browser trusts first, and checks later.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 10s
                 1000ms M submit fake — M needs the log just once.
                 4000ms crash log — M has its promise.
@@ -84,7 +84,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
             Hint = "The log has got the fake. Let it sign two roots that can't both be true.",
             Lesson = "Nobody has to trust the log. It signs the root of every tree that it shows, and must prove that "
                 + "the larger of any two trees extends the smaller. Browsers stop accepting a log that can't.",
-            Solution = """
+            SolutionScript = """
                 seed 1; 0ms M submit fake
                 5000ms log fork — The log helps M: it will hide the fake from the owner.
                 10000ms browser check log — After each check, the browser tells the owner which root it got.
@@ -95,7 +95,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
             Hint = "The browser remembers the last root that it got. What does it do with the next one?",
             Lesson = "A log could show the fake to its victim, and erase it before the owner looks. The browser keeps "
                 + "the last root, and demands proof that the log has only grown since: a consistency proof.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without CheckConsistency; 0ms M submit fake
                 5000ms log publish — The log keeps its promise.
                 10000ms browser check log — The browser gets the root of a tree with the fake.
@@ -111,7 +111,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
             Hint = "Each of them sees a tree that only grows. How could they find out that there are two?",
             Lesson = "Each sees a tree that only grows, so every proof works. But the log must keep the two apart "
                 + "forever: this is fork consistency. Heal the link and check again, and gossip exposes it.",
-            Solution = """
+            SolutionScript = """
                 seed 1; 0ms M submit fake
                 5000ms cut browser owner — Stop the gossip.
                 10000ms log fork — From now on, the log keeps two trees.

@@ -22,12 +22,12 @@ internal static class TransparencyStageScenarios
             "The authority's signature is real, so Alice's browser trusts Mallory. The shop's owner finds nothing "
             + "wrong, because the log lists only the shop's real certificate.")
         {
-            Button = "Visit the shop",
+            ButtonLabel = "Visit the shop",
             Guess = new(
                 "Mallory answers in the shop's place. Alice's browser checks the authority's signature, and the "
                 + "owner reads the log. Who notices the fake?",
                 ["Alice", "Nobody", "The owner"], "Nobody"),
-            Move = Visit,
+            EquivalentPictureMove = Visit,
             Script = $"1ms {Visit}; 400ms owner check log",
             Until = 900.Milliseconds(),
         },
@@ -35,7 +35,7 @@ internal static class TransparencyStageScenarios
             "The rule: **trust a certificate only if a log has promised to publish it**. Mallory has no such promise. "
             + "To use the fake, Mallory must make it public.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; 1ms {Visit}",
             Until = 300.Milliseconds(),
         },
@@ -43,18 +43,18 @@ internal static class TransparencyStageScenarios
             "The log hashes its entries in pairs, up to one signed **root**. It sends the browser two hashes as a "
             + "**proof**. Together with the fake, they give that root. So the log has kept its promise.")
         {
-            Button = "Let Mallory tell the log",
-            Move = "M submit fake",
+            ButtonLabel = "Let Mallory tell the log",
+            EquivalentPictureMove = "M submit fake",
             Script = $"400ms M submit fake; 700ms {Visit}; 1000ms log publish; 1100ms browser check log",
             Until = 2100.Milliseconds(),
-            MaxSeconds = 9,
+            MaxPlaybackSeconds = 9,
         },
         new("The owner finds the fake.",
             "The owner reads all new entries, and sees a certificate that it never asked for. The log has not "
             + "prevented the attack, but it has exposed it. What if the log works for Mallory?")
         {
-            Button = "Let the owner check",
-            Move = "owner check log",
+            ButtonLabel = "Let the owner check",
+            EquivalentPictureMove = "owner check log",
             Script = "2200ms owner check log",
             Until = 3.Seconds(),
         },

@@ -32,12 +32,12 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override string VisibleMachines => "c1 master c2 s1 s2 s3";
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string LinkedGroups => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
 
-    protected internal override TimeSpan Pace => ChainCaptions.Pace;
+    protected internal override TimeSpan VirtualTimePerSecond => ChainCaptions.Pace;
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(ChainRules.ReplyFromTail),
@@ -55,7 +55,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
             Hint = "Does it matter which server is left? Somebody has to notice that the others are gone.",
             Lesson = "Every server has every finished put, so any one of them can go on. Raft would need two of three. "
                 + "The price: after each crash, puts wait until the master has noticed.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms crash s1 — Take away the head.
                 2ms crash s3 — Take away the tail, too.
@@ -67,14 +67,14 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
             Hint = "How does the master know that a server is alive? Watch the small dots.",
             Lesson = "The master can't tell a dead server from a broken link. Its mistake is safe, because it alone "
                 + "decides. If each server decided for itself, there could be two chains: split brain.",
-            Solution = "seed 1; 1ms cut master s1 — s1 keeps running, but the master won't hear it.",
+            SolutionScript = "seed 1; 1ms cut master s1 — s1 keeps running, but the master won't hear it.",
         },
         new("read a new x, and then the old x", () => BreaksWithout(nameof(ChainRules.QueryAtTail)))
         {
             Hint = "Without the rule, c2 may ask any server. When do the servers disagree?",
             Lesson = "x went back in time, because a server showed a value that the tail did not have yet. "
                 + "That is why all gets go to the tail. CRAQ finds a safe way to let the others answer.",
-            Solution = """
+            SolutionScript = """
                 seed 4; without QueryAtTail
                 1ms c1 put x — Start a put.
                 2.5ms hold message 2 from s1 to s2 — Only the head has the new value. Keep it that way.
@@ -91,7 +91,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
             Hint = "Only the master tells the tail and the clients about a new chain. Who must miss that news?",
             Lesson = "Two servers acted as the tail. A real tail answers only while it has a lease from the master, "
                 + "and the master waits for that lease to run out before it names a new tail.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without TailLease
                 1ms cut master c2 — Keep the master's news from c2.
                 2ms cut master s3 — Make the master believe that the tail is dead.

@@ -21,8 +21,8 @@ internal static class ChainStageScenarios
         new("s2 tells Alice “done”.",
             "Two of three servers have x = 1. The update is still on its way to the tail.")
         {
-            Button = "Put x = 1",
-            Move = "c1 put x",
+            ButtonLabel = "Put x = 1",
+            EquivalentPictureMove = "c1 put x",
             Script = "1ms c1 put x",
             Until = 3.4.Milliseconds(),
         },
@@ -30,12 +30,12 @@ internal static class ChainStageScenarios
             "The put was done before the get began, but the tail still says x = 0. A single server would never do "
             + "that. One slow message has broken linearizability.")
         {
-            Button = "Hold it, and get x",
+            ButtonLabel = "Hold it, and get x",
             Guess = new(
                 "Alice has heard “done”, but the last message is slow. Now Bob asks for x. What does he get?",
                 ["x = 1", "x = 0", "No answer yet"],
                 "x = 0"),
-            Move = "hold message 2 from s2 to s3",
+            EquivalentPictureMove = "hold message 2 from s2 to s3",
             Script = HoldUpdateAndRead,
             Until = 8.Milliseconds(),
         },
@@ -43,7 +43,7 @@ internal static class ChainStageScenarios
             "The rule: **only the tail says “done”**. Bob reads x = 0 again, but this time that is correct, "
             + "because Alice is still waiting. The put has not happened yet.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; 1ms c1 put x; {HoldUpdateAndRead}",
             Until = 8.Milliseconds(),
         },
@@ -51,8 +51,8 @@ internal static class ChainStageScenarios
             "The tail gets each update last, and it answers both puts and gets. So every server has whatever a "
             + "client has seen, and any one survivor can carry on.")
         {
-            Button = "Release it, and get x",
-            Move = "release message 2 from s2 to s3",
+            ButtonLabel = "Release it, and get x",
+            EquivalentPictureMove = "release message 2 from s2 to s3",
             Script = "9ms release message 2 from s2 to s3; 12ms c2 get x",
             Until = 15.Milliseconds(),
         },
@@ -71,8 +71,8 @@ internal static class ChainStageScenarios
             "The update never arrives, and Alice waits. The servers don't repair the chain by themselves. A separate "
             + "**master** listens to their heartbeats, and it alone decides who is in the chain.")
         {
-            Button = "Crash s2",
-            Move = "crash s2",
+            ButtonLabel = "Crash s2",
+            EquivalentPictureMove = "crash s2",
             Script = "2.5ms crash s2",
             Until = 6.Milliseconds(),
         },
@@ -80,7 +80,7 @@ internal static class ChainStageScenarios
             "The master misses s2's heartbeats, and makes s3 the next server after s1. s1 resends every update "
             + "that has no ack yet. So the put finishes, and nothing is lost.")
         {
-            Button = "Wait for the master",
+            ButtonLabel = "Wait for the master",
             Until = 110.Milliseconds(),
         },
     ]);

@@ -33,14 +33,14 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected internal override StageView Picture => _picture.Draw(Violation);
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string VisibleMachines => "A1 c1 A2 B1 B2 c2";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string LinkedGroups => "A1 B1, A2 B2, c1 A1, c1 A2, c2 B1 B2";
 
-    protected internal override TimeSpan Pace => 25.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 25.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         PickRules(nameof(CopsRules.CheckDependencies), nameof(CopsRules.BreakTies));
@@ -54,7 +54,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
             Hint = "Photos and albums cross the ocean on different links. Which of them has to be late?",
             Lesson = "The album came after its photo, but only the writer knew that. Real COPS sends this dependency "
                 + "along, and the other side hides the album until the photo is there.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without CheckDependencies
                 1ms cut A1 B1 — Now photos can't cross the ocean.
                 2ms c2 add photo — The new album still can.
@@ -67,7 +67,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
             Hint = "A write depends on everything that its user did before. What came before a second photo?",
             Lesson = "The dog does not need the old album, but COPS can't know that. It only sees that c1 wrote one "
                 + "after the other. So one late write can hold up a long chain of others.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.1s
                 1ms cut A2 B2 — Now albums can't cross the ocean.
                 2ms c1 add photo — The cat still can.
@@ -79,7 +79,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
             Hint = "Adding a photo reads the album, and writes a whole new one. What if the read is out of date?",
             Lesson = "Neither write depends on the other, so causality gives them no order. COPS keeps the higher "
                 + "version and drops the other: last writer wins. To keep both, an application must merge them itself.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms c1 add photo — c1 adds a cat to the album.
                 2ms c2 add photo — c2 adds a dog to the same old album.
@@ -91,7 +91,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
             Hint = "Each server keeps the album with the higher version. When is neither of them higher?",
             Lesson = "Each datacenter kept the write that it saw first. Real COPS breaks a tie by the server's name, "
                 + "so all pick the same winner. This convergence is the plus in causal+.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without BreakTies
                 1ms c1 add photo — America's album will get the next version.
                 2ms c2 add photo — So will Europe's.
@@ -113,7 +113,12 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     {
         var localDelay = Delay.Constant(2.Milliseconds());
         var oceanDelay = Delay.Constant(50.Milliseconds());
-        var options = new CopsOptions { RetryAfter = 5 * Pace, RepeatAfter = 10 * Pace, WideAreaDelay = oceanDelay };
+        var options = new CopsOptions
+        {
+            RetryAfter = 5 * VirtualTimePerSecond,
+            RepeatAfter = 10 * VirtualTimePerSecond,
+            WideAreaDelay = oceanDelay,
+        };
         var network = new NetworkOptions { Delay = localDelay };
         var cops = new CopsCluster(datacenters: 2, servers: 2, clients: 2, schedule, rules, options, network);
         _captions = new(cops, DisabledRule);
@@ -121,8 +126,8 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
         // Both users have already seen a first photo.
         cops.Run.Operations = [.. ButtonsOf(cops)];
-        cops.Ask("c1", "add photo").RunFor(5 * Pace);
-        cops.Ask("c1", "view album").Ask("c2", "view album").RunFor(Pace);
+        cops.Ask("c1", "add photo").RunFor(5 * VirtualTimePerSecond);
+        cops.Ask("c1", "view album").Ask("c2", "view album").RunFor(VirtualTimePerSecond);
         cops.Run.Always(FindAlbumDisagreement);
         return cops;
     }

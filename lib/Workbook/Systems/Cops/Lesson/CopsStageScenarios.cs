@@ -23,8 +23,8 @@ internal static class CopsStageScenarios
             "Alice was careful: she stored the photo first, and only then listed it in the album. But the two writes "
             + "cross the ocean separately.")
         {
-            Button = "Add a photo",
-            Move = "c1 add photo",
+            ButtonLabel = "Add a photo",
+            EquivalentPictureMove = "c1 add photo",
             Script = AddPhoto,
             Until = 30.Milliseconds(),
         },
@@ -32,8 +32,8 @@ internal static class CopsStageScenarios
             "Bob finds a cat in the album, but Europe has no such photo. Bob sees an effect without its cause. "
             + "**Eventual consistency** allows this, because the photo will arrive some day.")
         {
-            Button = "Delay the photo",
-            Move = "hold message 2 from A1 to B1",
+            ButtonLabel = "Delay the photo",
+            EquivalentPictureMove = "hold message 2 from A1 to B1",
             Script = DelayPhotoAndView,
             Guess = new(
                 "The photo is stuck on its way, but the new album is not. Bob opens the album. What does he find?",
@@ -44,17 +44,17 @@ internal static class CopsStageScenarios
             "The rule: **hide a write until its dependencies have arrived**. The new album says that it depends on the "
             + "photo, so B2 hides it. Bob sees the old album, which is out of date but not broken.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {AddPhoto}; {DelayPhotoAndView}",
             Until = 95.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("The cause comes first.",
             "The photo arrives, B1 tells B2, and only then does the new album appear. This is **causal consistency**. "
             + "Neither user had to wait for the other continent.")
         {
-            Button = "Release it, and look",
-            Move = "release message 2 from A1 to B1",
+            ButtonLabel = "Release it, and look",
+            EquivalentPictureMove = "release message 2 from A1 to B1",
             Script = "100ms release message 2 from A1 to B1; 140ms c2 view album",
             Until = 155.Milliseconds(),
         },

@@ -22,7 +22,7 @@ public static class CraqFigures
             Axis = "servers",
             Quantity = "queries a second",
             Decimals = 0,
-            Fitted = "A query costs 50 µs, which matches the paper's plain chain.",
+            FittedConstants = "A query costs 50 µs, which matches the paper's plain chain.",
             Reason =
                 "The cost of a query is rounded: 50 µs are 20,000 a second, and the paper's plain chain has 20,552.",
         };
@@ -46,7 +46,8 @@ public static class CraqFigures
             Axis = "writes a second",
             Quantity = "queries a second",
             Decimals = 0,
-            Fitted = "The cost of a query matches the paper's Figure 5, and the cost of a question its Figure 6.",
+            FittedConstants =
+                "The cost of a query matches the paper's Figure 5, and the cost of a question its Figure 6.",
             Reason =
                 "The paper's are read off its plot. Ours come at random times; evenly spaced ones would keep the object dirty for longer, and the plot lies between.",
         };

@@ -34,11 +34,11 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override string VisibleMachines => "c1 master c2 s1 s2 s3";
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string LinkedGroups => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
 
-    protected internal override TimeSpan Pace => ChainCaptions.Pace;
+    protected internal override TimeSpan VirtualTimePerSecond => ChainCaptions.Pace;
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(CraqRules.HideDirtyVersions),
@@ -59,7 +59,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
             Hint = "In CRAQ, the head says “done”. A value counts earlier than that. What happens in between?",
             Lesson = "A put takes effect when it reaches the tail, and the acks only spread the news. "
                 + "So a dirty version may already count. Only the tail knows.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms c1 put x — Start a put.
                 4.5ms hold message 2 from s3 to s2 — The tail has the new value. Keep that news from the others.
@@ -73,7 +73,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
             Hint = "A client starts no put while it waits for another one. What would make it forget?",
             Lesson = "Each unfinished put leaves a dirty version, and with many writers they pile up. "
                 + "So the tail can't answer just yes or no. It names the version that counts.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms c1 put x — Start a put.
                 3.5ms hold message 2 from s2 to s3 — Keep it from finishing.
@@ -88,7 +88,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
             Hint = "Now a server returns its clean version without asking. When is the tail ahead of that?",
             Lesson = "A server can't just return its last clean version, "
                 + "because the tail may have shown a newer one already. It has to ask.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without AskTailWhenDirty
                 1ms c1 put x — Start a put.
                 4.5ms hold message 2 from s3 to s2 — The tail has the new value. Keep that news from the others.
@@ -103,7 +103,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
             Hint = "A server outside the chain gets no updates. Who tells it, and c2, that it is outside?",
             Lesson = "No update reaches a server outside the chain, so its old value looks clean forever. "
                 + "In a plain chain only the tail needs a lease from the master. In CRAQ, every server does.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without LeaseForEveryServer
                 1ms cut master c2 — Keep the master's news from c2.
                 2ms cut master s1 — Make the master believe that s1 is dead.

@@ -23,8 +23,8 @@ internal static class CraqStageScenarios
             "That is its newest value. But the tail has not acknowledged it yet, so this version is called "
             + "**dirty**. An acknowledged version is **clean**.")
         {
-            Button = "Get x at s1",
-            Move = "c2 get at s1",
+            ButtonLabel = "Get x at s1",
+            EquivalentPictureMove = "c2 get at s1",
             Script = "6ms c2 get at s1",
             Until = 9.Milliseconds(),
         },
@@ -32,12 +32,12 @@ internal static class CraqStageScenarios
             "Bob has read x = 1, and now he reads the older x = 0. A single server would never do that, so this is "
             + "not linearizable.")
         {
-            Button = "Get x at s3",
+            ButtonLabel = "Get x at s3",
             Guess = new(
                 "Bob has just read x = 1 at s1. Now he asks s3. What does he get?",
                 ["x = 0", "x = 1", "No answer yet"],
                 "x = 0"),
-            Move = "c2 get at s3",
+            EquivalentPictureMove = "c2 get at s3",
             Script = "12ms c2 get at s3",
             Until = 15.Milliseconds(),
         },
@@ -45,7 +45,7 @@ internal static class CraqStageScenarios
             "The rule: **a server with a dirty version asks the tail** which version counts. s1 has kept the old "
             + "version, too, so it can return either one.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {SlowUpdate}; 6ms c2 get at s1",
             Until = 7.5.Milliseconds(),
         },
@@ -53,8 +53,8 @@ internal static class CraqStageScenarios
             "The tail names the old version, so s1 says x = 0, and so does s3. Any server may now answer, and "
             + "each gives the answer that the tail would give.")
         {
-            Button = "Now get x at s3",
-            Move = "c2 get at s3",
+            ButtonLabel = "Now get x at s3",
+            EquivalentPictureMove = "c2 get at s3",
             Script = "12ms c2 get at s3",
             Until = 15.Milliseconds(),
         },
@@ -73,8 +73,8 @@ internal static class CraqStageScenarios
             "The tail has x = 1, so that version counts. Each server that gets the acknowledgment, or **ack**, "
             + "marks it clean and drops the older version.")
         {
-            Button = "Release the update",
-            Move = "release message 2 from s2 to s3",
+            ButtonLabel = "Release the update",
+            EquivalentPictureMove = "release message 2 from s2 to s3",
             Script = "6ms release message 2 from s2 to s3",
             Until = 8.Milliseconds(),
         },
@@ -82,8 +82,8 @@ internal static class CraqStageScenarios
             "Every update passes s1 before it reaches the tail. s1 has no dirty version, so the tail can't have a "
             + "newer one. When puts are rare, nearly all gets are like this one.")
         {
-            Button = "Get x at s1",
-            Move = "c2 get at s1",
+            ButtonLabel = "Get x at s1",
+            EquivalentPictureMove = "c2 get at s1",
             Script = "12ms c2 get at s1",
             Until = 15.Milliseconds(),
         },

@@ -40,14 +40,14 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
 
     protected internal override StageView Controls => StackView.Column(DrawNetworkButton(), DrawQuorumSliders());
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string VisibleMachines => "A B C D E c1 c2";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string LinkedGroups => "A B C D E, c1 A, c2 C";
 
-    protected internal override TimeSpan Pace => 25.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 25.Milliseconds();
 
     protected internal override bool PlaysAfterMove => true;
 
@@ -83,7 +83,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
             Hint = "Click A, B and C to crash them. Who could take their places?",
             Lesson = "The put needs any W nodes, replicas or not. D and E keep the cart with hints, and hand it "
                 + "over when the replicas are back. This is a sloppy quorum.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.25s
                 1ms crash A — The first replica is down.
                 2ms crash B — So is the second.
@@ -96,7 +96,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
             Hint = "A get sees a put only if they share a node. Can two groups of two nodes avoid each other?",
             Lesson = "R + W > N makes two quorums overlap only if both come from the same N nodes. With fallback nodes "
                 + "they need not, so Dynamo is not linearizable.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 1
                 1ms c1 {SplitMove} — Each side has at least two nodes.
                 2ms c1 add milk — A and B store the milk.
@@ -108,7 +108,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
             Hint = "You need three puts whose writers have not seen each other's. One user can press two buttons.",
             Lesson = "Each put came from the same empty cart, so none replaces another. The next get returns all "
                 + "three, and the next put replaces them with one.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms c1 add milk — c1 starts to read the empty cart.
                 2ms c1 add tea — So does a second window of c1.
@@ -120,7 +120,7 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
             Hint = "Which clocks do two puts get, if both have read the same cart and both go to A?",
             Lesson = "The puts got [A:1] and [A:2], so the second seemed to know the first. The paper's clocks can't "
                 + "tell two writers at one node apart. A dot for each write can.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without DotPerWrite
                 1ms c1 add milk — c1 starts to read the empty cart.
                 2ms c1 add tea — So does a second window of c1.
@@ -159,8 +159,8 @@ public sealed class DynamoStage() : SystemStage<DynamoCluster, DynamoRules>(Dyna
             R = ReadSlider("R", defaultValue: 2),
             W = ReadSlider("W", defaultValue: 2),
             Timeout = 15.Milliseconds(),
-            HandOffEvery = 3 * Pace,
-            CompareEvery = 12 * Pace,
+            HandOffEvery = 3 * VirtualTimePerSecond,
+            CompareEvery = 12 * VirtualTimePerSecond,
             GossipEvery = 1.Hours(),
         };
         if (options.FindMistake(NodeCount) is { } mistake) throw new FormatException(mistake);

@@ -27,7 +27,7 @@ internal static class DynamoStageScenarios
             "A and B are two of the cart's three replicas, so a Raft group of those three could take this write, too. "
             + "They store the milk, and Alice is told “done”.")
         {
-            Button = "Split, and add milk",
+            ButtonLabel = "Split, and add milk",
             Script = SplitAndAddMilk,
             Until = 36.Milliseconds(),
         },
@@ -35,8 +35,8 @@ internal static class DynamoStageScenarios
             "C is the only replica on its side, so Raft would refuse. But a shop never turns a customer away: D and E "
             + "stand in for A and B, and store the eggs. Now two versions exist.")
         {
-            Button = "Let Bob add eggs",
-            Move = "c2 add eggs",
+            ButtonLabel = "Let Bob add eggs",
+            EquivalentPictureMove = "c2 add eggs",
             Script = AddEggs,
             Until = 96.Milliseconds(),
         },
@@ -44,7 +44,7 @@ internal static class DynamoStageScenarios
             "The eggs travel to the replicas. They were written later, so they replace the milk. "
             + "**Last writer wins** makes the copies agree, but it loses Alice's write.")
         {
-            Button = "Heal the network",
+            ButtonLabel = "Heal the network",
             Script = HealNetwork,
             Guess = new(
                 "The network heals, and Alice's version meets Bob's. What stays in the cart?",
@@ -55,17 +55,17 @@ internal static class DynamoStageScenarios
             "The rule: **a version replaces only the versions that its writer had seen**. The small clock under each "
             + "version records that. Bob never saw the milk, so A and B keep both versions, as **siblings**.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {SplitAndAddMilk}; {AddEggs}; {HealNetwork}",
-            Since = 96.Milliseconds(),
+            SkipTo = 96.Milliseconds(),
             Until = 190.Milliseconds(),
         },
         new("The reader merges the siblings.",
             "Alice gets both versions, and unites their items. She adds tea, and writes the result back. That version "
             + "has seen both siblings, so it replaces them. Nothing is lost.")
         {
-            Button = "Let Alice add tea",
-            Move = "c1 add tea",
+            ButtonLabel = "Let Alice add tea",
+            EquivalentPictureMove = "c1 add tea",
             Script = "191ms c1 add tea",
             Until = 230.Milliseconds(),
         },
@@ -83,15 +83,15 @@ internal static class DynamoStageScenarios
             "The cart had milk when the network split. Then Alice changed her mind, so A and B have an empty cart. "
             + "C still has the old one.")
         {
-            Button = "Add milk, split, remove it",
+            ButtonLabel = "Add milk, split, remove it",
             Script = SplitAndRemoveMilk,
             Until = 76.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("Bob adds eggs to the old cart.", "Bob knows nothing of the remove, so his version has eggs and milk.")
         {
-            Button = "Let Bob add eggs",
-            Move = "c2 add eggs",
+            ButtonLabel = "Let Bob add eggs",
+            EquivalentPictureMove = "c2 add eggs",
             Script = AddEggsToOldCart,
             Until = 136.Milliseconds(),
         },
@@ -99,7 +99,7 @@ internal static class DynamoStageScenarios
             "Alice unites “empty” with “eggs, milk”. The merge can't tell whether Alice removed the milk or Bob "
             + "added it. Amazon's real cart had this flaw.")
         {
-            Button = "Heal, and let Alice look",
+            ButtonLabel = "Heal, and let Alice look",
             Script = HealAndViewCart,
             Until = 215.Milliseconds(),
         },
@@ -107,9 +107,9 @@ internal static class DynamoStageScenarios
             "The rule: **a remove marks the adds that it has seen**, shown as “−milk”. The merge unites "
             + "the marks, too, so Alice sees only eggs. Data that merges safely is called a **CRDT**.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {SplitAndRemoveMilk}; {AddEggsToOldCart}; {HealAndViewCart}",
-            Since = 136.Milliseconds(),
+            SkipTo = 136.Milliseconds(),
             Until = 215.Milliseconds(),
         },
     ]);
@@ -124,7 +124,7 @@ internal static class DynamoStageScenarios
         new("Alice can't add anything.",
             "A finds no second replica, so the request fails. Yet D and E are up, and idle.")
         {
-            Button = "Crash B and C, add milk",
+            ButtonLabel = "Crash B and C, add milk",
             Script = "1ms crash B; 2ms crash C; 3ms c1 add milk",
             Until = 30.Milliseconds(),
         },
@@ -132,7 +132,7 @@ internal static class DynamoStageScenarios
             "The rule: **if a replica does not answer, ask the next node on the ring**. This is a **sloppy quorum**. "
             + "Each dashed copy has a hint, which names the replica that it belongs to.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = "seed 1; 1ms crash B; 2ms crash C; 3ms c1 add milk",
             Until = 58.Milliseconds(),
         },
@@ -140,7 +140,7 @@ internal static class DynamoStageScenarios
             "D and E are **fallback nodes**. Each offers its copy until the replica has stored it, and then deletes "
             + "its own. This is **hinted handoff**.")
         {
-            Button = "Restart B and C",
+            ButtonLabel = "Restart B and C",
             Script = "59ms restart B; 60ms restart C",
             Until = 100.Milliseconds(),
         },

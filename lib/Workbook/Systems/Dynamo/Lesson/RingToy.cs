@@ -121,7 +121,7 @@ public sealed class RingToy : Toy
             StartingScript = "seed 1; set tokens 1; set copies 3",
             Hint = "Look for two tokens of one node that are close together, and put the key before them.",
             Lesson = "Two copies on one machine would die together. So the list takes each node only once.",
-            Solution = "seed 1; set tokens 1; set copies 3; set key 100",
+            SolutionScript = "seed 1; set tokens 1; set copies 3; set key 100",
         },
         new("make more than half of the keys move at once", () => _usesRing && MovedShare > 0.5)
         {
@@ -129,7 +129,7 @@ public sealed class RingToy : Toy
             Hint = "Remove the node with the longest arc. Its neighbor inherits the arc. And then?",
             Lesson = "With one token each, a single neighbor inherits all the keys of a node that leaves. "
                 + "Virtual nodes spread them over everybody.",
-            Solution = "seed 1; set nodes ACD-D",
+            SolutionScript = "seed 1; set nodes ACD-D",
         },
 
         // The scoreboard rounds to one decimal, so it shows less than 1.3 only below 1.25.
@@ -137,8 +137,9 @@ public sealed class RingToy : Toy
         {
             StartingScript = "seed 1",
             Hint = "The top load is the largest share, divided by a fair share. Long and short arcs can cancel out.",
-            Lesson = "A node's share is the sum of its arcs. The more arcs it has, the closer that is to the mean.",
-            Solution = "seed 1; set nodes ABCDE+F; set tokens 6",
+            Lesson =
+                "A node's share is the sum of its arcs. The more arcs it has, the closer that is to the mean.",
+            SolutionScript = "seed 1; set nodes ABCDE+F; set tokens 6",
         },
     ];
 
@@ -239,7 +240,7 @@ public sealed class RingToy : Toy
     private static NodeId OwnerOf(double position, HashRing ring) => ring.PreferenceList(position).First();
 
     private static GuidedStep MakeStep(string button, string inputs, string headline, string text) =>
-        new(headline, text) { Button = button, Script = $"seed 1; {inputs}" };
+        new(headline, text) { ButtonLabel = button, Script = $"seed 1; {inputs}" };
 
     private static Hue HueOf(NodeId node) => NodeLetters.IndexOf(node.Name[0]);
 

@@ -44,11 +44,11 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
 
     protected internal override string VisibleMachines => "alice mallory m1 m2";
 
-    protected internal override string People => "alice Alice, mallory Mallory";
+    protected internal override string PeopleAtMachines => "alice Alice, mallory Mallory";
 
     protected internal override string LinkedGroups => "alice mallory m1 m2";
 
-    protected internal override TimeSpan Pace => 1.Seconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 1.Seconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
     [
@@ -77,7 +77,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
             Hint = "Which call would the bank refuse? A call runs only when it is mined.",
             Lesson = "A failed call is undone, but its fee is not. Every node has to run the call to see it fail, "
                 + "and if that were free, anybody could keep all nodes busy.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms alice withdraw — alice asks for money that she never deposited.
                 1000ms m1 mine — Watch her balance.
@@ -88,7 +88,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
             Hint = "A miner must run each call to its end before it can finish its block.",
             Lesson = "No node can tell in general whether a program will end. So each step costs gas, "
                 + "the caller pays for the gas in advance, and the program stops when it is used up.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without ChargeGas
                 1ms mallory loop forever — Call a program that never ends.
                 1000ms m1 mine — A miner must run the call to make its block.
@@ -102,7 +102,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
             Hint = "Who writes the result into a block, and who checks it?",
             Lesson = "Mining decides only the order of calls, not their results. "
                 + "Every real node runs every call again. That is why Ethereum needs no trust, and why it is slow.",
-            Solution = "seed 1; without CheckStateRoot; 1ms mallory forge block — Let mallory invent 100 ether.",
+            SolutionScript = "seed 1; without CheckStateRoot; 1ms mallory forge block — Let mallory invent 100 ether.",
             HowRulePrevents = record => record.Event is BlockRefused
                 ? "A node never believes a miner. It runs the block itself, and compares the state hashes."
                 : null,
@@ -112,7 +112,7 @@ public sealed class EthereumStage() : SystemStage<EthereumCluster, EthereumRules
             Hint = "The bank's storage is only the result of a chain. Does every miner have to know of the deposit?",
             Lesson = "A longer branch lacks the deposit, so the nodes go back and run that branch instead. The call "
                 + "waits for a block again. As in Bitcoin, a result is safe only under more blocks.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms isolate m2 — Keep the news from m2.
                 500ms alice deposit 3 — Only m1 can mine this call.

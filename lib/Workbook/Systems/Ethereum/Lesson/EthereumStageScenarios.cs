@@ -23,8 +23,8 @@ internal static class EthereumStageScenarios
             "The miner m1 puts Alice's call into a block. Every node runs that block, and gets a state with the same "
             + "hash. Alice pays a fee for the work, which is counted in **gas**.")
         {
-            Button = "Deposit 3 ether",
-            Move = "alice deposit 3",
+            ButtonLabel = "Deposit 3 ether",
+            EquivalentPictureMove = "alice deposit 3",
             Script = DepositScript,
             Until = 1200.Milliseconds(),
         },
@@ -32,8 +32,8 @@ internal static class EthereumStageScenarios
             "The bank's “withdraw” pays first, and then sets the balance to 0. Mallory's program "
             + "deposits 1 ether and withdraws it. Whenever it is paid, it calls “withdraw” again.")
         {
-            Button = "Send Mallory's call",
-            Move = "mallory rob bank",
+            ButtonLabel = "Send Mallory's call",
+            EquivalentPictureMove = "mallory rob bank",
             Script = AttackScript,
             Until = 2.Seconds(),
         },
@@ -41,12 +41,12 @@ internal static class EthereumStageScenarios
             "Each “withdraw” begins inside the one before, while Mallory's balance is still 1. This bug is "
             + "**reentrancy**. No node objects, because the program does exactly what it says.")
         {
-            Button = "Mine the call",
+            ButtonLabel = "Mine the call",
             Guess = new(
                 "The bank holds 3 ether. Mallory's program deposits 1 more, withdraws, and withdraws again "
                 + "whenever it is paid. How much does it get?",
                 ["1 ether", "2 ether", "4 ether"], "4 ether"),
-            Move = "m2 mine",
+            EquivalentPictureMove = "m2 mine",
             Script = "2100ms m2 mine",
             Until = 2700.Milliseconds(),
         },
@@ -54,9 +54,9 @@ internal static class EthereumStageScenarios
             "The rule: **set the balance to 0 first, and then pay**. Now Mallory gets only her own ether back. But "
             + "this is a new bank: nobody can change a contract that is already in the chain.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {DepositScript}; {AttackScript}; 2100ms m2 mine",
-            Since = 1400.Milliseconds(),
+            SkipTo = 1400.Milliseconds(),
             Until = 2700.Milliseconds(),
         },
     ]);

@@ -14,7 +14,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
 
     protected internal override string Title => "Does every like count?";
 
-    protected internal override string People => "C1 Alice, C2 Bob";
+    protected internal override string PeopleAtMachines => "C1 Alice, C2 Bob";
 
     protected internal override string FreePlayPrompt =>
         "Let C1 and C2 start at once. Nobody locks while reading: can you slip a conflict through?";
@@ -33,7 +33,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
 
     protected internal override string LinkedGroups => "C1 P1, C1 P2, C2 P1, C2 P2";
 
-    protected internal override TimeSpan Pace => 2.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 2.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(FarmRules.LockAtVersion), nameof(FarmRules.ValidateReads), nameof(FarmRules.ValidateSeesLocks));
@@ -53,7 +53,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
             Hint = "Clients read only from primaries. Can a backup become one?",
             Lesson = "The manager made the backup a primary. Every commit goes to all copies, so one survivor "
                 + "is enough: FaRM needs two copies to survive one failure, where Raft needs three.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.023s
                 0.5ms crash P1 — Take the primary of x away.
                 1ms C1 x = x+1 — C1 will ask until somebody answers.
@@ -64,7 +64,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
             Hint = "Recovery needs proof that the client had passed all its checks. Who is the first to get that?",
             Lesson = "A client writes to a backup only after all its locks and checks have succeeded. "
                 + "So the backup's record proves that the transaction may commit, and recovery finishes it.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.023s
                 0.1ms C1 x = x+1 — Start a transaction, and watch for its message to B1.
                 0.28ms crash C1 — x is locked, and C1 will never say “commit”.
@@ -76,7 +76,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
             Hint = "One of the buttons reads an object that it never locks.",
             Lesson = "A lock checks only the object that a transaction writes. So the client then looks again at "
                 + "everything that it only read, and aborts if that has changed. This is validation.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.003s
                 0.1ms C1 y = x+1 — C1 will read x, but lock only y.
                 0.28ms hold message 2 from C1 to P2 — Make C1 wait for the lock.
@@ -90,7 +90,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
             Hint = "Locks catch two writers of the same object. What if they write different objects?",
             Lesson = "This is write skew. The two lock different objects, so locks can't catch it. Real FaRM "
                 + "validates: it looks again at what it only read, and aborts if that is changed or locked.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.002s; without ValidateReads
                 0.1ms C1 y = x+1 — C1 will lock only y.
                 0.11ms C2 x = y+1 — C2 will lock only x. One after the other, they would write 1 and 2.

@@ -20,26 +20,26 @@ internal static class FarmStageScenarios
         },
         new("Alice has read x = 0.", "She has added 1, and now asks for the lock. But her request is slow.")
         {
-            Button = "Let Alice add 1",
-            Move = "C1 x = x+1",
+            ButtonLabel = "Let Alice add 1",
+            EquivalentPictureMove = "C1 x = x+1",
             Script = StartScript,
             Until = 200.Microseconds(),
         },
         new("Bob is faster.",
             "He has read x, locked it, written 1, and unlocked it. Alice's request is still on its way.")
         {
-            Button = "Let Bob add 1",
-            Move = "hold message 2 from C1 to P1",
+            ButtonLabel = "Let Bob add 1",
+            EquivalentPictureMove = "hold message 2 from C1 to P1",
             Script = OvertakeScript,
             Until = 1200.Microseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("Two likes, but x is 1.",
             "The lock was free, so Alice got it. But she had computed her result from the old x. Both clients "
             + "read 0 and wrote 1. This is a **lost update**.")
         {
-            Button = "Deliver Alice's request",
-            Move = "release message 2 from C1 to P1",
+            ButtonLabel = "Deliver Alice's request",
+            EquivalentPictureMove = "release message 2 from C1 to P1",
             Script = ReleaseScript,
             Guess = new(
                 "Alice's request reaches P1, and the lock is free. What is x when she has finished?",
@@ -51,17 +51,17 @@ internal static class FarmStageScenarios
             "Now each write raises x's **version**. The rule: **lock only the version that was read**. Alice read "
             + "v0, but Bob's write has made it v1. So her transaction aborts.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {StartScript}; {OvertakeScript}; {ReleaseScript}",
-            Since = 1400.Microseconds(),
+            SkipTo = 1400.Microseconds(),
             Until = 2.Milliseconds(),
         },
         new("Both likes count.",
             "Alice starts over, reads 1, and writes 2. Work first, check at the end, and retry after a conflict: "
             + "this is **optimistic concurrency control**.")
         {
-            Button = "Let Alice try again",
-            Move = "C1 x = x+1",
+            ButtonLabel = "Let Alice try again",
+            EquivalentPictureMove = "C1 x = x+1",
             Script = "2.1ms C1 x = x+1",
             Until = 3.Milliseconds(),
         },

@@ -32,11 +32,11 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override string VisibleMachines => "ws1 ws2 locks petal";
 
-    protected internal override string People => "ws1 Alice, ws2 Bob";
+    protected internal override string PeopleAtMachines => "ws1 Alice, ws2 Bob";
 
     protected internal override string LinkedGroups => "ws1 locks, ws1 petal, ws2 locks, ws2 petal";
 
-    protected internal override TimeSpan Pace => 5.Seconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 5.Seconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(FrangipaniRules.FlushBeforeRelease),
@@ -57,7 +57,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
             Hint = "Where is a new file before anybody else asks for it? And who will notice that it is gone?",
             Lesson = "A write-back cache loses its latest changes in a crash, as on any laptop. "
                 + "Frangipani accepts that, because no other workstation can have seen them.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 40s
                 10ms ws1 create f — Create the file.
                 1000ms crash ws1 — Only ws1 knows of f.
@@ -71,7 +71,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
             Hint = "ws1 saves a change in two steps. Watch what reaches the disk first.",
             Lesson = "A workstation writes its log before it changes the directory on disk: write-ahead logging. "
                 + "The log is on the shared disk, so any other workstation can finish the job.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 40s
                 0ms ws1 create f
                 1000ms ws2 list — Make ws1 save the change.
@@ -85,7 +85,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
             Hint = "The disk takes any write, however old. Can a write outlive its workstation, and the recovery?",
             Lesson = "Petal checks no leases, so Frangipani must assume that a write arrives within 15 seconds. "
                 + "The paper admits this hazard. A disk that refuses the writes of an old lease would remove it.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 40s
                 0ms ws1 create f
                 1000ms ws2 list — Make ws1 save the change.
@@ -103,7 +103,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
             Hint = "ws1 has created and deleted f, and the log will say so. When does anybody read that log?",
             Lesson = "A log also holds changes that reached the disk long ago. So real recovery "
                 + "compares version numbers, and replays only entries that are newer than the disk.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 40s; without ReplayOnlyNewer
                 0ms ws1 create f; 500ms ws1 delete f
                 1000ms ws2 create f — ws1 has deleted the first f. Create a new one.

@@ -22,8 +22,8 @@ internal static class FrangipaniStageScenarios
             "Bob got the lock, and read version 1 from the disk. He keeps both. As long as he has a copy, he "
             + "does not read the disk again.")
         {
-            Button = "Let Bob list the files",
-            Move = "ws2 list",
+            ButtonLabel = "Let Bob list the files",
+            EquivalentPictureMove = "ws2 list",
             Script = FirstListScript,
             Until = 500.Milliseconds(),
         },
@@ -31,35 +31,35 @@ internal static class FrangipaniStageScenarios
             "The lock server took the lock back from Bob. Alice has created the file f, but only in her own cache so "
             + "far. She will save it when she gives up the lock.")
         {
-            Button = "Let Alice create f",
-            Move = "ws1 create f",
+            ButtonLabel = "Let Alice create f",
+            EquivalentPictureMove = "ws1 create f",
             Script = CreateScript,
             Until = 1500.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("Bob can't see the new file.",
             "Alice saved version 2 on the disk, and gave up the lock. But Bob never read the disk, because he had a "
             + "copy. That copy is **stale**.")
         {
-            Button = "Let Bob list again",
+            ButtonLabel = "Let Bob list again",
             Guess = new(
                 "Alice saves her change, and the lock goes back to Bob. What does he see in the directory?",
                 ["Nothing", "The file f"],
                 "Nothing"),
-            Move = "ws2 list",
+            EquivalentPictureMove = "ws2 list",
             Script = SecondListScript,
             Until = 2500.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("This time, Bob sees f.",
             "The rule: **give up the copy with the lock**. So Bob has to read the disk again, where Alice has just "
             + "saved her change. No cache shows old data: this is **cache coherence**.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {FirstListScript}; {CreateScript}; {SecondListScript}",
-            Since = 900.Milliseconds(),
+            SkipTo = 900.Milliseconds(),
             Until = 2500.Milliseconds(),
-            MaxSeconds = 10,
+            MaxPlaybackSeconds = 10,
         },
     ]);
 }

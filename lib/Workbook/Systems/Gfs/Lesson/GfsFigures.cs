@@ -110,7 +110,7 @@ public static class GfsFigures
         {
             Axis = "clients",
             Quantity = "MB/s",
-            Fitted = calibration,
+            FittedConstants = calibration,
             Reason = reason,
         };
 

@@ -45,13 +45,13 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override StageView Picture => _picture.GetPicture(Violation is not null);
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string VisibleMachines => "c1 master c2 s1 s2 s3";
 
     protected internal override string LinkedGroups => "master s1 s2 s3, c1 master, c2 master, c2 s3";
 
-    protected internal override TimeSpan Pace => 250.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 250.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(GfsRules.WaitForAllReplicas), nameof(GfsRules.NewVersionPerLease), nameof(GfsRules.FilterRecords));
@@ -70,7 +70,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
             Hint = "Watch an append. Which of its messages involve the master?",
             Lesson = "The master only says where to go, and clients remember that. Data never passes through it. "
                 + "That is how one master can serve hundreds of machines.",
-            Solution = """
+            SolutionScript = """
                 seed 20 until 0.3s
                 1ms c1 append — c1 needs the master to find the primary.
                 85ms crash master — Does it need the master for anything else?
@@ -84,7 +84,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
             Hint = "“Read” does not ask the master: c2 remembers s3. When does an append succeed without s3?",
             Lesson = "That is a stale read, and GFS allows it. A client remembers where the copies are, and nobody "
                 + "tells it when one falls behind. “Open and read” asks the master, as a new reader would.",
-            Solution = """
+            SolutionScript = """
                 seed 20 until 1.5s
                 1ms cut master s3 — Make the master go on without s3.
                 20ms c1 append — Only two copies will get this record.
@@ -96,7 +96,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
             Hint = "The master names a primary only while a client needs one. Be patient, and watch its ring.",
             Lesson = "The master can't tell a dead primary from one that is cut off and still at work. So it waits "
                 + "until the lease has run out. Then the old primary has stopped by itself, and there are never two.",
-            Solution = """
+            SolutionScript = """
                 seed 20 until 6.5s
                 1ms c1 append — The master will choose a primary.
                 65ms crash s1 — s1 has the lease. How soon can another server get it?
@@ -107,7 +107,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
             Hint = "The master forgets a dead server. What does it believe when that server comes back?",
             Lesson = "The master sent c2 to a copy that lacks a record. Real GFS raises the chunk's version number "
                 + "with each lease, so the master recognizes a stale copy by its old number.",
-            Solution = """
+            SolutionScript = """
                 seed 20 until 3.2s; without NewVersionPerLease
                 1ms crash s3 — Take one copy away, and wait until the master notices.
                 1800ms c1 append — Only two copies will get this record.

@@ -22,8 +22,8 @@ internal static class GfsStageScenarios
             "The master makes one server the **primary**. It picks the photo's place, and orders the others to "
             + "write it there. The dog stays pale until Alice hears “done”.")
         {
-            Button = "Append a dog photo",
-            Move = "c1 append",
+            ButtonLabel = "Append a dog photo",
+            EquivalentPictureMove = "c1 append",
             Script = "1ms c1 append",
             Until = 156.Milliseconds(),
         },
@@ -31,12 +31,12 @@ internal static class GfsStageScenarios
             "Alice heard “done”, but the dog never reached the disk of s3. That server doesn't know that a photo "
             + "is missing, so Bob doesn't even get an error.")
         {
-            Button = "Lose one order",
+            ButtonLabel = "Lose one order",
             Guess = new(
                 "The order to s3 gets lost. Then Bob reads the nearest copy, which is on s3. What does he get?",
                 ["The cat and the dog", "An error", "Only the cat"],
                 "Only the cat"),
-            Move = "lose message 1 from s1 to s3",
+            EquivalentPictureMove = "lose message 1 from s1 to s3",
             Script = $"{LoseOrderScript}; 170ms c2 open and read",
             Until = 260.Milliseconds(),
         },
@@ -44,7 +44,7 @@ internal static class GfsStageScenarios
             "The rule: **say “done” only when every copy has the photo**. The same order is lost, so s3 never "
             + "confirms it. Nobody removes the dog that s1 and s2 have written.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 20; 1ms c1 append; {LoseOrderScript}",
             Until = 456.Milliseconds(),
         },
@@ -52,8 +52,8 @@ internal static class GfsStageScenarios
             "The second attempt puts the dog at a new place. Two copies have it twice, and one has a hole. GFS "
             + "promises only that every copy has each **record**, here a photo, **at least once**.")
         {
-            Button = "Retry, and read",
-            Move = "c2 open and read",
+            ButtonLabel = "Retry, and read",
+            EquivalentPictureMove = "c2 open and read",
             Script = "680ms c2 open and read",
             Until = 770.Milliseconds(),
         },

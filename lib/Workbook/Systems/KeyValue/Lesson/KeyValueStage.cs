@@ -30,7 +30,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override string Title => "Is it safe to ask again?";
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string FreePlayPrompt =>
         "Append letters to x and read it, while you crash servers and lose messages. Can you get a wrong answer?";
@@ -49,7 +49,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     /// <summary>Commas separate groups. All machines of a group are linked to each other.</summary>
     protected internal override string LinkedGroups => "s1 s2 s3, c1 s1, c2 s1";
 
-    protected internal override TimeSpan Pace => 100.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 100.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(KeyValueRules.DuplicateTable),
@@ -66,7 +66,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
             Hint = "Two bars that overlap may go in either order. A click on a message lets you hold it.",
             Lesson = "The get began before the append was done, so it may count as the earlier one. Each request "
                 + "must seem to happen at one moment between its call and its answer. This is linearizability.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.2s
                 1ms c1 get x — c1 asks first.
                 36ms hold message 2 from s1 to c1 — Its answer is slow.
@@ -83,7 +83,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
             Hint = "The duplicate table knows only requests that were executed. What can keep the leader from that?",
             Lesson = "The retry came before the first copy was executed, so the table did not know it yet. That is "
                 + "why servers also look in the table when they execute an entry. They all skip the second copy.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 2.2s
                 1ms crash s2 — Take away one follower.
                 2ms crash s3 — Now s1 can log requests, but it can't commit them.
@@ -96,7 +96,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
             Hint = "Nobody tells a leader that it has been replaced. A client asks the server that answered it last.",
             Lesson = "This is a stale read, which a single machine could never give. A leader can't know that it still "
                 + "leads without asking a majority. That is why even a get goes through the log.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.85s; without ConfirmGets
                 1ms cut s1 s2 — Separate the leader from the other servers.
                 2ms cut s1 s3 — The clients can still reach it.
@@ -110,7 +110,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
             Hint = "Without the rule, how many servers have an append when its client hears “done”?",
             Lesson = "Only the old leader had the append, and the others went on without it. "
                 + "A real server says “done” only after the commit, when every future leader is sure to have it.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.85s; without ReplyAfterCommit
                 1ms cut s1 s2 — Separate the leader from the other servers.
                 2ms cut s1 s3 — The clients can still reach it.

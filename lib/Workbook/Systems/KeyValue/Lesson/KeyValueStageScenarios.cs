@@ -20,8 +20,8 @@ internal static class KeyValueStageScenarios
         new("x is now “AB”.",
             "The append is committed, and s1 has executed it. The answer is on its way, so Alice’s bar is still open.")
         {
-            Button = "Append B",
-            Move = "c1 append",
+            ButtonLabel = "Append B",
+            EquivalentPictureMove = "c1 append",
             Script = Request,
             Until = 36.Milliseconds(),
         },
@@ -29,8 +29,8 @@ internal static class KeyValueStageScenarios
             "Alice can’t tell a lost answer from a lost request, so she asks again. Raft has made no mistake: it "
             + "faithfully logs both copies.")
         {
-            Button = "Lose the answer",
-            Move = "lose message 2 from s1 to c1",
+            ButtonLabel = "Lose the answer",
+            EquivalentPictureMove = "lose message 2 from s1 to c1",
             Script = Attack,
             Until = 720.Milliseconds(),
             Guess = new("Alice will never get this answer. What will x be in the end?", ["A", "AB", "ABB"], "ABB"),
@@ -39,17 +39,17 @@ internal static class KeyValueStageScenarios
             "The rule: a **duplicate table** has each client’s last request number and answer. Alice tries s2, which "
             + "finds #2 there, and repeats the answer.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {Request}; {Attack}",
             Until = 700.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("The store acts like one machine.",
             "The log gives all requests one order, and the table lets each count once. So Bob’s get, which begins "
             + "after the append has ended, finds exactly one B.")
         {
-            Button = "Let Bob get x",
-            Move = "c2 get x",
+            ButtonLabel = "Let Bob get x",
+            EquivalentPictureMove = "c2 get x",
             Script = "710ms c2 get x",
             Until = 770.Milliseconds(),
         },

@@ -195,7 +195,7 @@ public static class KeyValueMistakes
         if (record is not { Kind: TraceKind.Delivered, Peer.Name: "c1", Message: KeyValueRequest request }) return null;
 
         // c1 first sends when the picture begins, and retries no sooner than RetryAfter later.
-        var isFirstAttempt = record.Time.SinceStart < store.Run.View.Begins + RetryAfter;
+        var isFirstAttempt = record.Time.SinceStart < store.Run.View.StartTime + RetryAfter;
         if (isFirstAttempt) return $"c1 sends a request: {StoreWords.Of(request)}.";
         if (record.Node == "s1") return "c1's retry reaches s1, which does not recognize it and logs the append again.";
 

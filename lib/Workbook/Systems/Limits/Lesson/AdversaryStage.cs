@@ -159,7 +159,7 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
 
     private TileView DrawMessage(HeldMessage sent, string verb)
     {
-        var name = $"message {sent.Delivery.Number} from {sent.From} to {sent.To}";
+        var name = $"message {sent.Delivery.NumberOnLink} from {sent.From} to {sent.To}";
         var label = LabelOf(sent.Message) ?? "";
 
         // A tile that offers “hold” shows a message that still travels.

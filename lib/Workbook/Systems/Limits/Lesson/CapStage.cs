@@ -49,19 +49,22 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
                 "This is a **partition**: all machines run, but no message crosses the sea. The other two servers "
                 + "are a majority, so they have elected a new leader. s1 only hears silence.")
             {
-                Button = "Split the network", Move = Split, Script = $"1ms {Split}", Until = 400.Milliseconds(),
+                ButtonLabel = "Split the network", EquivalentPictureMove = Split,
+                Script = $"1ms {Split}", Until = 400.Milliseconds(),
             },
             new("In world 1, x is now 1.",
                 "The new leader has told Alice “done”. The left shores now differ. But compare the right shores: "
                 + "s1 has seen exactly the same in both worlds.")
             {
-                Button = "Let Alice write", Move = "c1 put x", Script = "410ms c1 put x", Until = 850.Milliseconds(),
+                ButtonLabel = "Let Alice write", EquivalentPictureMove = "c1 put x",
+                Script = "410ms c1 put x", Until = 850.Milliseconds(),
             },
             new("Bob reads an old value.",
                 "s1 sees the same in both worlds, so it gives the same answer. That answer is right in world 2, "
                 + "and wrong in world 1. No cleverer program on s1 could tell the two apart.")
             {
-                Button = "Let Bob read", Move = "c2 get x", Script = "860ms c2 get x", Until = 900.Milliseconds(),
+                ButtonLabel = "Let Bob read", EquivalentPictureMove = "c2 get x",
+                Script = "860ms c2 get x", Until = 900.Milliseconds(),
                 Guess = new(
                     "Bob asks s1 for x, in both worlds. Where does he get the right answer?",
                     ["In both worlds", "Only in world 1", "Only in world 2"], "Only in world 2"),
@@ -70,16 +73,17 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
                 "The rule: a leader asks a majority before it answers. Now no answer is wrong, but Bob waits in both "
                 + "worlds. A cut-off server can be right, or answer. That is the **CAP theorem**.")
             {
-                Button = "Try it with a rule",
+                ButtonLabel = "Try it with a rule",
                 Script = $"seed 3; 1ms {Split}; 410ms c1 put x; 860ms c2 get x",
-                Since = 850.Milliseconds(),
+                SkipTo = 850.Milliseconds(),
                 Until = 1500.Milliseconds(),
             },
             new("Only the network can end the wait.",
                 "Messages cross again, so the two worlds no longer look the same. Bob gets the right answer in each: "
                 + "the new x in world 1, and the old x in world 2.")
             {
-                Button = "Heal the network", Move = Heal, Script = $"1510ms {Heal}", Until = 1950.Milliseconds(),
+                ButtonLabel = "Heal the network", EquivalentPictureMove = Heal,
+                Script = $"1510ms {Heal}", Until = 1950.Milliseconds(),
             }),
     ];
 
@@ -95,13 +99,13 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
         ? new ButtonView("Heal the network") { Move = Heal }
         : new ButtonView("Split the network") { Move = Split };
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string VisibleMachines => "c1 c2 s1 s2 s3";
 
     protected internal override string LinkedGroups => "s1 s2 s3, c1 s2, c1 s3, c2 s1";
 
-    protected internal override TimeSpan Pace => 120.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 120.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(ConfirmGetsRule);
 
@@ -116,7 +120,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
             Hint = "Crash no server. Which side of a partition has no majority?",
             Lesson = "The client reaches a healthy server, and still gets no answer. So Raft is not available in "
                 + "the sense of CAP, even though its majority goes on working.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 3 until 1.5s
                 1ms {Split} — Cut off s1 together with c2.
                 10ms c2 get x — c2 can still reach s1. Will an answer come?
@@ -127,7 +131,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
             Hint = "Begin the read behind the cut. What can happen on the other side while it waits?",
             Lesson = "The read returns a value that was written after it began. That is linearizable, because the two "
                 + "requests overlap. The store has paid for the right answer with time.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 3 until 1.6s
                 1ms {Split} — Cut off s1 together with c2.
                 10ms c2 get x — This read has to wait.
@@ -140,7 +144,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
             Hint = "A partition can have more than two sides.",
             Lesson = "No side has a majority, so nobody gets an answer. A store that must be right can't even promise "
                 + "to serve one side. A store that may be wrong could serve all three.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 3 until 1.5s
                 1ms {Split} — Cut off s1 together with c2.
                 2ms cut s2 s3 — Now split the majority, too.
@@ -153,7 +157,7 @@ public sealed class CapStage() : SystemStage<KeyValueCluster, KeyValueRules>(Key
             Hint = "It takes the three moves of the proof. Wait until the write is done before you read.",
             Lesson = "You have played the proof of the CAP theorem: split, write on one side, and read on the other. "
                 + "It works against every store that answers on both sides.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 3 until 1s; without {ConfirmGetsRule}
                 1ms {Split} — Cut off s1 together with c2.
                 410ms c1 put x — The others have a new leader. Write there.

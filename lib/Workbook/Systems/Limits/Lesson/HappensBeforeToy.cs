@@ -92,7 +92,7 @@ public sealed class HappensBeforeToy : Toy
             Hint = "Look for a server that neither sends nor receives for a long time.",
             Lesson = "Between sending “buy” and receiving “paid”, the shop hears nothing. It can’t tell whether "
                 + "f came before or after any event on the other servers.",
-            Solution = ScriptOf(ClockKind.Lamport, "f"),
+            SolutionScript = ScriptOf(ClockKind.Lamport, "f"),
         },
         new("find the first event that knows of all three servers", IsPickFirstToKnowAllServers)
         {
@@ -100,7 +100,7 @@ public sealed class HappensBeforeToy : Toy
             Hint = "Its vector has no 0.",
             Lesson = "The bank has never heard from the shop itself. It knows of the purchase through the stock "
                 + "server, because a message carries its sender’s whole past.",
-            Solution = ScriptOf(ClockKind.Vector, "g"),
+            SolutionScript = ScriptOf(ClockKind.Vector, "g"),
         },
         new("find a vote that the new leader did not wait for", IsPickUnneededVote)
         {
@@ -108,7 +108,7 @@ public sealed class HappensBeforeToy : Toy
             Hint = "The leader’s first entry shows that it has won. Which vote is not in that send’s past?",
             Lesson = "A majority is enough. The slower vote is concurrent with the leader’s victory, so it can’t be "
                 + "one of its causes.",
-            Solution = ScriptOf(ClockKind.Vector, "f", ElectionRun),
+            SolutionScript = ScriptOf(ClockKind.Vector, "f", ElectionRun),
         },
     ];
 
@@ -151,7 +151,7 @@ public sealed class HappensBeforeToy : Toy
 
     private static GuidedStep CreateStep(
         string button, ClockKind clockKind, string pickedEvent, string headline, string text) =>
-        new(headline, text) { Button = button, Script = ScriptOf(clockKind, pickedEvent) };
+        new(headline, text) { ButtonLabel = button, Script = ScriptOf(clockKind, pickedEvent) };
 
     private bool IsPickConcurrentWithSeven()
     {

@@ -33,27 +33,30 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 "p2 has asked for promises, and the acceptors must give them. For all they know, p1 has crashed. The "
                 + "messages in your hand are now out of date.")
             {
-                Button = "Hold the messages", Move = HoldAll, Script = $"51ms {HoldAll}", Until = 175.Milliseconds(),
+                ButtonLabel = "Hold the messages", EquivalentPictureMove = HoldAll,
+                Script = $"51ms {HoldAll}", Until = 175.Milliseconds(),
             },
             new("Now Bob is about to be chosen.",
                 "The acceptors have refused number 1. You have delivered all its messages, and both outcomes are "
                 + "still possible. This is the position from which you started.")
             {
-                Button = "Release them", Move = ReleaseAll, Script = $"176ms {ReleaseAll}", Until = 200.Milliseconds(),
+                ButtonLabel = "Release them", EquivalentPictureMove = ReleaseAll,
+                Script = $"176ms {ReleaseAll}", Until = 200.Milliseconds(),
             },
             new("Nothing is ever chosen.",
                 "A script repeats your two moves. The proposers wait for random times, but that doesn’t help: the "
                 + "script simply waits with them.")
             {
-                Button = "Let a script go on", Move = StartScript, Script = $"201ms {StartScript}",
-                Until = 1500.Milliseconds(), MaxSeconds = 10,
+                ButtonLabel =
+                    "Let a script go on", EquivalentPictureMove = StartScript, Script = $"201ms {StartScript}",
+                Until = 1500.Milliseconds(), MaxPlaybackSeconds = 10,
             },
             new("A value is chosen at once.",
                 "One undisturbed attempt is enough. Paxos and Raft are different protocols, but the same trick "
                 + "stops both. FLP says that some such trick stops every deterministic protocol that tolerates "
                 + "a crash.")
             {
-                Button = "Stop the script", Move = StopScript, Script = $"1501ms {StopScript}",
+                ButtonLabel = "Stop the script", EquivalentPictureMove = StopScript, Script = $"1501ms {StopScript}",
                 Until = 1750.Milliseconds(),
             }),
     ];
@@ -64,7 +67,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
 
     protected internal override string LinkedGroups => "p1 a1, p1 a2, p1 a3, p2 a1, p2 a2, p2 a3";
 
-    protected internal override TimeSpan Pace => 60.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 60.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         PickRules(nameof(PaxosRules.KeepPromise));
@@ -76,7 +79,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             Hint = "p1 has a head start. Which of its messages must not arrive before p2's?",
             Lesson = "The machines and their wishes were the same, and only the timing has changed the outcome. A "
                 + "state from which both outcomes can be reached is called bivalent.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 1 until 0.3s
                 50ms {HoldAll} — These messages would choose Alice.
                 """,
@@ -88,7 +91,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             Hint = "Let only one acceptor accept Alice. Then p2 must not hear from that one.",
             Lesson = "One acceptance decides nothing, so the state was still bivalent. The second one would have "
                 + "decided. FLP's adversary looks for exactly that step, and lets something else happen first.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.3s
                 50ms hold message 2 from p1 to a2 — a1 may accept Alice, but a2 must not.
                 51ms hold message 2 from p1 to a3 — Nor must a3.
@@ -101,7 +104,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             Hint = "Hold each “accept”, and release it when it turns gray. Pause if you need time.",
             Lesson = "You could go on forever. Each failed attempt makes a proposer start another, and that one gives "
                 + "you the higher promises that you need.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 1 until 1.5s
                 50ms {HoldAll} — These messages would choose Alice.
                 175ms {ReleaseAll} — The acceptors have promised number 2, so they will refuse.
@@ -121,7 +124,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             Hint = "Let p2 collect its promises before any acceptor hears of Alice. Then deliver everything.",
             Lesson = "Without the rule, delays alone break safety. With it, the acceptors refuse the late messages, "
                 + "and your delay costs only time.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 1 until 0.3s; without {nameof(PaxosRules.KeepPromise)}
                 50ms {HoldAll} — Keep Alice from the acceptors for now.
                 176ms {ReleaseAll} — They have told p2 that they know of no value. Now bring them Alice.

@@ -34,26 +34,29 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 "s1 can’t tell late votes from votes that will never come, so it can’t wait forever. Its timeout "
                 + "expires, and it starts term 2. The votes in your hand are now worthless.")
             {
-                Button = "Hold the votes", Move = HoldAll, Script = $"31ms {HoldAll}", Until = 228.Milliseconds(),
+                ButtonLabel = "Hold the votes", EquivalentPictureMove = HoldAll,
+                Script = $"31ms {HoldAll}", Until = 228.Milliseconds(),
             },
             new("The votes arrive too late.",
                 "You have delivered every message of term 1, and nobody has won it. That term is **spoiled**. "
                 + "Now new votes are on their way, and you are back where you started.")
             {
-                Button = "Release them", Move = ReleaseAll, Script = $"229ms {ReleaseAll}", Until = 252.Milliseconds(),
+                ButtonLabel = "Release them", EquivalentPictureMove = ReleaseAll,
+                Script = $"229ms {ReleaseAll}", Until = 252.Milliseconds(),
             },
             new("Nobody ever wins.",
                 "A script repeats your two moves. No server has crashed, and no message is lost. Raft stays **safe**, "
                 + "but it makes no progress.")
             {
-                Button = "Let a script go on", Move = StartScript, Script = $"253ms {StartScript}",
-                Until = 3000.Milliseconds(), MaxSeconds = 10,
+                ButtonLabel =
+                    "Let a script go on", EquivalentPictureMove = StartScript, Script = $"253ms {StartScript}",
+                Until = 3000.Milliseconds(), MaxPlaybackSeconds = 10,
             },
             new("A leader appears at once.",
                 "The adversary has done no lasting harm. As soon as messages arrive in time, somebody wins. "
                 + "Raft needs good timing for progress, and never for safety.")
             {
-                Button = "Stop the script", Move = StopScript, Script = $"3001ms {StopScript}",
+                ButtonLabel = "Stop the script", EquivalentPictureMove = StopScript, Script = $"3001ms {StopScript}",
                 Until = 3300.Milliseconds(),
             }),
     ];
@@ -64,7 +67,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
 
     protected internal override string LinkedGroups => "s1 s2 s3";
 
-    protected internal override TimeSpan Pace => 80.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 80.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         PickRules(nameof(RaftRules.OneVotePerTerm));
@@ -74,8 +77,9 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
         new("spoil one term", () => IsPlayedByHand && SpoiledRounds.Count > 0)
         {
             Hint = "A term counts when nobody can win it any more, and all its messages have arrived.",
-            Lesson = "A vote counts only in its own term. You have lost no message, and yet the election has failed.",
-            Solution = $"""
+            Lesson =
+                "A vote counts only in its own term. You have lost no message, and yet the election has failed.",
+            SolutionScript = $"""
                 seed 118 until 0.5s
                 30ms {HoldAll} — These votes would elect s1.
                 229ms {ReleaseAll} — A new term has begun, so they can do no harm.
@@ -88,7 +92,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
             Hint = "Hold the votes of each term, and release them when they turn gray. Pause if you need time.",
             Lesson = "Five terms or five million: each ends in the position in which it began. Random timeouts don't "
                 + "help, because you wait to see who wakes first.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 2 until 1.2s
                 30ms {HoldAll} — These votes would elect s1.
                 249ms {ReleaseAll} — They have turned gray, because s1 has left their term.
@@ -108,7 +112,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
             Hint = "Let s1 win. How do the others know that it is still alive?",
             Lesson = "To its followers, a slow leader looks just like a dead one. An election timeout is a failure "
                 + "detector, and you have made it err. That costs time, but breaks nothing.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 118 until 0.6s
                 50ms {HoldAll} — s1 has won. Hold its first heartbeats.
                 150ms {HoldAll} — Hold the next ones, too.
@@ -122,7 +126,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
             Hint = "Keep s1's requests from the others, until one of them asks for votes in term 1, too.",
             Lesson = "Without the rule, delays alone break safety. With it, no timing can: two majorities share a "
                 + "server, and that server votes once. The adversary can then only cost time.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 23 until 0.5s; without {nameof(RaftRules.OneVotePerTerm)}
                 10ms {HoldAll} — The others must not hear of s1's election yet.
                 315ms {ReleaseAll} — s1 has a rival in term 1. Let both collect votes.

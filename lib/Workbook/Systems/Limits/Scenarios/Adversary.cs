@@ -63,10 +63,10 @@ public sealed class Adversary
 
     /// <summary>Stops one traveling message.</summary>
     internal void Hold(HeldMessage message) =>
-        _run.Network.ParkMessage(message.From, message.To, message.Delivery.Number);
+        _run.Network.ParkMessage(message.From, message.To, message.Delivery.NumberOnLink);
 
     private void Release(HeldMessage message) =>
-        _run.Network.UnparkMessage(message.From, message.To, message.Delivery.Number);
+        _run.Network.UnparkMessage(message.From, message.To, message.Delivery.NumberOnLink);
 
     private void TrackMessage(Delivery delivery)
     {

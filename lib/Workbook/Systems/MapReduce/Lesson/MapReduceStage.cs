@@ -56,7 +56,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override string VisibleMachines => "coordinator w1 w2 w3 w4 w5";
 
-    protected internal override TimeSpan Pace => 600.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 600.Milliseconds();
 
     protected internal override Scoreboard Score => new(
         "Each word counts exactly once.",
@@ -92,7 +92,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Hint = "A worker's task can run elsewhere. Which machine knows something that no other knows?",
             Lesson = "Only the coordinator knows which tasks are done, so the user must run the job again. The paper "
                 + "accepts that: among thousands of machines some always fail, but rarely this particular one.",
-            Solution = "seed 1; 500ms crash coordinator — Workers can be replaced. Can the coordinator?",
+            SolutionScript = "seed 1; 500ms crash coordinator — Workers can be replaced. Can the coordinator?",
             WhyTooLate = () => Coordinator.IsDone ? "The job is done, and its output is safe from any crash." : null,
         };
 
@@ -102,7 +102,8 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Hint = "Two living workers must have the same task. When does the coordinator stop waiting?",
             Lesson = "One slow machine, a straggler, would hold up the whole job. So near the end, idle workers run "
                 + "backup copies of the remaining tasks, and the first to finish counts.",
-            Solution = "seed 1 until 6s; 1ms w3 slow down — w3 stays alive, but another program takes its processor.",
+            SolutionScript =
+                "seed 1 until 6s; 1ms w3 slow down — w3 stays alive, but another program takes its processor.",
             WhyTooLate = () => Coordinator.IsDone ? "The job is done, so no task is left to overtake." : null,
         };
 
@@ -112,7 +113,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Hint = "A worker is needed only until its results are somewhere else. When is that, for each of them?",
             Lesson = "A mapper is needed until every reducer has fetched its pairs. A reducer is needed until it has "
                 + "renamed its file. Before those moments, a crash means that the task must run again.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 4s
                 1700ms crash w1 — The reducers have fetched all pairs. Who needs the mappers now?
                 1750ms crash w2 — The same goes for w2.
@@ -130,7 +131,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Hint = "A crashed reducer writes nothing more. Can you get two living ones to write the same output?",
             Lesson = "A late worker may wake up and go on writing, even after the job is done. So each execution "
                 + "writes a file of its own, and only a whole file gets the real name.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 9s; without AtomicRename
                 2700ms w5 slow down — w5 has begun to write. Make it so slow that w4 gets its task, too.
                 """,

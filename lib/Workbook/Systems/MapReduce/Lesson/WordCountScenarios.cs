@@ -28,36 +28,36 @@ internal static class WordCountScenarios
             + "**hash(word) % 2** picks one of two **partitions**. So every mapper puts “ship” into "
             + "partition 0.") with
         {
-            Button = "Map the splits",
+            ButtonLabel = "Map the splits",
             Until = 1400.Milliseconds(),
-            MaxSeconds = 4,
+            MaxPlaybackSeconds = 4,
         },
         CreateStep("Equal words meet.",
             "w4 has fetched partition 0 from every mapper, and w5 partition 1. This is the **shuffle**. "
             + "Now all copies of a word lie on one pile, on one machine.") with
         {
-            Button = "Shuffle the pairs",
+            ButtonLabel = "Shuffle the pairs",
             Guess = new(
                 "w4 fetches partition 0 from every mapper, and w5 partition 1. Where do the pairs for “ship” end up?",
                 ["All on w4", "All on w5", "Some on each"], "All on w4"),
             Until = 1800.Milliseconds(),
-            MaxSeconds = 3,
+            MaxPlaybackSeconds = 3,
         },
         CreateStep("Each pile becomes a number.",
             "w4 and w5 are the **reducers**. They add up the 1s, and write the sums into **temporary files**, "
             + "line by line. Both are still writing.") with
         {
-            Button = "Reduce the piles",
+            ButtonLabel = "Reduce the piles",
             Until = HalfWrittenAt,
-            MaxSeconds = 2.5,
+            MaxPlaybackSeconds = 2.5,
         },
         CreateStep("The piles are the answer.",
             "A file gets its real name only when it is complete, in one **atomic rename**. So nobody reads half of it. "
             + "No machine has seen the whole text. Now try your own!") with
         {
-            Button = "Finish the files",
+            ButtonLabel = "Finish the files",
             Until = 3500.Milliseconds(),
-            MaxSeconds = 2,
+            MaxPlaybackSeconds = 2,
         });
 
     public static StageScenario WorkerCrash => new(
@@ -73,27 +73,27 @@ internal static class WordCountScenarios
             "Its half file keeps the temporary name, so nobody will read it. But the mappers' disks still hold "
             + "every pair. The **coordinator**, which hands out the tasks, still waits for w5's report.") with
         {
-            Button = "Crash w5",
+            ButtonLabel = "Crash w5",
             Script = "2960ms crash w5",
             Until = 3500.Milliseconds(),
-            MaxSeconds = 1.5,
+            MaxPlaybackSeconds = 1.5,
         },
         CreateStep("One crash, and the same answer.",
             "The coordinator gave w5's task to w4, which fetched partition 1 again. A task gives the same result "
             + "wherever it runs. So the fix for a crash is simple: **run the task again**.") with
         {
-            Button = "Let the job go on",
+            ButtonLabel = "Let the job go on",
             Until = 5600.Milliseconds(),
-            MaxSeconds = 6,
+            MaxPlaybackSeconds = 6,
         },
         CreateStep("Finished files survive.",
             "Output goes to a **shared file system**, which keeps copies on other machines. "
             + "So a finished reduce task never has to run again.") with
         {
-            Button = "Crash w4, too",
+            ButtonLabel = "Crash w4, too",
             Script = "5610ms crash w4",
             Until = 5700.Milliseconds(),
-            MaxSeconds = 0.5,
+            MaxPlaybackSeconds = 0.5,
         });
 
     public static StageScenario DoubleCount => new(
@@ -109,14 +109,14 @@ internal static class WordCountScenarios
             "The coordinator gave w3's task to w1 as well. Now two disks hold the same pairs. "
             + "And w3's old report is still on its way.") with
         {
-            Button = "Wait for w3",
+            ButtonLabel = "Wait for w3",
             Until = 5140.Milliseconds(),
         },
         CreateStep("“ship” is counted 4 times, not 3.",
             "The coordinator accepted both reports, so the reducers fetched the pairs of split 2 from both disks. "
             + "The crossed tiles are the copies. Nothing crashed, and nobody saw an error.") with
         {
-            Button = "Deliver the late report",
+            ButtonLabel = "Deliver the late report",
             Script = ReleaseReport,
             Guess = new(
                 "“ship” is once in each of the three splits. The late report arrives. Which count will “ship” get?",
@@ -127,9 +127,9 @@ internal static class WordCountScenarios
             "The same report is just as late. But the coordinator **accepts only the first report** for each task, "
             + "so the reducers never hear of the second copy.") with
         {
-            Button = "Switch the rule on",
+            ButtonLabel = "Switch the rule on",
             Script = $"seed 1; {HoldReport}; {ReleaseReport}",
-            Since = 5140.Milliseconds(),
+            SkipTo = 5140.Milliseconds(),
             Until = 8700.Milliseconds(),
         });
 

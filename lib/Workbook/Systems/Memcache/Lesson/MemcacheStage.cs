@@ -40,7 +40,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
 
     protected internal override string Title => "Is the cache still right?";
 
-    protected internal override string People => "c1 Alice, c2 Bob, c3 Carol";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob, c3 Carol";
 
     protected internal override string FreePlayPrompt =>
         "Read and write k, and click a message to hold it back. Can you leave an old value in a cache?";
@@ -65,8 +65,8 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 "Alice found the cache empty, so she got the cat from the database. She has sent it on to the "
                 + "cache, but her message is stuck in the network.")
             {
-                Button = "Let Alice look",
-                Move = "c1 read k",
+                ButtonLabel = "Let Alice look",
+                EquivalentPictureMove = "c1 read k",
                 Script = SlowRead,
                 Until = 18.Milliseconds(),
             },
@@ -75,19 +75,19 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 "He writes the dog to the database. Then he **deletes** k from the cache, so that nobody gets the "
                 + "old photo. To be safe, the database sends a delete, too.")
             {
-                Button = "Let Bob post a dog",
-                Move = "c2 write k",
+                ButtonLabel = "Let Bob post a dog",
+                EquivalentPictureMove = "c2 write k",
                 Script = Update,
                 Until = 68.Milliseconds(),
-                MaxSeconds = 7,
+                MaxPlaybackSeconds = 7,
             },
             new GuidedStep(
                 "The cat is back.",
                 "Alice's set came after the deletes. Readers now find the cat in the cache, so nobody asks the "
                 + "database. Only another write would remove it.")
             {
-                Button = "Deliver Alice's set",
-                Move = "release message 2 from c1 to X",
+                ButtonLabel = "Deliver Alice's set",
+                EquivalentPictureMove = "release message 2 from c1 to X",
                 Script = LateSet,
                 Guess = new(
                     "Alice's set finally reaches the cache. Which photo will readers see from then on?",
@@ -100,19 +100,19 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
                 "Now an empty cache gives the reader a **lease**: permission to set k. A delete cancels that lease. "
                 + "The race is the same, and the cat is still on its way.")
             {
-                Button = "Try it with a rule",
+                ButtonLabel = "Try it with a rule",
                 Script = $"seed 1; {SlowRead}; {Update}",
-                Since = 10.Milliseconds(),
+                SkipTo = 10.Milliseconds(),
                 Until = 68.Milliseconds(),
-                MaxSeconds = 9,
+                MaxPlaybackSeconds = 9,
             },
             new GuidedStep(
                 "The cache refuses the cat.",
                 "Alice's lease is gone, so the cache knows that k may have changed since she read it. It stays "
                 + "empty, which is always safe: the next reader fetches the dog from the database.")
             {
-                Button = "Deliver Alice's set",
-                Move = "release message 2 from c1 to X",
+                ButtonLabel = "Deliver Alice's set",
+                EquivalentPictureMove = "release message 2 from c1 to X",
                 Script = LateSet,
                 Until = 75.Milliseconds(),
             }),
@@ -144,7 +144,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string LinkedGroups => "c1 X west, c2 X west, c3 Y west";
 
-    protected internal override TimeSpan Pace => 10.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 10.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(MemcacheRules.CheckTokenOnSet),
@@ -168,7 +168,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
             Hint = "A writer deletes k only from its own cache. When does the other cache hear of the write?",
             Lesson = "Memcache is not linearizable, and Facebook accepts that: a page may be a moment out of date. "
                 + "But writers must see their own writes, and no old value may stay forever.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 0ms c3 read k
                 10ms c1 write k — c1 deletes k only from X.
@@ -181,14 +181,14 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
             Hint = "A web server always asks its cache first. What could make it give up?",
             Lesson = "No data is lost, but all of this cache's reads now hit the database and may overload it. "
                 + "Facebook keeps idle caches, called Gutter, that stand in for dead ones.",
-            Solution = "seed 1 until 0.08s; 1ms crash X — Take the cache away.; 2ms c1 read k — Who answers now?",
+            SolutionScript = "seed 1 until 0.08s; 1ms crash X — Take the cache away.; 2ms c1 read k — Who answers now?",
         },
         new("make X send two readers to the database at once", () => _captions.HasThunderingHerd)
         {
             Hint = "A miss does not fill the cache at once. What does X say to others in the meantime?",
             Lesson = "With a popular key, thousands would ask at once: a thundering herd. "
                 + "A real cache gives the lease to one web server, and tells the others to try again shortly.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without LimitTokens
                 1ms c1 read k — c1 will find the cache empty.
                 2.5ms c2 read k — So will c2.
@@ -206,7 +206,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheCluster, MemcacheRules
             Hint = "A lease keeps an old value from getting in. But what gets one out that is already there?",
             Lesson = "Only a delete removes an old value, and a network can lose it. So the database repeats each "
                 + "delete from its log until the cache has confirmed it.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.15s; without RepeatLostDeletes
                 0ms c3 read k
                 10ms cut west Y — Y has k. Only the database will tell it of c1's write.

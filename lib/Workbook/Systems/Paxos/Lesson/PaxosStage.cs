@@ -36,7 +36,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
 
     protected internal override string LinkedGroups => "p1 a1, p1 a2, p1 a3, p2 a1, p2 a2, p2 a3";
 
-    protected internal override TimeSpan Pace => 30.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 30.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(PaxosRules.AdoptAcceptedValue),
@@ -58,7 +58,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
             Hint = "A value is chosen as soon as two acceptors accept it. Who has to be alive for that?",
             Lesson = "The seat is sold, and no machine knows it: each acceptor sees only its own cell. The next "
                 + "proposer will hear of the value in phase 1, and finish the job.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms p1 book — p1 collects promises, and then sends its proposal.
                 25ms crash p1 — The proposal is on its way, and no longer needs p1.
@@ -71,7 +71,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
             Hint = "Only one acceptor may accept Alice. And p2 must not hear from that one.",
             Lesson = "Accepted is not chosen. p2's majority had accepted nothing, and had promised to refuse number 1. "
                 + "So Alice could never be chosen under that number, and p2 was free.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms p1 book — p1 collects promises for number 1.
                 15ms cut p1 a2 — The promises are on their way, but the proposal won't reach a2.
@@ -87,7 +87,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
             Hint = "Let each proposer book again just before the other's proposal leaves. Pause to get the time right.",
             Lesson = "This is a livelock: nothing fails, everybody works, and nothing is decided. Paxos stays safe, "
                 + "but only luck or a single leader ends the duel. Real proposers wait for a random time.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.08s
                 1ms p1 book — p1 prepares number 1.
                 13ms p2 book — Number 2 will reach the acceptors before proposal 1.
@@ -102,7 +102,7 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
             Hint = "Only a2 is in both majorities. Let it promise number 2, and forget that before proposal 1 arrives.",
             Lesson = "p2 relied on a2's promise to refuse number 1. A promise must outlast a crash, so a real acceptor "
                 + "writes it to the disk before it answers.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without PersistPromise; 0ms cut p1 a3; 0ms cut p2 a1
                 1ms p1 book — a1 and a2 will promise number 1.
                 13ms p2 book — a2 and a3 will promise number 2.
@@ -145,7 +145,12 @@ public sealed class PaxosStage() : SystemStage<PaxosCluster, PaxosRules>(PaxosRu
 
     protected override PaxosCluster Boot(Schedule schedule, PaxosRules rules)
     {
-        var options = new PaxosOptions { Timeout = 5 * Pace, BackOff = 4 * Pace, MaxBackoff = 8 * Pace };
+        var options = new PaxosOptions
+        {
+            Timeout = 5 * VirtualTimePerSecond,
+            BackOff = 4 * VirtualTimePerSecond,
+            MaxBackoff = 8 * VirtualTimePerSecond,
+        };
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
         var paxos = new PaxosCluster(acceptors: 3, proposers: 2, schedule, rules, options, network);
         _grid = new(paxos);

@@ -31,34 +31,34 @@ internal static class PaxosStageScenarios
             "p1 gave its attempt the number 1. Two acceptors promised to refuse lower numbers, and then accepted "
             + "Alice. That is a majority, so Alice is **chosen**. But each agent insists on its own customer.")
         {
-            Button = "Book for Alice",
-            Move = "p1 book",
+            ButtonLabel = "Book for Alice",
+            EquivalentPictureMove = "p1 book",
             Script = "1ms p1 book",
             Until = 45.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("The seat is sold twice.",
             "p2 found a majority, too. a2 told it about Alice, but p2 proposed Bob anyway. a2 can't know that Alice "
             + "has won, so it lets the higher number replace her.")
         {
-            Button = "Crash a1, and book for Bob",
+            ButtonLabel = "Crash a1, and book for Bob",
             Guess = new(
                 "a1 crashes. Then p2 tries to book for Bob at a2 and a3, with the higher number 2. Who is chosen in "
                 + "the end?",
                 ["Only Alice", "Alice and Bob", "Only Bob"], "Alice and Bob"),
             Script = CrashA1AndBookForBob,
             Until = 90.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("Now the seat is sold once.",
             "The rule: **a proposer that hears of an accepted value must propose that value**. Any two majorities "
             + "share an acceptor, here a2. So p2 hears of Alice, completes her booking, and tells Bob.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {CutOffA3}; 1ms p1 book; {CrashA1AndBookForBob}",
-            Since = 45.Milliseconds(),
+            SkipTo = 45.Milliseconds(),
             Until = 100.Milliseconds(),
-            MaxSeconds = 8,
+            MaxPlaybackSeconds = 8,
         },
     ]);
 
@@ -73,7 +73,7 @@ internal static class PaxosStageScenarios
         new("Proposal 1 is stuck on its way.",
             "a1 and a2 have promised number 1. One copy of p1's proposal is lost, and the copy for a1 is very slow.")
         {
-            Button = "Book for Alice",
+            ButtonLabel = "Book for Alice",
             Script = AliceIsLate,
             Until = 30.Milliseconds(),
         },
@@ -81,17 +81,17 @@ internal static class PaxosStageScenarios
             "a2 and a3 promised number 2, and then a1 and a3 accepted Bob. Look at a1: it missed the prepare, so its "
             + "promise is still number 1.")
         {
-            Button = "Book for Bob",
+            ButtonLabel = "Book for Bob",
             Script = BobWins,
             Until = 80.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("a1 goes backwards.",
             "Proposal 1 does not break a1's promise, so a1 accepts it and forgets Bob. Only a3 still remembers the "
             + "chosen value.")
         {
-            Button = "Release the slow proposal",
-            Move = "release message 2 from p1 to a1",
+            ButtonLabel = "Release the slow proposal",
+            EquivalentPictureMove = "release message 2 from p1 to a1",
             Script = ReleaseSlowProposal,
             Until = 102.Milliseconds(),
         },
@@ -99,21 +99,21 @@ internal static class PaxosStageScenarios
             "p1 asks a majority, as it should. But a1 reports Alice, and a2 reports nothing. So p1 proposes Alice, and "
             + "she is chosen as well.")
         {
-            Button = "Let p1 try again",
-            Move = "p1 book",
+            ButtonLabel = "Let p1 try again",
+            EquivalentPictureMove = "p1 book",
             Script = "105ms p1 book",
             Until = 140.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("The same attack fails.",
             "The rule: **accepting a number also promises it**. Now a1 refuses the slow proposal and reports Bob, so "
             + "p1 completes Bob's booking. Keeping the highest proposal would work, too.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {CutOffA3}; {AliceIsLate}; {BobWins}; {ReleaseSlowProposal}; 105ms p1 book",
-            Since = 80.Milliseconds(),
+            SkipTo = 80.Milliseconds(),
             Until = 150.Milliseconds(),
-            MaxSeconds = 8,
+            MaxPlaybackSeconds = 8,
         },
     ]);
 }

@@ -63,7 +63,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
 
     protected internal override string LinkedGroups => $"{string.Join(' ', Cluster.Servers)}, {Alice} r0, {Bob} r0";
 
-    protected internal override TimeSpan Pace => 20.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 20.Milliseconds();
 
     protected internal override bool PlaysAfterMove => true;
 
@@ -89,14 +89,15 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
             Hint = "The backups don't know yet that anybody is waiting. Who could tell them?",
             Lesson = "The backups can't tell whether you lie, have crashed, or are just slow. They don't need to. "
                 + "A request has waited too long, so the next replica takes over.",
-            Solution = "seed 1 until 0.08s; 2ms Alice complain — Alice sends her request to all. Then you stay silent.",
+            SolutionScript =
+                "seed 1 until 0.08s; 2ms Alice complain — Alice sends her request to all. Then you stay silent.",
         },
         new("sell the seat behind one backup's back", IsSoldWithoutOneBackup)
         {
             Hint = "A quorum is three, and you count as one of them.",
             Lesson = "Nobody waits for the fourth replica, because it might have crashed. So up to f honest replicas "
                 + "may lag behind. They soon catch up, as this one does, from the others' signed commits.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.06s
                 2ms r0 tell r1 Bob — Alice asked first, but the order is up to you.
                 6ms r0 tell r2 Bob — Now r1 and r2 are prepared.
@@ -110,7 +111,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
             Hint = "Let only r3 become prepared. Then help r1 to form a view before it hears from r3.",
             Lesson = "One certificate is not enough, because a view change may miss it. In real PBFT a replica waits "
                 + "until a quorum is prepared. Then every view change meets an honest replica with the certificate.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.1s; without CommitPhase
                 2ms r0 tell r2 Bob — r2's prepare reaches r3.
                 8ms cut r2 r3 — But r3's prepare must not reach r2.
@@ -130,7 +131,7 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
                 + "Two liars and one honest replica are a quorum.",
             Lesson = "The two quorums shared only r0 and r1, and both lied. Four replicas tolerate one liar, "
                 + "and promise nothing beyond that. Two liars call for seven replicas.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.04s; set group 1
                 2ms r0 tell r2 Alice — r1 backs you up.
                 10ms r0 commit to r2 — That is the third commit.
@@ -165,7 +166,12 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         var group = PbftCluster.CreateGroup(f: 1, choice.Replicas, choice.Quorum);
 
         // The clients have long timeouts, so that the reader has time to think.
-        var options = new PbftOptions { RetryAfter = 40 * Pace, ViewTimeout = 3 * Pace, StatusEvery = 4 * Pace };
+        var options = new PbftOptions
+        {
+            RetryAfter = 40 * VirtualTimePerSecond,
+            ViewTimeout = 3 * VirtualTimePerSecond,
+            StatusEvery = 4 * VirtualTimePerSecond,
+        };
         var pbft = SeatSale.BootCluster(schedule, group, rules, choice.Liars, options);
         pbft.Run.View = pbft.Run.View with { Colors = [], ColorBy = ColorOf };
         _sale = new SeatSale(pbft).Open();

@@ -25,7 +25,7 @@ internal static class PbftStageScenarios
         new("r2 and r3 sell the seat to Bob.",
             "They have your word for it, with your signature. You have not told r1 anything yet.")
         {
-            Button = "Tell r2 and r3: Bob is first",
+            ButtonLabel = "Tell r2 and r3: Bob is first",
             Script = ProposeBobScript,
             Until = 6.Milliseconds(),
         },
@@ -33,7 +33,7 @@ internal static class PbftStageScenarios
             "Honest replicas now disagree for good, although no machine has crashed and no message was lost. "
             + "Telling different stories to different machines is called **equivocation**.")
         {
-            Button = "Tell r1: Alice is first",
+            ButtonLabel = "Tell r1: Alice is first",
             Guess = new(
                 "r1 is honest, and follows every rule. You tell it that Alice is first. What does it do?",
                 ["It sells to Alice", "It sells to Bob", "It catches your lie"], "It sells to Alice"),
@@ -45,20 +45,20 @@ internal static class PbftStageScenarios
             + "three prepares, it sends a **commit**. Three commits sell the seat. Alice has only two prepares, and "
             + "Bob only two commits.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {ProposeBobScript}; {ProposeAliceScript}",
             Until = 14.Milliseconds(),
-            MaxSeconds = 9,
+            MaxPlaybackSeconds = 9,
         },
         new("You are replaced.",
             "The backups time out, and r1 becomes primary. This is a **view change**. "
             + "r2's signed prepares are a **certificate** for Bob, so r1 must put him first again. "
             + "You could only delay the sale.")
         {
-            Button = "Let Alice complain",
+            ButtonLabel = "Let Alice complain",
             Script = "16ms Alice complain",
             Until = 90.Milliseconds(),
-            MaxSeconds = 12,
+            MaxPlaybackSeconds = 12,
         },
     ]);
 
@@ -74,7 +74,7 @@ internal static class PbftStageScenarios
             "r2 has heard nothing from you. r1 can't wait for it, "
             + "because r2 might be the faulty one, and never answer.")
         {
-            Button = "Sell it to Alice with r1",
+            ButtonLabel = "Sell it to Alice with r1",
             Script = "1ms r0 tell r1 Alice; 5ms r0 commit to r1",
             Until = 9.Milliseconds(),
         },
@@ -82,7 +82,7 @@ internal static class PbftStageScenarios
             "Any two majorities share a replica. In Raft, that replica refuses to vote twice. "
             + "Here the shared replica is you.")
         {
-            Button = "Sell it to Bob with r2",
+            ButtonLabel = "Sell it to Bob with r2",
             Script = "10ms r0 tell r2 Bob; 14ms r0 commit to r2",
             Until = 18.Milliseconds(),
         },
@@ -90,7 +90,7 @@ internal static class PbftStageScenarios
             "Now every decision needs your vote, so you just stay silent. r1 and r2 want to replace you, "
             + "but that takes three votes as well. Alice waits forever.")
         {
-            Button = "Demand three votes",
+            ButtonLabel = "Demand three votes",
             Script = "seed 1; set group 3; 1ms Alice complain",
             Until = 75.Milliseconds(),
         },
@@ -98,10 +98,10 @@ internal static class PbftStageScenarios
             "The three honest replicas can go on without you. And any two groups of three share two replicas, "
             + "so one of those is honest. In general, f liars call for **3f + 1** replicas.")
         {
-            Button = "Add a fourth replica",
+            ButtonLabel = "Add a fourth replica",
             Script = "seed 1; 1ms Alice complain",
             Until = 75.Milliseconds(),
-            MaxSeconds = 10,
+            MaxPlaybackSeconds = 10,
         },
     ]);
 }

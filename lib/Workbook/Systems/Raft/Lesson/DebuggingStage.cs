@@ -43,13 +43,15 @@ public sealed class DebuggingStage : ReplicationStage
                 "s2 is back, and s1 is still the only leader. Most runs end like this. But s3 has missed the "
                 + "election, and will soon start term 1 on its own.")
             {
-                Button = "Crash and restart s2", Move = "crash s2", Script = Reboot, Until = 75.Milliseconds(),
+                ButtonLabel = "Crash and restart s2", EquivalentPictureMove = "crash s2",
+                Script = Reboot, Until = 75.Milliseconds(),
             },
             new("Term 1 has two leaders.",
                 "s2 has voted twice. But that is only the **symptom**: the mistake came earlier. On real machines, "
                 + "you might wait weeks for this bad luck to return.")
             {
-                Button = "Restart s3", Move = "restart s3", Script = Rival, Until = 120.Milliseconds(),
+                ButtonLabel =
+                    "Restart s3", EquivalentPictureMove = "restart s3", Script = Rival, Until = 120.Milliseconds(),
                 Guess = new("s3 will ask for votes in term 1. Look at the memories: who says yes?",
                     ["Nobody", "Only s2", "s1 and s2"], "Only s2"),
             },
@@ -57,7 +59,7 @@ public sealed class DebuggingStage : ReplicationStage
                 "In a simulator, one number, the **seed**, decides every delay. So we play the very same run again, "
                 + "and stop it earlier. s2 wakes up without its vote, which was only in memory.")
             {
-                Button = "Repeat the same run",
+                ButtonLabel = "Repeat the same run",
                 Script = $"seed 1; without PersistVote; {Election}; {Reboot}",
                 Until = 75.Milliseconds(),
             },
@@ -65,7 +67,7 @@ public sealed class DebuggingStage : ReplicationStage
                 "Now a server writes its vote to disk. s2 reads it back, and refuses s3. The seed and the crashes are "
                 + "the same, so we know that the fix works on the very run that failed.")
             {
-                Button = "Fix the bug, and repeat",
+                ButtonLabel = "Fix the bug, and repeat",
                 Script = $"seed 1; {Election}; {Reboot}; {Rival}",
                 Until = 120.Milliseconds(),
             }),
@@ -99,7 +101,7 @@ public sealed class DebuggingStage : ReplicationStage
             Hint = "What does a server keep on its disk, and what only in its memory?",
             Lesson = "This looks like a bug, but it isn't. The crash also wiped out the entry's effect, so the server "
                 + "rebuilds its state from the log. Before you hunt a bug, write down exactly what must hold.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.4s; 1ms s1 time out; 50ms s1 add entry
                 200ms crash s2 — s2 has executed A.
                 220ms restart s2 — Its log is on disk, but its memory is gone.
@@ -112,7 +114,7 @@ public sealed class DebuggingStage : ReplicationStage
             Hint = "A follower says “stored”. What could show that it has spoken too soon?",
             Lesson = "A real follower writes to disk before it answers. Note that no client has seen anything wrong "
                 + "yet. A check after every event stops the run at the cause, long before the symptom.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.2s; without PersistLog; 1ms s1 time out
                 50ms s1 add entry — Without a crash, this bug never shows.
                 90ms crash s2 — s2 has said “stored”.
@@ -127,7 +129,7 @@ public sealed class DebuggingStage : ReplicationStage
             Hint = "Two leaders must each put an entry at the same index. What happens when they meet?",
             Lesson = "A real follower checks that it has the entry after which a message continues. Without that, "
                 + "all goes well until two logs differ. Below, a search finds such a run and shrinks it for you.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.35s; without ConsistencyCheck; 1ms s1 time out
                 50ms isolate s1 — This bug shows only when logs differ.
                 60ms s1 add entry — Only s1 will have this entry.

@@ -46,13 +46,14 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 "A server that hears from no leader for 150 ms **times out**. It starts the next term, votes for "
                 + "itself, and asks the others. But all four did that at once. This is a **split vote**.")
             {
-                Button = "Crash s3", Move = "crash s3", Script = Crash, Until = 210.Milliseconds(),
+                ButtonLabel =
+                    "Crash s3", EquivalentPictureMove = "crash s3", Script = Crash, Until = 210.Milliseconds(),
             },
             new("Nobody ever wins.",
                 "After each split vote, all four wait the same 150 ms, so they collide again. A majority is alive "
                 + "and connected. Yet the group has no leader, and can do no work.")
             {
-                Button = "Let them try again", Until = 510.Milliseconds(),
+                ButtonLabel = "Let them try again", Until = 510.Milliseconds(),
                 Guess = new("Each of the four has restarted its wait of 150 ms. When will one of them win?",
                     ["In the next term", "After a few terms", "Never"], "Never"),
             },
@@ -60,13 +61,14 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 "We start again, and s3 leads. Each server draws its timeout by chance, between 150 and 300 ms. "
                 + "Its ring shows how much is left. Every message from the leader restarts the wait.")
             {
-                Button = "Use random timeouts", Script = $"seed 4; {FirstLeader}", Until = 45.Milliseconds(),
+                ButtonLabel = "Use random timeouts", Script = $"seed 4; {FirstLeader}", Until = 45.Milliseconds(),
             },
             new("s4 wakes first, and wins.",
                 "The others were still waiting, so their votes were free. A split vote can still happen, but then "
                 + "everybody draws a new timeout. Chance breaks the tie, and no server has to be special.")
             {
-                Button = "Crash s3 again", Move = "crash s3", Script = Crash, Until = 400.Milliseconds(),
+                ButtonLabel =
+                    "Crash s3 again", EquivalentPictureMove = "crash s3", Script = Crash, Until = 400.Milliseconds(),
             }),
     ];
 
@@ -84,7 +86,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     /// <summary>Each of these machines has a link to every other.</summary>
     protected internal override string LinkedGroups => "s1 s2 s3 s4 s5";
 
-    protected internal override TimeSpan Pace => 60.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 60.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(RaftRules.OneVotePerTerm),
@@ -107,7 +109,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
             Hint = "How many votes does a leader need? Do the votes of crashed servers count towards the five?",
             Lesson = "No server can reach a majority, so the group stands still. "
                 + "Raft prefers that to split brain: five servers survive two failures, but not three.",
-            Solution = """
+            SolutionScript = """
                 seed 4 until 0.8s
                 1ms crash s1 — Four servers can still elect a leader.
                 2ms crash s2 — So can three.
@@ -120,7 +122,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
             Lesson =
                 "The old leader has not heard of the new term. It does no harm, because it can't reach a majority. "
                 + "Reconnect it, and it steps down.",
-            Solution = """
+            SolutionScript = """
                 seed 4; 1ms s3 time out
                 50ms isolate s3 — To the others, a leader that is cut off looks just like a dead one.
                 """,
@@ -130,7 +132,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
             Hint = "Crash nobody, and press no “time out”. Which link's silence makes a server suspicious?",
             Lesson = "Two servers can't hear each other, so each times out while the other leads. Its later term then "
                 + "deposes a healthy leader. The paper's §6 has a fix: refuse to vote while you hear a leader.",
-            Solution = """
+            SolutionScript = """
                 seed 4 until 1.6s; 1ms s3 time out
                 50ms cut s1 s3 — s1 will miss its leader, but can still reach the voters.
                 """,
@@ -141,7 +143,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
             Lesson =
                 "That is split brain. Real Raft lets each server vote once per term, and a leader needs a majority. "
                 + "Two majorities always share a server, and that server votes for only one of the two.",
-            Solution = """
+            SolutionScript = """
                 seed 4; without OneVotePerTerm
                 1ms s1 time out — Let s1 ask for votes in term 1.
                 1.1ms s3 time out — Let s3 do the same, before it hears from s1.

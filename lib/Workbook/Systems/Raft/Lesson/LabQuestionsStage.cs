@@ -44,19 +44,20 @@ public sealed class LabQuestionsStage : ReplicationStage
                 "The message to s2 is not lost, only slow. The last row shows what is in it. Nobody waits for it: "
                 + "s1 and s3 are a majority, so A is committed.")
             {
-                Button = "Hold the message to s2", Move = Hold, Script = $"6ms {Hold}", Until = 40.Milliseconds(),
+                ButtonLabel = "Hold the message to s2", EquivalentPictureMove = Hold,
+                Script = $"6ms {Hold}", Until = 40.Milliseconds(),
             },
             new("Newer messages overtake it.",
                 "s2 refuses B, because it lacks A. So s1 sends both, and s2 confirms them. All three logs are equal "
                 + "now. But the old message is still out there, and it ends after A.")
             {
-                Button = "Send entry B", Script = SendB, Until = 175.Milliseconds(),
+                ButtonLabel = "Send entry B", Script = SendB, Until = 175.Milliseconds(),
             },
             new("s2 erases a committed entry.",
                 "The message comes from the right leader in the right term, so s2 obeys it, and cuts its log off "
                 + "after A. s1 still counts on that copy of B, and will not send it again.")
             {
-                Button = "Let it arrive", Move = Release, Script = $"180ms {Release}",
+                ButtonLabel = "Let it arrive", EquivalentPictureMove = Release, Script = $"180ms {Release}",
                 Until = 200.Milliseconds(),
                 Guess = new("s2 has A and B, and now gets the old message with A. What will its log be?",
                     ["Only A", "A and B", "A, B and A again"], "Only A"),
@@ -65,9 +66,9 @@ public sealed class LabQuestionsStage : ReplicationStage
                 "The same message arrives just as late. But the paper's Figure 2 erases only on a **conflict**: "
                 + "the same index, but another term. This message says nothing about index 2, so B stays.")
             {
-                Button = "Drop the shortcut",
+                ButtonLabel = "Drop the shortcut",
                 Script = $"seed 1; {SendA}; 6ms {Hold}; {SendB}; 180ms {Release}",
-                Since = 175.Milliseconds(),
+                SkipTo = 175.Milliseconds(),
                 Until = 200.Milliseconds(),
             }),
     ];
@@ -118,7 +119,7 @@ public sealed class LabQuestionsStage : ReplicationStage
             Hint = "A click on a message can hold it for as long as you like. What ends a term?",
             Lesson = "Any message can outlive its term. So each handler in your Raft must compare terms first, "
                 + "for requests and for replies.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.2s
                 1ms s1 add entry — s1 sends this entry in term 1.
                 6ms hold message 3 from s1 to s2 — Keep one copy for later.
@@ -133,7 +134,7 @@ public sealed class LabQuestionsStage : ReplicationStage
             Hint = "The answer “stored” takes time, too. What may the leader have done meanwhile?",
             Lesson = "The leader mistook the answer to an earlier message for the answer to its latest. Set matchIndex "
                 + "from the request that is being answered, never from nextIndex or the log's present length.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.1s; without IgnoreOldReplies
                 1ms s1 add entry — Send A.
                 16ms s1 add entry — These answers mean only A. Send B before they arrive.
@@ -151,7 +152,7 @@ public sealed class LabQuestionsStage : ReplicationStage
             Hint = "Only s2 can win, once s3 is back. What could restart s2's ring, again and again?",
             Lesson = "This is a livelock: everybody is busy, and nobody leads. Restart the timer only when you "
                 + "hear from the current leader, grant a vote, or start an election.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.9s; without ResetTimerSparingly; 1ms crash s3; 2ms s1 add entry; 40ms crash s1
                 50ms restart s3 — s3 has missed A, so s2 will never vote for it.
                 200ms s3 time out — Let s3 ask anyway, and watch s2's ring.
@@ -212,7 +213,7 @@ public sealed class LabQuestionsStage : ReplicationStage
     {
         if (move is not HeldMessageFault(_, var from, var to, var number, var isHeld)) return;
         var delivery = Run.Network.ListUndelivered()
-            .FirstOrDefault(coming => (coming.From.Id, coming.To.Id, coming.Number) == (from, to, number));
+            .FirstOrDefault(coming => (coming.From.Id, coming.To.Id, coming.NumberOnLink) == (from, to, number));
         if (delivery is null) return;
         _heldMessageIds.Add(delivery.MessageId);
         _lateRow = new(from, to, delivery.Message) { HeldNumber = isHeld ? number : null };

@@ -48,7 +48,7 @@ public sealed class LogStage : ReplicationStage
 
     protected internal override string LinkedGroups => string.Join(' ', Cluster.Servers);
 
-    protected internal override TimeSpan Pace => 250.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 250.Milliseconds();
 
     protected internal override StageView Picture => Logs.GetPicture(Violation is not null);
 
@@ -85,7 +85,7 @@ public sealed class LogStage : ReplicationStage
             Hint = "How many copies does an entry need? A leader does not notice when the others are gone.",
             Lesson = "The entry stays dashed: nobody executes it, and no client hears “done”. "
                 + "An entry in the leader's log is only a proposal until a majority has stored it.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.2s
                 1ms isolate s1 — s1 will not notice that it is cut off.
                 10ms s1 add entry — So it still accepts entries.
@@ -96,7 +96,7 @@ public sealed class LogStage : ReplicationStage
             Hint = "Only a leader makes entries, and a leader overwrites every rival entry that it can reach.",
             Lesson = "Three leaders each used the same index, and none of them reached a majority. "
                 + "At most one of these entries will be committed. Heal all faults, and see which one.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.2s
                 1ms isolate s1 — The first entry must stay on s1.
                 10ms s1 add entry — This is the entry of term 1.
@@ -112,7 +112,7 @@ public sealed class LogStage : ReplicationStage
             Hint = "An entry can be committed while a server misses it. What if that server wants to lead?",
             Lesson = "Real Raft has the election restriction: nobody votes for a log that is less up to date than its "
                 + "own. A committed entry is on a majority, so every winner needs the vote of a server that has it.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.2s; without ElectionRestriction
                 1ms cut s1 s5 — Keep the next entry away from s5.
                 10ms s1 add entry — The other four are enough to commit it.
@@ -131,7 +131,7 @@ public sealed class LogStage : ReplicationStage
                 + "prefer? Get the other one committed first.",
             Lesson = "This is the paper's Figure 8. Voters prefer the log that ends in the later term, so a majority "
                 + "of copies does not protect an old entry. A real leader counts only entries of its own term.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.45s; without CommitOnlyOwnTerm
                 1ms isolate s1; 2ms s1 add entry; 3ms s5 time out; 45ms isolate s5; 46ms s5 add entry
                 60ms crash s5; 61ms reconnect s5; 62ms reconnect s1

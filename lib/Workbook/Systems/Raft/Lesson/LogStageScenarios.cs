@@ -193,5 +193,5 @@ internal static class LogStageScenarios
     ]);
 
     private static GuidedStep CreateStep(string button, string script, int untilMs, string headline, string text) =>
-        new(headline, text) { Button = button, Script = script, Until = TimeSpan.FromMilliseconds(untilMs) };
+        new(headline, text) { ButtonLabel = button, Script = script, Until = TimeSpan.FromMilliseconds(untilMs) };
 }

@@ -22,7 +22,7 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     /// <summary>Each of these machines has a link to every other.</summary>
     protected internal override string LinkedGroups => "s1 s2 s3";
 
-    protected internal override TimeSpan Pace => 100.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 100.Milliseconds();
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
         Cluster.Servers.SelectMany<NodeId, ClientOperation>(server =>

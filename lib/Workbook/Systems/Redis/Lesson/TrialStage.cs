@@ -45,13 +45,13 @@ public sealed class TrialStage : SystemStage
 
     protected internal override StageView Controls => ClientButtons;
 
-    protected internal override string People => "c1 Alice, c2 Bob, c3 Carol";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob, c3 Carol";
 
     protected internal override string VisibleMachines => "r1 r2";
 
     protected internal override string LinkedGroups => "r1 r2";
 
-    protected internal override TimeSpan Pace => 300.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 300.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         [(WaitForReplica, "a failover loses orders that were confirmed")];
@@ -77,7 +77,7 @@ public sealed class TrialStage : SystemStage
             Hint = "r1 stores an order first, and confirms it later. What could come between the two?",
             Lesson = "A call without an answer may still take effect. So it stays in the history, and the checker "
                 + "tries both cases. A tester who left it out would blame an innocent server.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 2s
                 10ms crash r2 — r1 will get no answer from r2.
                 50ms c1 order — c1 times out after 1.5 seconds.
@@ -89,7 +89,7 @@ public sealed class TrialStage : SystemStage
             Hint = "The bug needs an order that only r1 has. How long does that last?",
             Lesson = "The bug is still there, but your fault came at a quiet moment. Faults at random times often "
                 + "do. A “yes” covers only the run that you saw.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.7s; without WaitForReplica
                 10ms c1 order — Give the copy time to arrive.
                 300ms r2 take over — Nothing is on its way now.
@@ -102,7 +102,7 @@ public sealed class TrialStage : SystemStage
             Hint = "In real life, nobody knows whether r1 is dead. What else looks just the same from r2?",
             Lesson = "A cut link looks like a crash, so a replica may take over from a healthy primary. That is why "
                 + "a trial cuts links, and does not only kill servers.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 2s; without WaitForReplica
                 10ms cut r1 r2 — r2 will hear nothing more.
                 50ms c1 order — r1 confirms it all the same.
@@ -125,7 +125,7 @@ public sealed class TrialStage : SystemStage
             Hint = "WAIT keeps the writer waiting. Who else can see an order in the meantime?",
             Lesson = "c3 saw an order that only r1 had, and then it was gone. Here WAIT protects confirmed writes, "
                 + "but it does not make Redis linearizable. Raft shows an entry to nobody until a majority has it.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 1s
                 10ms cut r1 r2 — No copy can reach r2.
                 50ms c1 order — r1 stores the order, and waits.

@@ -29,7 +29,7 @@ internal static class TrialStageScenarios
             "We run the test again, and make the link to r2 a second slower. The clients notice nothing: pen and "
             + "ink are confirmed as quickly as before.")
         {
-            Button = "Add a fault",
+            ButtonLabel = "Add a fault",
             Script = $"{WithoutWait}; {TeaAndJam}; {SlowPen}; 700ms c2 order",
             Until = 850.Milliseconds(),
         },
@@ -37,8 +37,8 @@ internal static class TrialStageScenarios
             "r2 takes over, and Carol reads. Pen and ink were confirmed before that read began, but it lacks them. "
             + "The two ringed calls are enough to prove it. Such a test with faults is a **trial**.")
         {
-            Button = "Crash r1, and read",
-            Move = "crash r1",
+            ButtonLabel = "Crash r1, and read",
+            EquivalentPictureMove = "crash r1",
             Script = "900ms crash r1; 950ms r2 take over; 1000ms c3 read",
             Guess = new(
                 "r1 crashes now, and r2 takes over. Which orders does Carol read?",
@@ -49,17 +49,17 @@ internal static class TrialStageScenarios
             "With **WAIT**, r1 confirms an order only when r2 has it. The link is as slow as before, and now Bob "
             + "feels that: his bars are longer. Again, we will crash r1 as soon as Bob has his answers.")
         {
-            Button = "Try it with WAIT",
+            ButtonLabel = "Try it with WAIT",
             Script = $"seed 1; {TeaAndJam}; {SlowPen}; 1750ms c2 order",
             Until = 2920.Milliseconds(),
-            MaxSeconds = 8,
+            MaxPlaybackSeconds = 8,
         },
         new("The same faults do no harm.",
             "Carol finds all four orders. This “yes” is worth more than the first one, because the same trial "
             + "failed without the fix. Further down, real Redis stands this trial, with the same two verdicts.")
         {
-            Button = "Crash r1, and read",
-            Move = "crash r1",
+            ButtonLabel = "Crash r1, and read",
+            EquivalentPictureMove = "crash r1",
             Script = "2950ms crash r1; 3000ms r2 take over; 3050ms c3 read",
             Until = 3250.Milliseconds(),
         },

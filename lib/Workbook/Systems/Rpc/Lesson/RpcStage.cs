@@ -42,8 +42,8 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 "The server has appended the letter. Alice can't know that: a lost request, a lost reply and a dead "
                 + "server all look the same. The simple fix is to wait a little, and ask again.")
             {
-                Button = "Append “a”, and lose the reply",
-                Move = "c1 append a",
+                ButtonLabel = "Append “a”, and lose the reply",
+                EquivalentPictureMove = "c1 append a",
                 Script = LostReplyScript,
                 Until = 30.Milliseconds(),
             },
@@ -52,7 +52,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 "The server treats the second attempt as a new call. Alice asked for one “a”, and x now has two. "
                 + "If this were a payment, Alice would have paid twice.")
             {
-                Button = "Let Alice ask again",
+                ButtonLabel = "Let Alice ask again",
                 Guess = new(
                     "Alice sends the same request again, and this time nothing is lost. What is x afterwards?",
                     ["“a”", "“aa”", "Empty"],
@@ -64,7 +64,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 "Each call has a number, and all its attempts carry that number. Now the server saves each reply in a "
                 + "table, under the client's name and the number. The reply is lost, as before.")
             {
-                Button = "Save replies",
+                ButtonLabel = "Save replies",
                 Script = $"seed 1; {LostReplyScript}",
                 Until = 30.Milliseconds(),
             },
@@ -73,7 +73,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 "The server finds #1 in its table. So it leaves x alone, and only sends the saved reply again. "
                 + "This is **at-most-once** RPC.")
             {
-                Button = "Let Alice ask again",
+                ButtonLabel = "Let Alice ask again",
                 Until = 125.Milliseconds(),
             }),
     ];
@@ -86,13 +86,13 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override StageView Picture => CallPicture.View;
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string VisibleMachines => "c1 server c2";
 
     protected internal override string LinkedGroups => "c1 server, c2 server";
 
-    protected internal override TimeSpan Pace => 20.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 20.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(RpcRules.FilterDuplicates), nameof(RpcRules.PersistTableWithData), nameof(RpcRules.IgnoreForgotten));
@@ -114,7 +114,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
             Hint = "The server must hear the client once, and the client must never hear the server.",
             Lesson = "A lost request, a lost reply and a dead server all look the same to the client: silence. "
                 + "If it gave up now, it could not say whether its call had been executed.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.22s
                 1ms c1 append a — Make a call.
                 17ms lose message 1 from server to c1 — The server has executed it. Keep that from c1.
@@ -130,7 +130,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
             Hint = "The server drops a saved reply when its client's next call arrives. Is every attempt gone by then?",
             Lesson = "A request that seems lost may only be late, and its saved reply may be gone by then. So the "
                 + "server also remembers how far each client has got, and ignores all calls with lower numbers.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without IgnoreForgotten
                 1ms c1 erase — Make a call that would do harm later.
                 6ms hold message 1 from c1 to server — Delay it, so that c1 sends it again.
@@ -150,7 +150,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
             Hint = "x is on disk. Suppose that the saved replies are only in memory. When are they needed?",
             Lesson = "The data survived the crash, but no saved reply did, so the duplicate looked new. "
                 + "A server must write a call's effect and its reply to disk together.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without PersistTableWithData
                 1ms c1 append a — Append one letter.
                 17ms lose message 1 from server to c1 — Without a reply, c1 will ask again.

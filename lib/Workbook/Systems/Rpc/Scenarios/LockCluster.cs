@@ -97,9 +97,9 @@ internal sealed class LockCluster : Cluster<LockCluster>
     /// <summary>Compares each answer with a model, at the moment when it is sent.</summary>
     private void CheckAnswer(Delivery delivery)
     {
-        if (!delivery.IsAnswer) _requests[(delivery.From.Id, delivery.Call)] = delivery.Message;
+        if (!delivery.IsAnswer) _requests[(delivery.From.Id, delivery.CallNumber)] = delivery.Message;
         if (delivery.Message is not VersionReply reply) return;
-        var request = _requests.GetValueOrDefault((delivery.To.Id, delivery.Call));
+        var request = _requests.GetValueOrDefault((delivery.To.Id, delivery.CallNumber));
         var expected = request switch
         {
             GetVersion get => ReadModel(get.Key),

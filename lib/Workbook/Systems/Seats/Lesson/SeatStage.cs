@@ -31,7 +31,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
 
     protected internal override string VisibleMachines => string.Join(' ', Cluster.West.Concat(Cluster.East));
 
-    protected internal override TimeSpan Pace => 110.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 110.Milliseconds();
 
     protected internal override Scoreboard Score =>
         new(SeatCluster.SoldOnce.Definition, !IsSoldTwice, ("1", "seat"), ($"{Cluster.TicketHolders.Count}", "sold"));
@@ -68,7 +68,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
             Lesson = "Two groups can each find two votes among five servers. "
                 + "Three is the smallest number that they can't both reach.",
             StartingScript = "seed 2",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 2; set votes 2
                 50ms {DropAnchor} — A sale now needs only two votes, and each shore has that many.
                 650ms {BothBuy} — Each shore has a leader.
@@ -79,7 +79,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
             Hint = "A server that runs is of no use to those that can't reach it. Let somebody try to buy.",
             Lesson = "No three servers can talk, so nobody sells. That is the price of a majority: "
                 + "the shop would rather wait than risk a second ticket.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 2
                 50ms {DropAnchor} — The east shore alone still has three votes.
                 60ms crash s5 — Take one of them away.
@@ -91,7 +91,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
             Hint = "Two votes are enough here. Which servers know about a sale, and which could miss it?",
             Lesson = "The cable was never the point. If two groups with no server in common can each decide, "
                 + "the second may never hear of the first.",
-            Solution = """
+            SolutionScript = """
                 seed 2; set votes 2
                 10ms crash s4 — A server that is down misses the sale.
                 20ms crash s5 — Two such servers are enough for a second sale.
@@ -109,7 +109,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
             Hint = "Any two majorities share a server. What does that server know after a crash?",
             Lesson = "The server that both majorities share had forgotten its vote. "
                 + "So a real server writes each vote to disk before it sends it.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 2; without WriteVotesToDisk
                 50ms {DropAnchor} — Keep the news of the sale away from the west.
                 650ms {BothBuy} — Only the east has three votes.

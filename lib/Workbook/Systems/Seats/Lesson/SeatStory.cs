@@ -19,49 +19,49 @@ internal static class SeatStory
         new("The shop is shut.",
             "One crash has stopped everything. A shop that must stay open needs more than one computer.")
         {
-            Button = "Crash the server",
-            Move = "crash s1",
+            ButtonLabel = "Crash the server",
+            EquivalentPictureMove = "crash s1",
             Script = $"1ms crash s1; 100ms {SeatStage.BothBuy}",
             Until = 360.Milliseconds(),
-            MaxSeconds = 2.5,
+            MaxPlaybackSeconds = 2.5,
         },
         new("A spare stands by.",
             "The server with the crown is the **leader**. It sends **heartbeats** through the cable. "
             + "If the spare hears none for a while, its yellow timer runs out, and it takes over.")
         {
-            Button = "Add a spare",
+            ButtonLabel = "Add a spare",
             Script = LeaderAndSpare,
             Until = 272.Milliseconds(),
-            MaxSeconds = 2.5,
+            MaxPlaybackSeconds = 2.5,
         },
         new("The shop stays open.",
             "The spare heard only silence, so it took the crown and sold the seat. One seat, one ticket. "
             + "**Is the problem solved?**")
         {
-            Button = "Crash the leader",
-            Move = "crash s1",
+            ButtonLabel = "Crash the leader",
+            EquivalentPictureMove = "crash s1",
             Script = $"273ms crash s1; 600ms {SeatStage.BothBuy}",
             Until = 770.Milliseconds(),
         },
         new("Now break only the cable.",
             "The seat is for sale again. This time both servers stay healthy, but a ship is about to drop anchor.")
         {
-            Button = "Try another failure",
+            ButtonLabel = "Try another failure",
             Script = LeaderAndSpare,
-            Since = 110.Milliseconds(),
+            SkipTo = 110.Milliseconds(),
             Until = 272.Milliseconds(),
-            MaxSeconds = 2,
+            MaxPlaybackSeconds = 2,
         },
         new("You sold one seat twice.",
             "To the spare, a cut cable sounds just like a dead leader. Each server followed its rules, "
             + "and now there are two leaders. This is **split brain**.")
         {
-            Button = "Drop the anchor",
+            ButtonLabel = "Drop the anchor",
             Guess = new(
                 "The anchor cuts the cable. A little later, Alice and Bob both ask for the seat. Who gets a ticket?",
                 ["Only Alice", "Both of them", "Nobody"],
                 "Both of them"),
-            Move = SeatStage.DropAnchor,
+            EquivalentPictureMove = SeatStage.DropAnchor,
             Script = $"273ms {SeatStage.DropAnchor}; 600ms {SeatStage.BothBuy}",
             Until = 660.Milliseconds(),
         },
@@ -69,24 +69,24 @@ internal static class SeatStory
             "Take five servers, and add one rule: **a server needs three votes to lead or to sell.** "
             + "Its own vote counts.")
         {
-            Button = "Fix it",
+            ButtonLabel = "Fix it",
             Script = "seed 2; set servers 5; set votes 3",
             Until = 260.Milliseconds(),
-            MaxSeconds = 2,
+            MaxPlaybackSeconds = 2,
         },
         new("The same attack fails.",
             "Only one shore can have three of the five. The old leader keeps its crown, because no news reaches it, "
             + "but it can't sell. This **majority** vote is the idea behind **Raft**.")
         {
-            Button = "Drop the anchor again",
-            Move = SeatStage.DropAnchor,
+            ButtonLabel = "Drop the anchor again",
+            EquivalentPictureMove = SeatStage.DropAnchor,
             Script = $"261ms {SeatStage.DropAnchor}; 600ms {SeatStage.BothBuy}",
             Until = 920.Milliseconds(),
         },
         new("Does it have to be three?",
             "Change the votes, and the same attack runs again. Or click the ship, a server or a person.")
         {
-            Button = "Change the rule",
+            ButtonLabel = "Change the rule",
             Until = 920.Milliseconds(),
             ShowsControls = true,
         });

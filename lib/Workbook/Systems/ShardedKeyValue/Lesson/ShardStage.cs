@@ -42,12 +42,12 @@ public sealed class ShardStage()
 
     protected internal override string VisibleMachines => "c1 s1 admin 1a 2a";
 
-    protected internal override string People => "c1 Alice";
+    protected internal override string PeopleAtMachines => "c1 Alice";
 
     /// <summary>Commas separate groups. Within a group, every two machines have a link.</summary>
     protected internal override string LinkedGroups => "c1 s1 1a 2a, admin s1";
 
-    protected internal override TimeSpan Pace => 100.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 100.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(ShardedKeyValueRules.ServeOnlyArrivedShards),
@@ -69,7 +69,7 @@ public sealed class ShardStage()
             Hint = "A move needs both groups. Which of them can you do without, if you want y?",
             Lesson = "Each shard has a state of its own. A group that waits for one shard keeps serving the others, "
                 + "so a dead group does not stop the whole store.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.35s
                 1ms crash 1a — Only group 1 has x.
                 10ms admin x to 2a — The controller can assign x, but it has no data.
@@ -82,7 +82,7 @@ public sealed class ShardStage()
             Hint = "The controller does not wait for one move to finish before it accepts the next.",
             Lesson = "This is no deadlock. Group 1 keeps its frozen copy, and group 2 finishes one configuration "
                 + "before it starts the next. When the groups can talk again, x goes there and comes back.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.7s
                 1ms cut 1a 2a — Now x can't travel.
                 10ms admin x to 2a — Group 2 will wait for x.
@@ -95,7 +95,7 @@ public sealed class ShardStage()
             Hint = "Watch a move slowly. Is there a moment when neither group has x?",
             Lesson = "A message that is sent may never arrive. A real group keeps its frozen copy until the new owner "
                 + "says that the shard is safe in its own log.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.4s; without KeepUntilInstalled
                 1ms admin x to 2a — Start the move.
                 110ms lose message 1 from 1a to 2a — This message holds the only copy of x.
@@ -110,7 +110,7 @@ public sealed class ShardStage()
             Hint = "When does c1 send the same append twice? And who must get the second one?",
             Lesson = "The new owner did not know that the old one had executed this request. "
                 + "So a shard must travel together with its duplicate table: each client's last request and answer.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.7s; without MoveDuplicateTable
                 1ms c1 append — Append one B.
                 16ms lose message 2 from 1a to c1 — The append is done, but c1 will not hear that.

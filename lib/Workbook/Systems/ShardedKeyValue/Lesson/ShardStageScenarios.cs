@@ -23,7 +23,7 @@ internal static class ShardStageScenarios
             "Group 1 was too busy, so the controller gave shard 0 to group 2. Group 1 has stopped serving it. But the "
             + "link between the groups is cut, so the data has not moved.")
         {
-            Button = "Cut a link, and move x",
+            ButtonLabel = "Cut a link, and move x",
             Script = StuckMoveScript,
             Until = 290.Milliseconds(),
         },
@@ -31,12 +31,12 @@ internal static class ShardStageScenarios
             "Group 1 sends Alice away, and the controller points to group 2. Group 2 looks into its empty shard, and "
             + "answers. For Alice, a finished write has vanished.")
         {
-            Button = "Get x",
+            ButtonLabel = "Get x",
             Guess = new(
                 "Alice wrote x before the move. Now she asks for it. What does she get?",
                 ["Her value", "“No such key”", "No answer yet"],
                 "“No such key”"),
-            Move = "c1 get x",
+            EquivalentPictureMove = "c1 get x",
             Script = ReadScript,
             Until = 500.Milliseconds(),
         },
@@ -44,20 +44,20 @@ internal static class ShardStageScenarios
             "The rule: **serve a shard only after its data has arrived**. Now both groups send Alice away, and she "
             + "keeps trying. For a while, nobody serves x. That is slow, but never wrong.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {StuckMoveScript}; {ReadScript}",
             Until = 500.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("x arrives, and Alice reads it.",
             "Group 2 asks for the shard again, stores it, and starts to serve it. At no moment did both groups serve "
             + "x. The other nine shards never had to stop.")
         {
-            Button = "Heal the link",
-            Move = "heal 1a 2a",
+            ButtonLabel = "Heal the link",
+            EquivalentPictureMove = "heal 1a 2a",
             Script = "510ms heal 1a 2a",
             Until = 1100.Milliseconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
     ]);
 }

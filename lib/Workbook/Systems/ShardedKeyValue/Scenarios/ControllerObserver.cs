@@ -37,10 +37,10 @@ internal sealed class ControllerObserver
         if (_administrators.Count > 1) return;
 
         if (delivery is { From.Id.Name: ShardedKeyValueCluster.Admin, Message: ControllerRequest request })
-            _openCallsById[delivery.Call] = (request, _latest.Num);
+            _openCallsById[delivery.CallNumber] = (request, _latest.Num);
 
         if (delivery is not { To.Id.Name: ShardedKeyValueCluster.Admin, Message: Configuration answer }) return;
-        if (!_openCallsById.Remove(delivery.Call, out var call)) return;
+        if (!_openCallsById.Remove(delivery.CallNumber, out var call)) return;
         if (call.Request is Query query) CheckQuery(query, call.LatestNum, answer);
 
         if (call.Request is not Change change || change.Sequence <= _lastAnsweredSequence) return;

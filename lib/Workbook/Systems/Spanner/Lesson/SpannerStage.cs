@@ -37,7 +37,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
 
     protected internal override string Title => "What time is it?";
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string FreePlayPrompt =>
         "Write x in Paris, and read it in London. The clocks disagree: can you make the reader miss a finished write?";
@@ -63,8 +63,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 "Each version of x gets a **timestamp**. The leader in Paris takes the late end of its band, 200. "
                 + "A majority stores the version, and Alice hears “done” at once.")
             {
-                Button = "Write x = 11 in Paris",
-                Move = "c1 write x",
+                ButtonLabel = "Write x = 11 in Paris",
+                EquivalentPictureMove = "c1 write x",
                 Script = "107ms c1 write x",
                 Until = 120.Milliseconds(),
             },
@@ -73,8 +73,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 "Bob began **after** Alice heard “done”. But his clock is slow, so his timestamp, 148, is "
                 + "**earlier** than hers. As of 148, x is still 10.")
             {
-                Button = "Read x in London",
-                Move = "c2 read x",
+                ButtonLabel = "Read x in London",
+                EquivalentPictureMove = "c2 read x",
                 Script = "136ms c2 read x",
                 Guess = new(
                     "Alice's write is done. Now Bob asks for x as of the late end of his own band, the lower one. "
@@ -88,19 +88,19 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 "The leader now holds “done” back until its **whole band** has passed the timestamp. Then the true "
                 + "time has passed it, too. This rule is called **commit wait**.")
             {
-                Button = "Make Paris wait",
+                ButtonLabel = "Make Paris wait",
                 Script = "seed 1; 107ms c1 write x",
-                Since = 106.Milliseconds(),
+                SkipTo = 106.Milliseconds(),
                 Until = 210.Milliseconds(),
-                MaxSeconds = 7,
+                MaxPlaybackSeconds = 7,
             },
             new GuidedStep(
                 "Now Bob sees Alice's write.",
                 "The true time is past 200, and no band ends before the true time. So every read after “done” gets "
                 + "a later timestamp, even from a slow clock. The price is a wait in every write.")
             {
-                Button = "Read x in London",
-                Move = "c2 read x",
+                ButtonLabel = "Read x in London",
+                EquivalentPictureMove = "c2 read x",
                 Script = "211ms c2 read x",
                 Until = 255.Milliseconds(),
             }),
@@ -126,7 +126,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
 
     protected internal override string LinkedGroups => "A1 A2 A3, c1 A1, c2 A2";
 
-    protected internal override TimeSpan Pace => 20.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 20.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         PickRules(
@@ -153,7 +153,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             Hint = "How many copies does a write need, and who gives it a timestamp?",
             Lesson = "Two of three copies are a majority: they elect a leader and go on. "
                 + "Spanner survives the loss of a datacenter. In return, every write travels between cities.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.4s
                 1ms crash A1 — The datacenter in Paris loses power.
                 110ms c1 write x — c1 will try the copies in turn, until it finds a leader.
@@ -164,7 +164,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             Hint = "c2 asks only the copy next door. Does a write need that copy in order to finish?",
             Lesson = "A write needs only a majority, so the nearest copy may have missed it. A real copy answers only "
                 + "up to its safe time: the timestamp up to which it is sure to have every write.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.13s; without WaitForSafeTime
                 1ms cut A1 A2 — Keep the news away from London.
                 2ms c1 write x — Paris and Dublin are still a majority.
@@ -180,7 +180,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             Hint = "Suppose that a reader takes the middle of its band. For how long is that still too early?",
             Lesson = "Commit wait ensures only that the true time has passed the write's timestamp. A slow clock may "
                 + "not be there yet. So a real reader takes the late end of its band, which is never too early.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.13s; without ReadAtLatest
                 1ms c1 write x — A1 will wait until the timestamp has surely passed.
                 110ms c2 read x — The write is done, but c2's slow clock has not reached its timestamp.
@@ -195,7 +195,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             Hint = "Commit wait trusts that the true time is inside the gold band. Must it be?",
             Lesson = "Commit wait is only as good as the bound on the clocks' error. So Google's time service, "
                 + "TrueTime, compares GPS receivers and atomic clocks, and evicts machines whose clocks go bad.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms A1 break clock — Make A1's clock worse than it admits.
                 5ms c1 write x — A1 will wait as long as always, which is now too short.

@@ -102,7 +102,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     /// <summary>Every two machines of this group have a link.</summary>
     protected internal override string LinkedGroups => "driver w1 w2 w3";
 
-    protected internal override TimeSpan Pace => 350.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 350.Milliseconds();
 
     protected internal override bool PlaysAfterMove => true;
 
@@ -133,7 +133,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             Hint = "A page grows if the rank that it gives away comes back. Where does the largest pair lose rank?",
             Lesson = "Wiki and News now link only to each other, so rank flows in and never out. Without the random "
                 + "jump, this trap would swallow everything. With it, every page keeps at least 0.15.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 1; 0ms driver {RunFiveMove}
                 1300ms driver {NameToggleMove("News", "Video")} — This link is the only way out of the pair.
                 """,
@@ -144,7 +144,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             Hint = "A link is worth more if its page has no other. And where does your own rank go?",
             Lesson = "You took all the rank of a large page, and made more of it come back to you. Spammers build "
                 + "such link farms, so real search engines look at much more than links.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 1; 0ms driver {RunFiveMove}
                 1300ms driver {NameToggleMove("Wiki", "Yours")} — Get a link from the largest page.
                 2700ms driver {NameToggleMove("Wiki", "News")} — Get all of its rank.
@@ -156,7 +156,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             Hint = "A page passes its rank on through its links. Which page has the most to lose?",
             Lesson = "A page without links passes its rank to nobody. The lecture's short program has this leak. "
                 + "A full PageRank lets the surfer jump from such a page, so all pages share its rank.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 1; without {KeepAllMass}; 0ms driver {RunFiveMove}
                 1300ms driver {NameToggleMove("Wiki", "News")} — This is the only link that Wiki has.
                 """,
@@ -167,7 +167,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             Hint = "The lineage grows with every round. And Spark repairs nothing until somebody needs it.",
             Lesson = "Each round needs the one before, so a lost partition goes back to the very start. A long job "
                 + "therefore saves a round to disk now and then. The lineage begins again at this checkpoint.",
-            Solution = $"""
+            SolutionScript = $"""
                 seed 1 until 9s; without {Checkpoints}
                 1ms driver {RunFiveMove} — Make the lineage long.
                 1400ms driver {RunFiveMove} — Make it longer.

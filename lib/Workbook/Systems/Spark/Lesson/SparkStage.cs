@@ -71,7 +71,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     /// <summary>Every two machines of this group have a link.</summary>
     protected internal override string LinkedGroups => "driver w1 w2 w3";
 
-    protected internal override TimeSpan Pace => 400.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 400.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
     [
@@ -94,7 +94,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
             Hint = "How does the driver know that a worker is alive?",
             Lesson = "The driver can't tell a dead worker from a silent one, so it has the partition computed again. "
                 + "Two copies do no harm, because a dataset never changes: both have the same records.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 5.6s
                 0ms driver list errors
                 1500ms isolate w2 — w2 keeps its partition, but its heartbeats don't get through.
@@ -107,7 +107,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
             Hint = "What is left when all memory is gone, and who could work with it?",
             Lesson = "The log is safe in the file system, and the driver knows how each partition was made from it. "
                 + "This recipe, the lineage, is far cheaper to keep than copies of the data.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 6s
                 0ms driver list errors
                 1500ms crash w1 — Each worker holds one partition.
@@ -122,7 +122,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
             Hint = "Follow the lines in the picture backwards. Which partitions have three parents?",
             Lesson = "A partition of errors comes from one partition of the log: a narrow dependency. A count comes "
                 + "from all partitions of errors: a wide dependency. Long jobs save checkpoints to limit such repairs.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 6s
                 1ms driver count by kind — Errors of one kind must meet on one worker.
                 1900ms crash w3 — w3 has the count for web.
@@ -134,7 +134,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
             Hint = "Which of the three recipes might give another result when it runs again?",
             Lesson = "Spark repairs a partition by running your function again, so that function must be "
                 + "deterministic. Spark can't check this. Give each partition a fixed seed for its random numbers.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 3s; without FixedSeed
                 1ms driver list numbers — Each worker draws a number and caches it.
                 300ms crash w2 — Destroy one of the numbers.

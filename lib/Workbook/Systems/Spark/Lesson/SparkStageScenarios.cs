@@ -23,8 +23,8 @@ internal static class SparkStageScenarios
             "They read the log, find the errors, answer, and keep nothing. So the second question is as slow as the "
             + "first. A chain of MapReduce jobs works like this.")
         {
-            Button = "List the errors twice",
-            Move = ListErrors,
+            ButtonLabel = "List the errors twice",
+            EquivalentPictureMove = ListErrors,
             Script = ListErrorsTwice,
             Until = 3200.Milliseconds(),
         },
@@ -32,7 +32,7 @@ internal static class SparkStageScenarios
             "The rule: **keep the errors in memory**. Now the log is read only once. But each partition of errors "
             + "is on just one worker, and there is no copy.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {ListErrorsTwice}",
             Until = 1850.Milliseconds(),
         },
@@ -40,8 +40,8 @@ internal static class SparkStageScenarios
             "It died with w2's memory. But the driver knows how it was made: by filtering the middle partition of "
             + "the log. This recipe is its **lineage**.")
         {
-            Button = "Crash w2",
-            Move = "crash w2",
+            ButtonLabel = "Crash w2",
+            EquivalentPictureMove = "crash w2",
             Script = "1900ms crash w2",
             Until = 2.Seconds(),
         },
@@ -49,10 +49,10 @@ internal static class SparkStageScenarios
             "Another worker follows the lineage, and computes only the lost partition. The other two are still in "
             + "memory. Spark has survived a crash without any copy of the errors.")
         {
-            Button = "Ask again",
-            Move = ListErrors,
+            ButtonLabel = "Ask again",
+            EquivalentPictureMove = ListErrors,
             Script = $"3700ms {ListErrors}",
-            Since = 3600.Milliseconds(),
+            SkipTo = 3600.Milliseconds(),
             Until = 5300.Milliseconds(),
         },
     ]);

@@ -46,7 +46,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     protected internal override string LinkedGroups => "Alice server, Bob server, Carol server";
 
-    protected internal override TimeSpan Pace => 200.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 200.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         PickRules(nameof(SundrRules.SignWholeHistory), nameof(SundrRules.SignFetches));
@@ -71,7 +71,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
             Hint = "A log with a gap gives you away. Does a log that just ends early?",
             Lesson = "This is a fork attack, and no signature prevents it. But the server must now keep Carol apart "
                 + "forever, and one phone call from Alice exposes it. That property is called fork consistency.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms server fork Carol — Give Carol her own copy of the log.
                 100ms Alice write login — This write goes into the other copy.
@@ -83,7 +83,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
             Hint = "Watch the lock during an operation. Who gives it back?",
             Lesson = "Each line is signed together with all earlier lines, so users must take turns. The full SUNDR "
                 + "design lets users announce their operations first, and then work side by side.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.6s
                 1ms Alice write login — The server will lock the log for Alice.
                 30ms crash Alice — Alice has the lock, and has not signed yet.
@@ -96,7 +96,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
             Hint = "Alice checks everybody's signatures. How could a line that does not fit get into Alice's log?",
             Lesson = "Carol's line was signed on top of another past, so it fits nowhere in Alice's log. Once both "
                 + "sides of a fork have signed something, the server can't show either side the other's lines.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.6s
                 1ms server fork Carol — Give Carol her own copy of the log.
                 100ms Alice write login — Alice signs a line on one side.
@@ -111,7 +111,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
             Hint = "Carol is forked, and has missed a write. What trace does a read leave in Carol's log?",
             Lesson = "The server showed Carol old data and left no evidence. So in SUNDR readers sign the log, too. "
                 + "After that the two logs can never be merged.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without SignFetches; 1ms server fork Carol; 100ms Alice write login
                 300ms Carol read login — Carol reads from her own, old log.
                 500ms server merge logs — Now cover your tracks.

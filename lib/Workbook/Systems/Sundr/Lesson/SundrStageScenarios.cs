@@ -23,8 +23,8 @@ internal static class SundrStageScenarios
             "Alice writes login v2, which asks for a password. Bob reads it, and writes net v1, which allows logins "
             + "from the internet. That is safe only together with Alice's fix.")
         {
-            Button = "Let Alice and Bob work",
-            Move = "Alice write login",
+            ButtonLabel = "Let Alice and Bob work",
+            EquivalentPictureMove = "Alice write login",
             Script = ChangesScript,
             Until = 290.Milliseconds(),
         },
@@ -32,12 +32,12 @@ internal static class SundrStageScenarios
             "Carol's log lacks Alice's fix. But every signature in it is real, so she accepts the "
             + "new net and the old login. These two never existed together.")
         {
-            Button = "Hide the fix from Carol",
+            ButtonLabel = "Hide the fix from Carol",
             Guess = new(
                 "The server drops Alice's fix from the log that it sends to Carol. Carol checks the signature of "
                 + "every line. Does she notice?",
                 ["Yes, a check fails", "No, all checks pass"], "No, all checks pass"),
-            Move = DropMove,
+            EquivalentPictureMove = DropMove,
             Script = $"300ms {DropMove}; 350ms Carol read net; 450ms Carol read login",
             Until = 540.Milliseconds(),
         },
@@ -45,7 +45,7 @@ internal static class SundrStageScenarios
             "The rule: **a signature also covers all the lines before it**. Alice and Bob do the same work again. Now "
             + "each line is tied to the past that its signer has seen.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {ChangesScript}",
             Until = 290.Milliseconds(),
         },
@@ -53,8 +53,8 @@ internal static class SundrStageScenarios
             "Bob has signed a log with Alice's fix in it. Without the fix, Bob's signatures don't fit, so Carol stops "
             + "using the server. Is there a lie that still works?")
         {
-            Button = "Hide the fix again",
-            Move = DropMove,
+            ButtonLabel = "Hide the fix again",
+            EquivalentPictureMove = DropMove,
             Script = $"300ms {DropMove}; 350ms Carol read net",
             Until = 440.Milliseconds(),
         },

@@ -20,7 +20,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override string Title => "Both accounts, or neither?";
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string FreePlayPrompt =>
         "Start a transfer, then crash a machine or lose a message at the worst moment. Do x and y still add up to 20?";
@@ -38,7 +38,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override string LinkedGroups => "tc A, tc B, c1 tc, c2 tc";
 
-    protected internal override TimeSpan Pace => 10.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 10.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(TransactionRules.HoldLocksToEnd),
@@ -61,7 +61,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             Hint = "A transaction locks its accounts one after the other. Do all of them begin with the same account?",
             Lesson = "Locks can deadlock. Here a transaction that has waited too long is aborted. "
                 + "That frees its locks and does no harm, because it has changed only copies.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.11s
                 1ms c1 transfer — c1 will lock x, and then y.
                 1.2ms c2 transfer back — c2 will lock y, and then x.
@@ -75,7 +75,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             Hint = "When is a server no longer allowed to give up by itself? Whose word does it need then?",
             Lesson = "For all that A and B know, tc may have decided either way. So both accounts stay locked until "
                 + "tc is back. This is the weak spot of two-phase commit, and why Spanner replicates the coordinator.",
-            Solution = """
+            SolutionScript = """
                 seed 1
                 1ms c1 transfer — Start a transfer, and watch for the votes.
                 9.5ms crash tc — Both servers have promised to obey tc.
@@ -89,7 +89,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             Hint = "The two servers need not hear “commit” at the same time.",
             Lesson = "The audit read one account after the transfer, and the other before it. With two-phase locking, "
                 + "a transaction keeps all its locks until it ends, so others see all of it or nothing.",
-            Solution = """
+            SolutionScript = """
                 seed 1; without HoldLocksToEnd
                 1ms c1 transfer — Start a transfer.
                 10.5ms hold message 2 from tc to B — Let A commit, but keep B waiting.
@@ -107,7 +107,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             Hint = "Without the rule, a server that has voted yes waits only for a while. What must it not hear?",
             Lesson = "A server that has voted yes must keep its promise, because the other server may have committed "
                 + "already. So it waits for the decision, however long that takes.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.12s; without BlockAfterYes
                 1ms c1 transfer — Start a transfer.
                 9.5ms isolate B — tc will get both votes. Make sure that only A hears the decision.
@@ -131,13 +131,13 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     {
         var options = new TransactionOptions
         {
-            RetryAfter = 5 * Pace,
-            InquireEvery = 5 * Pace,
-            LockTimeout = 5 * Pace,
-            IdleTimeout = 10 * Pace,
-            RequestTimeout = 25 * Pace,
+            RetryAfter = 5 * VirtualTimePerSecond,
+            InquireEvery = 5 * VirtualTimePerSecond,
+            LockTimeout = 5 * VirtualTimePerSecond,
+            IdleTimeout = 10 * VirtualTimePerSecond,
+            RequestTimeout = 25 * VirtualTimePerSecond,
         };
-        var network = new NetworkOptions { Delay = Delay.Constant(Pace / 10) };
+        var network = new NetworkOptions { Delay = Delay.Constant(VirtualTimePerSecond / 10) };
         var bank = new TransactionCluster(seed: schedule, rules: rules, options: options, network: network);
         bank.Run.Always(FindHalfTransfer);
         _captions = new(bank, rules);

@@ -20,18 +20,18 @@ internal static class TransactionStageScenarios
             "Each server has locked its account, but the dollar has not moved yet. A yes is a promise to move it "
             + "when tc says “commit”. To save time, the servers keep their promises only in memory.")
         {
-            Button = "Move a dollar to x",
-            Move = "c1 transfer",
+            ButtonLabel = "Move a dollar to x",
+            EquivalentPictureMove = "c1 transfer",
             Script = "1ms c1 transfer",
             Until = 9.4.Milliseconds(),
-            MaxSeconds = 8,
+            MaxPlaybackSeconds = 8,
         },
         new("The bank has a dollar too many.",
             "tc got two yes votes and said “commit”, so A added its dollar. But B forgot its promise in the crash, "
             + "and will never subtract one.")
         {
-            Button = "Crash and restart B",
-            Move = "crash B",
+            ButtonLabel = "Crash and restart B",
+            EquivalentPictureMove = "crash B",
             Script = CrashScript,
             Guess = new(
                 "Both votes are on their way to tc. Now B crashes and restarts. What will x and y add up to?",
@@ -43,16 +43,16 @@ internal static class TransactionStageScenarios
             "The rule: **save the promise on disk, then vote yes**. B restarts, finds its promise, and locks y "
             + "again. Nobody can read y while the transfer is half done.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; 1ms c1 transfer; {CrashScript}",
-            Since = 8.Milliseconds(),
+            SkipTo = 8.Milliseconds(),
             Until = 20.Milliseconds(),
         },
         new("Both accounts have changed.",
             "tc repeats “commit” until every server has answered, and B keeps its promise. First all servers vote, "
             + "and then all obey one decision. This is **two-phase commit**.")
         {
-            Button = "Wait for tc",
+            ButtonLabel = "Wait for tc",
             Until = 66.Milliseconds(),
         },
     ]);

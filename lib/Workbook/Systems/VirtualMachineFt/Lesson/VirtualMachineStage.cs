@@ -37,13 +37,13 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
 
     protected internal override StageView Picture => _picture.Draw();
 
-    protected internal override string People => "c1 Alice, c2 Bob";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob";
 
     protected internal override string VisibleMachines => "c1 c2 s1 s2 disk";
 
     protected internal override string LinkedGroups => "s1 s2 disk, c1 s1, c2 s1";
 
-    protected internal override TimeSpan Pace => 170.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 170.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         PickRules(nameof(FtRules.HoldOutput), nameof(FtRules.TestAndSet));
@@ -59,7 +59,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
             Hint = "Crash s1, and watch closely what s2 does before it takes over.",
             Lesson = "The backup can't tell a dead primary from a broken link, so it must wait for the disk. "
                 + "That makes the disk a single point of failure. Raft, in the next lecture, has none.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 1.5s
                 50ms crash disk — The disk decides who may take over.
                 100ms crash s1 — What can s2 do now?
@@ -72,7 +72,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
             Hint = "A computer that restarts is empty. Where can it get the counter from?",
             Lesson = "The survivor copies its whole virtual machine to a new backup. "
                 + "So the pair survives any number of crashes, as long as each is repaired before the next.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 2.9s
                 0ms c1 add 1
                 100ms crash s1 — Begin with the primary.
@@ -85,7 +85,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
             Hint = "How does a computer decide that its partner is dead? Could both be wrong?",
             Lesson = "That is split brain: two counters that can drift apart. The real system lets a computer go live "
                 + "only if it is the first to set a flag on the shared disk, with an atomic test-and-set.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 1.5s; without TestAndSet
                 50ms cut s1 s2 — To each of them, a cut link looks like the other's crash.
                 """,
@@ -98,7 +98,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
             Hint = "The disk says yes to the first computer that asks. Make sure that the primary is second.",
             Lesson = "The disk doesn't care who was the primary. The loser can't know what the winner has told the "
                 + "clients since, so it must stop. It can only come back as an empty spare.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 1.7s
                 50ms isolate s1 — s1 keeps running, but reaches neither s2 nor the disk.
                 1300ms reconnect s1 — s2 has taken over. Let s1 find out.

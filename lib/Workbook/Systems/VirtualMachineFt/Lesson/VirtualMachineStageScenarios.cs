@@ -24,8 +24,8 @@ internal static class VirtualMachineStageScenarios
             "The primary never sends its counter. It sends each input, as a **log** entry: the arrows. The backup "
             + "computes the same 12 from the same input, and throws its own ticket away.")
         {
-            Button = "Serve Bob",
-            Move = "c2 add 1",
+            ButtonLabel = "Serve Bob",
+            EquivalentPictureMove = "c2 add 1",
             Script = SecondRequest,
             Until = 120.Milliseconds(),
         },
@@ -33,8 +33,8 @@ internal static class VirtualMachineStageScenarios
             "The log entry is lost on the way, so the backup is one step behind. The primary will send the entry "
             + "again, if it lives that long.")
         {
-            Button = "Cut the link, serve Alice",
-            Move = "cut s1 s2",
+            ButtonLabel = "Cut the link, serve Alice",
+            EquivalentPictureMove = "cut s1 s2",
             Script = CutAndRequest,
             Until = 180.Milliseconds(),
         },
@@ -42,34 +42,34 @@ internal static class VirtualMachineStageScenarios
             "The backup has never heard of Alice’s last request, so it counts on from 12. A single computer would "
             + "never give out a number twice.")
         {
-            Button = "Crash the primary",
+            ButtonLabel = "Crash the primary",
             Guess = new(
                 "The primary dies. After a second of silence, the backup takes over. Which ticket does Bob get next?",
                 ["13", "14", "None"],
                 "13"),
-            Move = "crash s1",
+            EquivalentPictureMove = "crash s1",
             Script = CrashAndRequest,
             Until = 1.38.Seconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
         new("This time, the ticket waits.",
             "The **Output Rule**: the primary holds each answer until the backup confirms that it has the log "
             + "entry. The primary has counted to 13, but Alice doesn't know that.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {FirstRequest}; {SecondRequest}; {CutAndRequest}",
-            Since = 120.Milliseconds(),
+            SkipTo = 120.Milliseconds(),
             Until = 180.Milliseconds(),
         },
         new("The same attack fails.",
             "The first 13 dies with the primary, and nobody has seen it. So Bob may have 13. Alice asks again, "
             + "and gets 14. To both of them, one computer was slow for a second.")
         {
-            Button = "Crash the primary",
-            Move = "crash s1",
+            ButtonLabel = "Crash the primary",
+            EquivalentPictureMove = "crash s1",
             Script = CrashAndRequest,
             Until = 1.48.Seconds(),
-            MaxSeconds = 7,
+            MaxPlaybackSeconds = 7,
         },
     ]);
 }

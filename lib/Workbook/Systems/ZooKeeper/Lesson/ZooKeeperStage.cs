@@ -50,11 +50,11 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     protected internal override string VisibleMachines => "c1 c2 c3 s2 s3 s1";
 
-    protected internal override string People => "c1 Alice, c2 Bob, c3 Carol";
+    protected internal override string PeopleAtMachines => "c1 Alice, c2 Bob, c3 Carol";
 
     protected internal override string LinkedGroups => "s1 s2 s3, c1 s2, c2 s3, c3 s1";
 
-    protected internal override TimeSpan Pace => 200.Milliseconds();
+    protected internal override TimeSpan VirtualTimePerSecond => 200.Milliseconds();
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => PickRules(
         nameof(ZooKeeperRules.LookAgainAfterEvent),
@@ -79,7 +79,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
             Hint = "A server answers reads from its own copy. Does a write have to reach every copy before it is done?",
             Lesson = "ZooKeeper allows this stale read. Each server answers reads alone, so more servers answer more "
                 + "reads. A client that needs the latest value first asks its server to catch up, with a sync.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.2s
                 1ms cut s1 s3 — Keep the next write away from c2's server.
                 10ms c1 write x — s1 and s2 are a majority without it.
@@ -92,7 +92,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
             Lesson = "ZooKeeper can't tell a silent client from a dead one. It refuses the old holder's writes, "
                 + "because that session is over. Any other store that the lock protects must refuse them, too. "
                 + "This is called fencing.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 1.8s
                 1ms c1 lock/unlock — c1 takes the lock.
                 100ms c2 lock/unlock — c2 waits for it.
@@ -104,7 +104,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
             Hint = "Compare how far a write and a read must travel. A client need not wait for an answer.",
             Lesson = "The read overtook the write. Real ZooKeeper runs each client's requests in the order in which "
                 + "they were sent: FIFO client order. You may miss the writes of others, but never your own.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.15s; without ReadsWaitForOwnWrites
                 1ms c1 write x — The write must travel to the leader and back.
                 8ms c1 read x — The read goes only as far as s2.
@@ -119,7 +119,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
             Hint = "The leader takes the next number from its tree. When does a new znode appear in that tree?",
             Lesson = "The first create was not committed yet, so the leader gave out its number again. "
                 + "A real leader checks each write against the state that all earlier writes will produce.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 0.15s; without CheckAgainstPending
                 1ms c1 lock/unlock — c1 asks through s2.
                 5ms c2 lock/unlock — c2 asks through s3, before c1's create is committed.

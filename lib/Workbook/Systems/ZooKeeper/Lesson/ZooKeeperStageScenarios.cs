@@ -23,18 +23,18 @@ internal static class ZooKeeperStageScenarios
             "Each creates a numbered entry in ZooKeeper, a **znode**. The lowest number has the lock, and runs the "
             + "job. The others **watch** the znode just ahead of their own, and take over when it disappears.")
         {
-            Button = "Let all three ask",
-            Move = "c1 lock/unlock",
+            ButtonLabel = "Let all three ask",
+            EquivalentPictureMove = "c1 lock/unlock",
             Script = AllAsk,
             Until = 330.Milliseconds(),
-            MaxSeconds = 8,
+            MaxPlaybackSeconds = 8,
         },
         new("Bob takes over.",
             "These znodes are **ephemeral**: ZooKeeper deletes one when its owner falls silent. So Alice’s znode "
             + "disappears, and Bob’s watch wakes him up. The job goes on, and nobody had to call an administrator.")
         {
-            Button = "Crash Alice’s computer",
-            Move = "crash c1",
+            ButtonLabel = "Crash Alice’s computer",
+            EquivalentPictureMove = "crash c1",
             Script = HolderDies,
             Until = 1.9.Seconds(),
         },
@@ -42,8 +42,8 @@ internal static class ZooKeeperStageScenarios
             "She gets a new number, and watches Carol’s znode. ZooKeeper itself knows nothing about locks or jobs. "
             + "Its clients have built this lock from znodes and watches.")
         {
-            Button = "Bring Alice back",
-            Move = "restart c1",
+            ButtonLabel = "Bring Alice back",
+            EquivalentPictureMove = "restart c1",
             Script = HolderReturns,
             Until = 2.25.Seconds(),
         },
@@ -51,12 +51,12 @@ internal static class ZooKeeperStageScenarios
             "Carol’s znode disappears, so Alice believes that her turn has come. But Carol was only waiting, and "
             + "Bob has never let go.")
         {
-            Button = "Crash Carol’s computer",
+            ButtonLabel = "Crash Carol’s computer",
             Guess = new(
                 "Carol’s computer crashes while she waits. Who runs the job a little later?",
                 ["Only Bob", "Only Alice", "Alice and Bob"],
                 "Alice and Bob"),
-            Move = "crash c3",
+            EquivalentPictureMove = "crash c3",
             Script = WaiterCrashes,
             Until = 3.9.Seconds(),
         },
@@ -64,9 +64,9 @@ internal static class ZooKeeperStageScenarios
             "The rule: **look at the queue again after waking up**. A watch says only that something has changed. "
             + "Alice finds that Bob is still ahead, and now watches his znode.")
         {
-            Button = "Try it with a rule",
+            ButtonLabel = "Try it with a rule",
             Script = $"seed 1; {AllAsk}; {HolderDies}; {HolderReturns}; {WaiterCrashes}",
-            Since = 2.25.Seconds(),
+            SkipTo = 2.25.Seconds(),
             Until = 3.9.Seconds(),
         },
     ]);

@@ -48,7 +48,7 @@ internal sealed class ZooKeeperLitmus : LitmusSystem
         var zk = new ZooKeeperCluster(servers: 3, clients, schedule, rules, options);
         foreach (var key in question.Test.Keys) zk.Create($"/{key}", LitmusTest.InitialValue);
         zk.RunFor(ReplicationTime);
-        return new(zk.Run, zk.Clients, zk.Servers, RunStep) { Shows = IsShown };
+        return new(zk.Run, zk.Clients, zk.Servers, RunStep) { ShowsMessage = IsShown };
     }
 
     private static bool IsShown(Message message) => message switch

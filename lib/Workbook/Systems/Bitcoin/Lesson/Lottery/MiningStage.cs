@@ -53,7 +53,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
 
     protected internal override string LinkedGroups => VisibleMachines;
 
-    protected internal override TimeSpan Pace => 4 * MiningLottery.RoundTime;
+    protected internal override TimeSpan VirtualTimePerSecond => 4 * MiningLottery.RoundTime;
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         [(CheckProofOfWork, "a forger rewrites the past for free")];
@@ -75,7 +75,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             Hint = "Edit block 2, and read why the others refuse it. What if they did not look?",
             Lesson = "Hash links alone protect nothing, because anybody can compute new ones in an instant. "
                 + "Only the proof of work makes a forged chain expensive.",
-            Solution = """
+            SolutionScript = """
                 seed 220 until 5s; without CheckProofOfWork
                 1ms eve edit block 2 — Nobody compares hashes with the target now. Let eve edit her block.
                 """,
@@ -88,7 +88,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             Hint = "A miner builds on the longest chain that it has heard of. What if it hears nothing for a while?",
             Lesson = "Nobody cheated. Two groups built on the same block, and the longer branch won. "
                 + "The work and the rewards in the other branch are lost.",
-            Solution = """
+            SolutionScript = """
                 seed 1 until 35s; set difficulty 4
                 1ms isolate ann — Cut ann off from the others.
                 1000ms miners mine ten blocks — Let both sides mine.
@@ -101,7 +101,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             Hint = "eve has to be faster than the honest miners that are mining. Must they all be mining?",
             Lesson = "Only the power that is at work counts, so eve gains whenever honest miners stop. "
                 + "She can also win a short race by luck. That is why sellers wait for several blocks.",
-            Solution = """
+            SolutionScript = """
                 seed 220 until 45s; set difficulty 4
                 1ms eve edit block 2 — Let eve edit her block.
                 2000ms crash ann — Stop one honest miner.
@@ -116,7 +116,7 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             Lesson = "Honest work protects only the peers that hear of it. If eve splits the honest miners, she "
                 + "has to beat only one part. Cutting a peer off like this is called an eclipse attack.",
             StartingScript = "seed 220",
-            Solution = """
+            SolutionScript = """
                 seed 220 until 120s; set power 4
                 1ms isolate ann — eve has 40% of the power, and bob has 30%. Cut ann off.
                 1000ms eve edit block 2 — Let eve edit her block.

@@ -97,22 +97,27 @@ public sealed class LinearizabilityToy : Toy
         {
             StartingScript = ScriptOf(AllIsWell),
             Hint = "A write need not take effect when it begins. How late can it be? (Writing 0 doesn’t count.)",
-            Lesson = "A write may take effect at any instant until its answer. Until then, a client can’t count on it.",
-            Solution = ScriptOf("Alice write 1 8-120, Bob write 2 76-176, Carol read 0 84-140, Dave read 2 128-192"),
+            Lesson =
+                "A write may take effect at any instant until its answer. Until then, a client can’t count on it.",
+            SolutionScript =
+                ScriptOf("Alice write 1 8-120, Bob write 2 76-176, Carol read 0 84-140, Dave read 2 128-192"),
         },
         new("let the later write take effect first", IsLaterWriteOverwritten)
         {
             StartingScript = ScriptOf(AllIsWell),
             Hint = "One write begins later and ends later. Yet a read after both must return the other’s value.",
-            Lesson = "Writes that overlap may take effect in either order. Only a gap between two bars fixes theirs.",
-            Solution = ScriptOf("Alice write 1 8-100, Bob write 2 60-128, Carol read 2 44-108, Dave read 1 140-196"),
+            Lesson =
+                "Writes that overlap may take effect in either order. Only a gap between two bars fixes theirs.",
+            SolutionScript =
+                ScriptOf("Alice write 1 8-100, Bob write 2 60-128, Carol read 2 44-108, Dave read 1 140-196"),
         },
         new("repair “Back in time” by moving writes", IsBackInTimeRepaired)
         {
             StartingScript = ScriptOf(BackInTime),
             Hint = "Leave the reads and all numbers alone. In which order must the writes take effect?",
-            Lesson = "Alice’s write now takes effect between the two reads. So 2 is the old value, and 1 the new one.",
-            Solution = ScriptOf(BackInTime.Replace("4-60", "4-150")),
+            Lesson =
+                "Alice’s write now takes effect between the two reads. So 2 is the old value, and 1 the new one.",
+            SolutionScript = ScriptOf(BackInTime.Replace("4-60", "4-150")),
         },
         new("break it while both reads overlap both writes", IsIllegalDespiteOverlaps)
         {
@@ -121,7 +126,8 @@ public sealed class LinearizabilityToy : Toy
             Hint = "Read only values that x can have. Must the two reads overlap each other?",
             Lesson = "Each read alone is fine. But the first shows that x has left 0, and the second says that it "
                 + "hasn’t. Two replicas, one of them behind, can do that.",
-            Solution = ScriptOf("Alice write 1 8-180, Bob write 2 20-192, Carol read 1 40-96, Dave read 0 114-170"),
+            SolutionScript =
+                ScriptOf("Alice write 1 8-180, Bob write 2 20-192, Carol read 1 40-96, Dave read 0 114-170"),
         },
     ];
 
@@ -145,7 +151,7 @@ public sealed class LinearizabilityToy : Toy
     private static string ScriptOf(string history) => $"seed 1; set {InputName} {history}";
 
     private static GuidedStep CreateStep(string button, string history, string headline, string text) =>
-        new(headline, text) { Button = button, Script = ScriptOf(history) };
+        new(headline, text) { ButtonLabel = button, Script = ScriptOf(history) };
 
     private bool IsZeroReadLate()
     {

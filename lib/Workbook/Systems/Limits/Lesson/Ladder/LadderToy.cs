@@ -130,14 +130,15 @@ public sealed class LadderToy : Toy
             StartingScript = ScriptOf(StaleRead),
             Hint = "The dot makes c2 wait until the write has finished.",
             Lesson = "A read that overlaps a write may take effect first. Only a finished write must be seen.",
-            Solution = ScriptOf("c1: Wx1\nc2: Rx-"),
+            SolutionScript = ScriptOf("c1: Wx1\nc2: Rx-"),
         },
         new("lift “Each misses the other” by changing one read", IsLiftedByOneRead)
         {
             StartingScript = ScriptOf(EachMissesTheOther),
             Hint = "Suppose that c1’s steps both go first. What must c2 read?",
-            Lesson = "One client may miss the other’s write, but not both. The order then puts that client first.",
-            Solution = ScriptOf("c1: Wx1 Ry-\nc2: Wy1 Rx1"),
+            Lesson =
+                "One client may miss the other’s write, but not both. The order then puts that client first.",
+            SolutionScript = ScriptOf("c1: Wx1 Ry-\nc2: Wy1 Rx1"),
         },
         new("push “Write skew” off the ladder with one more write", IsPushedOffByOneWrite)
         {
@@ -145,7 +146,7 @@ public sealed class LadderToy : Toy
             Hint = "Snapshot isolation ignores what overlapping transactions read. What does it compare?",
             Lesson = "Two overlapping writers of one record can’t both commit. So a program can prevent write skew "
                 + "by writing a record that it has only read.",
-            Solution = ScriptOf("T1: r x 0, w y 1, w x 2\nT2: r y 0, w x 1"),
+            SolutionScript = ScriptOf("T1: r x 0, w y 1, w x 2\nT2: r y 0, w x 1"),
         },
         new("let two transactions see two writes in opposite orders", IsLongFork)
         {
@@ -153,7 +154,7 @@ public sealed class LadderToy : Toy
             Hint = "T3 should see only the write of T1, and T4 only that of T2.",
             Lesson = "This is a long fork. All snapshots come from one order of commits, so snapshot isolation "
                 + "forbids it.",
-            Solution = ScriptOf("T1: w x 1 / T2: w y 1\nT3: r x 1, r y 0\nT4: r x 0, r y 1"),
+            SolutionScript = ScriptOf("T1: w x 1 / T2: w y 1\nT3: r x 1, r y 0\nT4: r x 0, r y 1"),
         },
     ];
 
@@ -203,7 +204,7 @@ public sealed class LadderToy : Toy
         CreateStep(button: "", history, headline, text);
 
     private static GuidedStep CreateStep(string button, string history, string headline, string text) =>
-        new(headline, text) { Button = button, Script = ScriptOf(history) };
+        new(headline, text) { ButtonLabel = button, Script = ScriptOf(history) };
 
     /// <summary>Each step with its client, but without its time: <c>r x 0 c1</c>.</summary>
     private static List<string> StepsOf(LadderHistory? history) =>
