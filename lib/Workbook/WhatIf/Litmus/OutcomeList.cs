@@ -106,7 +106,8 @@ public sealed class OutcomeList : IDisplay
             if (Question.Failures)
                 yield return "A run has up to two crashes or network faults, which are repaired. No client crashes.";
             if (UnansweredRuns > 0)
-                yield return $"The list omits {Words.Count(UnansweredRuns, "run")} in which a step got no clear answer.";
+                yield return
+                    $"The list omits {Words.Count(UnansweredRuns, "run")} in which a step got no clear answer.";
         }
     }
 
