@@ -27,7 +27,7 @@ public sealed class PrivatePaths
         $@"(?:{Apostrophe}|(?(quoted)(?!&#39;)[^\n\e/\\'""<>]|[^\s\e/\\'""“”<>&:;,()\[\]]))+";
 
     /// <summary>
-    /// Keeps <c>/home/al</c> from matching <c>/home/alice</c> or <c>/home/al.old</c>.
+    /// Keeps a path that ends in <c>al</c> from matching <c>alice</c> or <c>al.old</c>.
     /// </summary>
     private const string EndOfName = @"(?![\w-]|\.\w)";
 

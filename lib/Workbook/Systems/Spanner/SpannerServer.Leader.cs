@@ -7,7 +7,7 @@ namespace Workbook.Spanner;
 /// each group its writes, and each leader locks them. A participant then logs a prepare timestamp,
 /// and sends it to the coordinator as its vote. The coordinator picks a commit timestamp that is no
 /// earlier than any vote, and logs it. It announces the commit once that time has surely passed.
-/// <c>Life</c> changes with every boot or election, so a step that has waited checks it again.
+/// Every boot or election changes <c>LifeStartIndex</c>, so a step that has waited checks it again.
 /// </summary>
 internal sealed partial class SpannerServer
 {
