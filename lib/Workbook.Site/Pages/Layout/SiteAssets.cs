@@ -105,19 +105,19 @@ public static class SiteAssets
     internal static string Colors => JoinStyles(ColorStyles);
 
     /// <summary>The script that says when a page's style or script is missing.</summary>
-    public static string MissingScript { get; } = ReadAsset("missing.js");
+    public static string MissingScript { get; } = ReadHeadScript("missing.js");
 
     /// <summary>
     /// The script that sets the colors before the first paint. Each page contains it.
     /// </summary>
-    public static string ThemeScript { get; } = ReadAsset("theme.js");
+    public static string ThemeScript { get; } = ReadHeadScript("theme.js");
 
     /// <summary>The script that loads plotly.js as soon as something waits for it.</summary>
     public static string PlotlyPromiseScript { get; } =
-        $"{ReadAsset("plotly-promise.js")};window.workbookCheckChart = {Draw.FigureHtml.CheckScript};";
+        $"{ReadHeadScript("plotly-promise.js")};window.workbookCheckChart = {Draw.FigureHtml.CheckScript};";
 
     /// <summary>The script that says when a browser is too old. Each page contains it.</summary>
-    public static string SupportScript { get; } = ReadAsset("support.js");
+    public static string SupportScript { get; } = ReadHeadScript("support.js");
 
     /// <summary>
     /// The page that keeps the reader's progress in browsers that give each local file its own
@@ -138,7 +138,7 @@ public static class SiteAssets
     /// <summary>
     /// The script that covers the answers to open predictions. Each page contains it, too.
     /// </summary>
-    public static string CoverScript { get; } = ReadAsset("covers.js");
+    public static string CoverScript { get; } = ReadHeadScript("covers.js");
 
     /// <summary>The address of a file such as <c>workbook.css</c>, with the hash in it.</summary>
     public static string AddressOf(string name)
@@ -174,6 +174,13 @@ public static class SiteAssets
             throw new SiteException(
                 $"NUglify can't read {name}; look for a syntax error in lib/Workbook.Site/Assets.", error);
         }
+    }
+
+    /// <summary>Each page repeats such a script, so it loses comments and indentation.</summary>
+    private static string ReadHeadScript(string name)
+    {
+        var lines = ReadAsset(name).Split('\n', StringSplitOptions.TrimEntries);
+        return string.Join('\n', lines.Where(line => !line.StartsWith("//", StringComparison.Ordinal)));
     }
 
     private static string WrapStyleInScript(string part)
