@@ -55,7 +55,7 @@ internal sealed class StaticHost : IAsyncDisposable
     }
 
     /// <summary>Closes the connection without an answer, as if there were no network.</summary>
-    public static Task RefuseAsync(HttpContext context, byte[] body)
+    public static Task RefuseAsync(HttpContext context, byte[] _)
     {
         context.Abort();
         return Task.CompletedTask;
@@ -66,7 +66,7 @@ internal sealed class StaticHost : IAsyncDisposable
         context.Response.Body.WriteAsync(body, 0, body.Length / 2);
 
     /// <summary>Sends nothing until the browser gives up.</summary>
-    public static async Task StallAsync(HttpContext context, byte[] body) => await Task
+    public static async Task StallAsync(HttpContext context, byte[] _) => await Task
         .Delay(Timeout.Infinite, context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public static Answer Status(int status) => (context, _) =>
