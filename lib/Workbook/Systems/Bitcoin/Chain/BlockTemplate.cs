@@ -24,20 +24,20 @@ public sealed record BlockTemplate : IDisplay
     // A copy does not inherit the cached proof, because it may have other transactions.
     private BlockTemplate(BlockTemplate original)
     {
-        PreviousHash = original.PreviousHash;
+        Previous = original.Previous;
         Height = original.Height;
         Target = original.Target;
         Time = original.Time;
-        RewardScript = original.RewardScript;
+        Reward = original.Reward;
         Subsidy = original.Subsidy;
-        CoinbaseText = original.CoinbaseText;
+        Tag = original.Tag;
         Transactions = original.Transactions;
         Fees = original.Fees;
         Version = original.Version;
     }
 
     /// <summary>The hash of the block before.</summary>
-    public required Hash256 PreviousHash { get; init; }
+    public required Hash256 Previous { get; init; }
 
     /// <summary>The block's height, with which its coinbase begins (BIP 34).</summary>
     public required int Height { get; init; }
@@ -49,13 +49,13 @@ public sealed record BlockTemplate : IDisplay
     public required uint Time { get; init; }
 
     /// <summary>The output script that the coinbase pays.</summary>
-    public required BitcoinScript RewardScript { get; init; }
+    public required BitcoinScript Reward { get; init; }
 
     /// <summary>The new coins that the block creates, in satoshis.</summary>
     public required long Subsidy { get; init; }
 
     /// <summary>The text in the coinbase, at most 80 bytes.</summary>
-    public string CoinbaseText
+    public string Tag
     {
         get;
         init => field = Encoding.UTF8.GetByteCount(value) <= MaxTagLength
@@ -95,13 +95,13 @@ public sealed record BlockTemplate : IDisplay
     /// <param name="target">The target that the block's hash must not exceed.</param>
     public static BitcoinBlock MineFirstBlock(string message, uint time, CompactTarget target) => new BlockTemplate
     {
-        PreviousHash = Hash256.Zero,
+        Previous = Hash256.Zero,
         Height = 0,
         Target = target,
         Time = time,
-        RewardScript = BitcoinScript.Of(Opcode.OP_RETURN),
+        Reward = BitcoinScript.Of(Opcode.OP_RETURN),
         Subsidy = 0,
-        CoinbaseText = message,
+        Tag = message,
     }.Mine(new MiningOptions { Threads = 1 });
 
     /// <summary>
@@ -120,7 +120,7 @@ public sealed record BlockTemplate : IDisplay
     {
         _coinbaseProof ??= BuildTreeWithBlankCoinbase(transaction => transaction.Txid).BuildProof(0);
         var merkleRoot = _coinbaseProof.ComputeRoot(BuildCoinbase(extraNonce).Txid);
-        return new BitcoinHeader(Version, PreviousHash, merkleRoot, Time, Target, Nonce: 0);
+        return new BitcoinHeader(Version, Previous, merkleRoot, Time, Target, Nonce: 0);
     }
 
     /// <summary>The whole block, whether its hash is small enough or not.</summary>
@@ -146,7 +146,7 @@ public sealed record BlockTemplate : IDisplay
 
     /// <summary>The height, the parent, the number of transactions, and the reward.</summary>
     public override string ToString() =>
-        $"height {Height} on {PreviousHash}: {Transactions.Count} transactions and a coinbase of "
+        $"height {Height} on {Previous}: {Transactions.Count} transactions and a coinbase of "
         + $"{Satoshis.Format(Subsidy + Fees)}, target {Target}";
 
     private BitcoinTransaction BuildCoinbase(long extraNonce, byte[]? commitment)
@@ -154,10 +154,10 @@ public sealed record BlockTemplate : IDisplay
         var extraNonceBytes = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(extraNonceBytes, extraNonce);
         List<ScriptItem> script = [Height, extraNonceBytes];
-        if (CoinbaseText.Length > 0) script.Add(Encoding.UTF8.GetBytes(CoinbaseText));
+        if (Tag.Length > 0) script.Add(Encoding.UTF8.GetBytes(Tag));
 
         var input = new TxInput(TxOutPoint.Null, BitcoinScript.Of([.. script]));
-        List<TxOutput> outputs = [new TxOutput(Subsidy + Fees, RewardScript)];
+        List<TxOutput> outputs = [new TxOutput(Subsidy + Fees, Reward)];
         if (commitment is not null)
         {
             // The coinbase's witness holds the 32 zero bytes that were hashed into the commitment.

@@ -217,13 +217,13 @@ public sealed class BlockTree
         ArgumentNullException.ThrowIfNull(tag);
         return new BlockTemplate
         {
-            PreviousHash = parent.Hash,
+            Previous = parent.Hash,
             Height = parent.Height + 1,
             Target = GetNextTarget(parent),
             Time = (uint)Math.Clamp(now, parent.MedianTime + 1L, uint.MaxValue),
-            RewardScript = reward,
+            Reward = reward,
             Subsidy = Rules.SubsidyAt(parent.Height + 1),
-            CoinbaseText = tag,
+            Tag = tag,
         };
     }
 

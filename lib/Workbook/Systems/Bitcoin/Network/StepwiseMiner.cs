@@ -20,7 +20,7 @@ internal sealed class StepwiseMiner(NodeId miner, BlockTemplate template, long e
     private uint _nonce;
 
     /// <summary>The hash of the block that this one is to follow.</summary>
-    public Hash256 PreviousHash => template.PreviousHash;
+    public Hash256 PreviousHash => template.Previous;
 
     /// <summary>Hashes the header with the next nonce, starting at 1.</summary>
     public MiningAttempt TryNext()

@@ -146,7 +146,7 @@ public static partial class BitcoinScenarios
         public BitcoinBlock MineOnTopOf(BitcoinBlock parent) =>
             Mine(_template with
             {
-                PreviousHash = parent.Hash,
+                Previous = parent.Hash,
                 Height = _template.Height + 1,
                 Time = _template.Time + 1,
             });
@@ -165,7 +165,7 @@ public static partial class BitcoinScenarios
         private BitcoinBlock MineInventedCoin()
         {
             // No transaction has a block's hash as its id.
-            var inventedOutPoint = new TxOutPoint(_template.PreviousHash, Index: 0);
+            var inventedOutPoint = new TxOutPoint(_template.Previous, Index: 0);
             return MineWith(Spend(_coin with { OutPoint = inventedOutPoint }));
         }
 
