@@ -42,8 +42,8 @@ public sealed partial class LayerTests
         ["KeyValue"] = ["Raft"],
         // Lab 4 is lab 3's store, many times, and what moves between them.
         ["ShardedKeyValue"] = ["Raft", "KeyValue"],
-        // Its replicated state stands on Raft, and its coordinator runs lecture 1's word count.
-        ["ZooKeeper"] = ["Raft", "MapReduce"],
+        // Its replicated state stands on Raft.
+        ["ZooKeeper"] = ["Raft"],
         // Names are written into our Bitcoin, so that its reorganizations and fees are real.
         ["Blockstack"] = ["Bitcoin"],
         // CRAQ is a chain whose other servers answer, too.

@@ -84,13 +84,6 @@ public sealed class ZooKeeperTests
     }
 
     [Fact]
-    public void The_next_coordinator_finishes_the_job_of_one_that_crashed()
-    {
-        var explored = Explore.Seeds(Seeds.Count(20), schedule => ZooKeeperStories.Coordinators(schedule));
-        if (explored.Violations.Count > 0) Assert.Fail($"{explored}");
-    }
-
-    [Fact]
     public void Each_item_of_a_queue_is_taken_once_and_in_order()
     {
         var zk = new ZooKeeperCluster(seed: 7).Create("/q");

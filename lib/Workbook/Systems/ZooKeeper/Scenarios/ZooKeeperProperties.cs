@@ -58,12 +58,6 @@ internal static class ZooKeeperProperties
         "A reader uses the old configuration or the new one, never a mix.",
         "A reader mixes two configurations");
 
-    public static readonly Property RightAnswer = new(
-        "Correct output", "The job computes what a single machine would compute.", "The job's answer is wrong");
-
-    public static readonly Property JobEnds = new(
-        "Liveness", "The job finishes although its coordinator dies.", "The job never finishes", PropertyKind.Liveness);
-
     public static readonly Property Convergence = new(
         "Convergence", "Once the faults are over, all servers catch up.", "A server stays behind",
         PropertyKind.Liveness);

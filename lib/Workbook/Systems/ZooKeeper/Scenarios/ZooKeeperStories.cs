@@ -1,4 +1,3 @@
-using System.Text;
 using Workbook.Check;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -181,15 +180,15 @@ public static class ZooKeeperStories
     public static ScenarioRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
     {
         var cluster = CreateCluster(schedule, rules);
-        cluster.Run.Add(CoordinatedJob.FileServer, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
-        cluster.Run.Always(() => cluster.Run.Process<FileServer>(CoordinatedJob.FileServer).FencingViolation);
+        cluster.Run.Add(FileServer.Machine, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
+        cluster.Run.Always(() => cluster.Run.Process<FileServer>(FileServer.Machine).FencingViolation);
         return cluster.Play(_ =>
         {
             cluster.Create("/mr").Create("/mr/state");
             var epoch = cluster.DoAndWait("c1", session => session.WinElection("/mr/c"));
             cluster.Do("c2", TakeOverAndWrite).RunFor(50.Milliseconds());
 
-            HideReplication(cluster.DrawFromNow("s1", "s3", "c2", CoordinatedJob.FileServer, "c1"))
+            HideReplication(cluster.DrawFromNow("s1", "s3", "c2", FileServer.Machine, "c1"))
                 .Explain(record => ExplainDeposed(record, showsFiles: cluster.Options.Rules.RefuseClosedSessions));
             foreach (var server in cluster.Servers) cluster.CutOneWay("c1", server);
             cluster.RunFor(1.5.Seconds()).Do("c1", session => WriteState(session, epoch))
@@ -204,35 +203,10 @@ public static class ZooKeeperStories
 
         static Task WriteState(ZooKeeperClient client, long epoch)
         {
-            var name = client.Self.Name;
-            var fileWrite = client.CallFileServer(new WriteFile("state", Encoding.UTF8.GetBytes(name), epoch));
-            var znodeWrite = client.SetData("/mr/state", name);
+            var fileWrite = client.CallOutside<FileReply>(FileServer.Machine, new WriteFile("state", epoch));
+            var znodeWrite = client.SetData("/mr/state", client.Self.Name);
             return Task.WhenAll(fileWrite, znodeWrite);
         }
-    }
-
-    /// <summary>
-    /// A word count with three workers and two candidates for coordinator
-    /// (<see cref="CoordinatedJob"/>). c1 is elected and crashes partway through, and c2 continues
-    /// where c1 stopped. The run fails if there is no answer, or if the answer differs from a
-    /// single machine's.
-    /// </summary>
-    public static ScenarioRun Coordinators(Schedule schedule, ZooKeeperRules? rules = null)
-    {
-        var cluster = CreateCluster(schedule, rules, clients: 5);
-        cluster.Run.Add(CoordinatedJob.FileServer, () => new FileServer());
-        return cluster.Play(_ =>
-        {
-            CoordinatedJob.Submit(cluster);
-            cluster.Do("c1", CoordinatedJob.RunCoordinator).RunFor(50.Milliseconds());
-            cluster.Do("c2", CoordinatedJob.RunCoordinator);
-            foreach (var worker in cluster.Clients.Skip(2)) cluster.Do(worker, CoordinatedJob.RunWorker);
-            cluster.RunFor(250.Milliseconds()).Crash("c1");
-            var files = cluster.Run.Process<FileServer>(CoordinatedJob.FileServer);
-            cluster.Run.Eventually(ZooKeeperProperties.JobEnds, () => files["done"] == "c2", 5.Seconds())
-                .RunToDeadlines();
-            cluster.Run.Judge(ZooKeeperProperties.RightAnswer, CoordinatedJob.FindOutputDifference(files));
-        });
     }
 
     /// <summary>
