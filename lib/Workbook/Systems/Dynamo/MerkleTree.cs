@@ -46,12 +46,14 @@ internal sealed class MerkleTree
     {
         if (IsLeaf(place))
         {
+            if (!_keysByLeaf.Contains(place)) return default;
+
             var lines =
                 from stored in _keysByLeaf[place]
                 from version in stored.Siblings.Versions
                 select $"{stored.Key} {version.Dot} {version.Put}";
             var bytes = Encoding.UTF8.GetBytes(string.Join('\n', lines));
-            return _keysByLeaf.Contains(place) ? HashTree.HashLeaf(bytes) : default;
+            return HashTree.HashLeaf(bytes);
         }
 
         var left = this[2 * place];
