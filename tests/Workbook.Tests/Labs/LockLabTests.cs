@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Labs;
 using Workbook.Rpc;
 using Workbook.Sim;
@@ -56,11 +57,13 @@ public sealed class LockLabTests
             Call("c2", new("k", "b", 0), new(VersionResult.Maybe)),
             Call("c1", null, new(VersionResult.Done, "b", 1)),
         ];
-        Assert.Null(VersionJudge.JudgeAll(calls));
+        Assert.Equal(Verdict.Yes, VersionJudge.CheckLinearizability(calls).Verdict);
 
         calls.Add(Call("c2", null, new(VersionResult.Done, "a", 1)));
 
-        Assert.Equal("Not linearizable", VersionJudge.JudgeAll(calls)?.Kind);
+        var verdict = VersionJudge.CheckLinearizability(calls);
+        Assert.Equal(Verdict.No, verdict.Verdict);
+        Assert.Equal("Not linearizable", VersionJudge.ExplainViolation(verdict, calls).Kind);
 
         VersionCall Call(NodeId client, PutVersion? put, VersionReply answer) =>
             new(client, "k", put, new(++order, 0, default)) { ReturnedAt = new(++order, 0, default), Answer = answer };

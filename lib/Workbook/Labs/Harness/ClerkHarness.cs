@@ -129,21 +129,14 @@ public abstract class ClerkHarness : GroupHarness
             isCertain: false);
     }
 
-    /// <inheritdoc/>
-    protected override void CheckResults()
-    {
-        if (CheckHistory() is { } violation)
-            ReportFailure(violation.Property.Name, violation.ToString(), verdict: violation);
-    }
-
     /// <summary>
     /// Checks that the clerks' history is linearizable. The labs use Porcupine for this.
     /// </summary>
-    private Violation? CheckHistory()
+    protected override void CheckResults()
     {
         var (violation, gaveUp) = StoreJudge.Judge(History);
-        if (gaveUp) MarkReached("the checker gave up");
-        return violation;
+        if (violation is not null) ReportFailure(violation.Property.Name, violation.ToString(), verdict: violation);
+        if (gaveUp) ReportUndecidedHistory();
     }
 
     private sealed class OpenRequest(string description, Instant since)

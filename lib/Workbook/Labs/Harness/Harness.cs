@@ -185,6 +185,12 @@ public abstract class Harness
     internal void ReportFailure(string kind, string sentence, bool isCertain = true, Violation? verdict = null) =>
         _failure ??= new LabFailure(kind, PrefixTime(sentence), isCertain) { Verdict = verdict };
 
+    /// <summary>Fails a run whose history is too hard to check, because it may be wrong.</summary>
+    private protected void ReportUndecidedHistory() => ReportFailure(
+        "No verdict",
+        "too many calls overlap, so the checker can't decide whether their answers are linearizable.",
+        isCertain: false);
+
     /// <summary>
     /// Notes something that the test came across: a <em>sometimes</em> property that came true.
     /// </summary>

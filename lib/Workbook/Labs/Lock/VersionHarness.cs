@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Rpc;
 using Workbook.Sim;
@@ -71,7 +72,9 @@ internal sealed class VersionHarness(
     protected override async Task RunScript()
     {
         await script(this);
-        if (VersionJudge.JudgeAll(_calls) is { } wrongAnswer) ReportWrongAnswer(wrongAnswer);
+        var verdict = VersionJudge.CheckLinearizability(_calls);
+        if (verdict.Verdict == Verdict.No) ReportWrongAnswer(VersionJudge.ExplainViolation(verdict, _calls));
+        if (verdict.GaveUp) ReportUndecidedHistory();
     }
 
     protected override void OnSend(Packet packet)

@@ -46,13 +46,13 @@ internal static class VersionJudge
         return call.PutRequest is { } put ? JudgePut(call, put, others, latest) : JudgeGet(call, others, latest);
     }
 
-    /// <summary>Asks the linearizability checker about all calls; null unless it says no.</summary>
-    public static WrongAnswer? JudgeAll(IReadOnlyList<VersionCall> calls)
+    public static Linearizability CheckLinearizability(IReadOnlyList<VersionCall> calls) =>
+        new History(calls.Select(ToOperation)).IsLinearizable(VersionedKeyModel, SearchLimits.ForRuns);
+
+    /// <summary>Finds the few calls that are the reason for the checker's no.</summary>
+    public static WrongAnswer ExplainViolation(Linearizability verdict, IReadOnlyList<VersionCall> calls)
     {
         var callsByOrder = calls.ToDictionary(call => call.InvokedAt.Order);
-        var verdict = new History(calls.Select(ToOperation)).IsLinearizable(VersionedKeyModel, SearchLimits.ForRuns);
-        if (verdict.Verdict != Verdict.No) return null;
-
         var smallestHistory = verdict.Shrink(SearchLimits.ForRuns);
         var proof = smallestHistory.Select(operation => callsByOrder[operation.Invoked]).ToList();
         return new("Not linearizable", Property.Linearizability.Headline,
