@@ -91,13 +91,13 @@ public sealed partial class RenderedSiteTests
             }
             """);
         await Expect(ring).ToContainTextAsync("0 of 2 exercises done, 1 challenge won");
-        await Expect(ring).ToHaveClassAsync("state");
+        await Expect(ring).ToHaveClassAsync("state begun");
         await page.EvalOnSelectorAllAsync("[data-exercise]", """
             marks => marks.forEach(mark => finishExercise(mark.dataset.exercise))
             """);
 
         await page.ReloadAsync();
-        await Expect(ring).ToHaveClassAsync("state done");
+        await Expect(ring).ToHaveClassAsync("state begun done");
         await Expect(page.Locator(".sg-steps").First.Locator(".sg-past")).ToHaveCountAsync(2);
         await Expect(page.Locator(".cl-proposal:not(.cl-decided)")).ToHaveCountAsync(0);
         var sheet = OutcomesOnPage.In(page);
@@ -105,6 +105,10 @@ public sealed partial class RenderedSiteTests
         await sheet.Program("c1").FillAsync("put z 7");
         await page.ReloadAsync();
         await Expect(sheet.Program("c1")).ToHaveValueAsync("put z 7");
+
+        await page.GotoAsync(new Uri(Path.Combine(Rendered, "index.html")).AbsoluteUri);
+        await Expect(page.Locator(".map .state[data-lecture='17-cops']")).ToBeVisibleAsync();
+        await Expect(page.Locator(".map .state[data-lecture='18-sundr']")).ToBeHiddenAsync();
         Assert.Empty(open.Complaints);
     }
 

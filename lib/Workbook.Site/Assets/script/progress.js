@@ -21,12 +21,13 @@ import { progress } from "./progress-store.js";
   }
 
   function paintLecture(lecture) {
-    const { done, missed, total, right, counted, passed, exercises, won } = lecture;
+    const { isBegun, done, missed, total, right, counted, passed, exercises, won } = lecture;
     const lectureSelector = `[data-lecture="${CSS.escape(lecture.name)}"]`;
     const formatFraction = (part, whole) => whole > 0 ? `${part} of ${whole}` : "–";
     const donePercent = 100 * done / (total || 1);
     const missedPercent = 100 * missed / (total || 1);
     for (const ring of findAll(`.state${lectureSelector}`)) {
+      ring.classList.toggle("begun", isBegun);
       ring.classList.toggle("done", total > 0 && done === total);
       ring.querySelector(".part").setAttribute("stroke-dasharray", `${donePercent} 200`);
       ring.querySelector(".missed").setAttribute("stroke-dasharray", `0 ${donePercent} ${missedPercent} 200`);
