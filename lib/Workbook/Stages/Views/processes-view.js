@@ -22,7 +22,7 @@ const tidyValue = text => text
 
 // A value that is too long loses the names of its members, or its oldest items.
 /** @param {FieldValue} value @param {number} letters */
-export function writeField(value, letters = Infinity) {
+function writeField(value, letters = Infinity) {
   if (value === null) return "–";
   if (typeof value === "string") {
     const unwrappedText = tidyValue(value).replace(/^\((\w+=.*)\)$/, "$1");
