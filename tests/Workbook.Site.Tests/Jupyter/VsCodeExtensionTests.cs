@@ -40,6 +40,16 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
         Assert.False(Directory.Exists(Path.GetDirectoryName(file)));
     }
 
+    /// <summary>VS Code recognizes an update by its version.</summary>
+    [Fact]
+    public void The_extension_has_the_version_of_the_workbook()
+    {
+        var file = Path.Combine(Repository.Root, ".vscode/extensions/workbook/package.json");
+        var package = JsonNode.Parse(File.ReadAllText(file))!;
+
+        Assert.Equal(typeof(VsCodeExtension).Assembly.GetName().Version!.ToString(3), (string?)package["version"]);
+    }
+
     [Fact]
     public void The_task_and_the_container_run_the_command_of_the_guide()
     {
