@@ -21,6 +21,7 @@ internal sealed class TracedCell
     private readonly string _source;
     private readonly int _cellNumber;
     private readonly string _epilogue;
+    private readonly Dictionary<int, string?> _quotesByPosition;
     private readonly StringBuilder _output = new();
     private int _copiedLength;
 
@@ -29,6 +30,8 @@ internal sealed class TracedCell
         _model = cell.GetSemanticModel(cell.SyntaxTrees.Single());
         _source = _model.SyntaxTree.ToString();
         _cellNumber = number;
+        _quotesByPosition = QuotedArguments.ListInsertions(_model)
+            .ToDictionary(insertion => insertion.Span.Start, insertion => insertion.NewText);
         // The filter records the line and returns false, so the exception passes on. Only in an
         // endless recursion does it return true, and then the handler replaces the exception.
         var filter = $"{Tracer}.{nameof(CellLine.FilterException)}(__thrown,{number},{LineVariable})";
@@ -74,6 +77,10 @@ internal sealed class TracedCell
                 break;
             case StatementSyntax statement when tracksLine:
                 VisitStatement(statement);
+                break;
+            case ArgumentListSyntax { CloseParenToken.SpanStart: var end }:
+                VisitChildren(node, tracksLine);
+                if (_quotesByPosition.GetValueOrDefault(end) is { } quote) Insert(end, quote);
                 break;
             default:
                 VisitChildren(node, tracksLine);

@@ -21,18 +21,14 @@ public static class Recursion
             throw new InsufficientExecutionStackException($"{function} calls itself endlessly.");
     }
 
-    /// <summary>The cell with its checks, on the same lines; null when it needs none.</summary>
-    internal static string? WithChecks(SemanticModel model)
+    /// <summary>Lists the changes that insert the checks. No line moves.</summary>
+    internal static IEnumerable<TextChange> ListChecks(SemanticModel model)
     {
-        var cell = model.SyntaxTree;
         var calls = FindCalls(model).ToList();
         var calleesByCaller = calls.ToLookup(call => call.Caller, call => call.Callee);
-        var changes = calls.Where(call => CanReach(calleesByCaller, call.Callee, call.Caller))
+        return calls.Where(call => CanReach(calleesByCaller, call.Callee, call.Caller))
             .SelectMany(call => InsertCheck(call.Use, call.Function))
-            .Distinct()
-            .OrderBy(change => (change.Span.Start, change.Span.End))
-            .ToList();
-        return changes.Count == 0 ? null : cell.GetText().WithChanges(changes).ToString();
+            .Distinct();
     }
 
     /// <summary>
