@@ -33,6 +33,8 @@ public sealed partial class RunningCellsTests
         await Expect(protocol.Status).ToContainTextAsync("Ran in", Soon);
         await Expect(open.Page.Locator($"{FailedCheck} .wb-verdict")).ToBeInViewportAsync();
         await Expect(open.Page.Locator($"{FailedCheck} .sg-board")).ToBeInViewportAsync();
+        await Expect(open.Page.Locator(FailedCheck)).ToContainTextAsync("ScenarioRun.Play(");
+        await Expect(open.Page.Locator(FailedCheck)).Not.ToContainTextAsync("global::");
         Assert.Empty(open.Complaints);
         TestContext.Current.TestOutputHelper?.WriteLine($"{lecture}: {await protocol.Status.InnerTextAsync()}");
     }
@@ -163,6 +165,22 @@ public sealed partial class RunningCellsTests
         Assert.Contains("in Start (line 3", shown);
         Assert.Contains("in the script (line 5", shown);
         Assert.Contains("in the script (line 9", shown);
+    }
+
+    [Fact]
+    public async Task A_renamed_class_leads_to_the_line_of_the_folded_check_that_names_it()
+    {
+        await using var open = await OpenProtocolAsync(BankLecture);
+        var protocol = new CellOnPage(open.Page, BuildIt.ProtocolId);
+        var check = new CellOnPage(open.Page, BuildIt.CheckId);
+
+        await protocol.WriteAsync("class Renamed { }");
+        await protocol.Run.ClickAsync();
+        await Expect(protocol.Status).ToContainTextAsync("of the check", Soon);
+        await protocol.Status.Locator("button").ClickAsync();
+
+        await Expect(check.Code).ToBeInViewportAsync();
+        Assert.Empty(open.Complaints);
     }
 
     [Fact]
