@@ -62,6 +62,6 @@ public sealed class KeyValueScenariosTests
     {
         if (explored.Violations.Count > 0) Assert.Fail($"{explored}");
         Assert.Empty(explored.NeverReached);
-        Assert.DoesNotContain("the checker gave up", explored.SometimesReached.Keys);
+        Assert.DoesNotContain(ScenarioRun.CheckerGaveUp, explored.SometimesReached.Keys);
     }
 }
