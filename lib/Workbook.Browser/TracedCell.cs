@@ -163,20 +163,15 @@ internal sealed class TracedCell
     /// <summary>Such a lambda always returns a value, so the compiler need not be asked.</summary>
     private static bool IsConditionInExploration(SyntaxNode lambda) =>
         FindReceivingMethod(lambda) is "Always" or "Eventually" or "Sometimes" or "WaitFor" or "RunUntil"
-        && lambda.Ancestors().Any(IsExploration);
+        && lambda.Ancestors().Any(QuotedArguments.IsExploration);
 
     /// <summary>The name of the method to which the lambda is passed; or null.</summary>
     private static string? FindReceivingMethod(SyntaxNode lambda)
     {
         var argumentList = lambda.Parent?.Parent;
-        return GetCalledMember(argumentList?.Parent)?.Name.Identifier.Text;
+        var call = argumentList?.Parent as InvocationExpressionSyntax;
+        return (call?.Expression as MemberAccessExpressionSyntax)?.Name.Identifier.Text;
     }
-
-    private static bool IsExploration(SyntaxNode node) =>
-        GetCalledMember(node)?.Expression is IdentifierNameSyntax { Identifier.Text: "Explore" };
-
-    private static MemberAccessExpressionSyntax? GetCalledMember(SyntaxNode? node) =>
-        (node as InvocationExpressionSyntax)?.Expression as MemberAccessExpressionSyntax;
 
     private static bool IsFunction(SyntaxNode? node) => node is BaseMethodDeclarationSyntax
         or AccessorDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax;

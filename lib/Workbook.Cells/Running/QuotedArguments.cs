@@ -16,8 +16,8 @@ internal static class QuotedArguments
     /// <summary>Lists the arguments to insert, each just before its call's last bracket.</summary>
     internal static IEnumerable<TextChange> ListInsertions(SemanticModel model)
     {
-        var calls = model.SyntaxTree.GetRoot().DescendantNodes(IsSearched).OfType<InvocationExpressionSyntax>();
-        foreach (var call in calls.Where(call => call.ArgumentList.DescendantNodes().Any(MayGetInsertions)))
+        var calls = model.SyntaxTree.GetRoot().DescendantNodes().OfType<InvocationExpressionSyntax>();
+        foreach (var call in calls.Where(MayNeedQuote))
         {
             // This binds only the method's name. Binding the arguments takes seconds in a browser.
             var callee = model.GetSpeculativeSymbolInfo(
@@ -31,15 +31,26 @@ internal static class QuotedArguments
         }
     }
 
-    /// <summary>
-    /// A call inside a lambda or a class has no line that a cell could repeat. A call after
-    /// <c>?.</c> can't be bound alone.
-    /// </summary>
-    private static bool IsSearched(SyntaxNode node) =>
-        node is not (AnonymousFunctionExpressionSyntax or TypeDeclarationSyntax or ConditionalAccessExpressionSyntax);
+    private static bool MayNeedQuote(InvocationExpressionSyntax call)
+    {
+        if (!call.ArgumentList.DescendantNodes().Any(MayGetInsertions)) return false;
 
-    private static bool MayGetInsertions(SyntaxNode node) =>
-        node is BlockSyntax or ParenthesizedLambdaExpressionSyntax { ParameterList.Parameters.Count: 0 };
+        // A call after ?. can't be bound alone.
+        if (call.Ancestors().Any(node => node is ConditionalAccessExpressionSyntax)) return false;
+
+        // Protocols and checks pass many lambdas to the simulator, and binding a name inside them
+        // is slow. So only explorations count there.
+        var isNested = call.Ancestors().Any(node => node is AnonymousFunctionExpressionSyntax or TypeDeclarationSyntax);
+        return !isNested || IsExploration(call);
+    }
+
+    /// <summary>Whether the node is a call such as <c>Explore.Runs(…)</c>.</summary>
+    internal static bool IsExploration(SyntaxNode node) =>
+        node is InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax member }
+        && member.Expression is IdentifierNameSyntax { Identifier.Text: "Explore" };
+
+    private static bool MayGetInsertions(SyntaxNode node) => node is BlockSyntax or AwaitExpressionSyntax
+        or ParenthesizedLambdaExpressionSyntax { ParameterList.Parameters.Count: 0 };
 
     /// <summary>A comma and the named argument; null if the compiler would quote nothing.</summary>
     private static string? WriteQuote(ISymbol callee, ArgumentListSyntax arguments)

@@ -16,7 +16,7 @@ public sealed class QuotedArgumentsTests : IDisposable
     {
         const string methods = """
             using System.Runtime.CompilerServices;
-            static class Lab
+            static class Explore
             {
                 public static string Quote(
                     int seeds, Action body, int depth = 3, [CallerArgumentExpression("body")] string text = "") => text;
@@ -26,12 +26,15 @@ public sealed class QuotedArgumentsTests : IDisposable
             """;
         (string Call, string Result)[] cases =
         [
-            ($"Lab.Quote(1, {Lambda})", Lambda),
-            ($"Lab.Quote(1, {Lambda}, depth: 2).Trim()", Lambda),
-            ($"Lab.Quote(body: {Lambda}, seeds: 1)", Lambda),
-            ($"Lab.Quote(1, {Lambda}, 2, \"own\")", "own"),
-            ($"Lab.Quote(1, {Lambda}, text: \"own\")", "own"),
-            ("Lab.Either(() => { return 1; })", "plain"),
+            ($"Explore.Quote(1, {Lambda})", Lambda),
+            ($"Explore.Quote(1, {Lambda}, depth: 2).Trim()", Lambda),
+            ($"Explore.Quote(body: {Lambda}, seeds: 1)", Lambda),
+            ($"new[] {{ 1 }}.Select(seeds => Explore.Quote(seeds, {Lambda})).Single()", Lambda),
+            ($"class Own {{ public string Check() => Explore.Quote(1, {Lambda}); }}\nnew Own().Check()", Lambda),
+            ("Explore.Quote(1, await Task.FromResult<Action>(null))", "await Task.FromResult<Action>(null)"),
+            ($"Explore.Quote(1, {Lambda}, 2, \"own\")", "own"),
+            ($"Explore.Quote(1, {Lambda}, text: \"own\")", "own"),
+            ("Explore.Either(() => { return 1; })", "plain"),
         ];
 
         // A cell that awaits gets the same checks as every cell in an editor.
