@@ -11,15 +11,17 @@ function isExpected(line, reason) {
   return 0
 }
 
-# The line after a skipped test has its reason. An explicit test belongs to another step, so it is no skip.
-test != "" && !/due to explicit test filtering/ {
+# A skipped test's name may have several lines, and its reason is the next indented one.
+# An explicit test belongs to another step, so it is no skip.
+test != "" && /^  / && !/due to explicit test filtering/ {
   skipped++
   if (!isExpected($0)) {
     failed++
     print "Unexpected skip of " test ":" $0
   }
 }
-{ test = /^skipped / ? $2 : "" }
+/^  / { test = "" }
+/^skipped / { test = $2 }
 
 /^failed / && ++repeated <= 10 { linesToRepeat = 8 }
 linesToRepeat-- > 0 { print substr($0, 1, 400) }
