@@ -168,18 +168,20 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
-    public async Task A_renamed_class_leads_to_the_line_of_the_folded_check_that_names_it()
+    public async Task A_check_forgets_a_renamed_class_and_leads_to_its_own_line_that_names_it()
     {
         await using var open = await OpenProtocolAsync(BankLecture);
         var protocol = new CellOnPage(open.Page, BuildIt.ProtocolId);
         var check = new CellOnPage(open.Page, BuildIt.CheckId);
+        await protocol.Run.ClickAsync();
+        await Expect(protocol.Status).ToContainTextAsync("Ran in", Soon);
 
         await protocol.WriteAsync("class Renamed { }");
         await protocol.Run.ClickAsync();
         await Expect(protocol.Status).ToContainTextAsync("of the check", Soon);
         await protocol.Status.Locator("button").ClickAsync();
 
-        await Expect(check.Code).ToBeInViewportAsync();
+        await Expect(check.Editor).ToBeInViewportAsync();
         Assert.Empty(open.Complaints);
     }
 
