@@ -45,6 +45,34 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     }
 
     [Fact]
+    public async Task A_cell_gets_fresh_objects_although_an_unrelated_cell_ran_in_between()
+    {
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+        var declaring = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
+        var changing = await CellOnPage.FindAsync(open.Page, "cluster.Start(\"x=1\")");
+        var unrelated = await CellOnPage.FindAsync(open.Page, "RaftExercises.CheckTiming(");
+        await SetCodeAsync(declaring, "var visits = new List<string>();");
+        await SetCodeAsync(unrelated, "40 + 2");
+
+        await SetCodeAsync(changing, "visits.Add(\"old\");\nstring.Join(' ', visits)");
+        await RunAsync(changing, "old");
+        await SetCodeAsync(changing, "visits.Add(\"new\");\nstring.Join(' ', visits)");
+        await RunAsync(unrelated, "42");
+        await RunAsync(changing, "new");
+
+        static Task SetCodeAsync(CellOnPage cell, string code) =>
+            cell.CallAsync("(cell, code) => cellText.write(cell, code)", code);
+
+        static async Task RunAsync(CellOnPage cell, string result)
+        {
+            await cell.Run.DispatchEventAsync("click");
+            await Assertions.Expect(cell.Output).ToHaveTextAsync(result, Timeout);
+            await Assertions.Expect(cell.Run).ToHaveTextAsync("Run");
+        }
+    }
+
+    [Fact]
     public async Task A_result_stays_above_its_code_and_the_buttons_stay_where_they_are()
     {
         await using var open = await chromium.OpenFileAsync(
