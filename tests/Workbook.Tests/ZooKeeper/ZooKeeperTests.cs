@@ -1,4 +1,3 @@
-using Workbook.Check;
 using Workbook.Sim;
 using Workbook.ZooKeeper;
 
