@@ -43,6 +43,8 @@ internal sealed record CellOnPage(IPage Page, string Id)
 
     public ILocator Status => Page.Locator($"#cell-{Id} .run-status");
 
+    public ILocator OutdatedNote => Page.Locator($"#cell-{Id} .outdated-note");
+
     public ILocator Problems => Page.Locator($"#cell-{Id} .problems");
 
     public ILocator Button(string text) =>

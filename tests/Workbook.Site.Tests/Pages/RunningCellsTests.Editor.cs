@@ -82,7 +82,7 @@ public sealed partial class RunningCellsTests
         await MakeMistakesAsync(raft, tests);
         await raft.Button("Restore").ClickAsync();
         await TypeElectionAsync(raft);
-        await Expect(tests.Status).ToContainTextAsync("This result is from before your change.");
+        await Expect(tests.OutdatedNote).ToContainTextAsync("This result is from before your change.");
         await tests.Button("Restore").ClickAsync();
         await tests.Run.ClickAsync();
 

@@ -76,13 +76,48 @@ public sealed partial class RunningCellsTests
         // These two cells share only the word "ms", which is a loop's variable in the first.
         await open.Page.Locator("#cell-raft-plot")
             .EvaluateAsync("cell => cellText.write(cell, cellText.text(cell).replace('1500', '900'))");
-        await Expect(new CellOnPage(open.Page, "linearizability-plot").Status).ToBeEmptyAsync();
+        await Expect(new CellOnPage(open.Page, "linearizability-plot").OutdatedNote).ToBeEmptyAsync();
 
         await open.Page.Locator("#cell-checker")
             .EvaluateAsync("cell => cellText.write(cell, cellText.text(cell).replace('!left', 'left'))");
 
-        await Expect(new CellOnPage(open.Page, "linearizability-plot").Status).ToContainTextAsync("before your change");
-        await Expect(new CellOnPage(open.Page, "mining-plot").Status).ToBeEmptyAsync();
+        await Expect(new CellOnPage(open.Page, "linearizability-plot").OutdatedNote).Not.ToBeEmptyAsync();
+        await Expect(new CellOnPage(open.Page, "mining-plot").OutdatedNote).ToBeEmptyAsync();
+    }
+
+    [Fact]
+    public async Task A_result_has_its_note_exactly_while_a_cell_that_it_used_has_other_code()
+    {
+        const string Rename =
+            "cell => cellText.write(cell, cellText.text(cell).replaceAll('Fits', 'Check'))";
+        const string Comment = "cell => cellText.write(cell, `${cellText.text(cell)}\\n// more`)";
+        await using var open = await OpenAsync("examples.html");
+        var checker = new CellOnPage(open.Page, "checker");
+        var plot = new CellOnPage(open.Page, "linearizability-plot");
+
+        await checker.CallAsync(Rename);
+        await Expect(plot.OutdatedNote).Not.ToBeEmptyAsync();
+        await checker.Button("Restore").ClickAsync();
+        await Expect(plot.OutdatedNote).ToBeEmptyAsync();
+
+        // The reader's own result comes from the edited checker, so the published one is the change.
+        await checker.CallAsync(Comment);
+        await plot.Run.ClickAsync();
+        await Expect(plot.Status).ToContainTextAsync("Ran in", Soon);
+        await Expect(plot.OutdatedNote).ToBeEmptyAsync();
+        await checker.Button("Restore").ClickAsync();
+        await Expect(plot.OutdatedNote).Not.ToBeEmptyAsync();
+
+        // This edit comes while the plot's cell runs.
+        await checker.CallAsync(
+            $"cell => addEventListener('workbook:began', () => ({Comment})(cell), {{ once: true }})");
+        await plot.Run.ClickAsync();
+        await Expect(plot.Run).ToHaveTextAsync("Run", new() { Timeout = Timeout.Timeout });
+        await Expect(plot.OutdatedNote).Not.ToBeEmptyAsync();
+
+        await plot.Button("Restore").ClickAsync();
+        await Expect(plot.OutdatedNote).Not.ToBeEmptyAsync();
+        Assert.Empty(open.Complaints);
     }
 
     [Fact]

@@ -92,6 +92,7 @@ export const cellText = (function cellText() {
 
   return {
     sources: () => states.map(state => state.cell.hasAttribute("data-inert") ? "" : state.text),
+    publishedSources: () => states.map(state => state.cell.hasAttribute("data-inert") ? "" : state.published),
     number: cell => states.indexOf(statesByCell.get(cell)),
     cellAt: number => states[number].cell,
     code: cell => statesByCell.get(cell).code,
