@@ -84,6 +84,48 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task A_part_is_passed_only_by_all_its_tests_on_the_students_current_code()
+    {
+        const string Call = "Lab2.A.Run(Make, seeds: 1)";
+        const string Factory = "\nRaftPeer Make(IReadOnlyList<NodeId> servers) => new Mine(servers);";
+        var raft = StudentsRaft.Replace("MyRaft", "Mine", StringComparison.Ordinal) + Factory;
+        await using var open = await OpenWorkbenchAsync(raft);
+        var page = open.Page;
+        var tab = page.Locator(".workbench header").GetByText("2A", new() { Exact = true });
+        var part = page.Locator(".workbench-results .cell");
+        await ChoosePartAsync(page, "2A", $"// {Call}\nLab2.A.Run(seeds: 1)");
+
+        await RunPartAsync(() => page.ClickAsync(".workbench-run"), "");
+        await TypeAllAsync(part, "Lab2.A.Test(\"TestInitialElection\", Make).Run(0)");
+        await RunPartAsync(() => page.ClickAsync(".workbench-run"), "");
+
+        // A shared link runs its code in the same way.
+        await TypeAllAsync(part, Call);
+        await RunPartAsync(
+            () => part.EvaluateAsync(
+                "part => { cellRuns.run(part, cell => cell === part ? cellText.text(part) + ' ' : null); }"),
+            "");
+
+        await RunPartAsync(() => page.ClickAsync(".workbench-run"), "passed");
+        await TypeAllAsync(page.Locator(".workbench-code"), raft + "// more");
+        await Expect(tab).ToHaveAttributeAsync("data-result", "done");
+        await TypeAllAsync(page.Locator(".workbench-code"), raft);
+        await Expect(tab).ToHaveAttributeAsync("data-result", "passed");
+        await TypeAllAsync(part, Call + "// more");
+        await Expect(tab).ToHaveAttributeAsync("data-result", "done");
+        Assert.Empty(open.Complaints);
+
+        // Every run here passes its tests.
+        async Task RunPartAsync(Func<Task> start, string result)
+        {
+            await start();
+            await Expect(part.Locator(".run-status")).ToContainTextAsync("Ran in", Soon);
+            await Expect(part.Locator("[data-check][data-passed=true]")).ToBeVisibleAsync();
+            await Expect(tab).ToHaveAttributeAsync("data-result", result);
+        }
+    }
+
+    [Fact]
     public async Task A_loop_without_an_await_fails_its_test_and_no_other_part_runs_first()
     {
         await using var open = await OpenWorkbenchAsync("""

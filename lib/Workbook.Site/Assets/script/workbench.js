@@ -1,6 +1,8 @@
+import { listDependents } from "./cell-dependents.js";
 import { cellProblems } from "./cell-problems.js";
 import { cellText } from "./cell-text.js";
 import { element, writeText } from "./element.js";
+import { passesExercise } from "./exercises.js";
 import { progress } from "./progress-store.js";
 import { runner } from "./runner.js";
 import { cellRuns } from "./running.js";
@@ -91,10 +93,10 @@ import { cellRuns } from "./running.js";
     return blocksBetween.filter(block => block.matches(".prose.exercise"));
   }
 
-  // Whether a part names a class or a variable of a code cell's skeleton.
-  function isUsedBy(cell, user) {
-    const words = `${cellText.published(user)} ${cellText.text(user)}`.split(/\W+/);
-    return [...cellText.published(cell).matchAll(/^(?:class|var) (\w+)/gm)].some(([, name]) => words.includes(name));
+  // Whether a part uses a code cell, as both were published or as they are now.
+  function isUsedBy(cell, part) {
+    const uses = sources => listDependents([cellText.number(cell)], sources).includes(cellText.number(part));
+    return uses(cellText.publishedSources()) || uses(cellText.sources());
   }
 
   function copyTexts(texts) {
@@ -171,13 +173,25 @@ import { cellRuns } from "./running.js";
   const isUnchangedSince = (cell, output) =>
     cellRuns.sourcesOf(output)?.[cellText.number(cell)] === cellText.text(cell);
 
+  // The code cells are compared with the code that ran, which may have come from a link.
+  const isCurrent = (part, output) =>
+    !cellRuns.isOutdated(output) && codeCells.every(cell => !isUsedBy(cell, part) || isUnchangedSince(cell, output));
+
   // A verdict holds only for the code that has run. An earlier pass outlasts edits and reloads.
   function resultOf(cell) {
     const verdict = cell.querySelector("[data-ran] [data-passed]");
     if (cellRuns.isRunning(cell)) return "running";
-    if (!verdict || codeCells.some(codeCell => isUsedBy(codeCell, cell) && !isUnchangedSince(codeCell, verdict)))
-      return isDone(cell) && verdict?.dataset.passed !== "false" ? "done" : "";
-    return verdict.dataset.passed === "true" ? "passed" : "failed";
+    if (verdict && isCurrent(cell, verdict)) {
+      if (verdict.dataset.passed === "false") return "failed";
+      if (passesPart(cell, verdict.closest("[data-ran]"))) return "passed";
+    }
+    return isDone(cell) && verdict?.dataset.passed !== "false" ? "done" : "";
+  }
+
+  // A protocol's check has no name to compare, and neither has a part without an exercise.
+  function passesPart(cell, output) {
+    if (cell.dataset.judges || !cell.dataset.checks) return !cellRuns.isBorrowed(output);
+    return passesExercise(output);
   }
 
   function updateControls() {
