@@ -1,5 +1,7 @@
 using Workbook.Clusters;
 using Workbook.Labs;
+using Workbook.Rpc;
+using Workbook.Sim;
 
 namespace Workbook.Tests.Labs;
 
@@ -19,6 +21,32 @@ public sealed class UndecidedHistoryTests
 
         Assert.True(StoreJudge.CheckLinearizability(run.Scenario.History!).GaveUp);
         Assert.Equal("No verdict", run.Failure?.Kind);
+    }
+
+    [Fact, Slow]
+    public void A_run_of_the_lock_lab_whose_checker_gives_up_does_not_pass()
+    {
+        var script = new LabScript<Func<Process>>(
+            "TestCrowd",
+            "many clerks update one key",
+            (options, server) => new VersionHarness(options, server, () => new LibraryVersionClerk(), UpdateInCrowd));
+        var test = script.Bind(() => new VersionServer(), () => new VersionServer(), "LockLab.A", "Lock A", "");
+
+        var run = test.Run(new HarnessOptions(0));
+
+        Assert.Equal("No verdict", run.Failure?.Kind);
+    }
+
+    private static async Task UpdateInCrowd(VersionHarness harness)
+    {
+        harness.UseNetwork(Harness.UnreliableNetwork);
+        var clerks = Enumerable.Range(0, 60).Select(_ => harness.NewClerk()).ToList();
+        await Task.WhenAll([.. clerks.Select(UseKey)]);
+
+        async Task UseKey(NodeId clerk)
+        {
+            for (var round = 0; round < 3; round++) await harness.Update(clerk, "x");
+        }
     }
 
     private static async Task RunCrowd(StoreHarness harness)
