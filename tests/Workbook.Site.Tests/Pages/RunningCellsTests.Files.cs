@@ -100,7 +100,7 @@ public sealed partial class RunningCellsTests
         await checker.Button("Restore").ClickAsync();
         await Expect(plot.OutdatedNote).ToBeEmptyAsync();
 
-        // The reader's own result comes from the edited checker, so the published one is the change.
+        // This result comes from the edited checker, so Restore is a change, too.
         await checker.CallAsync(Comment);
         await plot.Run.ClickAsync();
         await Expect(plot.Status).ToContainTextAsync("Ran in", Soon);
