@@ -81,7 +81,8 @@ public sealed partial class RunningCellsTests
         await open.Page.Locator("#cell-checker")
             .EvaluateAsync("cell => cellText.write(cell, cellText.text(cell).replace('!left', 'left'))");
 
-        await Expect(new CellOnPage(open.Page, "linearizability-plot").OutdatedNote).Not.ToBeEmptyAsync();
+        await Expect(new CellOnPage(open.Page, "linearizability-plot").OutdatedNote)
+            .ToContainTextAsync("before your change");
         await Expect(new CellOnPage(open.Page, "mining-plot").OutdatedNote).ToBeEmptyAsync();
     }
 
@@ -96,7 +97,7 @@ public sealed partial class RunningCellsTests
         var plot = new CellOnPage(open.Page, "linearizability-plot");
 
         await checker.CallAsync(Rename);
-        await Expect(plot.OutdatedNote).Not.ToBeEmptyAsync();
+        await Expect(plot.OutdatedNote).ToContainTextAsync("before your change");
         await checker.Button("Restore").ClickAsync();
         await Expect(plot.OutdatedNote).ToBeEmptyAsync();
 
@@ -106,17 +107,17 @@ public sealed partial class RunningCellsTests
         await Expect(plot.Status).ToContainTextAsync("Ran in", Soon);
         await Expect(plot.OutdatedNote).ToBeEmptyAsync();
         await checker.Button("Restore").ClickAsync();
-        await Expect(plot.OutdatedNote).Not.ToBeEmptyAsync();
+        await Expect(plot.OutdatedNote).ToContainTextAsync("before your change");
 
         // This edit comes while the plot's cell runs.
         await checker.CallAsync(
             $"cell => addEventListener('workbook:began', () => ({Comment})(cell), {{ once: true }})");
         await plot.Run.ClickAsync();
         await Expect(plot.Run).ToHaveTextAsync("Run", new() { Timeout = Timeout.Timeout });
-        await Expect(plot.OutdatedNote).Not.ToBeEmptyAsync();
+        await Expect(plot.OutdatedNote).ToContainTextAsync("before your change");
 
         await plot.Button("Restore").ClickAsync();
-        await Expect(plot.OutdatedNote).Not.ToBeEmptyAsync();
+        await Expect(plot.OutdatedNote).ToContainTextAsync("before your change");
         Assert.Empty(open.Complaints);
     }
 
