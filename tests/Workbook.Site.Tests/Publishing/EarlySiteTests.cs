@@ -148,29 +148,34 @@ public sealed class EarlySiteTests : IDisposable
         Assert.Empty(Directory.GetFiles(_repository.Site, "*unfinished*", SearchOption.AllDirectories));
     }
 
-    [Fact]
-    public async Task The_browser_program_is_built_after_the_first_lecture_and_reaches_all_pages()
+    [Theory]
+    [InlineData("01-one")]
+    [InlineData("01-one", "examples")]
+    [InlineData("examples", "01-one")]
+    public async Task The_browser_program_is_built_after_the_first_lecture_and_the_plots_and_reaches_all_pages(
+        params string[] firstPages)
     {
         using var folder = SiteFolder.Open(_repository.Site);
         EarlySite.Begin(folder, _repository.Course.Cover);
         var cache = new ContentCache(Path.Combine(_repository.Root, "cache"), ignoresOldEntries: false);
         var texts = CourseTexts.Read(_repository.Course);
         var writer = new PageWriter(folder.Path, cache, new PageLayout(_repository.Course, null), texts);
-        var lectures = Array.ConvertAll(Names, name => new RenderedLecture(
+        var lectures = Names.Union(firstPages).ToDictionary(name => name, name => new RenderedLecture(
             Path.Combine(_repository.Course.Lectures, name),
             LectureReader.CreatePlaceholderCard(name), null, () => Notebook(name), [], false, TimeSpan.Zero));
-        var site = new EarlySite(writer, new ScriptStore(_repository.Root), lectures, runsCells: true);
+        var site = new EarlySite(writer, new ScriptStore(_repository.Root), lectures.Values, runsCells: true);
         var program = Path.GetDirectoryName(_repository.Write("program/program-1.js", "the program"));
 
         var added = site.AddProgramAsync(_ =>
         {
             Assert.Equal([true, true, false, false], Ready());
+            Assert.DoesNotContain(firstPages, name => WaitingPage.IsWaitingPage(_repository.ReadSite(name + ".html")));
             Assert.DoesNotContain("<meta name=\"workbook-runner\"", _repository.ReadSite("01-one.html"));
             return Task.FromResult(new PublishedProgram(program, null));
         }, _stop.Token);
-        await site.AddAsync(lectures[0], _stop.Token);
+        foreach (var name in firstPages) await site.AddAsync(lectures[name], _stop.Token);
         await added;
-        await site.AddAsync(lectures[1], _stop.Token);
+        await site.AddAsync(lectures["02-two"], _stop.Token);
 
         Assert.All((string[])["index.html", "01-one.html", "02-two.html"], page => Assert.Matches(
             "<meta name=\"workbook-runner\" content=\"[^\"]*assets/run/program-1\\.", _repository.ReadSite(page)));
