@@ -11,18 +11,23 @@ internal sealed class CourseRun
 {
     private readonly ConcurrentDictionary<string, RenderedLecture> _lecturesByFile = new(StringComparer.Ordinal);
     private readonly LectureSource _source;
+    private readonly Course _course;
     private readonly NotebookText[] _texts;
     private readonly string[] _requestedFiles;
 
     private CourseRun(LectureSource source, Course course, string[] requestedFiles)
     {
         _source = source;
+        _course = course;
         _texts = [.. course.Pages.Select(page => new NotebookText(page.File, course))];
         _requestedFiles = requestedFiles;
     }
 
     /// <summary>Whether no notebook is left to run.</summary>
     public bool IsDone => _requestedFiles.All(_lecturesByFile.ContainsKey);
+
+    /// <summary>The requested files that the progress and the summary count: all but the guides.</summary>
+    public IReadOnlyList<string> CountedFiles => [.. _requestedFiles.Where(file => !_course.IsGuide(file))];
 
     /// <summary>Finds the notebooks that need not run, and copies all into the new site.</summary>
     /// <param name="source">Gets each notebook's run.</param>
@@ -76,12 +81,12 @@ internal sealed class CourseRun
     {
         var files = earlySite?.FilesInRunOrder.ToList()
             ?? [.. _requestedFiles.OrderByDescending(file => durations.Of(NameOf(file)) ?? TimeSpan.MaxValue)];
-        var notebooksToRun = files.Where(file => !_lecturesByFile.ContainsKey(file))
+        var notebooksToRun = files.Intersect(CountedFiles).Where(file => !_lecturesByFile.ContainsKey(file))
             .Select(file => (file, NameOf(file), durations.Of(NameOf(file)))).ToList();
-        var unchangedCount = _requestedFiles.Length - notebooksToRun.Count;
+        var unchangedCount = CountedFiles.Count - notebooksToRun.Count;
         var pace = new RenderPace(notebooksToRun, unchangedCount, options.Jobs, TimeProvider.System);
         var reporter = new RenderReporter(pace, progress);
-        var unchangedFiles = _requestedFiles.Where(_lecturesByFile.ContainsKey);
+        var unchangedFiles = CountedFiles.Where(_lecturesByFile.ContainsKey);
         reporter.ReportUnchanged(unchangedFiles.Select(file => _lecturesByFile[file].Result));
 
         var parallelOptions = new ParallelOptions
@@ -94,18 +99,25 @@ internal sealed class CourseRun
         {
             if (!_lecturesByFile.TryGetValue(file, out var lecture))
             {
-                var name = NameOf(file);
-                reporter.ReportStart(name);
-                var text = _texts.First(text => text.File == file);
-                lecture = await _source.RunAsync(text, reporter.CreateCellReporter(name), token);
-                var duration = reporter.ReportEnd(lecture.Result);
-                if (!lecture.FromCache) durations.Save(name, duration);
+                lecture = await RunFileAsync(file, token);
                 _lecturesByFile[file] = lecture;
             }
 
             if (earlySite is not null) await earlySite.AddAsync(lecture, token);
         });
         return [.. _texts.Select(text => _lecturesByFile.GetValueOrDefault(text.File)).OfType<RenderedLecture>()];
+
+        async Task<RenderedLecture> RunFileAsync(string file, CancellationToken token)
+        {
+            var text = _texts.First(text => text.File == file);
+            if (_course.IsGuide(file)) return await _source.RunAsync(text, progress: null, token);
+
+            reporter.ReportStart(text.Name);
+            var lecture = await _source.RunAsync(text, reporter.CreateCellReporter(text.Name), token);
+            var duration = reporter.ReportEnd(lecture.Result);
+            if (!lecture.FromCache) durations.Save(text.Name, duration);
+            return lecture;
+        }
     }
 
     /// <summary>

@@ -79,7 +79,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
 
     /// <summary>Runs a notebook, unless its run is cached. Failures are in the result.</summary>
     public async Task<RenderedLecture> RunAsync(
-        NotebookText text, IProgress<CellProgress> progress, CancellationToken cancellationToken)
+        NotebookText text, IProgress<CellProgress>? progress, CancellationToken cancellationToken)
     {
         var file = text.File;
         var paths = new PrivatePaths(options.Root);
@@ -160,7 +160,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     }
 
     private async Task<NotebookRun> RunCellsAsync(
-        Notebook notebook, PrivatePaths paths, IProgress<CellProgress> progress, CancellationToken cancellationToken)
+        Notebook notebook, PrivatePaths paths, IProgress<CellProgress>? progress, CancellationToken cancellationToken)
     {
         var withCopies = KeyLineRuns.AddCopies(notebook);
         var limits = options.Limits with { WithPlainText = true };

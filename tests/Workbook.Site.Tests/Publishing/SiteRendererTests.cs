@@ -263,6 +263,24 @@ public sealed class SiteRendererTests : IDisposable
         Assert.Equal(TimeSpan.Zero, news[^1].TimeLeft);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Neither_the_progress_nor_the_summary_counts_a_guide(bool isCached)
+    {
+        AddTwo();
+        _repository.Write("data/guides/studying.md", "# How to study");
+        _repository.Write("notebooks/course.yml", "parts:\n  - { title: All, pages: [01-one, 02-two, studying] }\n");
+        if (isCached) await _repository.RenderAsync();
+        var news = new List<RenderProgress>();
+
+        var result = await _repository.RenderAsync(progress: new Listener(news));
+
+        Assert.Contains("How to study", _repository.ReadSite("studying.html"));
+        Assert.StartsWith("2 notebooks", result.Summary);
+        Assert.Equal((2, 2), (news[^1].EndedNotebooks, news[^1].TotalNotebooks));
+    }
+
     [Fact]
     public async Task A_cache_that_cannot_be_written_costs_only_time()
     {
