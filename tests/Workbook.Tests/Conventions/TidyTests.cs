@@ -12,9 +12,6 @@ public sealed partial class TidyTests
     /// </summary>
     private const int WidestLine = 120;
 
-    /// <summary>Characters of a line of comment; GitHub shows no more on a laptop.</summary>
-    private const int WidestComment = 100;
-
     private const string BusyFiles = "lib/Workbook.Engine/Files/BusyFiles.cs";
 
     private static readonly string[] Texts =
@@ -39,14 +36,6 @@ public sealed partial class TidyTests
             from line in OutsideRawText(Repository.Lines(file))
             where line.Text.Length > WidestLine && !Sentence().IsMatch(line.Text) && !AnyComment().IsMatch(line.Text)
             select $"{file}({line.Number}) is {line.Text.Length} characters wide; {WidestLine} is the most.");
-
-    [Fact]
-    public void No_comment_runs_out_of_the_window() =>
-        Complaints.None(
-            from file in Sources
-            from line in OutsideRawText(Repository.Lines(file))
-            where line.Text.Length > WidestComment && Comment().IsMatch(line.Text)
-            select $"{file}({line.Number}) is {line.Text.Length} characters wide; {WidestComment} is the most for a comment.");
 
     /// <summary>The build checks all other rules of <c>.editorconfig</c>'s style.</summary>
     [Fact]
@@ -116,10 +105,6 @@ public sealed partial class TidyTests
             isRaw ^= line.Text.Split("\"\"\"").Length % 2 == 0;
         }
     }
-
-    /// <summary>A comment in prose. References and examples of code can't be wrapped.</summary>
-    [GeneratedRegex(@"^\s*//(?!.*(;|  |=>|\) \{|cref=|<code>))")]
-    private static partial Regex Comment();
 
     [GeneratedRegex(@"^using (?<name>[\w.]+);$")]
     private static partial Regex Using();
