@@ -48,7 +48,7 @@ public sealed class CourseMapTests
     }
 
     /// <summary>notebooks/README.md shows it.</summary>
-    [Fact, Slow]
+    [Fact, Slow, CourseTest]
     public void The_picture_of_the_map_is_that_of_the_notebooks()
     {
         var root = RepositoryRoot.Find(AppContext.BaseDirectory);

@@ -126,7 +126,7 @@ public sealed partial class RenderedSiteTests
         Assert.Empty(open.Complaints);
     }
 
-    [Fact]
+    [Fact, CourseTest]
     public void Every_story_has_four_to_six_frames_names_its_property_and_says_what_the_rule_does()
     {
         var stories = Regex.Matches(File.ReadAllText(Path.Combine(Rendered, "rules.html")), "(?<=data-later=\")[^\"]*")
@@ -144,7 +144,7 @@ public sealed partial class RenderedSiteTests
             select Regex.Match(html, "(?<=wb-story-headline).{80}").Value);
     }
 
-    [Fact]
+    [Fact, CourseTest]
     public void Every_placeholder_has_its_file()
     {
         var files = Directory.EnumerateFiles(Rendered, "*.html")
@@ -165,7 +165,7 @@ public sealed partial class RenderedSiteTests
         await Assertions.Expect(open.Page.Locator("tr:target")).ToBeInViewportAsync(new() { Timeout = Timeout });
     }
 
-    [Fact]
+    [Fact, CourseTest]
     public void CRAQ_follows_chain_replication() =>
         Assert.Contains("<a rel=\"next\" href=\"extra-craq.html\">", Words("10-chain-replication.html"));
 

@@ -8,7 +8,7 @@ namespace Workbook.Site.Tests.Pages;
 /// <summary>A reader's way through the lectures.</summary>
 public sealed partial class RenderedSiteTests
 {
-    [Fact]
+    [Fact, CourseTest]
     public void The_place_of_a_choice_does_not_give_the_answer_away()
     {
         var answers = (
@@ -23,35 +23,6 @@ public sealed partial class RenderedSiteTests
             var fair = answers.Where(answer => place < answer.Choices).Sum(answer => 1.0 / answer.Choices);
             Assert.InRange(answers.Count(answer => answer.Place == place), 0.7 * fair, 1.3 * fair);
         });
-    }
-
-    /// <summary>A screen is 1280 × 800 pixels, and all predictions are answered.</summary>
-    [Fact]
-    public async Task Every_lecture_reaches_its_questions_within_24_screens()
-    {
-        List<string> tooLong = [];
-        foreach (var name in Lectures.Where(name => !name.StartsWith("lab-", StringComparison.Ordinal)).Order())
-        {
-            Assert.Contains("<h2 id=\"what-you-now-know\">", Words(name));
-            await using var open =
-                await site.OpenFileAsync(Path.Combine(Rendered, name), "", 1280, 800, ColorScheme.Light, scripts: true);
-            await open.LoadFontsAsync();
-
-            var screens = await open.Page.EvaluateAsync<double>("""
-                async () => {
-                  for (const box of document.querySelectorAll('.prediction')) box.querySelector('input, .reveal')?.click();
-                  await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));
-                  const end = document.querySelector('#test-yourself, .deeper-label, main > footer');
-                  return (end.getBoundingClientRect().top + scrollY) / innerHeight;
-                }
-                """);
-
-            var line = FormattableString.Invariant($"{name}: {screens:0.0} screens");
-            TestContext.Current.TestOutputHelper?.WriteLine(line);
-            if (screens > 24) tooLong.Add(line);
-        }
-
-        Assert.True(tooLong.Count == 0, string.Join('\n', tooLong));
     }
 
     [Fact]
@@ -84,7 +55,7 @@ public sealed partial class RenderedSiteTests
     }
 
     /// <summary>An exercise without a check needs the tag <c>open-ended</c>.</summary>
-    [Fact]
+    [Fact, CourseTest]
     public void Every_exercise_that_counts_has_a_check_and_none_greets_the_reader_with_a_failure() =>
         Assert.All(Directory.EnumerateFiles(Rendered, "*.ipynb"), notebook =>
         {
@@ -156,7 +127,7 @@ public sealed partial class RenderedSiteTests
     }
 
     /// <summary>The answer is fresh if the server was there, and recorded if not.</summary>
-    [Theory]
+    [Theory, CourseTest]
     [InlineData("11-transactions.html", "WORKBOOK_POSTGRES", "not serializable")]
     [InlineData("12-frangipani.html", "LateWrite", "LeaseIdMismatch")]
     [InlineData("15-spark.html", "WORKBOOK_SPARK", "305 ranks")]
@@ -165,4 +136,22 @@ public sealed partial class RenderedSiteTests
         Assert.Contains(
             Regex.Matches(Words(page), "(?s)<section class=\"cell.*?</section>"),
             cell => cell.Value.Contains(code) && cell.Value.Contains(answer, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>A lecture reaches its questions within 24 screens, with all predictions answered.</summary>
+    private static async Task CheckLengthAsync(OpenPage open, string name)
+    {
+        if (!Lectures.Contains(name) || name.StartsWith("lab-", StringComparison.Ordinal)) return;
+        Assert.Contains("<h2 id=\"what-you-now-know\">", Words(name));
+
+        var screens = await open.Page.EvaluateAsync<double>("""
+            async () => {
+              for (const box of document.querySelectorAll('.prediction')) box.querySelector('input, .reveal')?.click();
+              await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));
+              const end = document.querySelector('#test-yourself, .deeper-label, main > footer');
+              return (end.getBoundingClientRect().top + scrollY) / innerHeight;
+            }
+            """);
+
+        Assert.InRange(screens, 0, 24);
+    }
 }

@@ -1,4 +1,3 @@
-using Microsoft.Playwright;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
@@ -51,24 +50,14 @@ public sealed partial class RenderedSiteTests
         }
         """;
 
-    [Theory]
-    [InlineData(1366, 650)]
-    [InlineData(390, 750)]
-    public async Task Each_step_shows_its_picture_its_words_and_its_button_at_once_and_needs_no_dotnet(
-        int width, int height)
+    /// <summary>Each step shows its picture, its words and its button at once, without .NET.</summary>
+    private static async Task CheckGuidedStepsAsync(OpenPage open, string name)
     {
-        List<string> faults = [];
-        foreach (var name in Lectures.Where(name => Words(name).Contains("\"scenarios\":[{")))
-        {
-            var file = Path.Combine(Rendered, name);
-            await using var open = await site.OpenFileAsync(
-                file, "", width, height, ColorScheme.Light, scripts: true, ReducedMotion.Reduce);
-            await open.LoadFontsAsync();
+        if (!Lectures.Contains(name) || !Words(name).Contains("\"scenarios\":[{")) return;
 
-            faults.AddRange([.. await open.Page.EvaluateAsync<string[]>(FaultsOfSteps), .. open.Complaints]);
-            Assert.Empty(open.Page.Workers);
-        }
+        var faults = await open.Page.EvaluateAsync<string[]>(FaultsOfSteps);
 
-        Assert.True(faults.Count == 0, string.Join('\n', faults));
+        Assert.True(faults.Length == 0, string.Join('\n', faults));
+        Assert.Empty(open.Page.Workers);
     }
 }

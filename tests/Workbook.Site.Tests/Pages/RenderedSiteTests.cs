@@ -26,7 +26,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     /// Cells with packages from outside have run like all others, unless those could not be asked
     /// for.
     /// </summary>
-    [Fact]
+    [Fact, CourseTest]
     public void No_cell_was_skipped()
     {
         var reasons = Directory.EnumerateFiles(Rendered, "*.html")
@@ -44,7 +44,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     /// Apart from the scripts that all share, and from runs and figures, which are what a reader
     /// came for.
     /// </summary>
-    [Fact]
+    [Fact, CourseTest]
     public void A_page_of_a_lecture_weighs_less_than_400_KB()
     {
         var heavy = Directory.EnumerateFiles(Rendered, "*.ipynb").Select(file => Path.ChangeExtension(file, ".html"))
@@ -59,7 +59,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     private static partial Regex Data();
 
     /// <summary>Each address inside the site leads to a page, and to an element of it.</summary>
-    [Fact]
+    [Fact, CourseTest]
     public void The_pages_of_the_course_lead_only_to_places_that_exist()
     {
         var ids = Directory.EnumerateFiles(Rendered, "*.html").ToDictionary(
@@ -85,14 +85,15 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     [GeneratedRegex("(?s)class=\"cell skipped.*?</strong>(?<reason>[^<]*)")]
     private static partial Regex Skipped();
 
-    [Theory, HasCombinations]
+    [Theory, HasCombinations, CourseTest]
     [MemberData(nameof(AllPages))]
     public async Task A_page_is_in_order_in_a_wide_window(string name)
     {
-        await using var open = await OpenAsync(name, 1280, ColorScheme.Light);
+        await using var open = await OpenStillAsync(name, 1280, 800, ColorScheme.Light);
+        await CheckLengthAsync(open, name);
+        await AccessibilityTests.ShowAllAsync(open);
         await DrawAllAsync(open);
 
-        Assert.Empty(open.Complaints);
         Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
             () => [...document.querySelectorAll('div.plot')]
               .filter(plot => !(plot.querySelector('.main-svg')?.getBoundingClientRect().width > 100)).map(plot => plot.ariaLabel)
@@ -106,18 +107,26 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
             () => [...document.querySelectorAll('.wb-scroll:has(svg)')]
               .filter(frame => frame.scrollWidth > frame.clientWidth + 2).map(frame => frame.ariaLabel)
             """));
+
+        await open.Page.SetViewportSizeAsync(1366, 650);
+        await open.Page.EvaluateAsync("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+        await CheckGuidedStepsAsync(open, name);
+        Assert.Empty(open.Complaints);
     }
 
     /// <summary>The wide window has given axe the same elements, in other colors.</summary>
-    [Theory, HasCombinations]
+    [Theory, HasCombinations, CourseTest]
     [MemberData(nameof(AllPages))]
     public async Task A_page_is_in_order_on_a_phone(string name)
     {
-        await using var open = await OpenAsync(name, 390, ColorScheme.Dark);
+        await using var open = await OpenStillAsync(name, 390, 750, ColorScheme.Dark);
+        await AccessibilityTests.ShowAllAsync(open);
         await DrawAllAsync(open);
 
         Assert.Equal(0, await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth - innerWidth"));
         if (await NeedsAxeAsync(open, name)) Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
+        await CheckGuidedStepsAsync(open, name);
+        Assert.Empty(open.Complaints);
     }
 
     /// <summary>
@@ -128,10 +137,12 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
         || name is "index.html" or "figures.html" or "05-raft.html" or "lab-2-raft.html" or LitmusPage
         || await open.Page.EvaluateAsync<string[]>(Contrast.Script) is not [];
 
-    private async Task<OpenPage> OpenAsync(string name, int width, ColorScheme scheme)
+    /// <summary>With reduced motion, a guided step ends at once.</summary>
+    private async Task<OpenPage> OpenStillAsync(string name, int width, int height, ColorScheme scheme)
     {
-        var open = await site.OpenFileAsync(Path.Combine(Rendered, name), "", width, 900, scheme, scripts: true);
-        await AccessibilityTests.ShowAllAsync(open);
+        var open = await site.OpenFileAsync(
+            Path.Combine(Rendered, name), "", width, height, scheme, scripts: true, ReducedMotion.Reduce);
+        await open.LoadFontsAsync();
         return open;
     }
 

@@ -132,14 +132,21 @@ public sealed partial class RunningCellsTests
         Assert.Empty(open.Complaints);
     }
 
+    /// <summary>One story, because each page takes seconds to start its compiler.</summary>
     [Fact]
-    public async Task An_exception_in_a_process_a_property_or_the_script_names_its_line()
+    public async Task An_error_in_a_protocol_or_its_check_leads_to_its_line()
     {
         await using var open = await OpenProtocolAsync(BankLecture);
         var protocol = new CellOnPage(open.Page, BuildIt.ProtocolId);
         var check = new CellOnPage(open.Page, BuildIt.CheckId);
-        await open.Page.ClickAsync("[data-judges] > .input > summary");
 
+        await CheckRenamedClassIsForgottenAsync(protocol, check);
+        await CheckExceptionsNameTheirLinesAsync(protocol, check);
+        Assert.Empty(open.Complaints);
+    }
+
+    private static async Task CheckExceptionsNameTheirLinesAsync(CellOnPage protocol, CellOnPage check)
+    {
         await protocol.WriteAsync("""
             class Thrower : Workbook.Sim.Process
             {
@@ -167,12 +174,8 @@ public sealed partial class RunningCellsTests
         Assert.Contains("in the script (line 9", shown);
     }
 
-    [Fact]
-    public async Task A_check_forgets_a_renamed_class_and_leads_to_its_own_line_that_names_it()
+    private static async Task CheckRenamedClassIsForgottenAsync(CellOnPage protocol, CellOnPage check)
     {
-        await using var open = await OpenProtocolAsync(BankLecture);
-        var protocol = new CellOnPage(open.Page, BuildIt.ProtocolId);
-        var check = new CellOnPage(open.Page, BuildIt.CheckId);
         await protocol.Run.ClickAsync();
         await Expect(protocol.Status).ToContainTextAsync("Ran in", Soon);
 
@@ -182,7 +185,6 @@ public sealed partial class RunningCellsTests
         await protocol.Status.Locator("button").ClickAsync();
 
         await Expect(check.Editor).ToBeInViewportAsync();
-        Assert.Empty(open.Complaints);
     }
 
     [Fact]

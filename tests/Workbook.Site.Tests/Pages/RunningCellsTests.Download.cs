@@ -30,31 +30,35 @@ public sealed partial class RunningCellsTests
     }
 
     /// <summary>The library uses reflection here, and the trimmer sees none of its calls.</summary>
-    [Theory]
-    [InlineData("01-mapreduce.html", "count.Run(years, reducers: 4)", """
-        // This is the word "œuf" in Windows-1252, compressed with gzip.
-        File.WriteAllBytes("egg.gz", Convert.FromBase64String("H4sIAAAAAAACA5tTmgYAWNHR/QMAAAA="));
-        Jobs.WordCount.Run("*.gz", encoding: "windows-1252").Top(1)[0].ToString()
-        """, "(œuf, 1)")]
-    [InlineData("05-raft.html", "new RaftCluster(servers: 5, seed: 7)", """
-        typeof(RaftCluster).Assembly.GetTypes().Contains(typeof(RaftCluster)) ? "all types load" : "no types"
-        """, "all types load")]
-    [InlineData("15-spark.html", "lines.Collect()", """
-        record Town(string Name, int Zone);
-        var sums = spark.Parallelize(Enumerable.Range(1, 10)).Map(number => (new Town("Ys", number % 2), number))
-            .ReduceByKey((left, right) => left + right).Persist(StorageLevel.DiskOnly);
-        var saved = sums.Map(sum => (sum.Key, Twice: 2 * sum.Value)).Checkpoint();
-        saved.Count();
-        string.Join(", ", saved.Collect().Select(sum => $"{sum.Key.Name}{sum.Key.Zone}={sum.Twice}").Order())
-        """, "Ys0=60, Ys1=50")]
-    public async Task Jobs_and_records_survive_trimming(string page, string published, string code, string result)
+    private static async Task CheckJobsAndRecordsSurviveTrimmingAsync(CellOnPage cell)
     {
-        await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder, page), "", 1280, 900, ColorScheme.Light, scripts: true);
-        var cell = await CellOnPage.FindAsync(open.Page, published);
-        await cell.WriteAsync(code);
-        await cell.Run.ClickAsync();
-        await Assertions.Expect(cell.Output).ToHaveTextAsync(result, Timeout);
+        await RunAsync("""
+            typeof(RaftCluster).Assembly.GetTypes().Contains(typeof(RaftCluster)) ? "all types load" : "no types"
+            """, "all types load");
+        await RunAsync("""
+            using Workbook.MapReduce;
+            // This is the word "œuf" in Windows-1252, compressed with gzip.
+            File.WriteAllBytes("egg.gz", Convert.FromBase64String("H4sIAAAAAAACA5tTmgYAWNHR/QMAAAA="));
+            Jobs.WordCount.Run("*.gz", encoding: "windows-1252").Top(1)[0].ToString()
+            """, "(œuf, 1)");
+        await RunAsync("""
+            using Workbook.Spark;
+            record Town(string Name, int Zone);
+            var spark = new SparkContext();
+            var sums = spark.Parallelize(Enumerable.Range(1, 10)).Map(number => (new Town("Ys", number % 2), number))
+                .ReduceByKey((left, right) => left + right).Persist(StorageLevel.DiskOnly);
+            var saved = sums.Map(sum => (sum.Key, Twice: 2 * sum.Value)).Checkpoint();
+            saved.Count();
+            string.Join(", ", saved.Collect().Select(sum => $"{sum.Key.Name}{sum.Key.Zone}={sum.Twice}").Order())
+            """, "Ys0=60, Ys1=50");
+
+        async Task RunAsync(string code, string result)
+        {
+            await cell.WriteAsync(code);
+            await cell.Run.ClickAsync();
+            await Assertions.Expect(cell.Output).ToHaveTextAsync(result, Timeout);
+            await Assertions.Expect(cell.Run).ToHaveTextAsync("Run");
+        }
     }
 
     private static async Task<List<FileInfo>> FetchedAsync(IPage page) =>

@@ -142,15 +142,14 @@ public sealed partial class RunningCellsTests
         }
     }
 
-    [Fact]
-    public async Task An_error_that_was_just_fixed_goes_when_a_run_begins()
+    private static async Task CheckFixedErrorGoesWhenARunBeginsAsync(CellOnPage raft, CellOnPage tests)
     {
-        await using var open = await OpenLabAsync();
-        var (raft, tests) = await LabCellsAsync(open.Page);
+        await raft.Button("Restore").ClickAsync();
+        await Expect(raft.Problems).ToBeEmptyAsync();
         await raft.ReplaceAsync("long term;", "long term；");
         await Expect(raft.Problems).ToContainTextAsync("Write ; instead.", Soon);
         // From here on, no check comes before the run.
-        await open.Page.EvaluateAsync("() => { runner.askEditor = () => new Promise(() => {}); }");
+        await raft.Page.EvaluateAsync("() => { runner.askEditor = () => new Promise(() => {}); }");
 
         await raft.ReplaceAsync("；", ";");
         await tests.Run.ClickAsync();
@@ -163,7 +162,7 @@ public sealed partial class RunningCellsTests
     public async Task The_editor_completes_explains_and_complains_and_lets_the_keyboard_go()
     {
         await using var open = await OpenLabAsync();
-        var (raft, _) = await LabCellsAsync(open.Page);
+        var (raft, tests) = await LabCellsAsync(open.Page);
         var (keys, tips) = (open.Page.Keyboard, open.Page.Locator(".cm-tooltip .code-tip, .cm-tooltip.code-tip"));
         await raft.ReplaceAsync(EmptyReceive, EmptyReceive[..^1]);
 
@@ -198,6 +197,8 @@ public sealed partial class RunningCellsTests
         await keys.PressAsync("Escape");
         await keys.PressAsync("Tab");
         await Expect(raft.Editor).Not.ToBeFocusedAsync();
+
+        await CheckFixedErrorGoesWhenARunBeginsAsync(raft, tests);
         Assert.Empty(open.Complaints);
     }
 

@@ -121,7 +121,7 @@ public sealed partial class RunningCellsTests
         Assert.Empty(open.Complaints);
     }
 
-    [Fact]
+    [Fact, CourseTest]
     public async Task Each_of_the_five_plots_follows_an_edit_of_its_cell_and_needs_no_dataset()
     {
         await using var open = await OpenAsync("examples.html");

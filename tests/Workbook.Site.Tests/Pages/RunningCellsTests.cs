@@ -44,12 +44,31 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         Assert.Equal(published, await cell.Output.TextContentAsync());
     }
 
+    /// <summary>One story, because each page takes seconds to start its compiler.</summary>
     [Fact]
-    public async Task A_cell_gets_fresh_objects_although_an_unrelated_cell_ran_in_between()
+    public async Task A_readers_own_code_runs_in_a_lectures_cells()
     {
-        await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
-        var declaring = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
+        await using var open = await OpenAsync("05-raft.html");
+        var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
+
+        await CheckResultAndButtonsStayInPlaceAsync(open);
+        await CheckInputAndEndlessValueAsync(cell);
+        await CheckJobsAndRecordsSurviveTrimmingAsync(cell);
+        await CheckObjectsAreFreshAfterAnUnrelatedRunAsync(open, cell);
+    }
+
+    private static async Task CheckInputAndEndlessValueAsync(CellOnPage cell)
+    {
+        await cell.WriteAsync("var self = new List<object>();\nself.Add(self);\nConsole.ReadLine();\nself");
+        await cell.Run.ClickAsync();
+
+        await Assertions.Expect(cell.Outputs)
+            .ToContainTextAsync(["A page can't ask for input", "the value contains itself"], Soon);
+        await Assertions.Expect(cell.Run).ToHaveTextAsync("Run");
+    }
+
+    private static async Task CheckObjectsAreFreshAfterAnUnrelatedRunAsync(OpenPage open, CellOnPage declaring)
+    {
         var changing = await CellOnPage.FindAsync(open.Page, "cluster.Start(\"x=1\")");
         var unrelated = await CellOnPage.FindAsync(open.Page, "RaftExercises.CheckTiming(");
         await SetCodeAsync(declaring, "var visits = new List<string>();");
@@ -72,11 +91,8 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         }
     }
 
-    [Fact]
-    public async Task A_result_stays_above_its_code_and_the_buttons_stay_where_they_are()
+    private static async Task CheckResultAndButtonsStayInPlaceAsync(OpenPage open)
     {
-        await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
         var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
         var above = open.Page.Locator($"#cell-{cell.Id} > .output:has(+ .input)");
         await cell.WriteAsync("40 + 2");
@@ -136,24 +152,11 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     }
 
     [Fact]
-    public async Task A_cell_gets_no_input_and_its_endless_value_is_cut()
-    {
-        await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
-        var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
-
-        await cell.WriteAsync("var self = new List<object>();\nself.Add(self);\nConsole.ReadLine();\nself");
-        await cell.Run.ClickAsync();
-
-        await Assertions.Expect(cell.Outputs).ToContainTextAsync(
-            ["A page can't ask for input", "the value contains itself"], new() { Timeout = Timeout.Timeout });
-    }
-
-    [Fact]
     public async Task Editing_a_cell_includes_its_hidden_using_lines()
     {
         await using var open = await chromium.OpenFileAsync(
             Path.Combine(Folder, "examples.html"), "", 1280, 900, ColorScheme.Light, true);
+        await open.Page.EvaluateAsync(CellOnPage.WithoutCompiler);
         var cell = await CellOnPage.FindAsync(open.Page, "using Plotly.NET.CSharp;");
         await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
         await Assertions.Expect(cell.Code).ToBeVisibleAsync();

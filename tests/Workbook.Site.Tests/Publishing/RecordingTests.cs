@@ -25,7 +25,7 @@ public sealed class RecordingTests : IDisposable
         _repository.Dispose();
     }
 
-    [Fact, Slow]
+    [Fact, Slow, CourseTest]
     public void Every_cell_of_the_course_that_needs_a_server_or_package_has_a_current_recording()
     {
         var root = RepositoryRoot.Find(AppContext.BaseDirectory);

@@ -5,7 +5,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages.Examples;
 
 /// <summary>A notebook is also read on GitHub, and before its first run.</summary>
-[Slow]
+[Slow, CourseTest]
 public sealed class CoverTests(SiteInBrowser site)
 {
     [Fact]

@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Workbook.Site.Tests.Pages.Examples;
 
 /// <summary>The short notebook, in the rendered site that WORKBOOK_SITE names.</summary>
-[Slow]
+[Slow, CourseTest]
 public sealed class FiveExamplesTests(SiteInBrowser site)
 {
     [Fact]
