@@ -9,11 +9,13 @@ unset CI
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
+# The steps of one run share this folder.
+export CHECK_STATE=${CHECK_STATE:-$scratch}
 
 program=lib/Workbook.Cli/bin/Release/net10.0/Workbook.Cli.dll
 
-# The steps `pages` and `servers` run these classes, and `slow` leaves them out.
-page_tests=(Workbook.Site.Tests.Pages.{RenderedSiteTests,RunningCellsTests,DownloadTests,OfflineTests,'Examples.*'} '*.WholeLectureTests')
+# The steps `pages` and `servers` run these classes, so `programs` and `slow` leave them out.
+page_tests=(Workbook.Site.Tests.Pages.{RenderedSiteTests,RunningCellsTests,DownloadTests,OfflineTests} '*.WholeLectureTests')
 server_tests=('*.RealMemcachedTests' '*.SqlBankTests')
 # The thorough step `judge` runs these.
 judge_tests=(Workbook.Tests.Mutants.{KnownMistake,Verdict,MutationSweep}Tests)
@@ -23,13 +25,33 @@ fail() {
   exit 1
 }
 
-# Builds a test project, and runs the tests that the other arguments choose.
-run_tests() { dotnet test --no-progress --report-xunit-xml --results-directory TestResults/ci --project "tests/$1" "${@:2}"; }
+# Builds the solution, once per run.
+use_build() {
+  [[ -e $CHECK_STATE/built ]] || dotnet build -v q Workbook.sln
+  touch "$CHECK_STATE/built"
+}
 
-# Brings the site up to date, and names it to the tests.
+# Brings the site up to date, once per run, and names it to the tests.
 use_site() {
-  dotnet run --project lib/Workbook.Cli -c Release -- render | tail -n 1
+  use_build
+  [[ -e $CHECK_STATE/rendered ]] || dotnet "$program" render | tail -n 1
+  touch "$CHECK_STATE/rendered"
   export WORKBOOK_SITE=$PWD/site
+}
+
+# Builds a test project, and runs the tests that the other arguments choose.
+build_and_test() { dotnet test --no-progress --report-xunit-xml --results-directory TestResults/ci --project "tests/$1" "${@:2}"; }
+
+# The same for a project of the solution, whose build the steps share.
+run_tests() {
+  use_build
+  build_and_test "$1" --no-build "${@:2}"
+}
+
+# The same for slow tests. As on macOS, their temporary folder lies behind a link.
+run_slow_tests() {
+  ln -sfn "${TMPDIR:-/tmp}" "$scratch/link"
+  run_tests "$1" -e TMPDIR="$scratch/link" --filter-trait Category=Slow "${@:2}"
 }
 
 # Installs packages from conda-forge, once per machine, and sets $prefix to their folder.
