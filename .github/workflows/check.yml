@@ -29,7 +29,12 @@ env:
 
 jobs:
   linux:
-    name: Debian
+    name: Debian, ${{ inputs.step || matrix.half || 'course' }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # The two halves run side by side. A single step needs one job.
+        half: ${{ fromJSON(inputs.step && '[""]' || '["", "hosts"]') }}
     runs-on: ubuntu-latest
     # GitHub ends a job after six hours. With many seeds, the labs need most of that.
     timeout-minutes: 330
@@ -37,7 +42,8 @@ jobs:
     container:
       image: debian:12
       # Tests kill processes, so an init must collect the orphans. Browsers need shared memory.
-      options: --init --shm-size 2g
+      # The grader's sandbox makes namespaces, which an ordinary container forbids.
+      options: --init --shm-size 2g ${{ inputs.step == 'grader' && '--privileged' || '' }}
     steps:
       - name: Install what the actions and .NET need
         run: |
@@ -49,6 +55,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -59,8 +68,12 @@ jobs:
         run: |
           chown root "$HOME"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run ${STEP:+install "$STEP"}
+      - name: Let ordinary users make namespaces
+        if: inputs.step == 'grader'
+        run: sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
+      - run: .ci/run ${HALF:+"$HALF"} ${STEP:+install "$STEP"}
         env:
+          HALF: ${{ matrix.half }}
           STEP: ${{ inputs.step }}
           SEEDS: ${{ inputs.seeds }}
           MUTANTS: 60

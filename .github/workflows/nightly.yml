@@ -31,6 +31,24 @@ jobs:
       step: ${{ matrix.step }}
       seeds: ${{ inputs.seeds || '500' }}
 
+  # A push runs only the quick suite on these systems.
+  slow:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/steps/portable --filter-trait Category=Slow
+        shell: bash
+
   go-lab:
     strategy:
       fail-fast: false

@@ -45,9 +45,9 @@ jobs:
           name: site
           path: workbook-site.zip
 
-  # These archives need no .NET.
-  archives:
-    needs: try
+  # The site is the same on every platform, so it waits for none of them.
+  site:
+    needs: pack
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
@@ -56,19 +56,32 @@ jobs:
       - uses: actions/download-artifact@v5
         with:
           name: site
-      - uses: actions/download-artifact@v5
-        with:
-          name: packages
       - run: |
           gh release view "$GITHUB_REF_NAME" ||
             gh release create "$GITHUB_REF_NAME" --verify-tag --notes "$NOTES"
-          gh release upload "$GITHUB_REF_NAME" workbook-site.zip workbook-go-* --clobber
+          gh release upload "$GITHUB_REF_NAME" workbook-site.zip --clobber
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
           NOTES: >-
             To read the workbook, unpack workbook-site.zip, and open site/index.html.
             To test a Go Raft, unpack the workbook-go archive for your system (osx is macOS), and follow its README.md.
+
+  # These archives need no .NET.
+  archives:
+    needs: [site, try]
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+      - run: gh release upload "$GITHUB_REF_NAME" workbook-go-* --clobber
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
 
   # A published package can't be replaced, so the tool must first run on each system, outside a clone.
   # Windows on Arm and macOS on Intel have no package of their own, so they try the one for `any`.
