@@ -73,6 +73,10 @@ internal static class StoredValues
         private Action<object>? MakeComparerCheck(Type actual, PropertyInfo property)
         {
             if (property.PropertyType.GenericTypeArguments is not [var keyType]) return null;
+            if (declared.Name == typeof(ICollection<>).Name)
+                throw new LostValueException($"its {StoredShape.NameOf(actual)} would be read as a list, "
+                    + "which allows duplicates. Declare a HashSet or a Dictionary");
+
             var isSorted = property.PropertyType.GetGenericTypeDefinition() == typeof(IComparer<>);
             if (isSorted && declared.IsInterface && !IsReadOnly) throw CreateTypeError(actual);
 

@@ -186,6 +186,8 @@ public sealed class RecordTextTests
         Refused(new Box<IComparable>(1), "Declare a concrete type");
         Assert.Throws<ArgumentException>(() => RecordText.FormatAs(typeof(object), new Dot()));
         Refused(new Box<object>(1), "of type Object");
+        Refused(new Box<ICollection<string>>(new HashSet<string>()), "read as a list");
+        Refused(new Box<ICollection<int>>(new SortedSet<int>()), "read as a list");
         Refused(new Box<Stack<int>>(new()), "a stack");
         Refused(new Envelope(new Box<int>(1)), "no type parameters");
         Assert.Equal(new(1), RecordText.Parse<Box<int>>(RecordText.Of(new Box<int>(1))));
