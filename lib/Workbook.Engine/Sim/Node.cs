@@ -53,8 +53,20 @@ public sealed class Node
     /// <summary>The disk's speed in bytes per second; with null, transfers take no time.</summary>
     public double? DiskBytesPerSecond { get; set; }
 
-    /// <summary>The extra time that each disk transfer takes; 0 by default.</summary>
+    /// <summary>The extra time that each disk transfer takes, apart from faults; 0 by default.</summary>
     public TimeSpan DiskDelay { get; set; }
+
+    internal TimeSpan DiskDelayOfFaults { get; set; }
+
+    internal TimeSpan TotalDiskDelay => DiskDelay + DiskDelayOfFaults;
+
+    /// <summary>One object for each pause that holds now.</summary>
+    internal List<object> PauseCauses { get; } = [];
+
+    /// <summary>Whether the script has crashed it. No random fault restarts it then.</summary>
+    internal bool IsCrashedByScript { get; set; }
+
+    internal int BootCount => _bootCount;
 
     internal Rng Random { get; }
 
@@ -96,6 +108,7 @@ public sealed class Node
         var host = new SimulatedHost(this, Random.Fork(_bootCount), incarnation: _bootCount);
         Host = host;
         HaltEvent = null;
+        IsCrashedByScript = false;
         host.RunCode(() => host.Boot(_program()));
         ProcessType = host.Process?.GetType();
     }
@@ -127,6 +140,7 @@ public sealed class Node
     {
         if (_heldEvents is { Count: > 0 }) _simulation.PlanFirst(this, _heldEvents);
         _heldEvents = null;
+        PauseCauses.Clear();
     }
 
     internal void Halt(NodeHalted reason)

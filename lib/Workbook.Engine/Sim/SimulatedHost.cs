@@ -148,7 +148,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public Task Transfer(long bytes)
     {
         var length = ServiceQueue.ComputeServiceTime(bytes, RequireLiveNode().DiskBytesPerSecond);
-        var doneAt = node.DiskQueue.Serve(Simulation.Now, length + node.DiskDelay);
+        var doneAt = node.DiskQueue.Serve(Simulation.Now, length + node.TotalDiskDelay);
         return WakeAt(doneAt);
     }
 

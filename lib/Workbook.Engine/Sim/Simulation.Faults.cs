@@ -5,16 +5,22 @@ public sealed partial class Simulation
 {
     /// <summary>
     /// Kills a node's process. Its memory and timers are lost, and so may be its unflushed writes
-    /// (<see cref="CrashLoss"/>). Does nothing if the node is down.
+    /// (<see cref="CrashLoss"/>). It stays down until the script restarts it, whatever a swarm does.
     /// </summary>
     /// <exception cref="ArgumentException">There is no such node.</exception>
     public Simulation Crash(NodeId node)
     {
+        this[node].IsCrashedByScript = true;
+        CrashIfUp(node);
+        return this;
+    }
+
+    internal void CrashIfUp(NodeId node)
+    {
         var machine = this[node];
-        if (!machine.IsUp) return this;
+        if (!machine.IsUp) return;
         machine.Crash();
         RecordFault(node, new NodeCrashed());
-        return this;
     }
 
     /// <summary>
@@ -32,16 +38,31 @@ public sealed partial class Simulation
     /// <summary>
     /// Stops a node's process after its present event, as a long garbage collection does. The
     /// process keeps its memory, and its clock goes on. Its messages, its timers and the script's
-    /// requests wait until <see cref="Resume"/> or a crash. Does nothing if the node is down or
-    /// paused.
+    /// requests wait until <see cref="Resume"/> or a crash. Does nothing if the node is down.
     /// </summary>
     public Simulation Pause(NodeId node)
     {
-        var machine = this[node];
-        if (!machine.IsUp || machine.IsPaused) return this;
-        machine.Pause();
-        RecordFault(node, new NodePaused());
+        BeginPause(node);
         return this;
+    }
+
+    /// <summary>Pauses a node, and returns the action that ends this pause, and no other.</summary>
+    internal Action BeginPause(NodeId node)
+    {
+        var machine = this[node];
+        if (machine.IsUp && !machine.IsPaused)
+        {
+            machine.Pause();
+            RecordFault(node, new NodePaused());
+        }
+
+        var cause = new object();
+        if (machine.IsPaused) machine.PauseCauses.Add(cause);
+        return () =>
+        {
+            machine.PauseCauses.Remove(cause);
+            if (machine.PauseCauses.Count == 0) Resume(node);
+        };
     }
 
     /// <summary>Lets a paused process go on. Does nothing if the node is not paused.</summary>
@@ -89,7 +110,7 @@ public sealed partial class Simulation
     /// <summary>Cuts one direction of a link. Messages in flight still arrive.</summary>
     public Simulation CutOneWay(NodeId from, NodeId to)
     {
-        Network.CutOneWay(from, to);
+        Network.BeginCut(from, to);
         return this;
     }
 
@@ -127,7 +148,7 @@ public sealed partial class Simulation
     {
         if (share is not (>= 0 and <= 1)) throw new ArgumentException("Give a share from 0 to 1: 0.1 loses 10 %.");
         Network.Options = Network.Options with { Loss = share };
-        RecordFaultRate(share, "are lost");
+        Network.RecordLossRate();
         return this;
     }
 
@@ -137,9 +158,10 @@ public sealed partial class Simulation
     /// </summary>
     public Simulation SetClockOffset(NodeId node, TimeSpan ahead)
     {
-        var jump = ahead - this[node].Clock.Offset;
-        this[node].Clock.SetOffset(ahead);
-        RecordFault(node, $"the clock jumps {ClockFault.DescribeJump(jump)}");
+        var clock = this[node].Clock;
+        var oldOffset = clock.Offset;
+        clock.SetOffset(ahead);
+        RecordFault(node, $"the clock jumps {ClockFault.DescribeJump(clock.Offset - oldOffset)}");
         return this;
     }
 
@@ -147,7 +169,7 @@ public sealed partial class Simulation
     public Simulation SetClockDrift(NodeId node, double secondsPerSecond)
     {
         this[node].Clock.SetDrift(secondsPerSecond);
-        RecordFault(node, $"the clock runs {ClockFault.DescribeDrift(secondsPerSecond)}");
+        RecordFault(node, $"the clock runs {ClockFault.DescribeDrift(this[node].Clock.Drift)}");
         return this;
     }
 

@@ -44,6 +44,12 @@ public sealed partial class Simulation
     internal void ReplaceFault(PlannedFault original, PlannedFault replacement) =>
         _faults[_faults.IndexOf(original)] = replacement;
 
+    /// <summary>Shows in <see cref="Faults"/> that an entry could not happen.</summary>
+    internal void MarkSkipped(PlannedFault fault)
+    {
+        if (_faults.Contains(fault)) ReplaceFault(fault, new SkippedFault(fault));
+    }
+
     /// <summary>Called before a node sends a message or, with null, flushes its disk.</summary>
     internal Action<Node, Delivery?>? BeforeAction { get; set; }
 

@@ -56,12 +56,29 @@ public sealed class SimulatedDisk : IDisk
 
     /// <summary>
     /// The capacity in bytes; null is unbounded. A write that does not fit throws an
+    /// <see cref="IOException"/>. A <see cref="FullDiskFault"/> lowers it while it lasts.
+    /// </summary>
+    public long? Capacity
+    {
+        get => LimitsOfFaults.Count == 0 ? field : Math.Min(field ?? long.MaxValue, LimitsOfFaults.Min());
+        set;
+    }
+
+    /// <summary>
+    /// While set, and during a <see cref="FailingDiskFault"/>, every write and flush throws an
     /// <see cref="IOException"/>.
     /// </summary>
-    public long? Capacity { get; set; }
+    public bool IsFailing
+    {
+        get => field || ActiveFailures > 0;
+        set;
+    }
 
-    /// <summary>While set, every write and flush throws an <see cref="IOException"/>.</summary>
-    public bool IsFailing { get; set; }
+    /// <summary>The capacities that the active faults allow, in bytes.</summary>
+    internal List<long> LimitsOfFaults { get; } = [];
+
+    /// <summary>The number of faults that now make the disk fail.</summary>
+    internal int ActiveFailures { get; set; }
 
     /// <summary>Bytes in all files.</summary>
     public long Used { get; private set; }

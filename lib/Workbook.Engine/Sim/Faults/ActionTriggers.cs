@@ -134,11 +134,22 @@ internal sealed record OutageFault(TimeSpan At, TimeSpan Length, NodeId Node, Sw
 
     internal override void Apply(Simulation run)
     {
-        if (!Swarm.CanCrash(run[Node])) return;
-        run.Crash(Node);
-        if (Swarm.Restarts) run.At(run.Now.SinceStart + Length, () => run.Restart(Node));
+        var machine = run[Node];
+        if (!Swarm.CanCrash(machine))
+        {
+            run.MarkSkipped(this);
+            return;
+        }
+
+        run.CrashIfUp(Node);
+        if (!Swarm.Restarts) return;
+        var bootCount = machine.BootCount;
+        run.At(run.Now.SinceStart + Length, () =>
+        {
+            if (machine.BootCount == bootCount && !machine.IsCrashedByScript) run.Restart(Node);
+        });
     }
 
     public override string ToString() =>
-        Swarm.Restarts ? FormatLine($"crash {Node} for {Length.TotalSeconds:0.###}s") : FormatLine($"crash {Node}");
+        Swarm.Restarts ? FormatLine($"crash {Node} for {FormatSeconds(Length)}") : FormatLine($"crash {Node}");
 }

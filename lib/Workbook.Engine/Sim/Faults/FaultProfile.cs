@@ -133,10 +133,10 @@ public sealed record FaultProfile
         {
             time += DrawTime(random, meanGap);
             if (time >= Until) return;
-            plan.Add(new CrashFault(time, node) { Loss = CrashLoss });
+            plan.Add(new CrashFault(time, node) { Loss = CrashLoss, IsDrawn = true });
             if (RestartAfter is not { } downtime) return;
             time += DrawTime(random, downtime);
-            plan.Add(new RestartFault(time < Until ? time : Until, node));
+            plan.Add(new RestartFault(time < Until ? time : Until, node) { IsDrawn = true });
         }
     }
 
@@ -174,9 +174,7 @@ public sealed record FaultProfile
         }
     }
 
-    /// <summary>
-    /// A disk fails in one way at a time, so that one failure does not end the other.
-    /// </summary>
+    /// <summary>A disk fails in one way at a time.</summary>
     private void DrawDisk(Rng random, NodeId node, List<PlannedFault> plan)
     {
         var failureRandom = random.Fork("failures");
@@ -188,7 +186,7 @@ public sealed record FaultProfile
                 : new FullDiskFault(time, length, node, failureRandom.Next(MaxFreeBytesOfFullDisk)));
             time += length;
             if (RestartAfter is { } downtime)
-                plan.Add(new RestartFault(time + DrawLength(failureRandom, time, downtime), node));
+                plan.Add(new RestartFault(time + DrawLength(failureRandom, time, downtime), node) { IsDrawn = true });
         }
 
         DrawSeries(random.Fork("bits"), BitFlipEvery, TimeSpan.Zero, plan, (stream, at, _) =>

@@ -4,7 +4,7 @@ namespace Workbook.Sim;
 
 /// <summary>
 /// Reads and writes the faults that a user can cause by hand: <c>12.5ms crash s1</c>. The text is
-/// that of the fault's <c>ToString</c>, but the time is not rounded.
+/// that of the fault's <c>ToString</c>, but the time is in milliseconds.
 /// </summary>
 internal static class FaultText
 {

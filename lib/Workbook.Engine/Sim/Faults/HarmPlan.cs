@@ -78,8 +78,8 @@ internal sealed class HarmPlan
         foreach (var node in nodes)
         {
             if (!_run[node].IsUp || !_swarm.AllowsCrashOf(node)) continue;
-            faults.Add(new CrashFault(_start, node) { Loss = loss });
-            faults.Add(new RestartFault(_start + downtime, node));
+            faults.Add(new CrashFault(_start, node) { Loss = loss, IsDrawn = true });
+            faults.Add(new RestartFault(_start + downtime, node) { IsDrawn = true });
         }
 
         return faults;

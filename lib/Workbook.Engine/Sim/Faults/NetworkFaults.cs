@@ -1,29 +1,20 @@
-using System.Globalization;
-
 namespace Workbook.Sim;
 
 /// <summary>Some nodes are cut off from the rest.</summary>
 public sealed record PartitionFault(TimeSpan At, TimeSpan Length, IReadOnlyList<NodeId> Side) : LastingFault(At, Length)
 {
-    private string Name => string.Create(CultureInfo.InvariantCulture, $"drawn at {At.TotalSeconds:0.###}s");
-
-    private protected override void Begin(Simulation run) => run.Network.Partition(Name, [.. Side]);
-
-    private protected override void End(Simulation run) => run.Network.Heal(Name);
+    private protected override Action Begin(Simulation run) => run.Network.BeginPartition([.. Side]);
 
     public override string ToString() => FormatWithLength($"partition {string.Join(" ", Side)} | the rest");
 }
 
 /// <summary>
 /// One link is cut in one direction: nothing that <paramref name="From"/> sends reaches
-/// <paramref name="To"/>. The other direction still works. Cuts of one link don't add up: the
-/// first one that ends heals it.
+/// <paramref name="To"/>. The other direction still works.
 /// </summary>
 public sealed record OneWayCutFault(TimeSpan At, TimeSpan Length, NodeId From, NodeId To) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => run.CutOneWay(From, To);
-
-    private protected override void End(Simulation run) => run.HealOneWay(From, To);
+    private protected override Action Begin(Simulation run) => run.Network.BeginCut(From, To);
 
     public override string ToString() => FormatWithLength($"cut {From} → {To}");
 }
@@ -32,9 +23,8 @@ public sealed record OneWayCutFault(TimeSpan At, TimeSpan Length, NodeId From, N
 internal sealed record TwoWayCutFault(TimeSpan At, TimeSpan Length, NodeId Node, NodeId Other)
     : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => run.Cut(Node, Other);
-
-    private protected override void End(Simulation run) => run.Heal(Node, Other);
+    private protected override Action Begin(Simulation run) =>
+        run.Network.BeginCut(Node, Other) + run.Network.BeginCut(Other, Node);
 
     public override string ToString() => FormatWithLength($"cut {Node} {Other}");
 }
@@ -73,46 +63,30 @@ internal sealed record LateDeliveryFault(TimeSpan At, TimeSpan By, Delivery Deli
 /// </summary>
 public sealed record LossFault(TimeSpan At, TimeSpan Length, double Share) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => run.Network.BeginLoss(Share);
-
-    private protected override void End(Simulation run) => run.Network.EndLoss(Share);
+    private protected override Action Begin(Simulation run) => run.Network.BeginLoss(Share);
 
     public override string ToString() => FormatWithLength($"lose {Share * 100:0.#} % of all messages");
 }
 
-/// <summary>A share of all messages, from 0 to 1, arrives twice. Afterwards none does.</summary>
+/// <summary>
+/// A share of all messages, from 0 to 1, arrives twice, if that is more than do so anyway.
+/// </summary>
 public sealed record DuplicationFault(TimeSpan At, TimeSpan Length, double Share) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => SetShare(run, Share);
-
-    private protected override void End(Simulation run) => SetShare(run, 0);
-
-    private static void SetShare(Simulation run, double share)
-    {
-        run.Network.Options = run.Network.Options with { Duplication = share };
-        run.RecordFaultRate(share, "arrive twice");
-    }
+    private protected override Action Begin(Simulation run) => run.Network.BeginDuplication(Share);
 
     public override string ToString() => FormatWithLength($"duplicate {Share * 100:0.#} % of all messages");
 }
 
 /// <summary>
-/// A share of all messages, from 0 to 1, is late by up to <paramref name="MaxDelay"/>. Afterwards
-/// none is.
+/// A share of all messages, from 0 to 1, is late by up to <paramref name="MaxDelay"/>. This adds to
+/// any other delay.
 /// </summary>
 public sealed record StragglerFault(TimeSpan At, TimeSpan Length, double Share, TimeSpan MaxDelay)
     : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => SetShare(run, Share);
-
-    private protected override void End(Simulation run) => SetShare(run, 0);
-
-    private void SetShare(Simulation run, double share)
-    {
-        run.Network.Options =
-            run.Network.Options with { Reordering = share, ReorderDelay = Delay.Uniform(TimeSpan.Zero, MaxDelay) };
-        run.RecordFaultRate(share, "are late");
-    }
+    private protected override Action Begin(Simulation run) =>
+        run.Network.BeginStragglers(Share, Delay.Uniform(TimeSpan.Zero, MaxDelay));
 
     public override string ToString() =>
         FormatWithLength($"delay {Share * 100:0.#} % of all messages by up to {MaxDelay.TotalMilliseconds:0.###}ms");
@@ -122,9 +96,7 @@ public sealed record StragglerFault(TimeSpan At, TimeSpan Length, double Share, 
 public sealed record SlowLinkFault(TimeSpan At, TimeSpan Length, NodeId From, NodeId To, TimeSpan By)
     : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => run.SlowOneWay(From, To, By);
-
-    private protected override void End(Simulation run) => run.SlowOneWay(From, To, -By);
+    private protected override Action Begin(Simulation run) => run.Network.BeginSlowLink(From, To, By);
 
     public override string ToString() => FormatWithLength($"slow {From} → {To} by {By.TotalMilliseconds:0.###}ms");
 }
@@ -135,17 +107,18 @@ internal sealed record LateMessagesFault(TimeSpan At, TimeSpan Length, Type Type
 {
     private string Messages => $"each {Type.Name} to {string.Join(" ", To)}";
 
-    private protected override void Begin(Simulation run)
+    private protected override Action Begin(Simulation run)
     {
         run.Network.DelayFaults.Add(this);
         run.RecordFault(
             node: default, FormattableString.Invariant($"{Messages} is {By.TotalMilliseconds:0.###}ms late"));
-    }
-
-    private protected override void End(Simulation run)
-    {
-        run.Network.DelayFaults.Remove(this);
-        run.RecordFault(node: default, $"{Messages} is on time again", isRepair: true);
+        return () =>
+        {
+            run.Network.DelayFaults.Remove(this);
+            var isStillLate = run.Network.DelayFaults.Any(other => other.Type == Type && other.To.Any(To.Contains));
+            var state = isStillLate ? "less late" : "on time again";
+            run.RecordFault(node: default, $"{Messages} is {state}", isRepair: true);
+        };
     }
 
     public override string ToString() => FormatWithLength($"delay {Messages} by {By.TotalMilliseconds:0.###}ms");
@@ -168,9 +141,7 @@ internal sealed record OldMessagesFault(TimeSpan At, Delivery[] Messages) : Plan
 /// <summary>The whole network is slow: each message takes that many times as long.</summary>
 public sealed record SlowNetworkFault(TimeSpan At, TimeSpan Length, double Factor) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => run.Network.ScaleDelays(Factor);
-
-    private protected override void End(Simulation run) => run.Network.ScaleDelays(1 / Factor);
+    private protected override Action Begin(Simulation run) => run.Network.BeginSlowdown(Factor);
 
     public override string ToString() => FormatWithLength($"messages take {Factor:0.###} times as long");
 }

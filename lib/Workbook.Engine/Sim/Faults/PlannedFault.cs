@@ -14,12 +14,28 @@ public abstract record PlannedFault(TimeSpan At)
     /// </summary>
     public virtual TimeSpan Ends => At;
 
+    /// <summary>Marks a crash or a restart that was drawn at random, and not written by a script.</summary>
+    internal bool IsDrawn { get; init; }
+
     internal abstract void Apply(Simulation run);
 
     /// <summary>Formats the fault in the invariant culture: <c>1.25s crash s1</c>.</summary>
     private protected string FormatLine(FormattableString description) =>
-        string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s ")
-        + FormattableString.Invariant(description);
+        $"{FormatSeconds(At)} {FormattableString.Invariant(description)}";
+
+    /// <summary>The time is not rounded, because some systems live in microseconds.</summary>
+    private protected static string FormatSeconds(TimeSpan time) =>
+        string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.#######}s");
+}
+
+/// <summary>A fault that could not happen in its run, such as the pause of a node that was down.</summary>
+internal sealed record SkippedFault(PlannedFault Fault) : PlannedFault(Fault.At)
+{
+    public override TimeSpan Ends => Fault.Ends;
+
+    internal override void Apply(Simulation run) => Fault.Apply(run);
+
+    public override string ToString() => $"{Fault} (skipped)";
 }
 
 /// <summary>A node crashes.</summary>
@@ -33,7 +49,8 @@ public sealed record CrashFault(TimeSpan At, NodeId Node) : PlannedFault(At)
         var disk = run[Node].Disk;
         var usualLoss = disk.CrashLoss;
         disk.CrashLoss = Loss ?? usualLoss;
-        run.Crash(Node);
+        if (IsDrawn) run.CrashIfUp(Node);
+        else run.Crash(Node);
         disk.CrashLoss = usualLoss;
     }
 
@@ -44,12 +61,20 @@ public sealed record CrashFault(TimeSpan At, NodeId Node) : PlannedFault(At)
 /// <summary>A node that is down boots again.</summary>
 public sealed record RestartFault(TimeSpan At, NodeId Node) : PlannedFault(At)
 {
-    internal override void Apply(Simulation run) => run.Restart(Node);
+    internal override void Apply(Simulation run)
+    {
+        if (IsDrawn && run[Node].IsCrashedByScript) run.MarkSkipped(this);
+        else run.Restart(Node);
+    }
 
     public override string ToString() => FormatLine($"restart {Node}");
 }
 
-/// <summary>A fault that lasts for a while and then ends.</summary>
+/// <summary>
+/// A fault that lasts for a while. Its end undoes only this fault: other faults and the script's own
+/// settings stay. A script may end a cut, a partition or a pause earlier, with <c>Heal</c> or
+/// <c>Resume</c>, and a crash ends a pause.
+/// </summary>
 public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault(At)
 {
     /// <inheritdoc/>
@@ -57,24 +82,25 @@ public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault
 
     internal override void Apply(Simulation run)
     {
-        Begin(run);
-        run.At(run.Now.SinceStart + Length, () => End(run));
+        var end = Begin(run);
+        run.At(run.Now.SinceStart + Length, end);
     }
 
-    private protected abstract void Begin(Simulation run);
-
-    private protected abstract void End(Simulation run);
+    /// <summary>Begins the fault, and returns the action that ends it.</summary>
+    private protected abstract Action Begin(Simulation run);
 
     private protected string FormatWithLength(FormattableString description) =>
-        FormatLine(description) + string.Create(CultureInfo.InvariantCulture, $" for {Length.TotalSeconds:0.###}s");
+        $"{FormatLine(description)} for {FormatSeconds(Length)}";
 }
 
 /// <summary>A node's process stands still for a while (<see cref="Simulation.Pause"/>).</summary>
 public sealed record PauseFault(TimeSpan At, TimeSpan Length, NodeId Node) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => run.Pause(Node);
-
-    private protected override void End(Simulation run) => run.Resume(Node);
+    private protected override Action Begin(Simulation run)
+    {
+        if (!run[Node].IsUp) run.MarkSkipped(this);
+        return run.BeginPause(Node);
+    }
 
     public override string ToString() => FormatWithLength($"pause {Node}");
 }
@@ -85,15 +111,17 @@ public sealed record PauseFault(TimeSpan At, TimeSpan Length, NodeId Node) : Las
 /// </summary>
 public sealed record SlowDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeSpan By) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => AddDelay(run, By);
-
-    private protected override void End(Simulation run) => AddDelay(run, -By);
+    private protected override Action Begin(Simulation run)
+    {
+        AddDelay(run, By);
+        return () => AddDelay(run, -By);
+    }
 
     private void AddDelay(Simulation run, TimeSpan by)
     {
-        run[Node].DiskDelay += by;
+        run[Node].DiskDelayOfFaults += by;
         run.RecordFault(Node, FormattableString.Invariant(
-            $"each disk transfer takes {run[Node].DiskDelay.TotalMilliseconds:0.###}ms longer"));
+            $"each disk transfer takes {run[Node].TotalDiskDelay.TotalMilliseconds:0.###}ms longer"));
     }
 
     public override string ToString() => FormatWithLength($"slow disk of {Node} by {By.TotalMilliseconds:0.###}ms");
@@ -102,37 +130,37 @@ public sealed record SlowDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, Ti
 /// <summary>A disk refuses every write and flush.</summary>
 public sealed record FailingDiskFault(TimeSpan At, TimeSpan Length, NodeId Node) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run)
+    private protected override Action Begin(Simulation run)
     {
-        run[Node].Disk.IsFailing = true;
+        var disk = run[Node].Disk;
+        disk.ActiveFailures++;
         run.RecordFault(Node, "the disk fails");
-    }
-
-    private protected override void End(Simulation run)
-    {
-        run[Node].Disk.IsFailing = false;
-        run.RecordFault(Node, "the disk works again", isRepair: true);
+        return () =>
+        {
+            disk.ActiveFailures--;
+            if (!disk.IsFailing) run.RecordFault(Node, "the disk works again", isRepair: true);
+        };
     }
 
     public override string ToString() => FormatWithLength($"disk of {Node} fails");
 }
 
 /// <summary>
-/// A disk has room for only that many more bytes, and refuses writes that do not fit. Afterwards
-/// its capacity is unbounded.
+/// A disk has room for only that many more bytes, and refuses writes that do not fit.
 /// </summary>
 public sealed record FullDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, long Room = 0) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run)
+    private protected override Action Begin(Simulation run)
     {
-        run[Node].Disk.Capacity = run[Node].Disk.Used + Room;
-        run.RecordFault(Node, $"the disk has room for {Room} bytes more");
-    }
-
-    private protected override void End(Simulation run)
-    {
-        run[Node].Disk.Capacity = null;
-        run.RecordFault(Node, "the disk has room again", isRepair: true);
+        var disk = run[Node].Disk;
+        var limit = disk.Used + Room;
+        disk.LimitsOfFaults.Add(limit);
+        run.RecordFault(Node, $"the disk has room for {Math.Max(0, disk.Capacity!.Value - disk.Used)} bytes more");
+        return () =>
+        {
+            disk.LimitsOfFaults.Remove(limit);
+            if (disk.LimitsOfFaults.Count == 0) run.RecordFault(Node, "the disk has room again", isRepair: true);
+        };
     }
 
     public override string ToString() => FormatWithLength($"disk of {Node} has room for {Room} bytes more");
@@ -167,7 +195,7 @@ public sealed record BitFlipFault(TimeSpan At, NodeId Node, double Where) : Plan
 }
 
 /// <summary>
-/// A node's clock jumps, or runs at a wrong rate, or both. Afterwards it is corrected.
+/// A node's clock jumps, or runs at a wrong rate, or both. Afterwards this error is corrected.
 /// </summary>
 /// <param name="At">The time since the start of the run.</param>
 /// <param name="Length">The duration of the fault.</param>
@@ -180,12 +208,17 @@ public sealed record BitFlipFault(TimeSpan At, NodeId Node, double Where) : Plan
 public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeSpan Jump = default, double Drift = 0)
     : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => AdjustClock(run, Jump, Drift, Description);
-
-    private protected override void End(Simulation run)
+    private protected override Action Begin(Simulation run)
     {
-        var totalError = Jump + Drift * Length;
-        AdjustClock(run, -totalError, -Drift, "the clock is set right");
+        var clock = run[Node].Clock;
+        var removeError = clock.AddError(Jump, Drift);
+        run.RecordFault(Node, Description);
+        return () =>
+        {
+            removeError();
+            var isRight = clock.Offset == TimeSpan.Zero && clock.Drift == 0;
+            run.RecordFault(Node, isRight ? "the clock is set right" : "one of the clock's errors is corrected");
+        };
     }
 
     private string Description
@@ -208,16 +241,6 @@ public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeS
     {
         var pace = drift < 0 ? "slow" : "fast";
         return FormattableString.Invariant($"{Math.Abs(drift) * 100:0.###} % {pace}");
-    }
-
-    private void AdjustClock(Simulation run, TimeSpan jump, double drift, string description)
-    {
-        var clock = run[Node].Clock;
-        clock.SetOffset(clock.Offset + jump);
-
-        // Rounding removes the floating-point error that adding and undoing a drift would leave.
-        clock.SetDrift(Math.Round(clock.Drift + drift, digits: 12));
-        run.RecordFault(Node, description);
     }
 
     public override string ToString() => FormatWithLength($"{Node}: {Description}");

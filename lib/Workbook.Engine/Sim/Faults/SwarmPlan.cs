@@ -212,9 +212,9 @@ internal sealed class SwarmPlan(Swarm swarm, Simulation run)
 
         var node = DrawVictim(upNodes);
         CrashLoss? loss = _random.Chance(0.5) ? CrashLoss.All : null;
-        _plan.Add(new CrashFault(_now, node) { Loss = loss });
+        _plan.Add(new CrashFault(_now, node) { Loss = loss, IsDrawn = true });
 
-        var newRestart = new RestartFault(_now + DrawLength(), node);
+        var newRestart = new RestartFault(_now + DrawLength(), node) { IsDrawn = true };
         _restarts.Add(newRestart);
         _plan.Add(newRestart);
     }

@@ -33,13 +33,20 @@ internal sealed class Link(Node from, Node to, Rng random)
     /// <summary>Messages that were stopped on their way, with the time they still need.</summary>
     public List<(Delivery Delivery, TimeSpan TimeLeft)>? Parked { get; set; }
 
-    public bool IsCut { get; set; }
+    /// <summary>One object for each cut that holds now; null while the link works.</summary>
+    public List<object>? CutCauses { get; set; }
+
+    public bool IsCut => CutCauses is not null;
 
     /// <summary>A delay of its own; null takes the network's.</summary>
     public Delay? Delay { get; set; }
 
     /// <summary>The extra delay of each message.</summary>
-    public TimeSpan ExtraDelay { get; set; }
+    public TimeSpan ExtraDelay => new(Math.Max(0, (DelayOfScript + DelayOfFaults).Ticks));
+
+    public TimeSpan DelayOfScript { get; set; }
+
+    public TimeSpan DelayOfFaults { get; set; }
 
     /// <summary>The arrival time of the latest message, on a link that keeps order.</summary>
     public Instant LastArrival { get; set; }

@@ -1,6 +1,7 @@
 namespace Workbook.Sim;
 
-// The faults that can be injected into the network during a run.
+// The faults that can be injected into the network during a run. Each Begin… method returns the
+// action that ends its own fault, and no other.
 public sealed partial class SimulatedNetwork
 {
     /// <summary>
@@ -15,26 +16,36 @@ public sealed partial class SimulatedNetwork
     internal void SlowOneWay(NodeId from, NodeId to, TimeSpan by)
     {
         var link = GetLink(from, to);
-        link.ExtraDelay += by;
-        if (link.ExtraDelay < TimeSpan.Zero) link.ExtraDelay = TimeSpan.Zero;
+        link.DelayOfScript += by;
+        if (link.DelayOfScript < TimeSpan.Zero) link.DelayOfScript = TimeSpan.Zero;
         _simulation.RecordFault(from, new LinkSlowed(to, link.ExtraDelay));
     }
 
     /// <summary>Cuts one link in one direction: nothing sent from now on gets through.</summary>
-    internal void CutOneWay(NodeId from, NodeId to)
+    internal Action BeginCut(NodeId from, NodeId to)
     {
         var link = GetLink(from, to);
-        if (link.IsCut) return;
-        link.IsCut = true;
-        _cuts.Add(link);
-        _simulation.RecordFault(from, new LinkCut(to));
+        if (link.CutCauses is null)
+        {
+            link.CutCauses = [];
+            _cuts.Add(link);
+            _simulation.RecordFault(from, new LinkCut(to));
+        }
+
+        var cause = new object();
+        link.CutCauses.Add(cause);
+        return () =>
+        {
+            link.CutCauses?.Remove(cause);
+            if (link.CutCauses is []) HealOneWay(from, to);
+        };
     }
 
-    /// <summary>Heals one link, one way.</summary>
+    /// <summary>Heals one link, one way, whatever has cut it.</summary>
     internal void HealOneWay(NodeId from, NodeId to)
     {
         var link = GetLink(from, to);
-        link.IsCut = false;
+        link.CutCauses = null;
         if (_cuts.Remove(link)) _simulation.RecordFault(from, new LinkHealed(to));
     }
 
@@ -66,7 +77,7 @@ public sealed partial class SimulatedNetwork
     internal void HealAll()
     {
         if (_cuts.Count + _partitions.Count == 0) return;
-        foreach (var link in _cuts) link.IsCut = false;
+        foreach (var link in _cuts) link.CutCauses = null;
         _cuts.Clear();
         _partitions.Clear();
         _simulation.RecordFault(node: default, new NetworkHealed(Name: null));
@@ -140,23 +151,55 @@ public sealed partial class SimulatedNetwork
     private Delivery? FindInFlight(Link link, int number) =>
         _simulation.ListInFlight().Find(delivery => delivery.Link == link && delivery.NumberOnLink == number);
 
-    /// <summary>Multiplies the delays of all future messages by the factor.</summary>
-    internal void ScaleDelays(double factor)
+    internal Action BeginPartition(NodeId[] side)
     {
-        _delayFactor *= factor;
-        var text = FormattableString.Invariant($"messages take {_delayFactor:0.###} times as long");
-        _simulation.RecordFault(node: default, text, isRepair: factor < 1);
+        _plannedPartitionCount++;
+        var name = $"planned #{_plannedPartitionCount}";
+        Partition(name, side);
+        return () => Heal(name);
     }
 
-    internal void BeginLoss(double share)
+    internal Action BeginSlowLink(NodeId from, NodeId to, TimeSpan by)
     {
-        _burstLossRates.Add(share);
-        _simulation.RecordFaultRate(LossRate, "are lost");
+        var link = GetLink(from, to);
+        AddDelay(by);
+        return () => AddDelay(-by);
+
+        void AddDelay(TimeSpan delay)
+        {
+            link.DelayOfFaults += delay;
+            _simulation.RecordFault(from, new LinkSlowed(to, link.ExtraDelay));
+        }
     }
 
-    internal void EndLoss(double share)
+    /// <summary>Multiplies the delays of all messages by the factor.</summary>
+    internal Action BeginSlowdown(double factor) => BeginFault(_delayFactors, factor, () =>
     {
-        _burstLossRates.Remove(share);
-        _simulation.RecordFaultRate(LossRate, "are lost");
+        var text = FormattableString.Invariant($"messages take {DelayFactor:0.###} times as long");
+        _simulation.RecordFault(node: default, text, isRepair: _delayFactors.Count == 0);
+    });
+
+    internal Action BeginLoss(double share) => BeginFault(_burstLossRates, share, RecordLossRate);
+
+    internal void RecordLossRate() => _simulation.RecordFaultRate(LossRate, "are lost");
+
+    internal Action BeginDuplication(double share) =>
+        BeginFault(_burstDuplicationRates, share, () => _simulation.RecordFaultRate(DuplicationRate, "arrive twice"));
+
+    internal Action BeginStragglers(double share, Delay delay) => BeginFault(_stragglers, (share, delay), () =>
+    {
+        var shareOnTime = _stragglers.Aggregate(1 - Options.Reordering, (rest, late) => rest * (1 - late.Share));
+        _simulation.RecordFaultRate(1 - shareOnTime, "are late");
+    });
+
+    private static Action BeginFault<T>(List<T> activeFaults, T fault, Action recordState)
+    {
+        activeFaults.Add(fault);
+        recordState();
+        return () =>
+        {
+            activeFaults.Remove(fault);
+            recordState();
+        };
     }
 }

@@ -33,11 +33,16 @@ public sealed partial class SimulatedNetwork
     /// <summary>For each partition's name, the group of every node that it lists.</summary>
     private readonly Dictionary<string, Dictionary<NodeId, int>> _partitions = [];
     private readonly List<HeldMessage> _heldMessages = [];
+
+    // The active faults. They never change the options, which belong to the script.
     private readonly List<double> _burstLossRates = [];
+    private readonly List<double> _burstDuplicationRates = [];
+    private readonly List<double> _delayFactors = [];
+    private readonly List<(double Share, Delay Delay)> _stragglers = [];
 
     /// <summary>The messages that shrinking lets through; null for all.</summary>
     private readonly MessageSet? _allowedMessages;
-    private double _delayFactor = 1;
+    private int _plannedPartitionCount;
     private Func<HeldMessage, bool>? _shouldHold;
 
     internal SimulatedNetwork(Simulation simulation, NetworkOptions options, MessageSet? allowedMessages)
@@ -49,7 +54,8 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>
-    /// The delays and fault rates of the network. They may be changed during a run.
+    /// The delays and fault rates of the network. They may be changed during a run. Planned faults
+    /// come on top of them, and don't show here.
     /// </summary>
     public NetworkOptions Options { get; set; }
 
@@ -197,7 +203,7 @@ public sealed partial class SimulatedNetwork
 
         _simulation.Plan(ComputeArrival(delivery, delay), delivery);
 
-        var isDuplicated = Options.Duplication > 0 && link.FaultRandom.Chance(Options.Duplication);
+        var isDuplicated = DuplicationRate > 0 && link.FaultRandom.Chance(DuplicationRate);
         if (!isDuplicated) return;
         var delayOfCopy = DrawDelay(link, link.FaultRandom);
         _simulation.Plan(ComputeArrival(delivery, delayOfCopy), delivery.Duplicate());
@@ -209,11 +215,18 @@ public sealed partial class SimulatedNetwork
         return LossRate > 0 && link.FaultRandom.Chance(LossRate);
     }
 
-    private double LossRate =>
-        _burstLossRates.Count == 0 ? Options.Loss : Math.Max(Options.Loss, _burstLossRates.Max());
+    private double LossRate => FindHighestRate(Options.Loss, _burstLossRates);
+
+    private double DuplicationRate => FindHighestRate(Options.Duplication, _burstDuplicationRates);
+
+    private double DelayFactor =>
+        _delayFactors.Count == 0 ? 1 : _delayFactors.Aggregate((product, factor) => product * factor);
+
+    private static double FindHighestRate(double usualRate, List<double> burstRates) =>
+        burstRates.Count == 0 ? usualRate : Math.Max(usualRate, burstRates.Max());
 
     private TimeSpan DrawDelay(Link link, Rng random) =>
-        (link.Delay ?? Options.Delay).Draw(random) * _delayFactor + link.ExtraDelay;
+        (link.Delay ?? Options.Delay).Draw(random) * DelayFactor + link.ExtraDelay;
 
     /// <summary>
     /// A message first queues for its sender's network card, and then for the wire. Then it travels
@@ -242,6 +255,10 @@ public sealed partial class SimulatedNetwork
         }
 
         if (DecideReordering(delivery)) arrival += Options.ReorderDelay.Draw(link.FaultRandom);
+        foreach (var straggler in _stragglers)
+        {
+            if (link.FaultRandom.Chance(straggler.Share)) arrival += straggler.Delay.Draw(link.FaultRandom);
+        }
 
         // The link's extra delay is already part of the drawn delay, but counts as lateness, too.
         delivery.Lateness = arrival - (departure + delay) + link.ExtraDelay;
