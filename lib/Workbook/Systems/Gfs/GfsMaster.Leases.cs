@@ -70,7 +70,10 @@ public sealed partial class GfsMaster
         _chunks[handle] = new ChunkState();
         _busyChunks.Add(handle);
 
-        var replicas = await AssignNewVersion(handle, servers, version => new CreateChunk(handle, version, copyOf));
+        var replicas = await AssignNewVersion(
+            handle,
+            servers,
+            (server, version) => new CreateChunk(handle, version, copyOf, _incarnationByServer[server]));
         if (replicas.Count > 0)
         {
             var chunksBefore = file.Chunks.Take(index);
@@ -123,7 +126,7 @@ public sealed partial class GfsMaster
         chunk.LatestLeaseEnd = default;
         List<NodeId> replicas = [.. CurrentReplicasOf(handle).Where(server => server != excludedServer)];
         return rules.NewVersionPerLease
-            ? await AssignNewVersion(handle, replicas, version => new RaiseVersion(handle, version))
+            ? await AssignNewVersion(handle, replicas, (_, version) => new RaiseVersion(handle, version))
             : replicas;
     }
 
@@ -134,7 +137,7 @@ public sealed partial class GfsMaster
     /// reused.
     /// </summary>
     private async Task<IReadOnlyList<NodeId>> AssignNewVersion(
-        long handle, IReadOnlyList<NodeId> servers, Func<long, Message> createOrder)
+        long handle, IReadOnlyList<NodeId> servers, Func<NodeId, long, Message> createOrder)
     {
         Assert(_isRuleOff || _busyChunks.Contains(handle));
 
@@ -145,7 +148,8 @@ public sealed partial class GfsMaster
             newVersion++;
             if (rules.LogVersionFirst) _log.SetVersions(handle, version, newVersion);
 
-            var calls = servers.Select(server => Call<Done>(server, createOrder(newVersion), options.RpcTimeout));
+            var calls = servers.Select(
+                server => Call<Done>(server, createOrder(server, newVersion), options.RpcTimeout));
             var replies = await Task.WhenAll(calls);
             NodeId[] confirmedServers = [.. servers.Where((_, index) => replies[index] is not null)];
             foreach (var server in confirmedServers) _chunks[handle].VersionByServer[server.Name] = newVersion;
@@ -161,7 +165,7 @@ public sealed partial class GfsMaster
             // The servers that answered have the chunk now, even if the first order was to create
             // it.
             servers = confirmedServers;
-            createOrder = nextVersion => new RaiseVersion(handle, nextVersion);
+            createOrder = (_, nextVersion) => new RaiseVersion(handle, nextVersion);
         }
 
         return [];

@@ -65,7 +65,7 @@ public sealed partial class GfsMaster
         if (replicas.Count > 0 && !replicas.Contains(target))
         {
             var version = VersionOf(handle);
-            var order = new CloneChunk(handle, version, From: Random.Pick(replicas));
+            var order = new CloneChunk(handle, version, From: Random.Pick(replicas), _incarnationByServer[target]);
             var isDone = await Call<Done>(target, order, 2 * options.RpcTimeout) is not null;
             if (isDone)
             {

@@ -12,6 +12,7 @@ namespace Workbook.Gfs;
 public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Process
 {
     private readonly SortedDictionary<string, Instant> _lastHeartbeatByServer = new(StringComparer.Ordinal);
+    private readonly Dictionary<NodeId, long> _incarnationByServer = [];
     private readonly Dictionary<long, ChunkState> _chunks = [];
     private readonly HashSet<string> _busyFiles = [];
 
@@ -190,6 +191,7 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     private HeartBeatReply OnHeartBeat(HeartBeat heartbeat, NodeId server)
     {
         _lastHeartbeatByServer[server.Name] = Now;
+        _incarnationByServer[server] = Math.Max(heartbeat.Incarnation, _incarnationByServer.GetValueOrDefault(server));
         var versionByHandle = heartbeat.Chunks.ToDictionary(chunk => chunk.Handle, chunk => chunk.Version);
         foreach (var (handle, chunk) in _chunks)
         {

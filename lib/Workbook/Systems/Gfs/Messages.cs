@@ -66,7 +66,8 @@ public sealed record Done : Message;
 /// <summary>The master tells a server to create a chunk.</summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="CopyOf">A chunk on the same server to copy, or null for an empty chunk.</param>
-public sealed record CreateChunk(long Handle, long Version, long? CopyOf = null) : Message;
+/// <param name="Incarnation">The boot of the server that the order is for, from 1.</param>
+public sealed record CreateChunk(long Handle, long Version, long? CopyOf = null, long Incarnation = 1) : Message;
 
 /// <summary>
 /// The master gives a chunk a new version. Orders under the old version are void.
@@ -149,7 +150,8 @@ public sealed record ChunkData(byte[] Bytes, long Version) : Message
 /// <param name="Handle">The chunk.</param>
 /// <param name="Version">Its version, which both must agree on.</param>
 /// <param name="From">A server that has the chunk.</param>
-public sealed record CloneChunk(long Handle, long Version, NodeId From) : Message;
+/// <param name="Incarnation">The boot of the server that the order is for, from 1.</param>
+public sealed record CloneChunk(long Handle, long Version, NodeId From, long Incarnation = 1) : Message;
 
 /// <summary>A replica: a chunk's handle and its version.</summary>
 public readonly record struct HeldChunk(long Handle, long Version);
@@ -163,8 +165,12 @@ public readonly record struct Failing(long Handle, NodeId Server);
 /// The chunks for which it is the primary, and which are still being changed.
 /// </param>
 /// <param name="Failures">The faulty replicas that it has noticed.</param>
+/// <param name="Incarnation">The number of the server's boot, from 1.</param>
 public sealed record HeartBeat(
-    IReadOnlyList<HeldChunk> Chunks, IReadOnlyList<HeldChunk> LeasesToExtend, IReadOnlyList<Failing> Failures)
+    IReadOnlyList<HeldChunk> Chunks,
+    IReadOnlyList<HeldChunk> LeasesToExtend,
+    IReadOnlyList<Failing> Failures,
+    long Incarnation = 1)
     : Message;
 
 /// <summary>The master's answer.</summary>
