@@ -44,6 +44,7 @@ public sealed partial class RaftServer : RaftPeer
 
     private RaftDisk _disk = null!;
     private TimeSpan _electionTimeout;
+    private TimerHandle? _electionAlarm;
     private Instant _electionTimerSince;
 
     /// <summary>
@@ -189,7 +190,6 @@ public sealed partial class RaftServer : RaftPeer
         _leaderHeardAt = CurrentTerm > 0 ? Now : null;
         BecomeFollower(CurrentTerm);
         RestartElectionTimer();
-        WatchElectionTimer();
     }
 
     /// <inheritdoc/>
@@ -290,32 +290,21 @@ public sealed partial class RaftServer : RaftPeer
         _electionTimeout = Rules.RandomizedTimeouts
             ? Random.Next(_options.ElectionTimeoutMin, _options.ElectionTimeoutMax)
             : _options.ElectionTimeoutMin;
+        if (_electionAlarm is null) _electionAlarm = After(_electionTimeout, OnElectionTimeout);
+        else _electionAlarm.Restart(_electionTimeout);
     }
 
-    /// <summary>
-    /// Checks whether the timeout has really elapsed, and otherwise sleeps for the remaining time.
-    /// That is cheaper than canceling an alarm at each heartbeat. If a restart draws an earlier
-    /// deadline, the election waits for the old one, which is still within the longest timeout.
-    /// </summary>
-    private void WatchElectionTimer()
+    private void OnElectionTimeout()
     {
-        var timeLeft = _electionTimeout - (Now - _electionTimerSince);
-        if (timeLeft <= TimeSpan.Zero)
+        RestartElectionTimer();
+
+        // A server outside the group starts no election, but must stop naming its old leader.
+        if (Role != Role.Leader) LeaderId = null;
+        if (Role != Role.Leader && CanStartElection())
         {
-            RestartElectionTimer();
-
-            // A server outside the group starts no election, but must stop naming its old leader.
-            if (Role != Role.Leader) LeaderId = null;
-            if (Role != Role.Leader && CanStartElection())
-            {
-                Note(new ElectionTimedOut());
-                StartElection();
-            }
-
-            timeLeft = _electionTimeout;
+            Note(new ElectionTimedOut());
+            StartElection();
         }
-
-        After(timeLeft, WatchElectionTimer);
     }
 
     private RaftConfiguration FindLatestConfiguration()
