@@ -13,7 +13,7 @@ public sealed class SpannerGuardTests
     [Fact]
     public void A_new_leader_keeps_the_promises_about_timestamps_in_its_log()
     {
-        Send(new Advance(500.Milliseconds()));
+        PromiseWithFastClock(500.Milliseconds());
         _bank.Crash("A1").Restart("A1");
 
         Assert.True(Send(Write(Young, "x"), 1.Seconds()) is Decided outcome && outcome.At > 500.Milliseconds());
@@ -22,11 +22,37 @@ public sealed class SpannerGuardTests
     [Fact]
     public void A_replica_shows_no_version_before_its_timestamp_has_passed()
     {
-        Send(new Advance(500.Milliseconds()));
+        PromiseWithFastClock(500.Milliseconds());
         Send(Write(Young, "x"));
 
-        Assert.True(Send(new SnapshotRead(["x"], 600.Milliseconds()), 1.Seconds()) is SnapshotReply);
+        var commitTime = 500.Milliseconds() + TimeSpan.FromTicks(1);
+        Assert.True(Send(new SnapshotRead(["x"], commitTime), 1.Seconds()) is SnapshotReply);
         Assert.True(_bank.Run.Now.SinceStart > 500.Milliseconds());
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_reader_with_a_fast_clock_waits_and_the_next_writer_does_not(int replicas)
+    {
+        var clocks = TrueTimeOptions.Fixed(20.Milliseconds());
+        var options = new SpannerOptions { Clocks = clocks, RetryAfter = 1.Seconds() };
+        var bank = new SpannerCluster(groups: 1, replicas: replicas, options: options).RunFor(1.Seconds());
+        foreach (var node in bank.Run.Nodes) bank.ClockOf(node.Id).ErrorShare = -0.95;
+        bank.ClockOf("c2").ErrorShare = 0.95;
+        var usualWrite = MeasureMilliseconds(Increment);
+
+        Assert.InRange(MeasureMilliseconds(() => bank.ReadSnapshot(["x"], client: "c2")), 38, 60);
+        Assert.InRange(MeasureMilliseconds(Increment), 40, usualWrite + 3);
+
+        void Increment() => bank.Transact(async transaction => transaction.Put("x", await transaction.Get("x") + 1));
+
+        double MeasureMilliseconds(Action request)
+        {
+            var start = bank.Run.Now;
+            request();
+            return (bank.Run.Now - start).TotalMilliseconds;
+        }
     }
 
     /// <summary>
@@ -60,4 +86,11 @@ public sealed class SpannerGuardTests
 
     private Message? Send(Message message, TimeSpan? atMost = null) =>
         _bank.Run.Call("c1", "A1", message, atMost ?? 10.Milliseconds());
+
+    private void PromiseWithFastClock(TimeSpan time)
+    {
+        _bank.SetClockOffset("A1", time);
+        Assert.IsType<Advanced>(Send(new Advance(time)));
+        _bank.SetClockOffset("A1", TimeSpan.Zero);
+    }
 }

@@ -46,7 +46,6 @@ public sealed class SpannerServerTests
     [Fact]
     public void A_participant_stamps_later_writes_above_the_commit_timestamp()
     {
-        Send("A1", new Advance(500.Milliseconds()));
         _bank.ClockOf("A1").ErrorShare = 200;
         _bank.Transact(SpannerStories.Transfer("x", "y", 1)).RunFor(10.Milliseconds());
 

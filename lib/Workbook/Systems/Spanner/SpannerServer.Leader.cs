@@ -93,12 +93,7 @@ internal sealed partial class SpannerServer
                 if (!_protectedTransactions.ContainsKey(rollback.Name)) CloseSession(rollback.Name);
                 break;
             case Advance advance:
-                Spawn(async () =>
-                {
-                    _lastTimestamp = Max(_lastTimestamp, advance.To);
-                    await ForceToLog(new Promise(_lastTimestamp), LifeStartIndex);
-                    from.Reply(new Advanced());
-                });
+                Spawn(() => AdvanceSafeTime(advance.To, from));
                 break;
             case CommitRequest request:
                 OnCommitRequest(request, from);
@@ -107,6 +102,22 @@ internal sealed partial class SpannerServer
                 OnPrepared(vote, from);
                 break;
         }
+    }
+
+    /// <summary>
+    /// Promises that all later writes get a timestamp after this time (§4.2.4). The leader first
+    /// waits until its own clock allows that time. So a reader with a fast clock waits itself, and
+    /// does not lengthen the next writer's commit wait.
+    /// </summary>
+    private async Task AdvanceSafeTime(TimeSpan time, Sender from)
+    {
+        var life = LifeStartIndex;
+        while (clock.Now().Latest < time) await Sleep(time - clock.Now().Latest);
+        if (life != LifeStartIndex) return;
+
+        _lastTimestamp = Max(_lastTimestamp, time);
+        await ForceToLog(new Promise(_lastTimestamp), life);
+        from.Reply(new Advanced());
     }
 
     private void OnCommitRequest(CommitRequest request, Sender from)
