@@ -49,9 +49,9 @@ public sealed class ClusterVerbTests
     [InlineData(true)]
     public void A_deposit_fails_a_run_only_if_the_bank_must_keep_its_money(bool keepsMoney)
     {
-        var spanner = new SpannerCluster { KeepsMoney = keepsMoney }.RunUntilLeaders()
+        var spanner = (keepsMoney ? new SpannerCluster { KeepsMoney = true } : new()).RunUntilLeaders()
             .Transact(async deposit => deposit.Put("x", await deposit.Get("x") + 1));
-        var bank = new TransactionCluster { KeepsMoney = keepsMoney }
+        var bank = (keepsMoney ? new TransactionCluster { KeepsMoney = true } : new())
             .Transact("deposit", deposit => deposit.Add("x", 1));
 
         Assert.Equal(keepsMoney, Record.Exception(spanner.Quiesce) is not null);

@@ -14,6 +14,7 @@ public sealed class TransactionVerdictTests
 
         bank.Do("c2", client => client.Run(_ => client.Sleep(1.Hours())));
 
+        bank.KeepsMoney = true;
         Assert.Equal(BankProperties.Money.Name, bank.Play(_ => bank.Quiesce()).Property);
     }
 

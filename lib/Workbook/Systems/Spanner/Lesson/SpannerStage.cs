@@ -226,7 +226,6 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         };
         var instantNetwork = new NetworkOptions { Delay = Delay.Constant(TimeSpan.Zero) };
         var cluster = new SpannerCluster(groups: 1, replicas: 3, clients: 2, schedule, rules, options, instantNetwork);
-        cluster.KeepsMoney = false;
         cluster.Invoke<Replica>("A1", replica => ((RaftServer)replica.Raft).StartElection()).RunUntilLeaders();
 
         cluster.Run.Network.Options = new() { Delay = Delay.Constant(5.Milliseconds()) };

@@ -20,6 +20,7 @@ public static partial class SpannerScenarios
             bank.ClockOf("A1").ErrorShare = 0.9;
             bank.Do("c1", MoveOne).RunFor(15.Milliseconds()).Crash("A1");
             bank.ClockOf("A1").ErrorShare = -0.9;
+            bank.KeepsMoney = true;
             bank.Restart("A1").DoAndWait("c2", MoveOne).Quiesce();
         });
     }
@@ -45,6 +46,7 @@ public static partial class SpannerScenarios
             // Stop holding the followers' replies, and deliver those that have waited.
             network.Hold(null);
             network.ReleaseAll();
+            bank.KeepsMoney = true;
             bank.Quiesce();
         });
     }
@@ -69,6 +71,7 @@ public static partial class SpannerScenarios
                 await SpannerStories.Transfer("x", "y", 1)(transaction);
                 await client.Sleep(50.Milliseconds());
             }));
+            bank.KeepsMoney = true;
             bank.Quiesce();
             bank.Run.Judge(SpannerProperties.OldestWins, attempts == 1 ? null : $"c2 needs {attempts} attempts.");
         });
@@ -86,6 +89,7 @@ public static partial class SpannerScenarios
             bank.DoAndWait(
                 "c2", async client => isDone = await client.Run(transaction => ReadSlowly(client, transaction)));
             bank.Run.Judge(SpannerProperties.Progress, isDone == true ? null : "c2's slow transaction never commits.");
+            bank.KeepsMoney = true;
             bank.Quiesce();
 
             async Task ReadSlowly(SpannerClient client, SpannerTransaction transaction)

@@ -96,6 +96,7 @@ public static partial class SpannerScenarios
             var until = bank.Run.Now + WorkDuration;
             foreach (var client in bank.Clients)
                 bank.Do(client, process => RunRandomTransactions(process, bank, until));
+            bank.KeepsMoney = true;
             bank.RunFor(WorkDuration).Quiesce();
         });
     }

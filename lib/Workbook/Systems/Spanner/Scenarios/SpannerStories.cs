@@ -60,6 +60,7 @@ public static class SpannerStories
                 _ => null,
             });
             foreach (var name in bank.Clients) bank.Do(name, client => client.Run(Transfer("x", "y", 1)));
+            bank.KeepsMoney = true;
             bank.Quiesce();
         });
 
@@ -75,6 +76,7 @@ public static class SpannerStories
                 _ => null,
             });
             bank.Transact(Transfer("x", "y", 1));
+            bank.KeepsMoney = true;
             bank.Do("c2", client => client.ReadSnapshot(["x"])).Quiesce();
         });
 

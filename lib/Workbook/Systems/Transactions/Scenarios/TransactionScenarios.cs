@@ -77,6 +77,7 @@ public static class TransactionScenarios
 
             var isLocked = bank.HeldLocks.Contains(("x", "T1"));
             run.Judge(TransactionProperties.Atomicity, isLocked ? null : "A has promised T1, but has unlocked x.");
+            bank.KeepsMoney = true;
             bank.Quiesce();
         });
 
@@ -148,6 +149,7 @@ public static class TransactionScenarios
         return bank.Play(_ =>
         {
             foreach (var client in bank.Clients) bank.Do(client, process => RunRandomTransactions(process, bank));
+            bank.KeepsMoney = true;
             bank.RunFor(WorkDuration).Quiesce();
         });
     }

@@ -74,6 +74,7 @@ public static class TransactionStories
             await audit.Get("y");
             await audit.Get("x");
         }));
+        bank.KeepsMoney = true;
         bank.Quiesce();
     });
 
@@ -93,6 +94,7 @@ public static class TransactionStories
         bank.Run.Network.Options = SteadyNetwork with { Duplication = 1 };
         bank.RunFor(1.Milliseconds());
         bank.Run.Network.Options = SteadyNetwork;
+        bank.KeepsMoney = true;
         bank.RunFor(10.Milliseconds()).Quiesce();
     });
 
