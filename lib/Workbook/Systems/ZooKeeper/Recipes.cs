@@ -4,7 +4,7 @@ namespace Workbook.ZooKeeper;
 
 /// <summary>
 /// The recipes that clients build on ZooKeeper (§2.4, lecture 9). A recipe gives up and returns
-/// null or 0 when its session ends, because everything that it held is then gone. It also gives up
+/// null, false or 0 when its session ends, because everything that it held is then gone. It also gives up
 /// if the parent znode is missing. No recipe blindly repeats a write that may have succeeded.
 /// </summary>
 public static class Recipes
@@ -51,34 +51,51 @@ public static class Recipes
         WaitInQueue(client, root, "write", blocks: _ => true);
 
     /// <summary>Gives a lock back, or leaves the line.</summary>
-    public static Task Leave(this ZooKeeperClient client, string lockPath) => Retry(() => client.Delete(lockPath));
+    public static async Task Leave(this ZooKeeperClient client, string lockPath)
+    {
+        while (true)
+        {
+            var deleteReply = await client.Delete(lockPath);
+            if (deleteReply.Error != ErrorCode.ConnectionLoss) return;
+
+            // The delete may have succeeded, and the next holder may have a znode of the same name.
+            await Retry(() => client.Sync());
+            var existsReply = await Retry(() => client.Exists(lockPath));
+            if (existsReply.Stat?.Owner != client.Session) return;
+        }
+    }
 
     /// <summary>Puts something at the end of a queue.</summary>
+    /// <returns>The reply. After a connection loss, the item may be in the queue or not.</returns>
     public static Task<ZooKeeperReply> Enqueue(this ZooKeeperClient client, string queue, string item) =>
         client.Create($"{queue}/item-", item, CreateFlags.Sequential);
 
     /// <summary>
-    /// Takes the oldest item of a queue, and waits while the queue is empty. An item belongs to the
-    /// client whose delete succeeds.
+    /// Takes the oldest item of a queue, and waits while the queue is empty. Takers hold a lock,
+    /// because after a lost reply, a client could not tell its own delete from another's. An item
+    /// is lost if the session ends just after its delete.
     /// </summary>
     public static async Task<string?> Dequeue(this ZooKeeperClient client, string queue)
     {
+        if (await WaitInQueue(client, queue, "taker", blocks: IsTaker) is not { } lockPath) return null;
         while (true)
         {
             var watch = new Watch();
             var listing = await Retry(() => client.GetChildren(queue, watch));
             if (listing.Children is null) return null;
-            foreach (var name in listing.Children.OrderBy(SequenceOf))
+            if (listing.Children.Where(name => !IsTaker(name)).MinBy(SequenceOf) is not { } oldest)
             {
-                var item = await Retry(() => client.GetData($"{queue}/{name}"));
-                if (!item.IsOk) continue;
-
-                var deleteReply = await client.Delete($"{queue}/{name}");
-                if (deleteReply.IsOk) return item.Data;
+                await watch.Event;
+                continue;
             }
 
-            if (listing.Children.Count == 0) await watch.Event;
+            var item = await Retry(() => client.GetData($"{queue}/{oldest}"));
+            var deleteReply = await Retry(() => client.Delete($"{queue}/{oldest}"));
+            await client.Leave(lockPath);
+            return deleteReply.Error == ErrorCode.SessionExpired ? null : item.Data;
         }
+
+        static bool IsTaker(string name) => name.Contains("-taker-", StringComparison.Ordinal);
     }
 
     /// <summary>
@@ -91,7 +108,9 @@ public static class Recipes
     /// <param name="isVersioned">
     /// If false, another client's write in between is overwritten.
     /// </param>
-    /// <returns>The outcome, and the number of attempts.</returns>
+    /// <returns>
+    /// The outcome, and the number of attempts. After a connection loss, the amount was added at most once.
+    /// </returns>
     public static async Task<(ErrorCode Outcome, int Attempts)> Add(
         this ZooKeeperClient client, string path, long amount = 1, bool isVersioned = true)
     {
@@ -113,12 +132,21 @@ public static class Recipes
     /// <param name="client">The client that writes.</param>
     /// <param name="root">The parent of the parts and of <c>ready</c>.</param>
     /// <param name="parts">The name and the new data of each part.</param>
-    public static Task Publish(this ZooKeeperClient client, string root, IEnumerable<(string Name, string Data)> parts)
+    /// <returns>Whether all parts and <c>ready</c> were written.</returns>
+    public static async Task<bool> Publish(
+        this ZooKeeperClient client, string root, IEnumerable<(string Name, string Data)> parts)
     {
-        List<Task> writes = [client.Delete($"{root}/ready")];
-        foreach (var (name, data) in parts) writes.Add(client.SetData($"{root}/{name}", data));
-        writes.Add(client.Create($"{root}/ready"));
-        return Task.WhenAll(writes);
+        while (true)
+        {
+            List<Task<ZooKeeperReply>> writes = [client.Delete($"{root}/ready")];
+            foreach (var (name, data) in parts) writes.Add(client.SetData($"{root}/{name}", data));
+            writes.Add(client.Create($"{root}/ready"));
+            var replies = await Task.WhenAll(writes);
+
+            // A lost connection drops the end of the pipeline. There is only one writer, so it can
+            // start over. The delete may fail, because the first configuration finds no "ready".
+            if (replies[^1].Error != ErrorCode.ConnectionLoss) return replies.Skip(1).All(reply => reply.IsOk);
+        }
     }
 
     /// <summary>
@@ -144,6 +172,7 @@ public static class Recipes
             foreach (var part in parts)
             {
                 var reply = await Retry(() => client.GetData($"{root}/{part}"));
+                if (reply.Error == ErrorCode.SessionExpired) return null;
                 data.Add(reply.Data ?? "");
             }
 
@@ -180,29 +209,32 @@ public static class Recipes
     /// Waits until <paramref name="count"/> clients have entered the barrier, so that they begin
     /// together (§2.4, double barrier).
     /// </summary>
-    public static async Task EnterBarrier(this ZooKeeperClient client, string barrier, int count)
+    /// <returns>False if the client has given up, and must not begin.</returns>
+    public static async Task<bool> EnterBarrier(this ZooKeeperClient client, string barrier, int count)
     {
         var watch = new Watch();
         var readyReply = await Retry(() => client.Exists($"{barrier}/ready", watch));
-        await client.Join(barrier, "");
+        if (await client.Join(barrier, "") == 0) return false;
 
         var listing = await Retry(() => client.GetChildren(barrier));
         if (listing.Children?.Count >= count) await Retry(() => client.Create($"{barrier}/ready"));
         if (!readyReply.IsOk) await watch.Event;
+        return client.State != SessionState.Expired;
     }
 
     /// <summary>
     /// Leaves the barrier, and waits until all have left (they end together). The first client to
     /// notice deletes <c>ready</c>, so that the next round waits again.
     /// </summary>
-    public static async Task LeaveBarrier(this ZooKeeperClient client, string barrier)
+    /// <returns>False if the session has ended, so others may still be inside.</returns>
+    public static async Task<bool> LeaveBarrier(this ZooKeeperClient client, string barrier)
     {
         await Retry(() => client.Delete($"{barrier}/{client.Self}"));
         while (true)
         {
             var watch = new Watch();
             var readyReply = await Retry(() => client.Exists($"{barrier}/ready", watch));
-            if (!readyReply.IsOk) return;
+            if (!readyReply.IsOk) return readyReply.Error == ErrorCode.NoNode;
 
             var listing = await Retry(() => client.GetChildren(barrier, watch));
             var names = listing.Children ?? [];
@@ -302,7 +334,7 @@ public static class Recipes
     /// Repeats a request after each connection loss, so the request must be safe to repeat. A
     /// client that is cut off waits until it is connected.
     /// </summary>
-    internal static async Task<ZooKeeperReply> Retry(Func<Task<ZooKeeperReply>> request)
+    public static async Task<ZooKeeperReply> Retry(Func<Task<ZooKeeperReply>> request)
     {
         while (true)
         {

@@ -12,7 +12,7 @@ public static class ZooKeeperExercises
     /// <summary>
     /// Write a lock that gives up after waiting 2 s. Other clients are ahead of the
     /// reader's code in the queue under <c>/lock</c>, sometimes for more than 2 s and sometimes for
-    /// less.
+    /// less. In the later runs, the client keeps losing its connection.
     /// </summary>
     /// <param name="tryLock">Puts a znode into the line, waits for its turn for at most 2 s, and
     /// says whether it has the lock.</param>
@@ -38,6 +38,7 @@ public static class ZooKeeperExercises
 
             bool? hasLock = null;
             cluster.Do("c2", async session => hasLock = await tryLock(session));
+            if (seed > 30) DropConnections(cluster, "c2");
             if (!cluster.Run.RunUntil(() => hasLock is not null, 3.Seconds()))
                 return ExerciseResult.NotYet("After 3 s it still waits.");
 
@@ -51,7 +52,7 @@ public static class ZooKeeperExercises
             var mistake = (hasLock, ownName) switch
             {
                 (false, not null) =>
-                    "It gave up, and its znode stays in the line: everybody behind it waits. Delete it.",
+                    "It gave up, and its znode stays in the line: everybody behind it waits. Delete it, even if a connection is lost.",
                 (true, null) =>
                     "It says that it has the lock, and has no znode any more: the lock came in the instant in which it gave up. Look again before you answer.",
                 (true, _) when ownName != queuedNames[0] => "It says that it has the lock, and somebody is before it.",
@@ -68,7 +69,8 @@ public static class ZooKeeperExercises
 
     /// <summary>
     /// Exercise 1: take items from a queue under <c>/queue</c> while other clients do the same. The
-    /// items are sequential znodes, created with different names.
+    /// items are sequential znodes, created with different names. In the later runs, clients keep
+    /// losing their connections. <c>/lock</c> exists, too.
     /// </summary>
     /// <param name="take">Takes the oldest item and gives what it holds; null when there is
     /// none.</param>
@@ -83,7 +85,7 @@ public static class ZooKeeperExercises
                 cluster.Create($"/queue/{prefix}-", $"{item}", CreateFlags.Sequential);
             }
 
-            cluster.RunFor(50.Milliseconds());
+            cluster.Create("/lock").RunFor(50.Milliseconds());
             var firstItem = cluster.DoAndWait("c1", take) ?? "nothing";
             if (firstItem != "0")
                 return ExerciseResult.NotYet(
@@ -93,29 +95,43 @@ public static class ZooKeeperExercises
             List<string> takenItems = [firstItem];
             var activeClients = 0;
             var maxItemsLeft = 0;
+            var isInOrder = true;
             foreach (var client in cluster.Clients)
             {
                 activeClients++;
                 cluster.Do(client, async session =>
                 {
-                    while (await take(session) is { } item) takenItems.Add(item);
+                    var previousItem = firstItem;
+                    while (await take(session) is { } item)
+                    {
+                        takenItems.Add(item);
+                        isInOrder &= string.CompareOrdinal(previousItem, item) < 0;
+                        previousItem = item;
+                    }
+
                     activeClients--;
                     maxItemsLeft = Math.Max(maxItemsLeft, cluster.Server("s1").Tree.ChildrenOf("/queue").Count);
                 });
+                if (seed > 10) DropConnections(cluster, client);
             }
 
-            cluster.Run.RunUntil(() => activeClients == 0, 5.Seconds());
+            var haveAllEnded = cluster.Run.RunUntil(() => activeClients == 0, 5.Seconds());
             var duplicate = takenItems.GroupBy(item => item).FirstOrDefault(copies => copies.Count() > 1)?.Key;
             if (duplicate is not null)
                 return ExerciseResult.NotYet(
                     $"Seed {seed}: two took item {duplicate}. "
-                    + "Delete it first, and use it only when the delete says ok.");
+                    + "An item belongs only to the client that has deleted it.");
+            if (!haveAllEnded) return ExerciseResult.NotYet($"Seed {seed}: after 5 s, a client still waits.");
 
             // When one client finds no item, the other two may each still be deleting one.
-            if (maxItemsLeft > 2 || takenItems.Count < 10)
+            if (maxItemsLeft > 2)
                 return ExerciseResult.NotYet(
                     $"Seed {seed}: it said that there is none, and {maxItemsLeft} were left. "
                     + "If somebody else was faster, try the next.");
+            if (takenItems.Count < 10 || !isInOrder)
+                return ExerciseResult.NotYet(
+                    $"Seed {seed}: of the items 0 to 9, the clients took {string.Join(", ", takenItems)}. "
+                    + "After a lost connection, a client must still find out whether its own delete succeeded.");
         }
 
         return ExerciseResult.Right("In twenty runs, three clients took each of ten items exactly once.");
@@ -163,4 +179,15 @@ public static class ZooKeeperExercises
 
         return ExerciseResult.Right("Fifty logs, and each leads to what the servers would have.");
     }
+
+    /// <summary>Moves a client to another server again and again for 3 s. Its session lives on.</summary>
+    private static void DropConnections(ZooKeeperCluster cluster, NodeId client) => cluster.Do(client, async session =>
+    {
+        var until = session.Time + 3.Seconds();
+        while (session.Time < until)
+        {
+            await session.Sleep(session.ScriptRandom.Next(1.Milliseconds(), 60.Milliseconds()));
+            session.Move();
+        }
+    });
 }

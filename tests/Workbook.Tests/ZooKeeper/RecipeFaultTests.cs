@@ -1,0 +1,146 @@
+using Workbook.Sim;
+using Workbook.ZooKeeper;
+
+namespace Workbook.Tests.ZooKeeper;
+
+/// <summary>The recipes, while connections are lost and sessions end.</summary>
+public sealed class RecipeFaultTests
+{
+    private static readonly string[] Items = ["0", "1", "2", "3", "4", "5"];
+
+    private static IEnumerable<int> Moments => Enumerable.Range(0, 30);
+
+    [Fact]
+    public void A_queue_keeps_its_order_when_the_leader_crashes() => Assert.All(Moments, moment =>
+    {
+        var zk = CreateQueue(seed: 1);
+        List<string?> taken = [];
+        zk.Do("c1", async client =>
+        {
+            while (taken.Count < Items.Length) taken.Add(await client.Dequeue("/root"));
+        });
+
+        zk.RunFor(moment.Milliseconds()).Crash(zk.Leader!.Self).RunFor(2.Seconds());
+
+        Assert.Equal(Items, taken);
+    });
+
+    [Fact]
+    public void Each_item_is_taken_once_although_replies_are_lost() => Assert.All(Moments, seed =>
+    {
+        List<string?> taken = [];
+
+        RunWithLostReplies(CreateQueue(seed), async client =>
+            taken.AddRange(await Task.WhenAll(client.Dequeue("/root"), client.Dequeue("/root"))));
+
+        Assert.Equal(Items, taken.Order());
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Leaving_a_lock_never_frees_the_next_holders(bool hasQueue) => Assert.All(Moments, seed =>
+    {
+        var holders = 0;
+        RunWithLostReplies(CreateCluster(seed), async client =>
+        {
+            var path = await client.Lock("/root", new() { WatchOnlyPredecessor = hasQueue });
+            holders++;
+            await client.Sleep(80.Milliseconds());
+            Assert.Equal(1, holders);
+            holders--;
+            await client.Leave(path!);
+        });
+    });
+
+    [Fact]
+    public void A_configuration_is_published_and_read_whole() => Assert.All(Moments, seed =>
+        RunWithLostReplies(CreateCluster(seed).Create("/a").Create("/b"), async client =>
+        {
+            foreach (var item in Items)
+            {
+                if (client.Self == "c1") Assert.True(await client.Publish("", [("a", item), ("b", item)]));
+                Assert.Single((await client.ReadConfiguration("", "a", "b"))!.Distinct());
+            }
+        }));
+
+    [Fact]
+    public void A_write_with_a_lost_reply_happens_at_most_once() => Assert.All(Moments, seed =>
+    {
+        var zk = CreateCluster(seed).Create("/sum", "0");
+        var additions = 0;
+        var items = 0;
+        RunWithLostReplies(zk, async client =>
+        {
+            Assert.NotNull(await client.Rendezvous("/sum"));
+            if ((await client.Add("/sum")).Outcome == ErrorCode.Ok) additions++;
+            if ((await client.Enqueue("/root", "item")).IsOk) items++;
+        });
+
+        Assert.InRange(int.Parse(zk.GetData("/sum", sync: true)!), additions, 3);
+        Assert.InRange(zk.Server(zk.Leader!.Self).Tree.ChildrenOf("/root").Count, items, 3);
+    });
+
+    [Fact]
+    public void No_waiting_recipe_takes_the_end_of_its_session_for_success() => Assert.All(Moments, moment =>
+    {
+        var zk = CreateCluster(moment).Create("/empty").Create("/barrier").Create("/full").Create("/a", "1");
+        zk.Create("/ready").DoAndWait("c2", async client =>
+        {
+            await client.Sync();
+            await Task.WhenAll(client.WriteLock("/root"), client.WinElection("/boss"), client.EnterBarrier("/full", 1));
+        });
+        Func<ZooKeeperClient, Task<bool>>[] recipes =
+        [
+            async client => await client.Lock("/root") is not null,
+            async client => await client.ReadLock("/root") is not null,
+            async client => await client.WinElection("/boss") > 0,
+            async client => await client.Dequeue("/empty") is not null,
+            async client => await client.Rendezvous("/empty") is not null,
+            async client => await client.ReadConfiguration("", [.. Enumerable.Repeat("a", 50)]) is not null,
+            client => client.EnterBarrier("/barrier", 2),
+            client => client.LeaveBarrier("/full"),
+        ];
+        List<bool> successes = [];
+        foreach (var recipe in recipes) zk.Do("c1", async client => successes.Add(await recipe(client)));
+
+        zk.RunFor(moment.Milliseconds()).Isolate("c1").RunFor(2.Seconds()).Heal().RunFor(1.Seconds());
+
+        Assert.Equal(recipes.Select(_ => false), successes);
+    });
+
+    private static ZooKeeperCluster CreateCluster(int seed) =>
+        new ZooKeeperCluster(servers: 3, clients: 3, (ulong)seed).Create("/root");
+
+    private static ZooKeeperCluster CreateQueue(int seed)
+    {
+        var zk = CreateCluster(seed);
+        foreach (var item in Items) zk.DoAndWait("c1", client => client.Enqueue("/root", item));
+        return zk;
+    }
+
+    /// <summary>Runs a script on every client, while the clients keep changing servers.</summary>
+    private static void RunWithLostReplies(ZooKeeperCluster zk, Func<ZooKeeperClient, Task> script)
+    {
+        var finishedCount = 0;
+        zk.RunFor(50.Milliseconds());
+        foreach (var node in zk.Clients)
+        {
+            zk.Do(node, async client =>
+            {
+                await script(client);
+                finishedCount++;
+            });
+        }
+
+        var random = zk.Run.Random.Fork("moves");
+        for (var move = 0; move < 100; move++)
+        {
+            zk.RunFor(random.Next(TimeSpan.Zero, 12.Milliseconds()))
+                .Invoke<ZooKeeperClient>(random.Pick(zk.Clients), client => client.Move());
+        }
+
+        zk.RunFor(1.Seconds());
+        Assert.Equal(zk.Clients.Count, finishedCount);
+    }
+}
