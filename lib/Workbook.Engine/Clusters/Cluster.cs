@@ -274,6 +274,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <summary>
     /// Ends a scenario: waits for the planned faults, heals the network, and restarts all machines.
     /// Every client must get its answer. Then it reads everything again, to reveal lost writes.
+    /// A client's script gets only a few more seconds, so let a long one end first.
     /// </summary>
     public virtual TSelf Quiesce()
     {

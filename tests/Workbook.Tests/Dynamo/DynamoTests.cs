@@ -161,7 +161,7 @@ public sealed class DynamoTests
             () => new DynamoCluster().Get("x", via: "Q"),
             () => new DynamoCluster().Get("x", client: "A"),
             () => new DynamoCluster().Crash("c1").Get("x"),
-            () => new DynamoCluster().AddToCart("ice cream"),
+            () => new DynamoCluster().AddToCart(""),
             () => _ = new DynamoCluster(clients: int.MaxValue),
             () => _ = new DynamoCluster(options: new() { Timeout = TimeSpan.MaxValue }),
             () => new DynamoCluster().Join("a:b"),

@@ -15,7 +15,7 @@ namespace Workbook.Check;
 /// </remarks>
 internal sealed class ForkSearch
 {
-    private const int MaxClients = 16;
+    public const int MaxClients = 16;
     private const int MaxConfigurations = 500_000;
 
     private readonly string[] _clients;

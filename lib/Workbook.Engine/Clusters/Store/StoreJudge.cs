@@ -33,9 +33,9 @@ public static class StoreJudge
     /// </summary>
     internal static (Violation? Violation, bool GaveUp) Judge(History history)
     {
-        if (FindDuplicateAppend(history) is { } duplicate) return (duplicate, GaveUp: false);
         var verdict = CheckLinearizability(history);
-        return (verdict.ToViolation(), verdict.GaveUp);
+        var duplicate = verdict.Verdict == Verdict.No ? FindDuplicateAppend(history) : null;
+        return (duplicate ?? verdict.ToViolation(), verdict.GaveUp);
     }
 
     /// <summary>
@@ -71,8 +71,8 @@ public static class StoreJudge
         history.IsLinearizable(Model.KeyValue, SearchLimits.ForRuns);
 
     /// <summary>
-    /// Finds a get that saw the same append twice. No two appends may have the same value, and no
-    /// value may be part of another, as in <see cref="StoreWorkload"/>.
+    /// Finds a get that saw the same append twice. That explains a violation, but proves none:
+    /// other writes may spell the same text.
     /// </summary>
     private static Violation? FindDuplicateAppend(History history)
     {
@@ -85,6 +85,9 @@ public static class StoreJudge
             if (get is not { Function: "get", Outcome: Outcome.Ok, Result: { } value }) continue;
             if (!appendsByKey.TryGetValue(get.Key ?? "", out var appends)) continue;
             if (appends.FindRepeatIn(value) is not { } append) continue;
+            var sources = history.Operations.Count(write => write.Key == append.Key
+                && write.Argument?.Contains(append.Argument!, StringComparison.Ordinal) == true);
+            if (sources > 1) continue;
 
             var appendedText = StoreWords.Shorten(append.Argument!, MaxQuoteLength);
             var readText = StoreWords.Shorten(QuoteDuplicate(value, append.Argument!), MaxQuoteLength);

@@ -1,4 +1,3 @@
-using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -13,7 +12,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     private readonly CopsPlacement _placement;
     private readonly CopsRules _rules;
     private readonly CopsOptions _options;
-    private readonly List<CausalOperation> _history;
+    private readonly CopsRecorder _history;
 
     /// <summary>Each key's highest version that any client has put, for the final checks.</summary>
     private readonly Dictionary<string, Stamp> _acknowledgedByKey;
@@ -29,7 +28,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
 
     internal CopsClient(
         string datacenter, CopsPlacement placement, CopsRules rules, CopsOptions options,
-        List<CausalOperation> history, Dictionary<string, Stamp> acknowledged)
+        CopsRecorder history, Dictionary<string, Stamp> acknowledged)
     {
         Datacenter = datacenter;
         _placement = placement;
@@ -70,11 +69,12 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// </summary>
     public Task Put(string key, string value) => RunInTurn(async () =>
     {
-        _history.Add(new(UniqueName, IsPut: true, [(key, value)]));
+        var recordVersion = _history.BeginPut(UniqueName, key, value);
         _putCount++;
         var dependencies = _dependenciesByKey.Select(seen => new Dependency(seen.Key, seen.Value)).ToList();
         var request = new PutAfter(key, value, [.. _nearest], dependencies, UniqueName, _putCount);
         var written = await CallServer<Written>(key, request);
+        recordVersion(written.Version);
 
         var highestVersion = _acknowledgedByKey.GetValueOrDefault(key, Stamp.None);
         if (highestVersion.CompareTo(written.Version) < 0) _acknowledgedByKey[key] = written.Version;
@@ -144,8 +144,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
             results = await TryFetchVersions(keys, isTransaction);
         }
 
-        var reads = keys.Zip(results, (key, stored) => (key, stored.Value));
-        _history.Add(new(UniqueName, IsPut: false, [.. reads]));
+        _history.AddRead(UniqueName, keys, results);
         foreach (var (key, stored) in keys.Zip(results))
         {
             if (stored.Value is null || !_rules.DependOnGets) continue;

@@ -50,14 +50,11 @@ public sealed class ObservedRemoveSet
     }
 
     /// <summary>Adds an item, under a tag that no other add has.</summary>
-    /// <exception cref="ArgumentException">The item or the tag is not one word.</exception>
+    /// <exception cref="ArgumentException">The item has no name.</exception>
     public ObservedRemoveSet Add(string item, string tag)
     {
-        var hasSeparator = $"{item}{tag}".Any(letter => letter is ' ' or '@');
-        if (string.IsNullOrEmpty(item) || item.StartsWith('-') || hasSeparator)
-            throw new ArgumentException($"Name the item and its tag in one word each, such as milk, not “{item}”.");
-
-        return new(_added.Add($"{item}@{tag}"), _removed);
+        if (string.IsNullOrEmpty(item)) throw new ArgumentException("Give the item a name, such as milk.");
+        return new(_added.Add($"{Escape(item)}@{Escape(tag)}"), _removed);
     }
 
     /// <summary>Marks all tags of the item that this replica has seen.</summary>
@@ -74,7 +71,14 @@ public sealed class ObservedRemoveSet
     /// <summary>Removes an item without a trace, as the Dynamo paper's cart does (§4.4).</summary>
     internal ObservedRemoveSet Forget(string item) => new(_added.Except(EntriesOf(item)), _removed);
 
-    private static string ItemOf(string entry) => entry[..entry.IndexOf('@')];
+    private static string ItemOf(string entry) => Uri.UnescapeDataString(entry[..entry.IndexOf('@')]);
+
+    /// <summary>Escapes the signs that separate or mark entries, as a URL would.</summary>
+    private static string Escape(string text)
+    {
+        var word = text.Replace("%", "%25").Replace(" ", "%20").Replace("@", "%40");
+        return word.StartsWith('-') ? $"%2D{word[1..]}" : word;
+    }
 
     private IEnumerable<string> EntriesOf(string item) => _added.Where(entry => ItemOf(entry) == item);
 }

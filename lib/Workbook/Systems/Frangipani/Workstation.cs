@@ -58,6 +58,9 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// </summary>
     public bool IsLost { get; private set; }
 
+    /// <summary>Hears the directory and the name of each file that a program writes, moves or removes.</summary>
+    internal Action<int, string>? Observer { get; init; }
+
     /// <summary>The names in a directory.</summary>
     /// <exception cref="IOException">The workstation has lost its lease.</exception>
     public async Task<IReadOnlyList<string>> List(int directory)
@@ -98,6 +101,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Remove(int directory, string name)
     {
+        Observer?.Invoke(directory, name);
         var parent = (await LockBlock(directory, LockMode.Write))!;
         var exists = parent.Names!.ContainsKey(name);
         if (exists)
@@ -115,6 +119,9 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Move(int from, int to, string name)
     {
+        Observer?.Invoke(from, name);
+        Observer?.Invoke(to, name);
+
         // A log record must not hold one directory twice, because a replay would skip the second.
         if (from == to) return (await List(from)).Contains(name);
         if (!rules.KeepLocksUntilDone)
@@ -162,7 +169,14 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <summary>Writes an existing file.</summary>
     /// <returns>False if there is no such file.</returns>
     /// <inheritdoc cref="List"/>
-    public async Task<bool> Write(int directory, string name, string text)
+    public Task<bool> Write(int directory, string name, string text)
+    {
+        Observer?.Invoke(directory, name);
+        return WriteFile(directory, name, text);
+    }
+
+    /// <summary>Writes a file for a caller that records the write itself.</summary>
+    internal async Task<bool> WriteFile(int directory, string name, string text)
     {
         if (await OpenFile(directory, name, LockMode.Write) is not { } inode) return false;
 

@@ -271,8 +271,18 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
         new(name, "view cart", client => DescribeCart((DynamoClient)client)) { IsRead = true },
     ];
 
-    private static async Task<string> DescribeCart(DynamoClient client) =>
-        DynamoDiagrams.FormatItems(await client.ViewCart());
+    private static async Task<string> DescribeCart(DynamoClient client)
+    {
+        try
+        {
+            return DynamoDiagrams.FormatItems(await client.ViewCart());
+        }
+        catch (FormatException error)
+        {
+            // A script may put any text under this key. The ledger checks that somebody did.
+            return error.Message;
+        }
+    }
 
     /// <summary>An operation whose answer is “done”.</summary>
     internal static ClientOperation MakeOperation(NodeId client, string name, Func<DynamoClient, Task> script) =>

@@ -13,6 +13,7 @@ internal sealed class PutLedger
     private readonly List<Entry> _entries = [];
     private readonly Dictionary<string, Entry> _entriesByName = [];
     private readonly SortedDictionary<string, BigInteger> _addsByItem = new(StringComparer.Ordinal);
+    private BigInteger _plainPuts;
     private readonly CounterLedger _counters = new();
 
     /// <summary>All puts, in the order in which they began.</summary>
@@ -78,6 +79,10 @@ internal sealed class PutLedger
             if (change.IsAdd) _addsByItem[change.Item] = addsOfItem | ownBit;
             else canceledAdds |= past & addsOfItem;
         }
+        else
+        {
+            _plainPuts |= ownBit;
+        }
 
         var entry = new Entry(client, put, change, seen, ownBit, past | ownBit, canceledAdds);
         _entriesByName[put.Name] = entry;
@@ -90,6 +95,9 @@ internal sealed class PutLedger
     private void CheckCart(NodeId client, Siblings seen, IReadOnlyList<string> items)
     {
         var (past, canceledAdds) = MergeHistories(seen.Versions);
+
+        // A plain put replaces the whole cart, so the adds and removes no longer tell its items.
+        if (!(past & _plainPuts).IsZero) return;
         foreach (var (item, adds) in _addsByItem)
         {
             var survivingAdds = adds & past & ~canceledAdds;

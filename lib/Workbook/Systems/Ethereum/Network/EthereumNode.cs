@@ -87,6 +87,9 @@ public sealed class EthereumNode : Process
         }
     }
 
+    /// <summary>The chain that it follows.</summary>
+    internal ulong ChainId => _settings.ChainId;
+
     /// <inheritdoc/>
     protected override void Start()
     {

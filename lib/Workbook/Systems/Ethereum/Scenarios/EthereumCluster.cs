@@ -295,26 +295,26 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
         _ => message.GetType().Name,
     };
 
-    /// <summary>Ends the faults, and checks that all honest nodes reach the same chain.</summary>
+    /// <summary>Ends the faults, and checks that the honest nodes of each chain agree.</summary>
     public override EthereumCluster Quiesce()
     {
         base.Quiesce();
         if (Run.IsTruncated) return this;
 
         // Only a new block makes nodes compare their chains, and on a stage nobody mines unasked.
-        if (!HasConverged())
+        foreach (var nodes in ListSplitChains())
         {
-            var highestNode = ListHonestNodes().MaxBy(node => node.Height)!;
+            var highestNode = nodes.MaxBy(node => node.Height)!;
             Invoke<EthereumNode>(highestNode.Self, node => node.FindBlock());
         }
 
-        Run.Eventually(Convergence, HasConverged, LivenessTimeout).RunToDeadlines();
+        Run.Eventually(Convergence, () => !ListSplitChains().Any(), LivenessTimeout).RunToDeadlines();
         return this;
 
-        IEnumerable<EthereumNode> ListHonestNodes() =>
-            LiveNodes.Select(node => this[node]).Where(node => !node.Tree.Head.IsForged);
-
-        bool HasConverged() => ListHonestNodes().DistinctBy(node => node.Tree.Head.Block.Hash).Count() <= 1;
+        IEnumerable<IEnumerable<EthereumNode>> ListSplitChains() => LiveNodes.Select(node => this[node])
+            .Where(node => !node.Tree.Head.IsForged)
+            .GroupBy(node => node.ChainId)
+            .Where(nodes => nodes.DistinctBy(node => node.Tree.Head.Block.Hash).Count() > 1);
     }
 
     /// <inheritdoc/>

@@ -52,7 +52,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
         }
     }
 
-    /// <summary>The history knows no deletions or moves, so it can't judge their files.</summary>
+    /// <summary>The history lacks deletions, moves and a script's own writes, so it can't judge their files.</summary>
     public void IgnoreFile(int directory, string name)
     {
         _ignoredPaths.Add(PathOf(directory, name));
@@ -63,7 +63,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     public async Task<bool> Write(Workstation workstation, int directory, string name, string text)
     {
         var (number, call) = BeginCall(workstation, FunctionNames.Put, PathOf(directory, name), text);
-        if (!await workstation.Write(directory, name, text))
+        if (!await workstation.WriteFile(directory, name, text))
         {
             call.Fail();
             return false;

@@ -11,7 +11,9 @@ namespace Workbook.ZooKeeper;
 internal sealed class ZooKeeperOperations(Simulation run)
 {
     private const string LockPath = "/lock";
-    private const string CounterPath = "/n";
+
+    /// <summary>The check must know every write of this znode, so no script should pick its name.</summary>
+    private const string CounterPath = "/checked-n";
     private const string Done = "done";
 
     private readonly HistoryRecorder _counterHistory = new(run);
