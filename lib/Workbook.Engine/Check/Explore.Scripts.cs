@@ -43,6 +43,7 @@ public static partial class Explore
     {
         var globals = new GlobalState(script);
         if (ProbeGlobals(globals, play) is { } change) return CreateUnknownResult(count, change);
+        if (globals.FindEarlierChange() is { } earlierChange) return CreateUnknownResult(count, earlierChange);
 
         try
         {

@@ -26,6 +26,7 @@ internal sealed class GlobalState
 
     private readonly List<WatchedField> _watchedFields = [];
     private FieldInfo? _changedField;
+    private FieldInfo? _fieldChangedEarlier;
 
     /// <summary>The owner is the cell of a variable, and null for a static field.</summary>
     private sealed record WatchedField(FieldInfo Field, object? Owner, List<object?> Snapshot);
@@ -68,11 +69,30 @@ internal sealed class GlobalState
                 + "it. Remove “static”, and send a message or use the Disk instead.";
     }
 
+    /// <summary>
+    /// A sentence that names a field that an earlier check has changed; null if there is none. This
+    /// check may be right, so the sentence says how to get a fresh field.
+    /// </summary>
+    public string? FindEarlierChange()
+    {
+        if (_fieldChangedEarlier is not { DeclaringType: { } type }) return null;
+
+        var name = StoredShape.SourceNameOf(_fieldChangedEarlier);
+        if (CompiledCode.IsCell(type))
+            return $"An earlier check has changed the notebook's variable “{name}”. {AdviseRerun($"“{name}”")}";
+
+        var advice = CompiledCode.IsInCell(type) ? AdviseRerun(type.Name) : "Remove “static”: all checks share it.";
+        return $"An earlier check has changed the static field “{name}” of {type.Name}. {advice}";
+
+        static string AdviseRerun(string declared) =>
+            $"Run the cell that declares {declared} again, and then the cells that use it.";
+    }
+
     private void WatchField(FieldInfo field, object? owner)
     {
         _watchedFields.Add(new(field, owner, TakeSnapshot(field, owner)));
         ChangedFieldByOwner.TryGetValue(owner ?? field.DeclaringType!, out var fieldChangedEarlier);
-        if (fieldChangedEarlier == field) _changedField ??= field;
+        if (fieldChangedEarlier == field) _fieldChangedEarlier ??= field;
     }
 
     private FieldInfo? FindChangedField()

@@ -36,6 +36,18 @@ public sealed class NotebookVariableTests
         Assert.All(run.Cells.Skip(3), cell => Assert.Contains("“seen”", cell.Text()));
     }
 
+    [Fact]
+    public async Task A_corrected_check_names_the_cell_to_run_again_and_then_passes()
+    {
+        var corrected = WriteCheck("seen.Contains(1)");
+
+        var run = await Sketch.RunAsync(
+            BuildIt.Folder, Setup, Protocol, WriteCheck("seen.Add(1)"), corrected, Protocol, corrected);
+
+        Assert.Contains("Run the cell that declares “seen” again", run.Cells[3].Text());
+        Assert.Contains("Nothing went wrong", run.Cells[5].Text());
+    }
+
     private static string WriteCheck(string handler) => $$"""
         Explore.Runs(5, run =>
         {
