@@ -174,6 +174,7 @@ public sealed partial class CausalHistory : IDisplay
         // The results of get_trans are a list in parentheses.
         if (results.Count == 1 && results[0] is ['(', .. var resultList, ')']) results = Texts.Split(resultList, ",");
         if (results.Count == 0 || results.Count != arguments.Count) return null;
+        if (results.Exists(Texts.HasStraySign)) return null;
 
         var values = arguments.Zip(results, (key, value) => (ParseKey(key), ParseValue(value)));
         return new(session, IsPut: false, [.. values]);

@@ -61,15 +61,22 @@ internal readonly struct DrawnOperation(
         }
 
         var (key, value) = SplitKeyAndValue(text[1..]);
+        if (value is [':', ..] && !text.Contains('=')) throw CreateSignError(value);
+        if (function != "cas" && value is not null && !IsOneValue(value)) throw CreateSignError(value);
         operation = operation with { Function = function, Key = key };
         return function switch
         {
             "read" => operation with { Result = operation.Outcome == Outcome.Ok ? ParseReadValue(value) : null },
             "cas" => ParseCompareAndSet(operation, value ?? ""),
             _ when string.IsNullOrEmpty(value) => throw CreateError("no value", "Wx1"),
-            _ => operation with { Argument = Texts.Unquote(value) },
+            _ => operation with { Argument = ParseValue(value) },
         };
     }
+
+    /// <summary>Whether a text is one word or number, a list, or in quotes.</summary>
+    private static bool IsOneValue(string text) =>
+        text is ['"', .., '"'] or ['[' or '{' or '#', .., ']' or '}']
+        || text.All(letter => char.IsLetterOrDigit(letter) || "_.+-/:".Contains(letter));
 
     /// <summary>The function that a letter abbreviates; null for any other text.</summary>
     private static string? ExpandFunctionLetter(string letter) =>
@@ -79,8 +86,14 @@ internal readonly struct DrawnOperation(
     {
         null => throw CreateError("no value that was read", "Rx1, or Rxnil if nothing was there"),
         "nil" => null,
-        _ => Texts.Unquote(value),
+        _ => ParseValue(value),
     };
+
+    private string? ParseValue(string value) =>
+        Texts.HasStraySign(value) ? throw CreateSignError(value) : Texts.Unquote(value);
+
+    private HistoryFormatException CreateSignError(string value) => CreateError(
+        $"that the value is '{Texts.Abbreviate(value)}'", "Rx1, Rx=1 or get(x) = 1, or put the value in quotes");
 
     private Operation ParseCompareAndSet(Operation operation, string value)
     {
@@ -98,8 +111,8 @@ internal readonly struct DrawnOperation(
                 "not what a compare-and-set expects and sets", "Cx1>2, or Cx1>2=false if it found another value");
         return operation with
         {
-            Expected = Texts.Unquote(parts[0]),
-            Argument = Texts.Unquote(parts[1]),
+            Expected = ParseValue(parts[0].TrimEnd('-', ' ')),
+            Argument = ParseValue(parts[1]),
             Result = operation.Outcome == Outcome.Ok ? answer : null,
         };
     }
@@ -140,7 +153,7 @@ internal readonly struct DrawnOperation(
         name = ExpandFunctionLetter(name) ?? name;
         var function = FunctionNames.Normalize(name);
         var argumentList = call.AsSpan()[(parenthesis + 1)..^1];
-        var arguments = Texts.Split(argumentList, ",").ConvertAll(Texts.Unquote);
+        var arguments = Texts.Split(argumentList, ",").ConvertAll(ParseValue);
 
         // The arguments are an optional key, and then the values.
         var isCas = function == FunctionNames.CompareAndSet;
@@ -165,7 +178,7 @@ internal readonly struct DrawnOperation(
             Key = arguments.Count == valueCount + 1 ? arguments[0] : null,
             Expected = isCas ? arguments[^2] : null,
             Argument = valueCount > 0 ? arguments.LastOrDefault() : null,
-            Result = result is null || operation.Outcome != Outcome.Ok ? null : Texts.Unquote(result),
+            Result = result is null || operation.Outcome != Outcome.Ok ? null : ParseValue(result),
         };
     }
 

@@ -12,11 +12,13 @@ internal static class Texts
     public const char ByteOrderMark = '\uFEFF';
     public const char ReplacementCharacter = '\uFFFD';
 
+    private const string Signs = "=<>→←⇒";
     private const int MaxAbbreviatedLength = 40;
     private const int LastUnicodeBlank = 0x3000;
 
     /// <summary>Parsers trim all of Unicode's blanks, so all of them are delimiters.</summary>
-    private static readonly SearchValues<char> Delimiters = SearchValues.Create([.. ",:;=#()[]{}\"", .. ListBlanks()]);
+    private static readonly SearchValues<char> Delimiters =
+        SearchValues.Create([.. ",:;#()[]{}\"", .. Signs, .. ListBlanks()]);
 
     /// <summary>
     /// Formats an item of a list: in quotes if it is empty or has delimiters, and <c>nil</c> for
@@ -40,7 +42,7 @@ internal static class Texts
     /// ambiguous.
     /// </summary>
     public static string QuoteIfUnclear(string? text) =>
-        string.IsNullOrWhiteSpace(text) || Unquote(text) != text ? Quote(text) : text;
+        string.IsNullOrWhiteSpace(text) || Unquote(text) != text || HasStraySign(text) ? Quote(text) : text;
 
     /// <summary>The inverse of <see cref="Quote"/>.</summary>
     public static string? Unquote(string text)
@@ -52,6 +54,12 @@ internal static class Texts
         var content = ReadQuoted(text, ref position);
         return position == text.Length ? content : text;
     }
+
+    /// <summary>
+    /// Whether a handwritten value has an arrow or an equals sign outside quotes. Its author most
+    /// likely meant that as punctuation, as in <c>Rx->1</c>, and not as a part of the value.
+    /// </summary>
+    public static bool HasStraySign(string value) => IndexOfAny(value, Signs) >= 0;
 
     /// <summary>
     /// Reads the quoted string at a position, and moves past it. Returns null, and does not move,

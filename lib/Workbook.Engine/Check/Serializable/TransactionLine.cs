@@ -249,7 +249,8 @@ internal sealed class TransactionLine
         if (IsAtEnd) throw CreateError($"the line ends where {expectation} should be");
 
         var token = _tokens[_position];
-        var isPunctuation = !token.IsQuoted && Punctuation.Contains(token.Text, StringComparison.Ordinal);
+        var isPunctuation = !token.IsQuoted
+            && (Punctuation.Contains(token.Text, StringComparison.Ordinal) || Texts.HasStraySign(token.Text));
         if (isPunctuation) throw CreateTokenError($"where {expectation} should be");
 
         _position++;

@@ -95,6 +95,37 @@ public sealed partial class MisreadHistoryTests
         Assert.All(verdicts, verdict => Assert.Equal(Verdict.Unknown, verdict));
     }
 
+    [Theory]
+    [InlineData("Rx->1")]
+    [InlineData("Rx → 1")]
+    [InlineData("Rx=>1")]
+    [InlineData("Rx = 1")]
+    [InlineData("Rx==1")]
+    [InlineData("Rx:1")]
+    [InlineData("R x 1")]
+    [InlineData("Rx⟶1")]
+    [InlineData("Rx1,")]
+    [InlineData("Rx'1'")]
+    [InlineData("Rk1->5")]
+    [InlineData("Wx<-1")]
+    [InlineData("Wx:=1")]
+    [InlineData("get(x) -> 1")]
+    [InlineData("get(x) => 1")]
+    [InlineData("put(x=1)")]
+    public void Punctuation_in_a_bar_never_becomes_part_of_a_value(string label) =>
+        Assert.Throws<HistoryFormatException>(() => History.Parse($"|-Wx1-| |-{label}-|"));
+
+    [Fact]
+    public void An_arrow_is_no_value_in_sessions_and_transactions()
+    {
+        Assert.NotNull(Record.Exception(() => CausalHistory.Parse("c1: put(x,1) get(x)=>1")));
+        Assert.Throws<HistoryFormatException>(() => TransactionHistory.Parse("T1: w x 1\nT2: r x ->1"));
+    }
+
+    [Fact]
+    public void An_arrow_may_stand_in_quotes_or_in_a_compare_and_set() => Assert.Equal(
+        Verdict.Yes, History.Parse("""|-Wx1-| |-Cx1->2-| |-Rx2-| |-Wx="->"-| |-Rx="->"-|""").IsLinearizable().Verdict);
+
     [Fact]
     public void No_word_of_a_history_can_be_changed_or_lost_unnoticed()
     {
