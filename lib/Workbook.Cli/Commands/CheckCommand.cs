@@ -2,17 +2,19 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.Diagnostics;
 using Workbook.Check;
+using Workbook.Data;
 using Workbook.Trials;
 
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// <c>workbook check FILE</c>: whether the history in a file is linearizable, or, if it is one of
+/// <c>workbook check FILE…</c>: whether the history in a file is linearizable, or, if it is one of
 /// transactions, serializable. <c>--model</c> asks for a stronger or weaker model.
 /// </summary>
 /// <remarks>
 /// The first word printed is yes, no, unknown or error, and the exit code says the same, so a
 /// script needs only one of them. A wrong command line is therefore reported as an error, too.
+/// Several files get one line each, and the exit code of the worst.
 /// </remarks>
 internal static class CheckCommand
 {
@@ -21,19 +23,24 @@ internal static class CheckCommand
     private const string Name = "check";
     private const string StandardInputPath = "-";
 
-    private static readonly Argument<string> HistoryPath = new("FILE")
+    private static readonly int[] ExitCodesWorstFirst = [BadInputExitCode, ExitCodes.Failed, UndecidedExitCode, 0];
+
+    private static readonly Argument<string[]> HistoryPaths = new("FILE")
     {
         Description =
             "The history: a drawing such as |-Wx1-| |-Rx1-|, transactions such as T1: r x 0, w x 1, "
                 + "sessions such as c1: Wx1 Ry-, EDN, JSON, or a trial's recording. From Jepsen or Maelstrom: "
                 + "history.edn, history.txt, jepsen.log, or their folder. "
-                + "lib/Workbook.Engine/Check/Formats/README.md shows each format. Use - to read standard input.",
+                + "lib/Workbook.Engine/Check/Formats/README.md shows each format. Use - to read standard input. "
+                + "Several files get one line each.",
+        Arity = ArgumentArity.OneOrMore,
     };
 
     private static readonly Option<string?> ModelName = new("--model")
     {
         Description =
             "The model to check against. For the linearizability of objects: "
+                + $"{HistoryAnswer.Linearizable}, which guesses the object, or "
                 + $"{string.Join(", ", Model.All.Select(model => model.Name))}. For transactions: "
                 + $"{string.Join(", ", HistoryAnswer.IsolationLevels)}; "
                 + "the strict and the strong one respect real time. "
@@ -54,7 +61,7 @@ internal static class CheckCommand
 
     private static readonly Option<string> Timeout = new("--timeout")
     {
-        Description = "How long to try before answering unknown: 500ms, 30s, 2m.",
+        Description = "How long to try each history before answering unknown: 500ms, 30s, 2m.",
         HelpName = "TIME",
         DefaultValueFactory = _ => "30s",
     };
@@ -79,7 +86,7 @@ internal static class CheckCommand
             "Check whether a history is linearizable, sequentially consistent or causal, or whether its transactions "
                 + "are serializable or snapshot-isolated. Exit code: 0 yes, 1 no, 2 unknown, 3 bad input.")
         {
-            HistoryPath, ModelName, InitialState, Timeout, HtmlPath, CounterexamplePath,
+            HistoryPaths, ModelName, InitialState, Timeout, HtmlPath, CounterexamplePath,
         };
         command.SetAction((arguments, cancellation) => RunAsync(arguments, cancellation));
         return command;
@@ -96,18 +103,17 @@ internal static class CheckCommand
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellation)
     {
-        var path = arguments.GetRequiredValue(HistoryPath);
         try
         {
-            return await CheckHistoryAsync(path, arguments, cancellation);
+            var timeout = ParseTimeout(arguments.GetValue(Timeout)!);
+            var paths = arguments.GetRequiredValue(HistoryPaths).SelectMany(ExpandPath).ToList();
+            return paths is [var path]
+                ? await CheckHistoryAsync(path, timeout, arguments, cancellation)
+                : await CheckHistoriesAsync(paths, timeout, arguments, cancellation);
         }
         catch (InvalidDataException error)
         {
             return ReportError(error.Message);
-        }
-        catch (OutOfMemoryException)
-        {
-            return ReportError($"{path} is too large for the memory of this machine; split it, for example by key.");
         }
         catch (OperationCanceledException)
         {
@@ -116,26 +122,58 @@ internal static class CheckCommand
         }
     }
 
-    private static async Task<int> CheckHistoryAsync(string path, ParseResult arguments, CancellationToken cancellation)
+    /// <summary>The shells of Windows leave a pattern such as <c>*.edn</c> to the program.</summary>
+    private static IReadOnlyList<string> ExpandPath(string path)
     {
-        var timeoutText = arguments.GetValue(Timeout)!;
-        var timeout = ParseTimeout(timeoutText);
-        var clock = Stopwatch.StartNew();
-        var input = path == StandardInputPath ? "standard input" : HistoryFile.Find(path);
+        if (Path.Exists(path)) return [path];
+        if (path is ['-', _, ..]) throw new InvalidDataException($"There is no option {path}; --help lists them.");
+        try
+        {
+            return TextFiles.Find(path);
+        }
+        catch (IOException)
+        {
+            // The missing file gets its own line, and the others are still judged.
+            return [path];
+        }
+    }
+
+    private static async Task<int> CheckHistoriesAsync(
+        List<string> paths, TimeSpan timeout, ParseResult arguments, CancellationToken cancellation)
+    {
+        if ((arguments.GetValue(HtmlPath) ?? arguments.GetValue(CounterexamplePath)) is not null)
+            return ReportError("--html and --smallest are for one history; name only that file.");
+
+        HashSet<int> exitCodes = [];
+        foreach (var path in paths)
+        {
+            try
+            {
+                var answer = await JudgeAsync(path, timeout, arguments, cancellation);
+                var verdict = answer?.Verdict ?? Verdict.Unknown;
+                Console.WriteLine($"{verdict.ToString().ToLowerInvariant()} {RenderScreen.Sanitize(path)}");
+                exitCodes.Add(ExitCodeOf(verdict));
+            }
+            catch (InvalidDataException error)
+            {
+                var namesFile = error.Message.StartsWith(path, StringComparison.Ordinal);
+                var sentence = namesFile ? error.Message : $"{path}: {error.Message}";
+                exitCodes.Add(ReportError(RenderScreen.Sanitize(sentence)));
+            }
+        }
+
+        return ExitCodesWorstFirst.First(exitCodes.Contains);
+    }
+
+    private static async Task<int> CheckHistoryAsync(
+        string path, TimeSpan timeout, ParseResult arguments, CancellationToken cancellation)
+    {
+        var input = FindInput(path);
         using var htmlFile = OpenResultFile(HtmlPath, VerdictPage.Header);
         using var counterexampleFile = OpenResultFile(CounterexamplePath, header: null);
 
-        var reading = Task.Run(ReadHistory, cancellation);
-        await Task.WhenAny(reading, Task.Delay(timeout, cancellation));
-        cancellation.ThrowIfCancellationRequested();
-        if (!reading.IsCompleted) return ReportReadTimeout(input, timeoutText);
-
-        var checkHistory = await reading;
-        var limits = new SearchLimits { Time = timeout - clock.Elapsed };
-        if (limits.Time <= TimeSpan.Zero) return ReportReadTimeout(input, timeoutText);
-
-        var answer = await Task.Run(() => checkHistory(limits), cancellation).WaitAsync(cancellation);
-        if (answer.Refusal is { } refusal) return ReportError($"{input}, {refusal}");
+        var answer = await JudgeAsync(path, timeout, arguments, cancellation);
+        if (answer is null) return ReportReadTimeout(input, arguments.GetValue(Timeout)!);
         Console.WriteLine(answer);
 
         var areFilesWritten = true;
@@ -150,6 +188,36 @@ internal static class CheckCommand
 
         ResultFile? OpenResultFile(Option<string?> option, string? header) =>
             arguments.GetValue(option) is { } output ? ResultFile.Open(option.Name, output, input, header) : null;
+    }
+
+    private static string FindInput(string path) =>
+        path == StandardInputPath ? "standard input" : HistoryFile.Find(path);
+
+    /// <summary>Reads and checks one history. Returns null if reading it takes all the time.</summary>
+    /// <exception cref="InvalidDataException">The history can't be judged.</exception>
+    private static async Task<HistoryAnswer?> JudgeAsync(
+        string path, TimeSpan timeout, ParseResult arguments, CancellationToken cancellation)
+    {
+        var clock = Stopwatch.StartNew();
+        var input = FindInput(path);
+        try
+        {
+            var checkHistory = await Task.Run(ReadHistory, cancellation).WaitAsync(timeout, cancellation);
+            var limits = new SearchLimits { Time = timeout - clock.Elapsed };
+            if (limits.Time <= TimeSpan.Zero) return null;
+
+            var answer = await Task.Run(() => checkHistory(limits), cancellation).WaitAsync(cancellation);
+            return answer.Refusal is { } refusal ? throw new InvalidDataException($"{input}, {refusal}") : answer;
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+        catch (OutOfMemoryException)
+        {
+            throw new InvalidDataException(
+                $"{path} is too large for the memory of this machine; split it, for example by key.");
+        }
 
         Func<SearchLimits, HistoryAnswer> ReadHistory()
         {

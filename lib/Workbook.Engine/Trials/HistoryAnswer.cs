@@ -7,6 +7,7 @@ namespace Workbook.Trials;
 [TypeFormatterSource]
 public sealed record HistoryAnswer : IDisplay
 {
+    internal const string Linearizable = "linearizable";
     internal const string Serializable = "serializable";
     internal const string StrictlySerializable = "strict-serializable";
     internal const string SnapshotIsolated = "snapshot-isolation";
@@ -120,7 +121,7 @@ public sealed record HistoryAnswer : IDisplay
         string text, string file, string? modelName, string? initialState)
     {
         var history = History.Parse(text);
-        var mustGuessModel = modelName is null or Sequential;
+        var mustGuessModel = modelName is null or Linearizable or Sequential;
         RefuseUnknownWorkload(history, file);
         if (mustGuessModel && initialState is null) RefuseOnlyReads(history, file);
 
@@ -160,6 +161,7 @@ public sealed record HistoryAnswer : IDisplay
         }
 
         RefuseUnknownWorkload(calls, file);
+        if (modelName == Linearizable && (calls.Operations.Count > 0 || !hasTransactions)) modelName = null;
         var model = modelName is null ? Model.Guess(calls) : Model.Named(modelName);
         if (modelName is not null && model is null)
         {
@@ -194,7 +196,7 @@ public sealed record HistoryAnswer : IDisplay
     {
         if (modelName is null or Causal) return;
 
-        string[] knownNames = [.. Model.All.Select(model => model.Name), .. IsolationLevels, Sequential];
+        string[] knownNames = [Linearizable, .. Model.All.Select(model => model.Name), .. IsolationLevels, Sequential];
         if (knownNames.Contains(modelName) || Model.Named(modelName) is not null) return;
         throw new InvalidDataException(
             $"There is no model '{modelName}'; choose from {string.Join(", ", knownNames)} and {Causal}.");
@@ -263,7 +265,7 @@ public sealed record HistoryAnswer : IDisplay
 
         // Whether the text is also a history of single operations. A register may hold a value that
         // only looks like a transaction.
-        bool HasPlainValues() => modelName != Sequential && CanParseWith(History.Parse)
+        bool HasPlainValues() => modelName is not (Sequential or Linearizable) && CanParseWith(History.Parse)
             && History.Parse(text).Operations.All(call => FunctionNames.IsKnown(call.Function));
 
         bool CanParseWith(Func<string, object> parse)

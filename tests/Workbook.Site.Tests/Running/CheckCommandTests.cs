@@ -188,8 +188,8 @@ public sealed class CheckCommandTests : IDisposable
             $"{_folder.Path} has no history.edn, history.txt or jepsen.log; name a file, or the folder of one run.",
             _folder.Path);
         await RefusedAsync(
-            "There is no model 'stack'; choose from register, cas-register, kv, counter, queue, set, lock, "
-                + "mutex, serializable, strict-serializable, snapshot-isolation, strong-snapshot-isolation, "
+            "There is no model 'stack'; choose from linearizable, register, cas-register, kv, counter, queue, set, "
+                + "lock, mutex, serializable, strict-serializable, snapshot-isolation, strong-snapshot-isolation, "
                 + "sequential and causal.",
             good,
             "--model",
@@ -230,6 +230,30 @@ public sealed class CheckCommandTests : IDisposable
         Assert.Equal(
             ["&two.txt", "page.html"],
             Directory.EnumerateFiles(_folder.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(0, "yes", "yes")]
+    [InlineData(2, "unknown", "yes")]
+    [InlineData(1, "yes", "no", "unknown")]
+    [InlineData(3, "error", "no", "yes")]
+    public async Task Several_files_get_one_line_each_and_the_worst_exit_code(int worst, params string[] verdicts)
+    {
+        var files = verdicts.Select((verdict, number) => _folder.Write($"{number}.txt", verdict switch
+        {
+            "yes" => Linearizable,
+            "no" => NotLinearizable,
+            "unknown" => "|-Wx1-|",
+            _ => "|-Wx1-| |-Rx->1-|",
+        })).ToList();
+
+        var named = await RunAsync(["check", .. files, "--model", "linearizable"]);
+
+        Assert.Equal(worst, named.ExitCode);
+        var lines = named.Output.TrimEnd().Split('\n');
+        Assert.Equal(files.Count, lines.Length);
+        Assert.All(lines, (line, number) => Assert.StartsWith($"{verdicts[number]} {files[number]}", line));
+        Assert.Equal(named, await RunAsync("check", Path.Combine(_folder.Path, "*.txt")));
     }
 
     [Fact]
