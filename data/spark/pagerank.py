@@ -3,16 +3,43 @@
 LINKS is a UTF-8 file with one link per line: two names, with white space or a comma between them.
 OUTPUT is a new folder. Its lines have a page, a tab and the rank that PageRank.Run gives it.
 """
-import os
 import re
 import sys
 from operator import add
 
+from py4j.protocol import Py4JJavaError
 from pyspark import SparkContext
 
-NAME = r"\w(?:[\w./:@%?=&~+-]*[\w/])?"
 HEADERS = {("source", "target"), ("from", "to"), ("src", "dst"), ("origin", "destination")}
-DOUBTFUL_NAME = re.compile(r"NA|N/A|NULL|null|NaN|nan|\d+\.0")
+DOUBTFUL_NAME = re.compile(r"""
+    ^(NA|N/A|NULL|null|NaN|nan|\d+\.0)$     # a missing value, or a number from a spreadsheet
+  | ^[\d.]+[\ ,][\d.\ ,]+$ | ,(?![_\ ])     # a list, but not Washington,_D.C.
+  | ^["<\[{\#] | ^'.*'$ | [,:]$ | [\t|;\\]  # the punctuation of another format
+  | ^%(?![0-9A-F]{2}) | \ [\#%]             # a comment, but not an escaped letter
+  | [\x00\ufeff\ufffd]                      # Spark turns bytes that are not UTF-8 into U+FFFD
+""", re.VERBOSE)
+
+
+def is_name(text):
+    has_letters = any(map(str.isalnum, text))
+    return has_letters and text.count("(") == text.count(")") and not DOUBTFUL_NAME.search(text)
+
+
+def split_link(row, separator):
+    """Returns the row's two names, or None if it is no plain link."""
+    names = tuple(map(str.strip, row.split(separator)))
+    return names if len(names) == 2 and all(map(is_name, names)) else None
+
+
+def find_list_of_pages(pairs):
+    """Finds a name that is made of other pages and numbers, such as "b c" or "b 0.5"."""
+    pages = {name for pair in pairs for name in pair}
+    for name in sorted(pages):
+        words = name.replace(",", " ").split()
+        is_known = [word in pages or word.replace(".", "").isdecimal() for word in words]
+        if len(words) > 1 and all(is_known):
+            return name
+    return None
 
 
 def read_links(spark, path):
@@ -24,18 +51,17 @@ def read_links(spark, path):
     rows = lines.filter(lambda line: line and not re.fullmatch(r"[#%](\s.*)?", line)).cache()
     if rows.isEmpty():
         refuse("has no links")
-    separator = "," if "," in rows.first() else r"[ \t]+"
-    link = re.compile(f"({NAME}){separator}({NAME})")
 
-    # Spark turns bytes that are not UTF-8 into U+FFFD, which fits no name.
-    def is_unclear(row):
-        names = link.fullmatch(row)
-        return not names or any(map(DOUBTFUL_NAME.fullmatch, names.groups()))
-
-    if unclear := rows.filter(is_unclear).take(1):
+    # None splits at any white space. Names with spaces need a tab or a comma between them.
+    separator = None
+    if not rows.filter(lambda row: not split_link(row, None)).isEmpty():
+        separator = next((sign for sign in "\t," if sign in rows.first()), None)
+    if unclear := rows.filter(lambda row: not split_link(row, separator)).take(1):
         refuse(f"has the line {unclear[0][:60]!r}, which is not two plain names in UTF-8")
 
-    pairs = rows.map(lambda row: link.fullmatch(row).groups())
+    pairs = rows.map(lambda row: split_link(row, separator))
+    if listing := find_list_of_pages(pairs.take(100)):
+        refuse(f"has the name {listing[:60]!r}, which may be several columns")
     first = pairs.first()
     others = pairs.filter(lambda pair: pair != first)
     if tuple(map(str.lower, first)) in HEADERS:
@@ -87,19 +113,32 @@ def rank_pages(pairs):
     return ranks
 
 
+def find_kind(spark, name):
+    """Asks Spark what a path or a URL names: "file", "folder" or None."""
+    try:
+        path = spark._jvm.org.apache.hadoop.fs.Path(name)
+        files = path.getFileSystem(spark._jsc.hadoopConfiguration())
+        if not files.exists(path):
+            return None
+        return "file" if files.isFile(path) else "folder"
+    except Py4JJavaError as error:
+        sys.exit(f"Spark can't use {name} ({error.java_exception.getMessage()}): name a plain path.")
+
+
 if len(sys.argv) != 3:
     sys.exit(__doc__)
 links_file, output = sys.argv[1:]
-if "://" not in links_file and not os.path.isfile(links_file):
-    sys.exit(f"There is no file {links_file}: name one file of links.")
 if re.search(r"[,*?\[\]{}\\]", links_file):
     sys.exit(f"Spark would read {links_file} as a pattern: give the file a plainer name.")
-if os.path.lexists(output):
-    sys.exit(f"The output {output} exists already: name a new folder.")
 
 with SparkContext(appName="PageRank") as context:
     context.setLogLevel("ERROR")
+    if find_kind(context, links_file) != "file":
+        sys.exit(f"There is no file {links_file}: name one file of links.")
+    if find_kind(context, output):
+        sys.exit(f"The output {output} exists already: name a new folder.")
     edges = read_links(context, links_file)
     parts = edges.getNumPartitions()
     rank_pages(edges).map(lambda page: f"{page[0]}\t{page[1]}").saveAsTextFile(output)
+    print(f"The ranks are in {output}.")
     print(f"Spark {context.version}")

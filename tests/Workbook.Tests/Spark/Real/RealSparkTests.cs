@@ -53,6 +53,24 @@ public sealed class RealSparkTests
     public void Lecture_15_shows_the_lines_that_Spark_runs() =>
         Assert.Contains(NotebookFiles.Block("15-spark", "python", "reduceByKey"), Repository.Text(Program));
 
+    [Fact, Slow]
+    public async Task A_real_Spark_reads_ordinary_names_as_a_cell_does_and_refuses_an_unknown_URL()
+    {
+        string[] names = ["Paxos", "Raft_(algorithm)", "C++", "C#", ".NET", "Moore's law", "Washington,_D.C.", "東京"];
+        using var folder = new MapReduceInputs.Folder();
+        var ring = names.Zip([.. names[1..], names[0]], (from, to) => $"{from}\t{to}\n");
+        var file = folder.Write("links.txt", string.Concat(ring));
+        folder.Write("pagerank.py", Repository.Text(Program));
+        string[] submit = ["--master", RequireMaster(), "pagerank.py", "links.txt"];
+
+        await Dotnet.RunAsync("spark-submit", folder.Path, [.. submit, folder.Output], exitCode: 0);
+        var refusal = await Dotnet.RunAsync("spark-submit", folder.Path, [.. submit, "nofs://a/out"], exitCode: 1);
+
+        var rows = Directory.GetFiles(folder.Output, "part-*").SelectMany(File.ReadLines);
+        Assert.Equal(EdgeList.Read(file).Pages.Order(), rows.Select(row => row.Split('\t')[0]).Order());
+        Assert.Contains("Spark can't use nofs://a/out", refusal);
+    }
+
     [Fact]
     public void Without_Spark_the_table_says_what_to_do() =>
         Assert.Contains("WORKBOOK_SPARK", RealSpark.CompareRanks(null, Program, Links).ToText());
