@@ -67,7 +67,7 @@ internal static class FileSearch
 
         var fullRoot = Path.GetFullPath(Path.Join(root, "."));
         var problem = $"No file matches {path} in {fullRoot}: "
-            + $"check the folder and the pattern, whose wildcards are ?, * and **.{TextInput.BrowserAdvice}";
+            + $"check the folder and the pattern, whose wildcards are ?, * and **.{TextInput.AdviseOnPath(path)}";
         return (files, problem);
     }
 
