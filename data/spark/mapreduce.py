@@ -17,6 +17,9 @@ from pyspark import SparkContext, SparkFiles
 
 if len(sys.argv) < 4:
     sys.exit(__doc__)
+for argument in sys.argv[1:]:
+    if re.match(r"[A-Za-z][\w+.-]+:/", argument):
+        sys.exit(f"{argument} is a URL: name a path that all machines share, as with NFS.")
 home = Path.cwd()
 program = home / sys.argv[1]
 inputs = sys.argv[2:-1]

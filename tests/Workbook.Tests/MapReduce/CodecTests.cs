@@ -40,17 +40,19 @@ public sealed class CodecTests
     }
 
     [Fact]
-    public void A_type_without_a_codec_is_refused_when_the_job_is_defined()
+    public void The_other_simple_types_keep_their_order_as_bytes()
     {
-        var keys = Assert.Throws<MapReduceException>(
-            () => Job.Map((Line line, Emit<DateTime, int> emit) => emit(default, 1)).Reduce((_, ones) => ones.Sum()));
-        var results = Assert.Throws<MapReduceException>(
-            () => Job.Map((Line line, Emit<string, int> emit) => emit("", 1)).Reduce((_, ones) => ones.ToList()));
-
-        Assert.Equal(
-            "A key of type DateTime cannot be written as bytes: use string, ByteString, int, long, double or a tuple of two or three of these, or pass a Codec<DateTime> of your own.",
-            keys.Message);
-        Assert.StartsWith("A result of type List<Int32> cannot be written", results.Message, StringComparison.Ordinal);
+        KeepsOrder([decimal.MinValue, -1.5m, -1, -0.25m, 0, 1e-28m, 0.1m, 1m / 3, 9.99m, 10, decimal.MaxValue]);
+        KeepsOrder(['\0', 'A', 'a', '日', '\uD83D']);
+        KeepsOrder([false, true]);
+        KeepsOrder([DayOfWeek.Sunday, DayOfWeek.Friday]);
+        KeepsOrder([0UL, 1UL << 63, ulong.MaxValue]);
+        KeepsOrder<short>([-300, 0, 300]);
+        KeepsOrder([-1.5f, 0, 0.1f]);
+        KeepsOrder([DateTime.MinValue, DateTime.UnixEpoch]);
+        KeepsOrder([TimeSpan.MinValue, TimeSpan.Zero]);
+        KeepsOrder([(DateOnly.MinValue, TimeOnly.MaxValue), (DateOnly.MaxValue, TimeOnly.MinValue)]);
+        KeepsOrder([Guid.Empty, Guid.AllBitsSet]);
     }
 
     [Fact]
@@ -67,7 +69,7 @@ public sealed class CodecTests
 
     private static void KeepsOrder<T>(T[] ordered)
     {
-        var codec = BuiltInCodecs.For<T>()!;
+        var codec = BuiltInCodecs.ForKey<T>()!;
         var encoded = ordered.Select(value => Bytes(codec.Encode, value)).ToList();
         for (var i = 1; i < encoded.Count; i++)
         {
@@ -80,7 +82,7 @@ public sealed class CodecTests
     }
 
     private static string Print<T>(T value) =>
-        Encoding.UTF8.GetString(Bytes(BuiltInCodecs.For<T>()!.Print, value));
+        Encoding.UTF8.GetString(Bytes(BuiltInCodecs.ForKey<T>()!.Print, value));
 
     private static byte[] Bytes<T>(Action<T, IBufferWriter<byte>> write, T value)
     {

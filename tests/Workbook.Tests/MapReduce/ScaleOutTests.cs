@@ -52,6 +52,29 @@ public sealed class ScaleOutTests : IDisposable
             Assert.Equal(0, job.RunTask([kind, _folder.Path, .. rest], reducers: 2, encoding: "latin1"));
     }
 
+    [Fact]
+    public void A_reduce_task_refuses_a_key_that_its_own_process_sends_elsewhere()
+    {
+        var hashOfProcess = 0;
+        var job = Job.Map((Line line, Emit<string, int> emit) => emit(line.Text, 1))
+            .PartitionBy((_, _) => hashOfProcess)
+            .Reduce((_, ones) => ones.Sum());
+        job.RunTask(["plan", _folder.Path, _folder.Write("input.txt", "raft")]);
+        _folder.Write("splits", File.ReadAllLines(Locate("plan"))[1]);
+        Assert.Equal(0, job.RunTask(["map", _folder.Path, "0"]));
+
+        hashOfProcess = 1;
+
+        Assert.Equal(1, job.RunTask(["reduce", _folder.Path, "0"]));
+    }
+
+    [Theory]
+    [InlineData("hdfs://nn/out")]
+    [InlineData("file:/out")]
+    public void A_URL_never_becomes_a_local_folder(string output) => Assert.Contains(
+        "is a URL",
+        Assert.Throws<MapReduceException>(() => Jobs.WordCount.Run(_folder.Write("in.txt", "a"), output)).Message);
+
     /// <summary>One story, because publishing the program takes a while.</summary>
     [Fact, Slow]
     public async Task A_real_Spark_gives_the_output_of_a_cell_although_an_executor_dies_and_spoils_no_other()
@@ -73,6 +96,7 @@ public sealed class ScaleOutTests : IDisposable
         _folder.Write("old.txt", Encoding.Latin1.GetBytes($"{new string('\n', 100_000)}café au lait"));
         Assert.Contains("exists already", await RunShellAsync($"{submit} .workbook/results", exitCode: 1));
         Assert.Contains("old.txt is not UTF-8", await RunShellAsync($"{submit} .workbook/failed", exitCode: 1));
+        Assert.Contains("is a URL", await RunShellAsync($"{submit} hdfs://nn/out", exitCode: 1));
         Assert.Empty(Directory.GetFileSystemEntries(Locate(".workbook"), "*failed*"));
     }
 

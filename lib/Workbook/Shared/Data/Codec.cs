@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text;
 
 namespace Workbook.Data;
@@ -27,10 +26,10 @@ public abstract class Codec<T>
 
     /// <summary>
     /// Appends the value's text for an output line, in UTF-8. The default is <c>ToString</c> in the
-    /// invariant culture.
+    /// invariant culture, and ISO 8601 for dates and times.
     /// </summary>
     public virtual void Print(T value, IBufferWriter<byte> to) =>
-        Encoding.UTF8.GetBytes(Convert.ToString(value, CultureInfo.InvariantCulture) ?? "", to);
+        Encoding.UTF8.GetBytes(RecordType.FormatScalar(value), to);
 
     /// <summary>The value's bytes. The next use of the scratch buffer may overwrite them.</summary>
     internal virtual ByteString BytesOf(T value, ArrayBufferWriter<byte> scratch)

@@ -20,6 +20,10 @@ internal sealed class OutputFolder : IDisposable
     /// <param name="createError">Creates the exception for a folder that can't be created.</param>
     public OutputFolder(string output, Action<string> checkReplaceable, ErrorFactory createError)
     {
+        // A drive on Windows has only one letter before its colon.
+        if (output.IndexOf(":/", StringComparison.Ordinal) > 1 && !Path.IsPathRooted(output))
+            throw createError($"The output {output} is a URL; name a folder of this machine.");
+
         _output = Path.TrimEndingDirectorySeparator(Path.GetFullPath(output));
         _checkReplaceable = checkReplaceable;
         if (File.Exists(_output)) throw createError($"The output folder {_output} is a file; name another folder.");

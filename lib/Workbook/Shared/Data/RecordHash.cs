@@ -131,7 +131,7 @@ internal static class RecordHash
     }
 
     /// <summary>The reason why a type is not compared field by field, or null.</summary>
-    private static string? ExplainUnusableEquality(Type type)
+    public static string? ExplainUnusableEquality(Type type)
     {
         if (type.IsArray || RecordType.IsGeneric(type, typeof(ImmutableArray<>)))
             return "an array equals only itself, not another with the same items";

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Numerics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -33,6 +34,19 @@ internal static class RecordType
 
     /// <summary>Whether the type is a single value, such as a number, a string or a time.</summary>
     public static bool IsScalar(Type type) => type.IsPrimitive || type.IsEnum || ScalarTypes.Contains(type);
+
+    /// <summary>A single value in the invariant culture, with ISO 8601 for dates and times.</summary>
+    public static string FormatScalar(object? value)
+    {
+        var format = value switch
+        {
+            DateTime or DateTimeOffset => "yyyy-MM-ddTHH:mm:ss.FFFFFFFK",
+            DateOnly => "yyyy-MM-dd",
+            TimeOnly => "HH:mm:ss.FFFFFFF",
+            _ => null,
+        };
+        return (value as IFormattable)?.ToString(format, CultureInfo.InvariantCulture) ?? $"{value}";
+    }
 
     /// <summary>Whether the type is a generic type such as <c>List&lt;&gt;</c>.</summary>
     public static bool IsGeneric(Type type, Type generic) =>

@@ -16,9 +16,9 @@ public sealed class Job<TKey, TValue, TResult> : Job
     {
         _step = step;
         Reducer = reduce ?? throw new ArgumentNullException(nameof(reduce));
-        KeyCodec = step.KeyCodec ?? GetBuiltInCodec<TKey>("key");
-        ValueCodec = step.ValueCodec ?? GetBuiltInCodec<TValue>("value");
-        ResultCodec = resultCodec ?? GetBuiltInCodec<TResult>("result");
+        KeyCodec = step.KeyCodec ?? GetKeyCodec();
+        ValueCodec = step.ValueCodec ?? GetValueCodec<TValue>("value");
+        ResultCodec = resultCodec ?? GetValueCodec<TResult>("result");
     }
 
     internal Mapper<TKey, TValue> Mapper => _step.Mapper;
@@ -81,6 +81,17 @@ public sealed class Job<TKey, TValue, TResult> : Job
             $"The partition function returned {reducer} for the key '{key}'; with {reducers} reduce tasks it must return 0 to {reducers - 1}.");
     }
 
+    internal override void CheckPartition(ByteString keyBytes, int reduce, int reducers)
+    {
+        if (_step.Partitioner is null) return;
+        var partition = PartitionOf(keyBytes, reducers);
+        if (partition == reduce) return;
+        throw new MapReduceException(
+            $"The partition function sent the key '{KeyCodec.Decode(keyBytes.Span)}' to reduce task {reduce}, "
+            + $"but now returns {partition}: compute it from the key alone, and not from GetHashCode, "
+            + "which differs between processes.");
+    }
+
     internal override JobResult ToTypedResult(JobResult result) =>
         new JobResult<TKey, TResult>(result, KeyCodec, ResultCodec);
 
@@ -93,20 +104,20 @@ public sealed class Job<TKey, TValue, TResult> : Job
         new MapTask<TKey, TValue, TResult>(this, reducers, partitionSeed).Run(splits, createSegment, cancel);
 
     internal override TaskCounters RunReduce(
-        IReadOnlyList<Stream> segments, Stream output, SegmentWriter? pairs, CancellationToken cancel) =>
-        new ReduceTask<TKey, TValue, TResult>(this, output, pairs, cancel).Run(segments);
+        IReadOnlyList<Stream> segments,
+        Stream output,
+        SegmentWriter? pairs,
+        Action<ByteString>? checkKey,
+        CancellationToken cancel) =>
+        new ReduceTask<TKey, TValue, TResult>(this, output, pairs, cancel).Run(segments, checkKey);
 
-    private static Codec<T> GetBuiltInCodec<T>(string role) =>
-        BuiltInCodecs.For<T>() ?? throw new MapReduceException(
-            $"A {role} of type {NameOf(typeof(T))} cannot be written as bytes: use string, ByteString, int, long, double or a tuple of two or three of these, or pass a Codec<{NameOf(typeof(T))}> of your own.");
+    private static Codec<TKey> GetKeyCodec() => BuiltInCodecs.ForKey<TKey>() ?? throw new MapReduceException(
+        $"A key of type {TypeNames.Of(typeof(TKey))} cannot be sorted: use a string, char, int, long, double, decimal, bool, enum, date, time or Guid that is not nullable, or a tuple or record of these.");
 
-    private static string NameOf(Type type)
+    private static Codec<T> GetValueCodec<T>(string role)
     {
-        if (!type.IsGenericType) return type.Name;
-
-        // .NET ends a generic type's name with its number of type arguments: List`1.
-        var name = type.Name.Split('`')[0];
-        var arguments = string.Join(", ", type.GetGenericArguments().Select(NameOf));
-        return $"{name}<{arguments}>";
+        if (RecordJson.FindProblem(typeof(T)) is not { } reason) return BuiltInCodecs.ForValue<T>();
+        throw new MapReduceException(
+            $"A {role} of type {TypeNames.Of(typeof(T))} cannot be written, because {reason}: use numbers, strings, tuples and records, or an array, List, HashSet or Dictionary of these.");
     }
 }

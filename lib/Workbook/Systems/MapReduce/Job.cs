@@ -74,7 +74,7 @@ public abstract partial class Job
     {
         var output = new MemoryStream();
         var streams = segments.Select(segment => new MemoryStream(segment.ToArray()));
-        var counters = RunReduce([.. streams], output, pairs: null, CancellationToken.None);
+        var counters = RunReduce([.. streams], output, pairs: null, checkKey: null, CancellationToken.None);
         return new ReduceTaskResult(output.ToArray(), counters);
     }
 
@@ -104,8 +104,18 @@ public abstract partial class Job
 
     /// <summary>
     /// Runs a reduce task, and writes its lines to <c>output</c>. If <c>pairs</c> is given, it gets
-    /// the same keys and results in binary form.
+    /// the same keys and results in binary form. <c>checkKey</c> may refuse a key before it is reduced.
     /// </summary>
     internal abstract TaskCounters RunReduce(
-        IReadOnlyList<Stream> segments, Stream output, SegmentWriter? pairs, CancellationToken cancel);
+        IReadOnlyList<Stream> segments,
+        Stream output,
+        SegmentWriter? pairs,
+        Action<ByteString>? checkKey,
+        CancellationToken cancel);
+
+    /// <summary>
+    /// Refuses a key that belongs to another reduce task. Map tasks that disagree about a key would
+    /// otherwise split its values, and the job would give it several wrong results.
+    /// </summary>
+    internal abstract void CheckPartition(ByteString keyBytes, int reduce, int reducers);
 }

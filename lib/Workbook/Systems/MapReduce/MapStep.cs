@@ -57,6 +57,12 @@ public sealed class MapStep<TKey, TValue>
         Func<TKey, IEnumerable<TValue>, TResult> reduce, Codec<TResult>? codec = null) =>
         new(this, (key, values, write) => write(reduce(key, values)), codec);
 
+    /// <summary>Completes the job with a sorted query per key, whose result is a list.</summary>
+    /// <exception cref="MapReduceException">The type of keys, values or items has no codec.</exception>
+    public Job<TKey, TValue, List<TItem>> Reduce<TItem>(
+        Func<TKey, IEnumerable<TValue>, IOrderedEnumerable<TItem>> reduce) =>
+        Reduce((key, values) => reduce(key, values).ToList());
+
     /// <summary>
     /// Completes the job with a reduce function that writes any number of results per key.
     /// </summary>

@@ -19,6 +19,7 @@ internal static class Sequential
     {
         Job.CheckReducers(reducers);
         var byteOrder = Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b));
+        var scratch = new ArrayBufferWriter<byte>();
         var pairs = new SortedDictionary<byte[], (TKey Key, List<TValue> Values)>(byteOrder);
         foreach (var file in inputs)
         {
@@ -27,8 +28,8 @@ internal static class Sequential
                 job.Mapper(line, (key, value) =>
                 {
                     var bytes = ToBytes(job.KeyCodec.Encode, key);
-                    if (!pairs.ContainsKey(bytes)) pairs[bytes] = (key, []);
-                    pairs[bytes].Values.Add(value);
+                    if (!pairs.ContainsKey(bytes)) pairs[bytes] = (job.KeyCodec.Decode(bytes), []);
+                    pairs[bytes].Values.Add(job.ValueCodec.Copy(value, scratch));
                 });
             }
         }
@@ -41,7 +42,8 @@ internal static class Sequential
             job.Reducer(key, values, result =>
             {
                 if (job.WritesKeys) output.Write([.. ToBytes(job.KeyCodec.Print, key), (byte)' ']);
-                output.Write([.. ToBytes(job.ResultCodec.Print, result), (byte)'\n']);
+                var copy = job.ResultCodec.Copy(result, scratch);
+                output.Write([.. ToBytes(job.ResultCodec.Print, copy), (byte)'\n']);
             });
         }
 

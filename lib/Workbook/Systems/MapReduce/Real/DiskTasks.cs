@@ -46,7 +46,9 @@ internal sealed class DiskTasks(
         using var output = File.Create(Path.Combine(outputFolder, $"mr-out-{reduce}"));
         Directory.CreateDirectory(PairsFolder);
         using var pairs = new SegmentWriter(File.Create(Path.Combine(PairsFolder, $"{reduce}"), BufferBytes));
-        return ConsumeFiles(files, segments => job.RunReduce(segments, output, pairs, cancel));
+        return ConsumeFiles(files, segments => job.RunReduce(segments, output, pairs, CheckKey, cancel));
+
+        void CheckKey(ByteString key) => job.CheckPartition(key, reduce, reducers);
     }
 
     private static string MergeFiles(IReadOnlyList<string> files, string target) => ConsumeFiles(files, segments =>

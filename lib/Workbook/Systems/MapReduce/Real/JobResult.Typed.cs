@@ -1,3 +1,4 @@
+using System.Buffers;
 using Workbook.Data;
 using Workbook.Draw;
 using Workbook.MapReduce.Tasks;
@@ -23,18 +24,39 @@ public sealed record JobResult<TKey, TResult> : JobResult
     public IEnumerable<(TKey Key, TResult Value)> Pairs() => ReadRows().Select(Decode);
 
     /// <summary>The pairs with the largest results. Equal results are sorted by key.</summary>
-    public IReadOnlyList<(TKey Key, TResult Value)> Top(int count) =>
-        [.. ReadRows().OrderByDescending(row => row.Value).ThenBy(row => row.Key).Take(count).Select(Decode)];
+    /// <exception cref="MapReduceException">The results have no order, as with records.</exception>
+    public IReadOnlyList<(TKey Key, TResult Value)> Top(int count)
+    {
+        var type = typeof(TResult);
+        if (!HasOrder(type))
+            throw new MapReduceException(
+                $"Results of type {TypeNames.Of(type)} have no order: sort Pairs() with OrderByDescending instead.");
+        return [.. ReadRows().OrderByDescending(row => row.Value).ThenBy(row => row.Key).Take(count).Select(Decode)];
+    }
 
     /// <inheritdoc/>
     public override MimeBundle ToMimeBundle()
     {
-        var isNumeric = default(TResult) is int or long or double;
+        var isNumeric = default(TResult) is int or long or uint or ulong or float or double or decimal;
         var rows = isNumeric ? Top(MaxRows) : Pairs().Take(MaxRows);
         var selection = isNumeric ? "largest" : "first";
         var count = Reduces.RecordsOut;
         var caption = count > MaxRows ? $"The {selection} {MaxRows} of {count:N0} results" : "All results";
-        return Table.Of(caption, rows, ("key", row => row.Key), ("result", row => row.Value)).ToMimeBundle();
+        return Table.Of(caption, rows, ("key", row => row.Key), ("result", row => ToCell(row.Value)))
+            .ToMimeBundle();
+    }
+
+    private static bool HasOrder(Type type) => RecordType.IsTuple(type) || Nullable.GetUnderlyingType(type) is not null
+        ? type.GenericTypeArguments.All(HasOrder)
+        : type.IsAssignableTo(typeof(IComparable)) || type.IsAssignableTo(typeof(IComparable<>).MakeGenericType(type));
+
+    /// <summary>A list or a record appears as in the output files.</summary>
+    private object? ToCell(TResult result)
+    {
+        if (RecordType.IsScalar(typeof(TResult))) return result;
+        var text = new ArrayBufferWriter<byte>();
+        _resultCodec.Print(result, text);
+        return ByteString.FromWriter(text).ToString();
     }
 
     private (TKey, TResult) Decode((ByteString Key, TResult Value) row) => (_keyCodec.Decode(row.Key.Span), row.Value);

@@ -14,17 +14,19 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
     private const int FlushThresholdBytes = 64 * 1024;
 
     private readonly ArrayBufferWriter<byte> _lineBuffer = new(FlushThresholdBytes + 1024);
+    private readonly ArrayBufferWriter<byte> _scratch = new();
     private long _keyCount;
     private long _valueCount;
     private long _resultCount;
     private long _bytesWritten;
 
-    public TaskCounters Run(IReadOnlyList<Stream> segments)
+    public TaskCounters Run(IReadOnlyList<Stream> segments, Action<ByteString>? checkKey)
     {
         var merge = new KeyMerge(segments);
         while (merge.NextKey())
         {
             cancel.ThrowIfCancellationRequested();
+            checkKey?.Invoke(merge.Key);
             _keyCount++;
             var values = new GroupedValues<TValue>(merge.Group, job.ValueCodec);
             ReduceKey(merge.Key, values);
@@ -45,8 +47,10 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
         {
             job.Reducer(key, values, result =>
             {
-                WriteLine(key, result);
-                pairs?.Write(keyBytes, [result], job.ResultCodec);
+                // The result may be a query over the values, which can be read only once.
+                var copy = job.ResultCodec.Copy(result, _scratch);
+                WriteLine(key, copy);
+                pairs?.Write(keyBytes, [copy], job.ResultCodec);
             });
         }
         catch (Exception error) when (error is not MapReduceException and not OperationCanceledException)
