@@ -56,6 +56,31 @@ public sealed class ChartAxisTests
         "A Guid can't go on an axis", Assert.Throws<ArgumentException>(() => Chart.Point([Guid.Empty], [1])).Message);
 
     [Fact]
+    public void Numbered_keys_keep_their_order_and_their_names()
+    {
+        AssertKeys(Chart.Ranking([(4127, 9), (3, 5), (17, 1)]), "y", "17", "3", "4127");
+        AssertKeys(Chart.Ranking([(0.5, 9), (2.5, 5)]), "y", "2.5", "0.5");
+        AssertKeys(Chart.Column([(404UL, 9), (200UL, 5)]), "x", "404", "200");
+        AssertKeys(Chart.Bar([9, 5], [DayOfWeek.Friday, DayOfWeek.Monday]), "y", "Friday", "Monday");
+
+        static void AssertKeys(Plotly.NET.GenericChart chart, string axis, params string[] keys)
+        {
+            var json = Json(chart.WithAxisTitles("x", "y"));
+            Assert.Equal(keys, json["data"]![0]![axis]!.AsArray().GetValues<string>());
+            Assert.Equal("category", $"{json["layout"]![$"{axis}axis"]!["type"]}");
+        }
+    }
+
+    [Fact]
+    public void Consecutive_years_stay_positions_and_each_gets_its_tick()
+    {
+        var axis = Json(Chart.Column([3, 1], [2020, 2021]))["layout"]!["xaxis"]!;
+
+        Assert.Null(axis["type"]);
+        Assert.Equal([2020, 2021], axis["tickvals"]!.AsArray().GetValues<int>());
+    }
+
+    [Fact]
     public void Polar_charts_of_XPlot_get_the_types_that_are_drawn_today()
     {
         double[] values = [2, 90];

@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Numerics;
 using Plotly.NET.CSharp;
 using Plotly.NET.LayoutObjects;
+using Workbook.Data;
 using Workbook.Draw;
 using Workbook.Notebooks;
 using GenericChart = Plotly.NET.GenericChart;
@@ -13,7 +15,9 @@ using GenericChart = Plotly.NET.GenericChart;
 /// <summary>
 /// Titles, labels, inferred type arguments and an inline <c>Show</c> for Plotly.NET's charts. A
 /// coordinate may be a number, a string, a date or a <see cref="TimeSpan"/>, which is drawn in
-/// seconds. A date with an offset is drawn in UTC. For more options, call Plotly.NET's own method
+/// seconds. A date with an offset is drawn in UTC. Bars whose keys are strings, whole numbers or
+/// enums keep their order and their names; other keys are positions on the axis.
+/// For more options, call Plotly.NET's own method
 /// of the same name, with its three type arguments.
 /// </summary>
 public static class ChartExtensions
@@ -32,15 +36,23 @@ public static class ChartExtensions
 
         /// <summary>A vertical bar for each value, above its key.</summary>
         public static GenericChart Column<TValue, TKey>(
-            IEnumerable<TValue> values, IEnumerable<TKey> Keys, string? Name = null) =>
-            Chart.Column<IConvertible, IConvertible, string>(ToCoordinates(values), Keys: ToCoordinates(Keys))
+            IEnumerable<TValue> values, IEnumerable<TKey> Keys, string? Name = null)
+        {
+            var (keys, axis) = PlaceKeys<TKey>([.. Keys]);
+            return Chart.Column<IConvertible, IConvertible, string>(ToCoordinates(values), Keys: keys)
+                .WithAxis("xaxis", axis)
                 .WithNameAndUnits<TKey, TValue>(Name);
+        }
 
         /// <summary>A horizontal bar for each value, beside its key. The first is lowest.</summary>
         public static GenericChart Bar<TValue, TKey>(
-            IEnumerable<TValue> values, IEnumerable<TKey> Keys, string? Name = null) =>
-            Chart.Bar<IConvertible, IConvertible, string>(ToCoordinates(values), Keys: ToCoordinates(Keys))
+            IEnumerable<TValue> values, IEnumerable<TKey> Keys, string? Name = null)
+        {
+            var (keys, axis) = PlaceKeys<TKey>([.. Keys]);
+            return Chart.Bar<IConvertible, IConvertible, string>(ToCoordinates(values), Keys: keys)
+                .WithAxis("yaxis", axis)
                 .WithNameAndUnits<TValue, TKey>(Name);
+        }
 
         /// <summary>A line through the points, with its name in the legend.</summary>
         public static GenericChart Line<TX, TY>(IEnumerable<(TX X, TY Y)> xy, string? Name = null)
@@ -63,7 +75,7 @@ public static class ChartExtensions
             var (keys, values) = Unzip(keysValues.Reverse());
 
             // The template prints each value with thousands separators and at most two decimals.
-            return Bar(values, keys)
+            return Bar(values, keys.Select(NameOf))
                 .WithTraceStyle(new { texttemplate = "%{x:,.2~f}", textposition = "outside", cliponaxis = false })
                 .WithLayoutStyle(new { margin = new { l = 56, r = 44, t = 52, b = 64 } });
         }
@@ -195,12 +207,37 @@ public static class ChartExtensions
         return ([.. pairList.Select(pair => pair.X)], [.. pairList.Select(pair => pair.Y)]);
     }
 
+    /// <summary>
+    /// The coordinates of bars, and their axis. plotly.js would sort keys that look like numbers, and
+    /// label only some. Numbers that rise in equal steps stay positions, which a note or a line can use.
+    /// </summary>
+    private static (IConvertible[] Keys, object Axis) PlaceKeys<T>(T[] keys)
+    {
+        const int MaxTicks = 20;
+        var type = Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T);
+        var isInteger = !type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64;
+        if (isInteger && RiseInEqualSteps(keys))
+            return (ToCoordinates(keys), keys.Length <= MaxTicks ? new { tickvals = keys, tickformat = "d" } : new { });
+
+        var areNames = isInteger || type.IsEnum || type == typeof(string) || type == typeof(char);
+        return areNames ? ([.. keys.Select(NameOf)], new { type = "category" }) : (ToCoordinates(keys), new { });
+    }
+
+    private static bool RiseInEqualSteps<T>(T[] keys)
+    {
+        var numbers = Array.ConvertAll(keys, key => Convert.ToDecimal(key, CultureInfo.InvariantCulture));
+        return numbers.Zip(numbers.Skip(1), (number, next) => next - number).Distinct().ToList() is [> 0];
+    }
+
+    private static string NameOf<T>(T key) => RecordType.FormatScalar(key);
+
     private static IConvertible[] ToCoordinates<T>(IEnumerable<T> values) => [.. values.Select(ToCoordinate)];
 
     private static IConvertible ToCoordinate<T>(T value) => value switch
     {
         // Plotly leaves a gap.
         null => null!,
+        Enum member => member.ToString(),
         IConvertible convertible => convertible,
         DateTimeOffset date => date.UtcDateTime,
         DateOnly day => day.ToDateTime(TimeOnly.MinValue),
@@ -223,7 +260,12 @@ public static class ChartExtensions
     private static GenericChart WithUnit<T>(this GenericChart chart, string axisName)
     {
         if (typeof(T) != typeof(TimeSpan) && typeof(T) != typeof(TimeSpan?)) return chart;
-        var axis = SetAttributes(new LinearAxis(), new { ticksuffix = " s" });
+        return chart.WithAxis(axisName, new { ticksuffix = " s" });
+    }
+
+    private static GenericChart WithAxis(this GenericChart chart, string axisName, object attributes)
+    {
+        var axis = SetAttributes(new LinearAxis(), attributes);
         var layout = new Plotly.NET.Layout();
         layout.SetProperty(axisName, axis);
         return Plotly.NET.Chart.withLayout(layout).Invoke(chart);
