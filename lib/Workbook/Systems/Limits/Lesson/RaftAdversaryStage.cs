@@ -127,7 +127,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
             Lesson = "Without the rule, delays alone break safety. With it, no timing can: two majorities share a "
                 + "server, and that server votes once. The adversary can then only cost time.",
             SolutionScript = $"""
-                seed 23 until 0.5s; without {nameof(RaftRules.OneVotePerTerm)}
+                seed 25 until 0.5s; without {nameof(RaftRules.OneVotePerTerm)}
                 10ms {HoldAll} — The others must not hear of s1's election yet.
                 315ms {ReleaseAll} — s1 has a rival in term 1. Let both collect votes.
                 """,

@@ -157,7 +157,7 @@ public sealed class LabQuestionsStage : ReplicationStage
                 50ms restart s3 — s3 has missed A, so s2 will never vote for it.
                 200ms s3 time out — Let s3 ask anyway, and watch s2's ring.
                 400ms s3 time out — Ask again before the ring runs out.
-                590ms s3 time out — And again.
+                610ms s3 time out — And again.
                 """,
             HowRulePrevents = record => FindRefusingVoter(record) is { } voter
                 ? $"{voter.Self} says no, and its ring keeps running out. A refused request does not restart the timer."
