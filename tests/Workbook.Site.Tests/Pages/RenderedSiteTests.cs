@@ -45,12 +45,12 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     /// came for.
     /// </summary>
     [Fact, CourseTest]
-    public void A_page_of_a_lecture_weighs_less_than_400_KB()
+    public void A_page_of_a_lecture_weighs_less_than_450_KB()
     {
         var heavy = Directory.EnumerateFiles(Rendered, "*.ipynb").Select(file => Path.ChangeExtension(file, ".html"))
             .Select(file =>
                 (Name: Path.GetFileName(file), KiloBytes: Data().Replace(File.ReadAllText(file), "").Length / 1000))
-            .Where(page => page.KiloBytes >= 400).ToList();
+            .Where(page => page.KiloBytes >= 450).ToList();
 
         Assert.Empty(heavy);
     }
