@@ -63,6 +63,8 @@ def read_links(spark, path):
     if listing := find_list_of_pages(pairs.take(100)):
         refuse(f"has the name {listing[:60]!r}, which may be several columns")
     first = pairs.first()
+    if " " in first[0] and first[1].replace(".", "").isdecimal():
+        refuse(f"begins with {rows.first()!r}, which may be a link and its weight")
     others = pairs.filter(lambda pair: pair != first)
     if tuple(map(str.lower, first)) in HEADERS:
         return refuse("has no links") if others.isEmpty() else others
