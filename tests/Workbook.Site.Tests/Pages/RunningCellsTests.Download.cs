@@ -36,6 +36,7 @@ public sealed partial class RunningCellsTests
             typeof(RaftCluster).Assembly.GetTypes().Contains(typeof(RaftCluster)) ? "all types load" : "no types"
             """, "all types load");
         await RunAsync("""
+            using System.IO;
             using Workbook.MapReduce;
             // This is the word "œuf" in Windows-1252, compressed with gzip.
             File.WriteAllBytes("egg.gz", Convert.FromBase64String("H4sIAAAAAAACA5tTmgYAWNHR/QMAAAA="));
