@@ -54,6 +54,19 @@ public sealed partial class ReadmeTests
         where !Repository.Text("notebooks/README.md").Contains($"[notebook]({Repository.Name(notebook)})")
         select $"{notebook} is not in the table of lectures: add a row to notebooks/README.md.");
 
+    [Theory]
+    [InlineData("README.md", "The course", "lectures")]
+    [InlineData("notebooks/README.zh-CN.md", "课程", "讲")]
+    public void An_introduction_links_and_counts_the_whole_course(string guide, string heading, string lectures)
+    {
+        var course = Repository.Under("notebooks", ".ipynb").Select(Repository.Name)
+            .Except(["examples.ipynb", "ask-your-own-question.ipynb"]).ToList();
+        var lectureCount = course.Count(name => !name.StartsWith("lab-", StringComparison.Ordinal));
+
+        Assert.Empty(course.Except(NotebooksUnder(guide, heading)));
+        Assert.Contains($"{lectureCount} {lectures}", Repository.Text(guide));
+    }
+
     private static string[] NotebooksUnder(string guide, string heading) =>
     [
         .. Links().Matches(Repository.Text(guide).Split($"\n## {heading}\n")[1].Split("\n## ")[0])

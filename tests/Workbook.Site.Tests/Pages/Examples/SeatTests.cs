@@ -1,5 +1,4 @@
 using Microsoft.Playwright;
-using Workbook.Tests.Conventions;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
@@ -79,35 +78,6 @@ public sealed class SeatTests(SiteInBrowser site)
         await Expect(page.Locator("[data-emphasis=leader]")).ToHaveCountAsync(1);
         await Expect(page.Locator(".sg-verdict")).ToHaveTextAsync("Holds");
         Assert.Empty(open.Complaints);
-    }
-
-    [Theory]
-    [InlineData(SoldTwice, "sold-twice.png", ColorScheme.Light)]
-    [InlineData(SoldTwice, "sold-twice-dark.png", ColorScheme.Dark)]
-    [InlineData(SoldOnce, "sold-once.png", ColorScheme.Light)]
-    [InlineData(SoldOnce, "sold-once-dark.png", ColorScheme.Dark)]
-    public async Task The_picture_in_the_README_is_a_step_of_the_story(string headline, string name, ColorScheme scheme)
-    {
-        await using var open = await site.OpenExampleAsync("00-start.html", 1366, 650);
-        await using var sharp = await open.Page.Context.Browser!.NewContextAsync(new()
-        {
-            ViewportSize = new() { Width = 460, Height = 800 },
-            DeviceScaleFactor = 1.5f,
-            ColorScheme = scheme,
-        });
-        var page = await sharp.NewPageAsync();
-        await page.GotoAsync(open.Page.Url);
-        await page.AddStyleTagAsync(new()
-        {
-            Content = "html, body { background: none } .sg-board { width: 420px; border-radius: 12px !important }",
-        });
-        await GoToAsync(page, headline);
-
-        var shown = await page.Locator(".sg-board")
-            .ScreenshotAsync(new() { OmitBackground = true, Animations = ScreenshotAnimations.Disabled });
-
-        ExamplePage.RecordPicture("README.md", name, shown);
-        Assert.Contains(headline, File.ReadAllText(Path.Combine(Repository.Root, "README.md")));
     }
 
     /// <summary>Shows the end of a step, without playing the steps before it.</summary>

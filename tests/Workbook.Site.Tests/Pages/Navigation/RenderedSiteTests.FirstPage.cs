@@ -196,7 +196,7 @@ public sealed partial class RenderedSiteTests
     public async Task The_protocol_on_the_first_page_fails_without_its_key_line_and_leads_to_its_lecture(
         string picture, ColorScheme scheme)
     {
-        await using var open = await VisitFirstPageAsync(1280, 650, ReducedMotion.Reduce);
+        await using var open = await VisitFirstPageAsync(1280, 900, ReducedMotion.Reduce);
         await open.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
         await open.Page.AddStyleTagAsync(new() { Content = "html, body { background: none } .bar { opacity: 0 }" });
         var code = await open.Page.TextContentAsync(".protocol .code");
