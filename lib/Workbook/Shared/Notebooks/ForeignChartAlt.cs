@@ -18,8 +18,8 @@ internal static class ForeignChartAlt
         var traces = (chart["data"] as JsonArray ?? []).OfType<JsonObject>().ToList();
         var layout = chart["layout"];
         List<string> parts = [TitleOf(layout) ?? "", DescribeKinds(traces)];
-        if (TitleOf(layout?["xaxis"]) is { } xTitle) parts.Add($"Horizontal axis: {xTitle}");
-        if (TitleOf(layout?["yaxis"]) is { } yTitle) parts.Add($"Vertical axis: {yTitle}");
+        if (TitleOf(layout?["xaxis"]) is { Length: > 0 } xTitle) parts.Add($"Horizontal axis: {xTitle}");
+        if (TitleOf(layout?["yaxis"]) is { Length: > 0 } yTitle) parts.Add($"Vertical axis: {yTitle}");
 
         var series = traces.Take(MaxSeries).Select(DescribeSeries).OfType<string>().ToList();
         if (traces.Count > MaxSeries) series.Add($"and {traces.Count - MaxSeries} more");
