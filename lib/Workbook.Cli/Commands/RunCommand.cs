@@ -32,7 +32,7 @@ internal static class RunCommand
             Description = "Also run the cells that are tagged own-machine, which start real servers.",
         };
         var hints = new Option<bool>("--hints") { Description = "Print the hints of exercises that don't pass." };
-        var solutions = new Option<bool>("--solutions") { Description = "Print the results of solutions." };
+        var solutions = new Option<bool>("--solutions") { Description = "Print answers and solutions' results." };
         var command = new Command("run",
             "Run a notebook here and print what its cells show. Exit code: 0 no cell failed, 1 some did, 2 there was nothing to run, 130 interrupted.")
         {

@@ -4,6 +4,7 @@ using AngleSharp.Html.Parser;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 using Workbook.Cells;
+using Workbook.Mutants;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
@@ -106,6 +107,9 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
     private static bool IsWrongAnswer(DisplayOutput display) => display.Data.GetValueOrDefault("text/html", "")
         .StartsWith("<div data-check=\"answer\" data-passed=\"false\">", StringComparison.Ordinal);
 
+    private static bool HasProposals(DisplayOutput display) => display.Data.GetValueOrDefault("text/html", "")
+        .Contains("<div class=\"wb-change\"", StringComparison.Ordinal);
+
     private void PrintOutputs(Cell cell, IEnumerable<CellOutput> outputs)
     {
         foreach (var output in outputs)
@@ -123,6 +127,11 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
                 break;
             case DisplayOutput display when !ShowsHints && IsWrongAnswer(display):
                 PrintIndented("Not yet. Add --hints for a hint.", color: null);
+                break;
+            case DisplayOutput display when !ShowsSolutions && HasProposals(display):
+                var questions = display.Data.GetValueOrDefault("text/plain", "").Split(Proposals.AnswersHeading)[0];
+                PrintIndented(questions, color: null);
+                PrintIndented("Is each change unsafe, stuck or safe? Add --solutions for the answers.", "gray");
                 break;
             case DisplayOutput display when (DrawChart(display) ?? DrawWideTable(display)) is { } picture:
                 PrintPicture(picture);

@@ -64,6 +64,7 @@ public sealed class RunCommandTests : IDisposable
             Samples.Code("setup", "#r \"Workbook.dll\"\nusing Workbook.Notebooks;"),
             Samples.Code("try", "// Try it.\nExerciseResult.NotYet(\"Too few.\")") with { Tags = [CellTag.Exercise] },
             Samples.Code("solved", "// Solution\n\"Three servers.\"") with { Tags = [CellTag.Solution] },
+            Samples.Code("change", "Workbook.Mutants.Proposals.For(\"05-raft\")"),
         ];
         var file = _folder.Write("quiz.ipynb", NotebookFile.Format(new Notebook("quiz.ipynb", cells)));
 
@@ -74,6 +75,9 @@ public sealed class RunCommandTests : IDisposable
         Assert.DoesNotMatch("Too few|Three servers", unasked);
         Assert.Contains("Not yet. Too few.", asked);
         Assert.Contains("Three servers.", asked);
+        Assert.Contains("Add --solutions for the answers.", unasked);
+        Assert.DoesNotMatch(@"\d\. (Unsafe|Stuck|Safe)\.", unasked);
+        Assert.Matches(@"\d\. (Unsafe|Stuck|Safe)\.", asked);
     }
 
     [Fact]

@@ -10,6 +10,9 @@ namespace Workbook.Mutants;
 [TypeFormatterSource]
 public sealed class Proposals : IDisplay
 {
+    /// <summary>Separates the questions from the answers in the plain text.</summary>
+    internal const string AnswersHeading = "\n\nThe answers\n\n";
+
     private readonly List<Proposal> _proposals;
 
     private Proposals(List<Proposal> proposals) => _proposals = proposals;
@@ -41,6 +44,6 @@ public sealed class Proposals : IDisplay
             answers.Add($"{number}. {proposal.Answer}. {proposal.Explanation}");
         }
 
-        return string.Join("\n\n", [.. questions, "The answers", .. answers]);
+        return string.Join("\n\n", questions) + AnswersHeading + string.Join("\n\n", answers);
     }
 }
