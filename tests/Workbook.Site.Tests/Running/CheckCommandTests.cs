@@ -131,7 +131,7 @@ public sealed class CheckCommandTests : IDisposable
             "check", both, "--model", "sequential", "--smallest", $"{both}.part", "--html", $"{both}.html");
         Assert.Equal(1, code);
         Assert.StartsWith(
-            "no (6 operations of 2 clients, sequential)\nClient c1 calls Wx1 before Rynil.",
+            "no (6 operations of 2 clients, sequential)\nClient c1 calls Wx1 before its empty read of y.",
             output,
             StringComparison.Ordinal);
         Assert.Equal("c1: put(x,1) get(y)=-\nc2: put(y,1) get(x)=-\n", File.ReadAllText($"{both}.part"));

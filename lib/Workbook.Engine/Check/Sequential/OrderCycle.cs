@@ -86,8 +86,10 @@ internal sealed class OrderCycle
             for (var second = first + 1; second < _operations.Count; second++)
             {
                 var later = _operations[second];
-                if (later.Client == earlier.Client)
-                    AddArrow(new(first, second, $"{earlier.Caller} calls {earlier} before {later}."));
+                if (later.Client != earlier.Client) continue;
+
+                var sentence = $"{earlier.Caller} calls {NameOwnCall(earlier)} before {NameOwnCall(later)}.";
+                AddArrow(new(first, second, sentence));
             }
         }
     }
@@ -170,7 +172,17 @@ internal sealed class OrderCycle
     /// </summary>
     private bool HasHappened(int write) => IsAnswered(write) || _arrows[write].Count > 0;
 
-    private string NameOf(int operation) => _operations[operation].Description;
+    private string NameOf(int operation)
+    {
+        var call = _operations[operation];
+        return IsEmptyRead(call) ? $"{call.Caller}'s empty read of {call.Key}" : call.Description;
+    }
+
+    private static string NameOwnCall(Operation call) =>
+        IsEmptyRead(call) ? $"its empty read of {call.Key}" : call.ToString();
+
+    private static bool IsEmptyRead(Operation call) =>
+        call is { Function: "read", Outcome: Outcome.Ok, Key: not null, Result: null };
 
     /// <summary>The first operation comes before the second in every order.</summary>
     private sealed record Arrow(int First, int Second, string Sentence, List<Arrow>? Premise = null);

@@ -59,7 +59,7 @@ public sealed record SequentialConsistency : IDisplay
     public MimeBundle ToMimeBundle() => Drawing().ToMimeBundle();
 
     /// <summary>
-    /// <c>yes: Rxnil Wx1</c>; <c>no: Client c1 calls Wx1 before Rynil. …</c>; <c>unknown: …</c>.
+    /// <c>yes: Wx1 Rx1</c>; <c>no: Client c1 calls Wx1 before Wx2. …</c>; <c>unknown: …</c>.
     /// </summary>
     public override string ToString() => Verdict switch
     {

@@ -28,9 +28,10 @@ public sealed class SequentialConsistencyTests(ITestOutputHelper output)
             history.Operations.GroupBy(step => step.Values[0].Key),
             key => Assert.Equal(Verdict.Yes, new CausalHistory(key).IsSequentiallyConsistent().Verdict));
         Assert.Equal(
-            "no: Client c1 calls Wx1 before Rynil. Rynil of client c1 misses Wy1 of client c2, so it comes before "
-                + "that write. Client c2 calls Wy1 before Rxnil. Rxnil of client c2 misses Wx1 of client c1, so it "
-                + "comes before that write." + Cycle,
+            "no: Client c1 calls Wx1 before its empty read of y. "
+                + "Client c1's empty read of y misses Wy1 of client c2, so it comes before that write. "
+                + "Client c2 calls Wy1 before its empty read of x. "
+                + "Client c2's empty read of x misses Wx1 of client c1, so it comes before that write." + Cycle,
             history.IsSequentiallyConsistent().ToString());
     }
 
