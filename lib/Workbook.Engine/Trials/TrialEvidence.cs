@@ -35,10 +35,10 @@ public sealed record FaultEvidence(RecordedFault Fault, int Calls, int Answers, 
         _ => null,
     };
 
-    /// <summary><c>While r1 was down: 3 calls, 0 answers. Since …</c></summary>
+    /// <summary><c>While r1 was down, clients got answers to 0 of 3 calls. …</c></summary>
     public override string ToString() =>
-        $"While {Fault}: {Words.Count(Calls, "call")}, {Words.Count(Answers, "answer")}. "
-        + $"Since that fault began, {Words.Count(Reads, "call")} returned a value.";
+        $"While {Fault}, {TrialEvidence.DescribeAnswers(Answers, Calls)}. "
+        + $"{Words.Count(Reads, "call")} read the data during or after this fault.";
 }
 
 /// <summary>
@@ -71,10 +71,14 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
     /// <summary>One line for the whole trial, then one per fault.</summary>
     public override string ToString()
     {
-        var totals = $"{Words.Count(Calls, "call")}, {Words.Count(Answers, "answer")}";
-        if (Faults.Count == 0) return $"{totals}, no faults.";
+        var totals = $"In all, {DescribeAnswers(Answers, Calls)}";
+        if (Faults.Count == 0) return $"{totals}. There were no faults.";
         return $"{totals}.\n" + string.Join('\n', Faults);
     }
+
+    internal static string DescribeAnswers(int answers, int calls) => calls == 0
+        ? "clients made no calls"
+        : $"clients got answers to {Words.Number(answers)} of {Words.Count(calls, "call")}";
 
     /// <param name="recording">The recording, whose calls are counted.</param>
     /// <param name="model">

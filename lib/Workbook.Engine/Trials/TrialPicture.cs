@@ -81,7 +81,11 @@ internal static class TrialPicture
             var isOfClient = bars.Exists(bar => bar.Client == fault.Where);
             var rowName = isOfClient ? $"link of {fault.Where}" : fault.Where;
             var end = Math.Min(fault.To?.Ticks ?? pictureEnd, pictureEnd);
-            yield return new TimelineBar(rowName, fault.From.Ticks, end, fault.What) { IsFault = true };
+            yield return new TimelineBar(rowName, fault.From.Ticks, end, fault.What)
+            {
+                IsFault = true,
+                IsNodeFault = fault.IsNodeFault,
+            };
         }
 
         bool IsOverBeforePicture(RecordedFault fault) => fault.To is { } end && end.Ticks < pictureStart;

@@ -102,7 +102,7 @@ public sealed class TrialVerdict : IDisplay
             ? picture.ToMimeBundle().Html
             : $"<p style=\"margin:4px 12px\"><b>{WebUtility.HtmlEncode(Headline)}</b></p>"
                 + MimeBundle.RenderCaption(Reason);
-        var evidence = $"Recorded on {Recording.Date:O}: {Evidence}".Split('\n').Select(MimeBundle.RenderCaption);
+        var evidence = $"Recorded on {Recording.Date:O}. {Evidence}".Split('\n').Select(MimeBundle.RenderCaption);
         return new(mainHtml + string.Concat(evidence), ToString());
     }
 

@@ -37,15 +37,28 @@ public sealed class RecordingTests
 
     [Theory]
     [InlineData("fault 10-20 s down",
-        "While s was down: 0 calls, 0 answers. Since that fault began, 1 call returned a value.")]
-    [InlineData("fault 10-20 s paused\ncall c2 9-15 failed read x", "While s was paused: 1 call, 0 answers.")]
-    [InlineData("fault 10- \"a → b\" cut", "While a → b was cut: 1 call, 1 answer.")]
+        "While s was down, clients made no calls. 1 call read the data during or after this fault.")]
+    [InlineData("fault 10-20 s paused\ncall c2 9-15 failed read x",
+        "While s was paused, clients got answers to 0 of 1 call.")]
+    [InlineData("fault 10- \"a → b\" cut", "While a → b was cut, clients got answers to 1 of 1 call.")]
     public void A_yes_says_how_many_answers_came_during_each_fault(string lines, string evidence)
     {
         var verdict = Parse(Written + Read + lines).JudgeLinearizable();
 
         Assert.Equal(Verdict.Yes, verdict.Verdict);
         Assert.Contains(evidence, verdict.ToString());
+    }
+
+    [Fact]
+    public void Servers_and_links_are_neither_drawn_nor_counted_as_clients()
+    {
+        var recording = Parse(Written + Read + "fault 5- \"r1 → r2\" cut\nfault 10-20 r1 down");
+
+        var svg = recording.JudgeLinearizable().Drawing().ToSvg();
+
+        Assert.Contains("Timeline of 1 client (c1), 2 operations.", svg);
+        Assert.Contains("#wb-cast-server", svg);
+        Assert.DoesNotMatch("#wb-cast-person-[23]", svg);
     }
 
     [Theory]

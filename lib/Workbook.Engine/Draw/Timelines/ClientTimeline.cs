@@ -127,6 +127,9 @@ public sealed record TimelineBar(string Client, double From, double? To, string 
     /// <summary>Whether the bar shows a fault. A narrow picture keeps it, as the cause.</summary>
     internal bool IsFault { get; init; }
 
+    /// <summary>Whether the fault hits a server, and not the network.</summary>
+    internal bool IsNodeFault { get; init; }
+
     /// <summary>Whether no reply came, so that the bar has an open end.</summary>
     internal bool IsOpen => GaveUp || To is null;
 }

@@ -10,14 +10,17 @@ internal static class TimelineAlt
 
     public static string Of(ClientTimeline timeline, TimelineWindow window)
     {
-        var bars = window.Bars.Select(index => timeline.Bars[index]).ToList();
-        var clients = window.Bars.Order().Select(index => timeline.Bars[index].Client).Distinct().ToList();
+        var calls = window.Bars.Where(index => !timeline.Bars[index].IsFault).ToList();
+        var bars = calls.ConvertAll(index => timeline.Bars[index]);
+        var clients = calls.Order().Select(index => timeline.Bars[index].Client).Distinct().ToList();
         var text = new StringBuilder($"{timeline.Title}. ");
         text.Append($"Timeline of {Words.Count(clients.Count, "client")} ({Words.List(clients)}), ");
 
         var openCount = bars.Count(bar => bar.IsOpen);
         text.Append(Words.Count(bars.Count, "operation"));
         text.Append(openCount > 0 ? $", {Words.Number(openCount)} of them without a reply." : ".");
+        foreach (var fault in window.Bars.Select(index => timeline.Bars[index]).Where(bar => bar.IsFault))
+            text.Append($" Fault: {fault.Client} is {fault.Label}.");
 
         var orderedBars = bars.Where(bar => bar.Place is not null).OrderBy(bar => bar.Place).ToList();
         if (orderedBars.Count > 0) text.Append($" Order: {ListLabels(orderedBars)}.");

@@ -140,18 +140,25 @@ internal sealed partial class TimelineSvg
 
         foreach (var (client, row) in _clients)
         {
-            var symbol = Cast.Draw(SymbolOf(client), Margin + 6, CenterYOfRow(row) + 15, scale: 0.36);
+            if (SymbolOf(client) is { } symbol)
+                group.Add(Cast.Draw(symbol, Margin + 6, CenterYOfRow(row) + 15, scale: 0.36));
             var name = Svg.Text("wb-tl-client", Margin + 19, CenterYOfRow(row) + 4, Words.Cut(client, MaxNameLength));
             name.Add(Svg.Title(client));
-            group.Add(symbol, name);
+            group.Add(name);
         }
 
         group.Add(DrawRepeatedNames());
         return group;
     }
 
-    private string SymbolOf(string client) =>
-        Cast.FindSymbol(client) ?? Cast.SymbolOfClient(_clients.FindIndex(row => row.Client == client));
+    /// <summary>The symbol of a row; null for a row that shows faults of the network.</summary>
+    private string? SymbolOf(string client)
+    {
+        var bars = _window.Bars.Select(bar => _timeline.Bars[bar]).Where(bar => bar.Client == client).ToList();
+        if (bars.Exists(bar => bar.IsNodeFault)) return "server";
+        if (bars.Exists(bar => bar.IsFault)) return null;
+        return Cast.FindSymbol(client) ?? Cast.SymbolOfClient(_clients.FindIndex(row => row.Client == client));
+    }
 
     /// <summary>A wide drawing repeats the clients' names, so that nobody has to scroll.</summary>
     private IEnumerable<XElement> DrawRepeatedNames()
