@@ -47,26 +47,6 @@ internal static class RenderScreen
         return char.IsControl(letter) ? ReplacementCharacter : letter;
     }
 
-    /// <summary>The remaining time, rounded because it is only an estimate.</summary>
-    internal static string FormatTimeLeft(TimeSpan timeLeft)
-    {
-        if (timeLeft.TotalSeconds < 60)
-        {
-            var seconds = Math.Max(5, RoundUp(timeLeft.TotalSeconds, step: 5));
-            return $"about {seconds:0} s left";
-        }
-
-        var minutes = RoundUp(timeLeft.TotalMinutes, step: timeLeft.TotalMinutes < 10 ? 0.5 : 1);
-        return string.Create(CultureInfo.InvariantCulture, $"about {minutes:0.#} min left");
-
-        static double RoundUp(double value, double step) => Math.Ceiling(value / step) * step;
-    }
-
-    private static string FormatTimeLeftSuffix(RenderProgress progress) =>
-        progress.TimeLeft is { } timeLeft && progress.EndedNotebooks < progress.TotalNotebooks
-            ? $", {FormatTimeLeft(timeLeft)}"
-            : "";
-
     private static string DescribeOutcome(NotebookResult result) => result switch
     {
         { Failures.Count: > 0 } => $"{result.Failures.Count} failed",
@@ -91,7 +71,7 @@ internal static class RenderScreen
                 var cells = Plural.Of(result.Cells, "cell");
                 var counter = $"[{progress.EndedNotebooks}/{progress.TotalNotebooks}]";
                 Console.WriteLine($"{counter} {Sanitize(result.Name)}  {cells}, "
-                    + $"{DescribeOutcome(result)}{FormatTimeLeftSuffix(progress)}{FormatFailureSuffix(result)}");
+                    + $"{DescribeOutcome(result)}{FormatFailureSuffix(result)}");
             }
             else if (progress.Note is { } note && progress.EndedNotebooks == progress.TotalNotebooks)
             {
@@ -117,8 +97,7 @@ internal static class RenderScreen
         {
             _totalBar.MaxValue = Math.Max(1, progress.TotalNotebooks);
             _totalBar.Value = progress.EndedNotebooks;
-            _totalBar.Description =
-                $"[bold]{progress.EndedNotebooks} of {progress.TotalNotebooks}[/]{FormatTimeLeftSuffix(progress)}";
+            _totalBar.Description = $"[bold]{progress.EndedNotebooks} of {progress.TotalNotebooks}[/]";
 
             var bar = _barsByNotebook.GetOrAdd(progress.Name, name => _context.AddTask(EscapeMarkup(name)));
             bar.MaxValue = Math.Max(1, progress.CellCount);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Publishing;
@@ -81,11 +82,7 @@ internal sealed class CourseRun
     {
         var files = earlySite?.FilesInRunOrder.ToList()
             ?? [.. _requestedFiles.OrderByDescending(file => durations.Of(NameOf(file)) ?? TimeSpan.MaxValue)];
-        var notebooksToRun = files.Intersect(CountedFiles).Where(file => !_lecturesByFile.ContainsKey(file))
-            .Select(file => (file, NameOf(file), durations.Of(NameOf(file)))).ToList();
-        var unchangedCount = CountedFiles.Count - notebooksToRun.Count;
-        var pace = new RenderPace(notebooksToRun, unchangedCount, options.Jobs, TimeProvider.System);
-        var reporter = new RenderReporter(pace, progress);
+        var reporter = new RenderReporter(CountedFiles.Count, progress);
         var unchangedFiles = CountedFiles.Where(_lecturesByFile.ContainsKey);
         reporter.ReportUnchanged(unchangedFiles.Select(file => _lecturesByFile[file].Result));
 
@@ -112,10 +109,11 @@ internal sealed class CourseRun
             var text = _texts.First(text => text.File == file);
             if (_course.IsGuide(file)) return await _source.RunAsync(text, progress: null, token);
 
+            var start = Stopwatch.GetTimestamp();
             reporter.ReportStart(text.Name);
             var lecture = await _source.RunAsync(text, reporter.CreateCellReporter(text.Name), token);
-            var duration = reporter.ReportEnd(lecture.Result);
-            if (!lecture.FromCache) durations.Save(text.Name, duration);
+            reporter.ReportEnd(lecture.Result);
+            if (!lecture.FromCache) durations.Save(text.Name, Stopwatch.GetElapsedTime(start));
             return lecture;
         }
     }

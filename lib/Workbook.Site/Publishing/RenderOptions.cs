@@ -99,11 +99,6 @@ public sealed record RenderProgress(string Name, int DoneCells, int CellCount, s
 
     /// <summary>The number of notebooks that were asked for.</summary>
     public int TotalNotebooks { get; init; }
-
-    /// <summary>
-    /// The estimated time until all notebooks have ended; null while there is no estimate.
-    /// </summary>
-    public TimeSpan? TimeLeft { get; init; }
 }
 
 /// <summary>The result of one notebook.</summary>
@@ -148,8 +143,8 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// <summary>Full paths of the files that pages link to, even missing ones.</summary>
     public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 
-    /// <summary>The number of the workbook's guides among <see cref="Notebooks"/>.</summary>
-    internal int GuideCount { get; init; }
+    /// <summary>The number of <see cref="Notebooks"/> without the workbook's guides.</summary>
+    internal int NotebookCount { get; init; } = Notebooks.Count;
 
     private IEnumerable<string> SiteFailures => WhyNoRunner is null ? [] :
     [
@@ -166,8 +161,6 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
 
     /// <summary>The last line of a render: <c>2 notebooks, 61 cells, 0 failed</c>.</summary>
     public string Summary => $"{Plural.Of(NotebookCount, "notebook")}, {Plural.Of(CellCount, "cell")}, {Failed} failed";
-
-    private int NotebookCount => Notebooks.Count - GuideCount;
 
     private int CellCount => Notebooks.Sum(notebook => notebook.Cells);
 }

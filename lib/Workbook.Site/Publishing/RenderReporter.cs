@@ -3,7 +3,7 @@ using Workbook.Site.Running;
 namespace Workbook.Site.Publishing;
 
 /// <summary>Reports the progress of each notebook, and of the whole render.</summary>
-internal sealed class RenderReporter(RenderPace pace, IProgress<RenderProgress>? progress)
+internal sealed class RenderReporter(int notebookCount, IProgress<RenderProgress>? progress)
 {
     private readonly Lock _lock = new();
     private int _endedCount;
@@ -11,36 +11,21 @@ internal sealed class RenderReporter(RenderPace pace, IProgress<RenderProgress>?
     /// <summary>These notebooks need not run.</summary>
     public void ReportUnchanged(IEnumerable<NotebookResult> results)
     {
-        foreach (var result in results) ReportResult(result);
+        foreach (var result in results) ReportEnd(result);
     }
 
     /// <summary>A notebook begins.</summary>
-    public void ReportStart(string name)
-    {
-        pace.BeginNotebook(name);
-        Report(new RenderProgress(name, DoneCells: 0, CellCount: 0, Note: null, Result: null));
-    }
+    public void ReportStart(string name) => ReportCells(name, doneCells: 0, cellCount: 0, note: null);
 
     /// <summary>Receives the progress of one notebook's cells.</summary>
     public IProgress<CellProgress> CreateCellReporter(string name) => new CellReporter(this, name);
 
     /// <summary>A notebook has ended.</summary>
-    /// <returns>The time that it took.</returns>
-    public TimeSpan ReportEnd(NotebookResult result)
-    {
-        var duration = pace.EndNotebook(result.Name);
-        ReportResult(result);
-        return duration;
-    }
-
-    private void ReportResult(NotebookResult result) =>
+    public void ReportEnd(NotebookResult result) =>
         Report(new RenderProgress(result.Name, DoneCells: result.Cells, CellCount: result.Cells, Note: null, result));
 
-    private void ReportCells(string name, int doneCells, int cellCount, string? note)
-    {
-        pace.RecordProgress(name, doneCells, cellCount);
+    private void ReportCells(string name, int doneCells, int cellCount, string? note) =>
         Report(new RenderProgress(name, doneCells, cellCount, note, Result: null));
-    }
 
     /// <summary>Reports on the caller's thread, so that the order is kept.</summary>
     private void Report(RenderProgress update)
@@ -49,12 +34,7 @@ internal sealed class RenderReporter(RenderPace pace, IProgress<RenderProgress>?
         lock (_lock)
         {
             if (update.Result is not null) _endedCount++;
-            progress.Report(update with
-            {
-                EndedNotebooks = _endedCount,
-                TotalNotebooks = pace.Total,
-                TimeLeft = pace.EstimateTimeLeft(),
-            });
+            progress.Report(update with { EndedNotebooks = _endedCount, TotalNotebooks = notebookCount });
         }
     }
 

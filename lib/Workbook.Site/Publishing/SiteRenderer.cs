@@ -73,7 +73,7 @@ public sealed class SiteRenderer
             var lectures = await courseRun.RunAsync(_options, _durations, earlySite, progress, cancellationToken);
             if (stamp.ReadLinkedFilesIfCurrent(lectures, pageWriter.Texts) is { } linkedFiles)
             {
-                var unchangedResult = CreateResult(folder, lectures, requestedFiles, scriptWarnings: []);
+                var unchangedResult = CreateResult(folder, courseRun, lectures, requestedFiles, scriptWarnings: []);
                 return AddPublishedFiles(unchangedResult with { LinkedFiles = linkedFiles });
             }
 
@@ -90,7 +90,7 @@ public sealed class SiteRenderer
                         DescribeMissingScript("MathJax", "formulas appear as TeX while a reader is offline"));
             }
 
-            var result = CreateResult(folder, lectures, requestedFiles, scriptWarnings) with
+            var result = CreateResult(folder, courseRun, lectures, requestedFiles, scriptWarnings) with
             {
                 WhyNoRunner = scripts.Program.Problem,
                 LinkedFiles = writer.Links.Files,
@@ -211,6 +211,7 @@ public sealed class SiteRenderer
 
     private RenderResult CreateResult(
         SiteFolder folder,
+        CourseRun courseRun,
         IReadOnlyList<RenderedLecture> lectures,
         string[] requestedFiles,
         IReadOnlyList<string> scriptWarnings)
@@ -227,7 +228,7 @@ public sealed class SiteRenderer
                 .. scriptWarnings,
             ],
             Notes = _course.Notes,
-            GuideCount = requestedFiles.Count(_course.IsGuide),
+            NotebookCount = courseRun.CountedFiles.Count,
             IsStrict = _options.IsStrict,
         };
     }

@@ -246,7 +246,7 @@ public sealed class SiteRendererTests : IDisposable
     }
 
     [Fact]
-    public async Task News_count_the_notebooks_and_tell_how_long_the_others_take()
+    public async Task The_progress_counts_both_changed_and_unchanged_notebooks()
     {
         AddTwo();
         await _repository.RenderAsync();
@@ -259,8 +259,6 @@ public sealed class SiteRendererTests : IDisposable
             [("01-one", 1, 2), ("02-two", 2, 2)],
             news.Where(entry => entry.Result is not null)
                 .Select(entry => (entry.Name, entry.EndedNotebooks, entry.TotalNotebooks)));
-        Assert.All(news, entry => Assert.NotNull(entry.TimeLeft));
-        Assert.Equal(TimeSpan.Zero, news[^1].TimeLeft);
     }
 
     [Theory]
