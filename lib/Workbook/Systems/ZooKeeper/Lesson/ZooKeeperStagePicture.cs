@@ -125,7 +125,11 @@ internal sealed class ZooKeeperStagePicture(ZooKeeperCluster cluster, LockQueue 
     private StackView DrawUncached(Violation? violation)
     {
         var servers = StackView.Row(Servers.Select(name => DrawServer(name, violation))) with { Weight = 0 };
-        var queuePanel = new PanelView("", DrawQueue()) { WaitsForFreePlay = IsOnlyAboutX };
+        var queuePanel = new PanelView("", DrawQueue())
+        {
+            Note = "one queue, copied on every server",
+            WaitsForFreePlay = IsOnlyAboutX,
+        };
         var margin = Spacer with { Weight = 0 };
         var serversAndQueue = StackView.Column(servers, StackView.Row(margin, queuePanel, margin));
         var service = new PanelView("ZooKeeper", serversAndQueue) { IsZone = true };
