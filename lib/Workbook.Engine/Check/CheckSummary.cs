@@ -43,7 +43,7 @@ public sealed record CheckSummary(string Kind, string Headline, string Explanati
         if (counterexample is { Log: { } log })
         {
             lines.AddRange(Exploration.ExplainCalls(counterexample));
-            var faults = log.ListFaults().ConvertAll(fault => $"{fault.Clause} at {Words.Time(fault.At)}");
+            var faults = log.DescribeFaults();
             if (faults.Count > 0) lines.Add($"In this run, {Words.List(faults)}.");
         }
 

@@ -48,6 +48,10 @@ internal sealed class ScriptLog
         .Take(MaxWrongReplies)
         .Select(DescribeWrongReply);
 
+    /// <summary>One clause per fault that struck, with its time.</summary>
+    public List<string> DescribeFaults() =>
+        ListFaults().ConvertAll(fault => $"{fault.Clause} at {Words.Time(fault.At)}");
+
     /// <summary>The faults that really struck, planned or not, each at its first time.</summary>
     public List<(TimeSpan At, string Clause)> ListFaults()
     {

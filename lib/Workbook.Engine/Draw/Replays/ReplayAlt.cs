@@ -3,13 +3,13 @@ namespace Workbook.Draw;
 /// <summary>Replays in words.</summary>
 internal static class ReplayAlt
 {
-    public static string Of(Replay replay) => EndSentence(replay.Title) + " " + DescribeRun(replay);
+    public static string Of(Replay replay) => FigureAlt.EndSentence(replay.Title) + " " + DescribeRun(replay);
 
     public static string Of(ReplayPair pair) => string.Join(
         ' ',
-        EndSentence(pair.Title),
-        $"Two runs side by side. {EndSentence(pair.Left.Name)} {DescribeRun(pair.Left.Run)}",
-        $"{EndSentence(pair.Right.Name)} {DescribeRun(pair.Right.Run)}",
+        FigureAlt.EndSentence(pair.Title),
+        $"Two runs side by side. {FigureAlt.EndSentence(pair.Left.Name)} {DescribeRun(pair.Left.Run)}",
+        $"{FigureAlt.EndSentence(pair.Right.Name)} {DescribeRun(pair.Right.Run)}",
         DescribeDifference(pair));
 
     /// <summary>The first and the last value of each field.</summary>
@@ -42,8 +42,6 @@ internal static class ReplayAlt
 
     private static string FormatValue(ReplayState state, string node, string field) =>
         state[node].FirstOrDefault(entry => entry.Field == field).View?.ToString() ?? "";
-
-    private static string EndSentence(string text) => text[^1] is '.' or '?' or '!' ? text : text + ".";
 
     private static string DescribeRun(Replay replay)
     {
