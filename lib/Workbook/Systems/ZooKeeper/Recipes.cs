@@ -59,10 +59,17 @@ public static class Recipes
             if (deleteReply.Error != ErrorCode.ConnectionLoss) return;
 
             // The delete may have succeeded, and the next holder may have a znode of the same name.
-            await Retry(() => client.Sync());
-            var existsReply = await Retry(() => client.Exists(lockPath));
-            if (existsReply.Stat?.Owner != client.Session) return;
+            if (!await client.OwnsLock(lockPath)) return;
         }
+    }
+
+    /// <summary>Whether this client's session owns a lock's znode.</summary>
+    internal static async Task<bool> OwnsLock(this ZooKeeperClient client, string lockPath)
+    {
+        // Without the sync, a server may show a lock that has a new holder by now.
+        await Retry(() => client.Sync(lockPath));
+        var reply = await Retry(() => client.GetData(lockPath));
+        return reply.Stat?.Owner == client.Session;
     }
 
     /// <summary>Puts something at the end of a queue.</summary>

@@ -68,23 +68,17 @@ internal sealed class ZooKeeperOperations(Simulation run)
         _releasingClients.Add(client);
 
         var answer = "it does not have the lock";
-        while (await OwnsLock(client))
+        while (true)
         {
+            client.BeginSession();
+            if (!await client.OwnsLock(LockPath)) break;
+
             await client.Delete(LockPath);
             answer = Done;
         }
 
         _releasingClients.Remove(client);
         return answer;
-    }
-
-    /// <summary>Without the sync, a server may show a lock that has a new holder by now.</summary>
-    private static async Task<bool> OwnsLock(ZooKeeperClient client)
-    {
-        client.BeginSession();
-        await Recipes.Retry(() => client.Sync(LockPath));
-        var reply = await Recipes.Retry(() => client.GetData(LockPath));
-        return reply.Stat?.Owner == client.Session;
     }
 
     private async Task<string> IncrementCounter(ZooKeeperClient client)
