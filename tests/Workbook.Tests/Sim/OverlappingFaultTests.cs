@@ -100,6 +100,20 @@ public sealed class OverlappingFaultTests
         $"{CreateRun().Crash("a").Plan([new PauseFault(Second, Second, "a")]).RunFor(3 * Second).Faults[0]}");
 
     [Fact]
+    public void A_trigger_says_which_of_its_faults_was_skipped()
+    {
+        var trigger = new TriggeredFault(
+            TimeSpan.Zero, Second, HarmKind.Crash, Salt: 0, Chance: 0, Seed: 1, new Swarm(Latency, Second));
+        var run = CreateRun().Plan([trigger]);
+        Assert.True(trigger.TryFire(run["a"], delivery: null));
+        Assert.DoesNotContain("skipped", $"{run.RunFor(Second / 2).Faults[0]}");
+
+        run.Crash("a").RunFor(Second);
+
+        Assert.Contains("restart a (skipped)", $"{run.Faults[0]}");
+    }
+
+    [Fact]
     public void A_printed_fault_keeps_its_microseconds() => Assert.Equal(
         "1.0002s pause a for 0.0003s", $"{new PauseFault(Second + 200.Microseconds(), 300.Microseconds(), "a")}");
 

@@ -132,10 +132,12 @@ internal sealed record OutageFault(TimeSpan At, TimeSpan Length, NodeId Node, Sw
 {
     public override TimeSpan Ends => Swarm.Restarts ? At + Length : At;
 
+    internal override bool IsSkippedIn(Simulation run) => !Swarm.CanCrash(run[Node]);
+
     internal override void Apply(Simulation run)
     {
         var machine = run[Node];
-        if (!Swarm.CanCrash(machine))
+        if (IsSkippedIn(run))
         {
             run.MarkSkipped(this);
             return;

@@ -19,6 +19,9 @@ public abstract record PlannedFault(TimeSpan At)
 
     internal abstract void Apply(Simulation run);
 
+    /// <summary>Whether the fault can't happen in the run's current state.</summary>
+    internal virtual bool IsSkippedIn(Simulation run) => false;
+
     /// <summary>Formats the fault in the invariant culture: <c>1.25s crash s1</c>.</summary>
     private protected string FormatLine(FormattableString description) =>
         $"{FormatSeconds(At)} {FormattableString.Invariant(description)}";
@@ -61,9 +64,11 @@ public sealed record CrashFault(TimeSpan At, NodeId Node) : PlannedFault(At)
 /// <summary>A node that is down boots again.</summary>
 public sealed record RestartFault(TimeSpan At, NodeId Node) : PlannedFault(At)
 {
+    internal override bool IsSkippedIn(Simulation run) => IsDrawn && run[Node].IsCrashedByScript;
+
     internal override void Apply(Simulation run)
     {
-        if (IsDrawn && run[Node].IsCrashedByScript) run.MarkSkipped(this);
+        if (IsSkippedIn(run)) run.MarkSkipped(this);
         else run.Restart(Node);
     }
 
@@ -96,9 +101,11 @@ public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault
 /// <summary>A node's process stands still for a while (<see cref="Simulation.Pause"/>).</summary>
 public sealed record PauseFault(TimeSpan At, TimeSpan Length, NodeId Node) : LastingFault(At, Length)
 {
+    internal override bool IsSkippedIn(Simulation run) => !run[Node].IsUp;
+
     private protected override Action Begin(Simulation run)
     {
-        if (!run[Node].IsUp) run.MarkSkipped(this);
+        if (IsSkippedIn(run)) run.MarkSkipped(this);
         return run.BeginPause(Node);
     }
 

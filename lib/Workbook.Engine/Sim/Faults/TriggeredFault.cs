@@ -70,17 +70,36 @@ internal sealed record TriggeredFault(
             : $"send {delivery.Message.GetType().Name} to {delivery.To.Id}";
         var firedTrigger = this with { At = now };
         var cause = firedTrigger.FormatLine($"{actor.Id} is about to {action}");
-        var effects = string.Join(", ", faults.OrderBy(fault => fault.At));
-        run.ReplaceFault(this, this with { Outcome = $"{cause}: {effects}" });
+        var effects = faults.OrderBy(fault => fault.At).ToList();
+        var listedTrigger = this;
+        UpdateOutcome();
 
         foreach (var fault in faults)
         {
             // A request must not run inside the actor's handler.
-            if (fault.At == now && fault is not PlannedOperation) fault.Apply(run);
-            else run.At(fault.At, () => fault.Apply(run));
+            if (fault.At == now && fault is not PlannedOperation) ApplyEffect(fault);
+            else run.At(fault.At, () => ApplyEffect(fault));
         }
 
         return true;
+
+        void ApplyEffect(PlannedFault effect)
+        {
+            if (effect.IsSkippedIn(run))
+            {
+                effects[effects.IndexOf(effect)] = new SkippedFault(effect);
+                UpdateOutcome();
+            }
+
+            effect.Apply(run);
+        }
+
+        void UpdateOutcome()
+        {
+            var updatedTrigger = this with { Outcome = $"{cause}: {string.Join(", ", effects)}" };
+            run.ReplaceFault(listedTrigger, updatedTrigger);
+            listedTrigger = updatedTrigger;
+        }
     }
 
     internal override void Apply(Simulation run)
