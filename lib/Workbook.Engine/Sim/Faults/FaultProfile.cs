@@ -18,6 +18,10 @@ public sealed record FaultProfile
     public TimeSpan? CrashEvery { get; init; }
 
     /// <summary>Mean time a crashed node stays down; 1 s by default. Null is forever.</summary>
+    /// <remarks>
+    /// The restart of another random fault, even from another plan, may bring the node back sooner.
+    /// To keep a node down, crash it with <see cref="Simulation.Crash"/>.
+    /// </remarks>
     public TimeSpan? RestartAfter { get; init; } = 1.Seconds();
 
     /// <summary>The effect of crashes on unflushed writes; null uses each disk's setting.</summary>

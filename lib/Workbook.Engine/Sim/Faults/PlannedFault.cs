@@ -62,6 +62,10 @@ public sealed record CrashFault(TimeSpan At, NodeId Node) : PlannedFault(At)
 }
 
 /// <summary>A node that is down boots again.</summary>
+/// <remarks>
+/// Crashes don't add up: if two random crashes of a node overlap, the first restart ends both. A
+/// random restart never ends a crash that the script has made.
+/// </remarks>
 public sealed record RestartFault(TimeSpan At, NodeId Node) : PlannedFault(At)
 {
     internal override bool IsSkippedIn(Simulation run) => IsDrawn && run[Node].IsCrashedByScript;
