@@ -46,7 +46,8 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// <param name="hasGutter">Whether a gutter server takes over when X's cache fails.</param>
     /// <param name="judgesOwnWrites">
     /// Whether users must always see their own writes. This is not checked with a gutter, because
-    /// writers send their deletes only to the regular cache.
+    /// writers send their deletes only to the regular cache. In the east region, the check can fail
+    /// with all rules on: a cache crash or another write's delete may remove a marker (§5).
     /// </param>
     /// <param name="seed">
     /// Decides every random choice. A schedule may also decide the order of events. The default is
