@@ -274,8 +274,11 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <summary>
     /// Ends a scenario: waits for the planned faults, heals the network, and restarts all machines.
     /// Every client must get its answer. Then it reads everything again, to reveal lost writes.
-    /// A client's script gets only a few more seconds, so let a long one end first.
     /// </summary>
+    /// <remarks>
+    /// A script that keeps completing operations is not stuck. If it never lets the system come to
+    /// rest, the run ends as inconclusive.
+    /// </remarks>
     public virtual TSelf Quiesce()
     {
         if (!WaitOutFaults()) return Self;
@@ -301,8 +304,36 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     }
 
     /// <summary>Waits until nothing is missing. Every answer restarts the timeout.</summary>
-    private protected void AwaitAnswers(Property property, Func<string?> describeMissing, TimeSpan timeout) =>
-        AwaitProgress(property, describeMissing, () => Run.Requests.Count(request => request.IsOpen), timeout);
+    /// <param name="countCompleted">
+    /// Counts the operations that clients have completed. It shows the progress of scripts, whose
+    /// operations are not in <see cref="Simulation.Requests"/>.
+    /// </param>
+    private protected void AwaitAnswers(
+        Property property, Func<string?> describeMissing, TimeSpan timeout, Func<int>? countCompleted = null)
+    {
+        // A script may never end, so the wait for scripts needs limits of its own.
+        const int maxTimeouts = 20;
+        const int maxOperations = 200_000;
+        var scriptLimit = maxTimeouts * Run.ScaleTimeout(timeout);
+        var start = Run.FaultsEnd > Run.Now ? Run.FaultsEnd : Run.Now;
+        for (var operations = 1; ; operations++)
+        {
+            var openCount = CountOpenRequests();
+            var completedCount = countCompleted?.Invoke();
+            AwaitProgress(property, () => HasCompletedMore() ? null : describeMissing(), CountOpenRequests, timeout);
+            if (!HasCompletedMore() || describeMissing() is not { } missing) return;
+
+            if (CountOpenRequests() < openCount) start = Run.Now;
+            Run.Require(
+                Run.Now - start < scriptLimit && operations < maxOperations,
+                $"A script is still at work after {Words.Time(Run.Now - start)} ({missing}): "
+                + "let it end with RunFor before Quiesce.");
+
+            bool HasCompletedMore() => countCompleted?.Invoke() > completedCount;
+        }
+
+        int CountOpenRequests() => Run.Requests.Count(request => request.IsOpen);
+    }
 
     /// <summary>
     /// Waits until nothing is missing. A long backlog may take its time, as long as it shrinks.

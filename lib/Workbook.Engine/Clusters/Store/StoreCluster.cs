@@ -112,12 +112,12 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// Ends a scenario: waits for the planned faults, heals the network, and restarts all servers.
     /// Every client must get its answer. Then it reads all keys, to reveal lost writes.
     /// </summary>
-    /// <param name="within">The time allowed for answering open requests; 2 s by default.</param>
+    /// <param name="within">The longest wait for the next answer; 2 s by default.</param>
     public TSelf Quiesce(IReadOnlyList<string> keys, TimeSpan? within = null)
     {
         var timeout = within ?? 2.Seconds();
         if (!EndFaults(Servers)) return (TSelf)this;
-        Run.Eventually(Property.Answered, DescribeUnanswered, timeout).RunToDeadlines();
+        AwaitAnswers(Property.Answered, DescribeUnanswered, timeout, CountAnswers);
         if (DescribeUnanswered() is not null) return (TSelf)this;
 
         foreach (var client in _clients)
@@ -128,7 +128,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
             });
         }
 
-        Run.Eventually(Property.Answered, DescribeUnanswered, timeout).RunToDeadlines();
+        AwaitAnswers(Property.Answered, DescribeUnanswered, timeout, CountAnswers);
         return (TSelf)this;
     }
 
@@ -149,6 +149,9 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         bool HasRetried(NodeId name) =>
             Run[name].Process is StoreClient client && client.Attempts > client.RequestCount;
     }
+
+    /// <summary>The number of answers that the clients have had since they booted.</summary>
+    protected int CountAnswers() => _clients.Sum(name => (Run[name].Process as StoreClient)?.Answered ?? 0);
 
     /// <summary>Boots clients c1, c2…; a system does so when its servers are up.</summary>
     /// <param name="count">The number of clients, from 1 to 1,000.</param>

@@ -141,7 +141,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         if (Run.IsTruncated) return this;
         Run.Ask(Run.Operations.First(operation => !operation.IsRead));
         base.Quiesce();
-        Run.Eventually(CaughtUp, DescribeLaggard, LivenessTimeout).RunToDeadlines();
+        AwaitAnswers(CaughtUp, DescribeLaggard, LivenessTimeout, CountAnswers);
         return this;
     }
 

@@ -26,7 +26,7 @@ public sealed partial class DynamoCluster
         // A node compares keys with one peer per round. This lets it meet every peer twice.
         var repairRound = Options.CompareEvery + Options.HandOffEvery + Options.Timeout;
         var repairTimeout = 2 * _servers.Count * repairRound;
-        Run.Eventually(DynamoProperties.Convergence, DescribeDisagreement, repairTimeout).RunToDeadlines();
+        AwaitAnswers(DynamoProperties.Convergence, DescribeDisagreement, repairTimeout, () => Ledger.Entries.Count);
         return this;
     }
 

@@ -246,10 +246,12 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     private MemcacheCluster AwaitAgreement()
     {
         var timeout = 3.Seconds() + (4 * _lag);
-        if (!Run.IsTruncated) Run.Eventually(Convergence, DescribeDisagreement, timeout).RunToDeadlines();
+        if (!Run.IsTruncated) AwaitAnswers(Convergence, DescribeDisagreement, timeout, CountCompleted);
         Run.Judge(FindDatabaseViolation());
         return this;
     }
+
+    private int CountCompleted() => WebServers.Sum(name => Run.Process<WebServer>(name).CompletedCount);
 
     private Violation? FindDatabaseViolation() => _answers.FindViolation(Run[West].Process as Database, Follower);
 

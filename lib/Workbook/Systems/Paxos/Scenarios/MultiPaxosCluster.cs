@@ -88,7 +88,7 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
         base.Quiesce();
         CheckNewKeyIsWritable();
         if (!Run.IsTruncated)
-            Run.Eventually(PaxosProperties.Convergence, DescribeLaggingServer, LivenessTimeout).RunToDeadlines();
+            AwaitAnswers(PaxosProperties.Convergence, DescribeLaggingServer, LivenessTimeout, CountAnswers);
         return this;
     }
 
