@@ -98,6 +98,22 @@ public sealed partial class BuildItTests
     }
 
     [Theory]
+    [InlineData("if (Cache.TryGetValue(dataset, out var kept)) return kept;", "although it has cached them")]
+    [InlineData("if (dataset.IsCached) Cache[dataset] = records;", "has kept nothing")]
+    public async Task Sparks_check_refuses_a_worker_that_does_not_use_its_cache(string deletedLine, string complaint)
+    {
+        var built = new BuildIt("15-spark");
+        Assert.Contains(deletedLine, built.Protocol);
+        var wasteful = built.Protocol.Replace(deletedLine, "");
+
+        var run = await Sketch.RunAsync(BuildIt.Folder, built.Setup, wasteful, built.Check);
+
+        Assert.Equal(CellOutcome.Succeeded, run.Cells[2].Outcome);
+        // Only the headline counts, because the rest quotes the check's code.
+        Assert.Contains(complaint, run.Cells[2].Text().Split('\n')[0]);
+    }
+
+    [Theory]
     [InlineData("02-rpc-and-threads")]
     [InlineData("03-gfs")]
     public async Task An_endless_loop_in_a_handler_gets_one_sentence(string lecture)
