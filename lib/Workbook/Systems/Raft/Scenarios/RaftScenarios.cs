@@ -57,6 +57,7 @@ public static partial class RaftScenarios
             for (var command = 0; cluster.Run.Now.SinceStart < FaultsUntil; command++)
             {
                 cluster.RunFor(random.Next(20.Milliseconds(), 120.Milliseconds()));
+                if (cluster.Run.IsTruncated) return;
 
                 // Every server that believes that it leads accepts commands, even a deposed one.
                 foreach (var leader in ListLeaders(cluster)) leader.Start($"c{command}.{leader.Self}");
