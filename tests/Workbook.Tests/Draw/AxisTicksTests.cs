@@ -17,4 +17,15 @@ public sealed class AxisTicksTests
             .Where(tick => (double)tick.First! >= least && (double)tick.First! <= most);
         Assert.Equal(labels.Split('|'), shown.Select(tick => (string)tick.Second!));
     }
+
+    [Theory]
+    [InlineData(3, 7, true)]
+    [InlineData(0.5, 2, false)]
+    [InlineData(0, 250, false)]
+    public void A_papers_short_axis_of_whole_numbers_has_whole_ticks(double first, double last, bool stepsByOne)
+    {
+        var figure = new PaperFigure("p", "Figure 1", "t") { Axis = "servers" }.Curve("c", [first, last], [1, 2]);
+        var axis = figure.ToFigure().ToJsonObject()["layout"]!["xaxis"]!;
+        Assert.Equal(stepsByOne ? "1" : null, axis["dtick"]?.ToJsonString());
+    }
 }

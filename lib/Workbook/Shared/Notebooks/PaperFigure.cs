@@ -208,6 +208,7 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
         var title = panel.Key.Length > 0 ? panel.Key : Title;
         var figure = new Figure(title).XAxis(Axis).YAxis(Quantity, Unit, log: IsLog);
         if (!IsLog) figure = figure.Layout("yaxis.rangemode", "tozero");
+        if (SpansFewWholeNumbers(panel)) figure = figure.Layout("xaxis.dtick", 1);
         foreach (var (index, series) in panel.GroupBy(number => number.Series).Index())
         {
             var isCurve = series.First().X is not null;
@@ -215,6 +216,14 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
         }
 
         return figure;
+    }
+
+    /// <summary>On such an axis, Plotly would put ticks at halves: 3.5 servers.</summary>
+    private static bool SpansFewWholeNumbers(IEnumerable<PaperNumber> numbers)
+    {
+        const int maxSpan = 6;
+        var xValues = numbers.Select(number => number.X ?? double.NaN).ToList();
+        return xValues.TrueForAll(double.IsInteger) && xValues.Max() - xValues.Min() <= maxSpan;
     }
 
     private Figure DrawBars(Figure figure, IGrouping<string, PaperNumber> series)
