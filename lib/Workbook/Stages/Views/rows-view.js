@@ -71,7 +71,8 @@ views.slot = ({ tile, ghost, mark, ghostMark }, pen) => {
     const markup = pen.draw(view);
     if (!markup || typeof text !== "string") return markup;
     const brief = h("span", { class: "sg-brief", ...literal }, text);
-    const attributes = { ...markup.attributes, "data-mark": text };
+    const isLong = text !== "" && view.text?.length > 3;
+    const attributes = { ...markup.attributes, "data-mark": text, "data-long": isLong ? "true" : null };
     return { ...markup, attributes, children: [...markup.children, brief] };
   };
   return h("div", { class: "sg-slot" }, drawWithMark(tile, mark), drawWithMark(ghost, ghostMark));

@@ -176,7 +176,8 @@ internal sealed class SparkStagePicture
         var hasNumbers = _numbers.Any(number => number.TimesComputed > 0 || number.ComputingWorker is not null);
         return StackView.Row(
         [
-            DrawDataset("log", _errors.Select(DrawLogPartition)),
+            // The log has the longest texts.
+            DrawDataset("log", _errors.Select(DrawLogPartition)) with { Weight = 1.3 },
             DrawOperation("filter"),
             DrawDataset("errors", _errors.Select(DrawPartition)),
             DrawOperation("shuffle"),
