@@ -23,6 +23,7 @@ public static partial class RaftScenarios
             for (var round = 0; round < 12; round++)
             {
                 cluster.RunUntilLeader();
+                if (cluster.Run.IsTruncated) return;
                 if (cluster.Leader is not { } leader) continue;
                 leader.ChangeServers(PickServers(cluster, random, count: 3));
                 cluster.RunFor(random.Next(TimeSpan.Zero, 10.Milliseconds()));

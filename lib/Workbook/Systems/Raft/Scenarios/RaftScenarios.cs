@@ -57,7 +57,6 @@ public static partial class RaftScenarios
             for (var command = 0; cluster.Run.Now.SinceStart < FaultsUntil; command++)
             {
                 cluster.RunFor(random.Next(20.Milliseconds(), 120.Milliseconds()));
-                if (cluster.Run.IsTruncated) return;
 
                 // Every server that believes that it leads accepts commands, even a deposed one.
                 foreach (var leader in ListLeaders(cluster)) leader.Start($"c{command}.{leader.Self}");
@@ -400,8 +399,9 @@ public static partial class RaftScenarios
     }
 
     /// <summary>All servers that believe that they lead, including deposed ones.</summary>
+    /// <remarks>The list is empty after the run's cutoff, so that nobody gets a command.</remarks>
     private static List<RaftServer> ListLeaders(RaftCluster cluster) =>
-        [.. cluster.Up.Where(server => server.Role == Role.Leader)];
+        cluster.Run.IsTruncated ? [] : [.. cluster.Up.Where(server => server.Role == Role.Leader)];
 
     private static IReadOnlyList<PlannedFault> DrawFaults(ulong seed, int servers)
     {
