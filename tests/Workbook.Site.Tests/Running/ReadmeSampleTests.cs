@@ -32,12 +32,12 @@ public sealed class ReadmeSampleTests
     {
         var (code, quoted) = FindSample("RaftCluster");
         using var folder = new TemporaryFolder();
-        var notebook = Sketch.Of(folder.Path, code, "raft.SpaceTime()");
+        var notebook = Sketch.Of(folder.Path, "#r \"Workbook.dll\"", code, "raft.SpaceTime()");
 
         var run = await NotebookRunner.RunAsync(notebook, new(), null, TestContext.Current.CancellationToken);
 
         Assert.Equal(0, run.Failed);
-        Assert.Equal(quoted, run.Cells[0].Text().ReplaceLineEndings("\n").Trim());
+        Assert.Equal(quoted, run.Cells[1].Text().ReplaceLineEndings("\n").Trim());
     }
 
     private (string Code, string Output) FindSample(string text) =>
