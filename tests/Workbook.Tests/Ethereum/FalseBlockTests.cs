@@ -1,3 +1,4 @@
+using Workbook.Clusters;
 using Workbook.Ethereum;
 using Workbook.Sim;
 
@@ -15,6 +16,19 @@ public sealed class FalseBlockTests
     [Theory, MemberData(nameof(Kinds))]
     public void A_block_with_one_thing_wrong_is_refused(int kind) =>
         Assert.NotNull(Tree.Add(EthereumScenarios.MineFalseBlock(_world["n1"], kind, _world.Mallory)));
+
+    [Theory, MemberData(nameof(Kinds))]
+    public void A_node_does_not_save_a_block_that_it_refuses(int kind)
+    {
+        var world = new EthereumCluster(seed: 1, nodes: 2).RunForBlocks(4);
+        var block = EthereumScenarios.MineFalseBlock(world["n1"], kind, world.Mallory);
+
+        world.Run.Call("n2", "n1", new NewBlock(block), 5.Seconds());
+
+        var savedBlocks = new Journal<KeptBytes>(world.Run["n1"].Disk).Read();
+        Assert.NotEmpty(savedBlocks);
+        Assert.DoesNotContain(new KeptBytes(Convert.ToHexStringLower(block.ToBytes())), savedBlocks);
+    }
 
     [Fact]
     public void An_uncle_cannot_claim_a_later_number_for_a_higher_reward()
