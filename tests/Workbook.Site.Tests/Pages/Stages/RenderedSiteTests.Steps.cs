@@ -41,8 +41,7 @@ public sealed partial class RenderedSiteTests
                 if (!text.data.trim() || !width || holder.closest('.sg-unseen')) continue;
                 const { fontSize, overflow } = getComputedStyle(holder);
                 if (parseFloat(fontSize) < 13) faults.add(`${name}: “${text.data}” has only ${fontSize}`);
-                // These two lectures have crowded tiles.
-                const tile = /07-raft-logs|15-spark/.test(location.pathname) && holder.closest('.sg-tile');
+                const tile = holder.closest('.sg-tile');
                 if (tile && holder.matches('b') && width > tile.getBoundingClientRect().width + 1)
                   faults.add(`${name}, “${step}”: “${text.data}” is wider than its tile`);
                 if (overflow === 'visible' && (left < 0 || right > innerWidth))
