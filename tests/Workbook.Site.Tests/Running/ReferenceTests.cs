@@ -43,7 +43,7 @@ public sealed class ReferenceTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Only_outside_a_clone_does_the_program_supply_a_missing_library_and_missing_data(bool isClone)
+    public async Task Only_outside_a_clone_does_the_program_supply_a_missing_library_and_no_string_changes(bool isClone)
     {
         if (isClone) _folder.Write("Workbook.sln", "");
         _folder.Write("data/spark/links.txt", "mine");
@@ -55,16 +55,36 @@ public sealed class ReferenceTests : IDisposable
             "System.IO.File.ReadAllText(\"../data/spark/links.txt\")");
 
         Assert.Equal(isClone ? 1 : 0, run.Failed);
-        Assert.Equal($"[{!isClone}]", run.Cells[1].Text());
+        Assert.Equal("[False]", run.Cells[1].Text());
         Assert.Equal("[mine]", run.Cells[2].Text());
+    }
+
+    [Fact]
+    public async Task Outside_a_clone_the_library_finds_its_samples_and_a_cell_writes_where_it_says()
+    {
+        var run = await Sketch.RunAsync(
+            Directory.CreateDirectory(Path.Combine(_folder.Path, "downloads")).FullName,
+            """
+            #r "Workbook.dll"
+            using System.IO;
+            using Workbook.Data;
+            Directory.CreateDirectory("../data/spark");
+            File.WriteAllText("../data/spark/links.txt", "mine");
+            """,
+            """File.ReadAllText(Datasets.FindSample("spark/links.txt"))""",
+            """Datasets.FindSample("mine.txt")""");
+
+        Assert.Equal("mine", File.ReadAllText(Path.Combine(_folder.Path, "data/spark/links.txt")));
+        Assert.Contains(File.ReadLines(Repository.FullPath("data/spark/links.txt")).First(), run.Cells[1].Text());
+        Assert.Contains("your own file", run.Cells[2].Reason);
     }
 
     [Fact]
     public void The_program_has_a_copy_of_all_data_that_lectures_read()
     {
         var paths = Directory.GetFiles(Path.Combine(Repository.Root, "notebooks"), "*.ipynb")
-            .SelectMany(notebook => Regex.Matches(File.ReadAllText(notebook), @"""\.\./(data/[^""]*)\\"""))
-            .Select(path => path.Groups[1].Value).ToList();
+            .SelectMany(notebook => Regex.Matches(File.ReadAllText(notebook), @"FindSample\(\\""([^""]*)\\"""))
+            .Select(path => $"data/{path.Groups[1]}").ToList();
 
         Assert.NotEmpty(paths);
         Assert.All(paths, path => Assert.True(

@@ -102,7 +102,7 @@ public sealed class RewrittenCellTests
         var model = cell.GetSemanticModel(cell.SyntaxTrees.Single());
         var expected = await EvaluateAsync(Prelude + code);
 
-        var inKernel = CellEngine.RewriteCell(model, new BundledFiles(Repository.Root), isInterruptible: true);
+        var inKernel = CellEngine.RewriteCell(model, isInterruptible: true);
         var inPage = TracedCell.Of(cell, number: 0);
 
         Assert.Equal(expected, ((CellResult?)await EvaluateAsync(inKernel))?.Result);

@@ -47,7 +47,7 @@ public sealed class ToolTests : IDisposable
         WriteNotebook("own.ipynb", """
             #r "../lib/Workbook/bin/Release/net10.0/Workbook.dll"
             new Workbook.Raft.RaftCluster(3).Display();
-            $"{System.IO.Directory.GetFiles(System.IO.Path.GetDirectoryName("../data/harbour/*"), "18*.txt").Length} years"
+            $"{System.IO.Directory.GetFiles(Workbook.Data.Datasets.FindSample("harbour"), "18*.txt").Length} years"
             """);
         Assert.Contains("8 years", await WorkbookAsync(["run", "own.ipynb"]));
 

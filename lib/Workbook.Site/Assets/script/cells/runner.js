@@ -47,7 +47,7 @@ function createRunner(onEnd) {
     newtonsoft: /Newtonsoft|NBitcoin|Nethereum|Plotly|FSharp/,
   });
   // The same for the packs with files that cells read.
-  const dataPatterns = Object.entries({ data: /["/]data["/]/, book: /MobyDick/, flights: /UsFlights/ });
+  const dataPatterns = Object.entries({ data: /FindSample|["/]data["/]/, book: /MobyDick/, flights: /UsFlights/ });
   /** @type {(patterns: [string, RegExp][], text: string) => string[]} */
   const findMatchingPacks = (patterns, text) =>
     patterns.filter(([, pattern]) => pattern.test(text)).map(([name]) => name);
