@@ -4,6 +4,12 @@ description: Run every system of MIT 6.824, switch off a rule, and see what brea
 tagline: MIT's course 6.824, in your browser
 headline: Learn distributed systems by breaking them.
 
+# Cells can read these files in the page.
+files:
+  - ../data/harbour
+  - ../data/histories/*.txt
+  - ../data/spark
+
 parts:
   - title: Many machines
     description: How to split up work and survive crashes

@@ -7,8 +7,8 @@ internal static class PageFiles
 
     /// <summary>Follows the message of an error about a file.</summary>
     internal const string MissingFileAdvice =
-        "This page has only the files that its notebook names. To publish one, its author puts it into the course "
-        + "under a name that is not private, and writes its whole path as a string in a cell.";
+        "This page has only the course's public files. "
+        + "To publish one, its author lists it under “files:” in course.yml.";
 
     private static readonly Dictionary<string, byte[]> OriginalsByFile = [];
 

@@ -20,7 +20,9 @@ internal static class CellSyntax
 
     /// <summary>The texts between the quotes of the <c>#r</c> lines.</summary>
     internal static IEnumerable<string> ListReferences(this CompilationUnitSyntax cell) =>
-        cell.ListDirectives().OfType<ReferenceDirectiveTriviaSyntax>().Select(line => line.File.ValueText);
+        from line in cell.ListDirectives().OfType<ReferenceDirectiveTriviaSyntax>()
+        where line.IsActive
+        select line.File.ValueText;
 
     /// <summary>The values of the string literals.</summary>
     internal static IEnumerable<string> ListStrings(this CompilationUnitSyntax cell) =>

@@ -49,13 +49,16 @@ internal sealed record Course(string Root, string WorkbookRoot)
 
     public IReadOnlyList<ListedPart> Parts { get; init; } = [];
 
+    /// <summary>The entries of <c>files:</c>, which start at <see cref="CourseFileFolder"/>.</summary>
+    public IReadOnlyList<string> FilePatterns { get; init; } = [];
+
     /// <summary>The full paths of the notebooks that have no page.</summary>
     public IReadOnlyList<string> LeftOut { get; init; } = [];
 
     /// <summary>One sentence for each of the author's files that is skipped.</summary>
     public IReadOnlyList<FileWarning> Warnings { get; init; } = [];
 
-    /// <summary>The same for drafts, and for files that are rarely pages, such as a license.</summary>
+    /// <summary>The same for files that the author keeps private, or that are rarely pages.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>Each folder's README or index. Both keys and values are public paths.</summary>
@@ -81,7 +84,7 @@ internal sealed record Course(string Root, string WorkbookRoot)
     {
         get
         {
-            var settings = $"{Cover} {HasSolutions} {string.Join('\n', LeftOut)}";
+            var settings = $"{Cover} {HasSolutions} {string.Join('\n', LeftOut)} {string.Join('\n', FilePatterns)}";
             var pages =
                 from part in Parts
                 from page in part.Pages
@@ -146,6 +149,10 @@ internal sealed record Course(string Root, string WorkbookRoot)
         var (folder, file) = Locate(path);
         return Path.Join([folder, .. file.Split('/')]);
     }
+
+    /// <summary>Whether a full path is <see cref="Root"/>, or lies below it.</summary>
+    public bool Contains(string path) =>
+        (path + Path.DirectorySeparatorChar).StartsWith(Root + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
     public bool IsGuide(string file) => Path.GetDirectoryName(file) == Guides;
 

@@ -5,26 +5,32 @@ namespace Workbook.Site.Publishing;
 /// <summary>The libraries and the data that a site publishes for one notebook's cells.</summary>
 internal sealed class CellFiles(Course course, Notebook notebook)
 {
-    private readonly NamedFiles _named = new(notebook, script => CanPublishData(course, script));
+    /// <summary>The name of the pack with the files of <see cref="ListOwnData"/>.</summary>
+    public const string OwnPack = "files";
 
-    /// <summary>The name of the pack with <see cref="Data"/>. Only this page loads it.</summary>
-    public string Pack => "files" + TextHash.Of(course.NameOf(notebook.Path))[..10];
+    private readonly NamedFiles _named = new(notebook, script => ListedFiles.CanPublish(course, script));
+
+    /// <summary>Our lectures need nothing of an instructor's.</summary>
+    public bool NeedsOwnPack => course.IsWorkbook || !course.IsLecture(notebook.Path);
 
     /// <summary>The public path of the notebook's folder. A page runs its cells there.</summary>
     public string Folder => Path.GetDirectoryName(course.PublicPathOf(notebook.Path))!.Replace('\\', '/');
 
-    /// <summary>The full paths of the course's own data and scripts that the page gets.</summary>
-    public IEnumerable<string> OwnData => OwnInputs.Where(file => CanPublishData(course, file));
-
-    /// <summary>Each file's path in the page's file system, and its full path here.</summary>
-    public IEnumerable<(string Name, string File)> Data =>
-        OwnData.Select(file => (ToPagePath(_named.Folder, file), file)).Concat(ListBundledData());
-
     /// <summary>Whether the code may use a file that the page does not get.</summary>
-    public bool WithholdsData => OwnInputs.Except(OwnData).Any()
-        || (!course.IsFromWorkbook(notebook.Path) && _named.MayMissFiles);
+    public bool WithholdsData => NeedsOwnPack && ExceptPublished(NamedData.Concat(SearchedData)).Any();
 
-    /// <summary>Whether the code asks the library for one of its real datasets.</summary>
+    /// <summary>One sentence for each file that a string names, and that the author could list.</summary>
+    public IEnumerable<string> Notes =>
+        from file in ExceptPublished(NamedData)
+        where ListedFiles.CanPublish(course, file)
+        let entry = CourseFile.Quote(Course.GetRelativePath(course.CourseFileFolder, file))
+        let line = course.FilePatterns.Count == 0
+            ? $"this line to {CourseFile.Name}: files: [{entry}]"
+            : $"it under “files:” in {CourseFile.Name}: - {entry}"
+        select $"{course.LabelOf(notebook.Path)} names {entry}, which cells can't read in the page. "
+            + $"If everybody may see that file, add {line}";
+
+    /// <summary>Whether the code asks the library for a dataset or a sample.</summary>
     public bool UsesDatasets => _named.HasIdentifier("Datasets");
 
     /// <summary>The workbook's libraries that the notebook names.</summary>
@@ -48,9 +54,33 @@ internal sealed class CellFiles(Course course, Notebook notebook)
             LibraryFiles.IsWorkbook(file) && !File.Exists(file) ? LibraryFiles.PathIn(course.WorkbookRoot) : file)
         .Where(File.Exists);
 
-    /// <summary>The workbook's data has a pack of its own, which all pages share.</summary>
-    private IEnumerable<string> OwnInputs => _named.Inputs.Where(file =>
-        !Course.GetRelativePath(course.WorkbookRoot, file).StartsWith("data/", StringComparison.Ordinal));
+    private IEnumerable<string> PublishedScripts => _named.Scripts.Where(file => ListedFiles.CanPublish(course, file));
+
+    private IEnumerable<string> NamedData => _named.Paths.Where(File.Exists).Union(_named.Scripts);
+
+    /// <summary>A search raises no error for a missing file, so it may give another result.</summary>
+    private IEnumerable<string> SearchedData
+    {
+        get
+        {
+            var inNamedFolders = _named.Paths.Where(course.Contains)
+                .SelectMany(folder => FilePattern.FindMatches(folder, "*"));
+            var maySearchAnywhere = _named.ComputesPaths && _named.HasIdentifier(
+                "Directory", "DirectoryInfo", "Exists", "AppendAllText", "AppendAllLines", "AppendText");
+            return maySearchAnywhere ? inNamedFolders.Concat(DataFiles.Find(course)) : inNamedFolders;
+        }
+    }
+
+    /// <summary>
+    /// The full paths of the listed files and the loaded scripts. The workbook's samples are not
+    /// among them, because they have a pack of their own.
+    /// </summary>
+    public static IEnumerable<string> ListOwnData(Course course, IReadOnlyList<CellFiles> notebooks)
+    {
+        if (!notebooks.Any(notebook => notebook.NeedsOwnPack)) return [];
+        return ListedFiles.Find(course).Except(ListedFiles.FindSamples(course))
+            .Union(notebooks.SelectMany(notebook => notebook.PublishedScripts));
+    }
 
     /// <summary>Reads a site's own copies of the notebooks, which lack withheld solutions.</summary>
     public static IReadOnlyList<CellFiles> ReadAll(string site, Course course)
@@ -79,28 +109,6 @@ internal sealed class CellFiles(Course course, Notebook notebook)
     private bool IsWorkbookLibrary(string file) =>
         LibraryFiles.IsWorkbook(file) || CanPublish(Path.Combine(course.WorkbookRoot, "lib"), file);
 
-    /// <summary>A notebook is no data, because its saved outputs may show a solution.</summary>
-    private static bool CanPublishData(Course course, string file)
-    {
-        if (NotebookFile.IsNotebook(file) || CourseFolder.IsInToolFolder(course, file)) return false;
-
-        var path = Course.GetRelativePath(course.Root, file);
-        var publicPath = course.IsWorkbook ? path : $"{Course.InstructorFolder}/{path}";
-        return SiteLinks.FindPublishProblem(course, publicPath) is null or SiteLinks.EmptyFileProblem;
-    }
-
-    /// <summary>
-    /// The kernel lets <c>../data/</c> lead to the workbook's data from any folder. In a page, that
-    /// path already leads there from a top folder.
-    /// </summary>
-    private IEnumerable<(string Name, string File)> ListBundledData() =>
-        from path in _named.Strings.Distinct()
-        where Folder.Contains('/') && path.StartsWith("../data/", StringComparison.Ordinal)
-        where !Path.Exists(Path.Combine(_named.Folder, path)) && !NamedFiles.FindMatches(_named.Folder, path).Any()
-        from pattern in new[] { path, $"{path}/*" }
-        from file in NamedFiles.FindMatches(course.Lectures, pattern)
-        where CanPublish(Path.Combine(course.WorkbookRoot, "data"), file)
-        select (ToPagePath(course.Lectures, file), file);
-
-    private string ToPagePath(string start, string file) => $"{Folder}/{Course.GetRelativePath(start, file)}";
+    private IEnumerable<string> ExceptPublished(IEnumerable<string> files) =>
+        files.Except(ListedFiles.Find(course)).Except(PublishedScripts);
 }

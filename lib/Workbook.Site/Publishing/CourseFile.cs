@@ -17,6 +17,9 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
     private const int MaxBytes = 1 << 20;
     private const int MaxDepth = 20;
 
+    private static readonly string[] TopKeys =
+        ["title", "description", "language", "address", "solutions", "pages", "parts", "files", "tagline", "headline"];
+
     private readonly List<ListedPage> _pages = [];
 
     /// <summary>The course with the file's settings; unchanged when there is no such file.</summary>
@@ -24,8 +27,7 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
     public Course Read()
     {
         if (LoadYaml() is not { } root) return course;
-        var getSetting = ReadSettings(
-            root, "title", "description", "language", "address", "solutions", "pages", "parts", "tagline", "headline");
+        var getSetting = ReadSettings(root, TopKeys);
         List<ListedPart> parts = [];
         if (getSetting("pages") is { } pages) parts.Add(new(Title: "", Description: "", ReadPages(pages)));
 
@@ -43,7 +45,46 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
         if (getSetting("solutions") is { } solutions) hasSolutions = ReadBoolean(solutions);
         parts.AddRange(ReadList(getSetting("parts")).Select(ReadPart));
 
-        return course with { Cover = cover, Address = url, HasSolutions = hasSolutions, Parts = parts };
+        return course with
+        {
+            Cover = cover,
+            Address = url,
+            HasSolutions = hasSolutions,
+            Parts = parts,
+            FilePatterns = ReadFilePatterns(getSetting("files")),
+        };
+    }
+
+    /// <summary>The course with only the setting <c>files</c>.</summary>
+    /// <exception cref="SiteException">The file has a mistake.</exception>
+    public Course ReadFileList() => LoadYaml() is { } root
+        ? course with { FilePatterns = ReadFilePatterns(ReadSettings(root, TopKeys)("files")) }
+        : course;
+
+    /// <summary>A path as an entry of a list, in quotes where YAML may need them.</summary>
+    public static string Quote(string path) =>
+        PlainPathRegex().IsMatch(path) ? path : $"'{path.Replace("'", "''", StringComparison.Ordinal)}'";
+
+    [GeneratedRegex(@"^[\w.][\w./-]*$")]
+    private static partial Regex PlainPathRegex();
+
+    private List<string> ReadFilePatterns(YamlNode? node)
+    {
+        var isEmpty = node is YamlSequenceNode { Children.Count: 0 } or YamlScalarNode { Value: "" };
+        return isEmpty ? [] : [.. ReadList(node).Select(ReadFilePattern)];
+    }
+
+    private string ReadFilePattern(YamlNode node)
+    {
+        var pattern = ReadText(node).Replace('\\', '/');
+        // Other tools leave a file out with "!". Without quotes, YAML reads that as a tag.
+        if (pattern.StartsWith('!') || !node.Tag.IsEmpty)
+            throw CreateError(node, "“!” can't leave a file out; list only public files, or move the private one.");
+        if (pattern.Length == 0 || pattern.Any(char.IsControl))
+            throw CreateError(node, "write one file, folder or pattern here, such as data/*.txt.");
+        if (Path.IsPathRooted(pattern) || !course.Contains(Path.GetFullPath(pattern, course.CourseFileFolder)))
+            throw CreateError(node, $"“{pattern}” is not a path inside the course's folder; copy the file there.");
+        return pattern;
     }
 
     private YamlNode? LoadYaml()
@@ -184,7 +225,8 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
                 "url" or "site-url" or "baseurl" => "address",
                 "caption" or "name" => "title",
                 "part" when !keys.Contains("parts") => "title",
-                "file" => "page",
+                "file" when keys.Contains("page") => "page",
+                "resources" or "data" => "files",
                 _ => name,
             };
             var nearest = FindNearestName(intendedKey, keys);

@@ -30,6 +30,11 @@ internal sealed class CourseRun
     /// <summary>The requested files that the progress and the summary count: all but the guides.</summary>
     public IReadOnlyList<string> CountedFiles => [.. _requestedFiles.Where(file => !_course.IsGuide(file))];
 
+    /// <summary>One sentence if the data has changed again during the second pass.</summary>
+    public IEnumerable<string> Notes => _texts.Where(IsStale).Take(1).Select(text =>
+        $"Cells keep changing the course's files, so pages such as {text.Label} may show older data; "
+        + "list a notebook that writes a file before those that read it.");
+
     /// <summary>Finds the notebooks that need not run, and copies all into the new site.</summary>
     /// <param name="source">Gets each notebook's run.</param>
     /// <param name="folder">The site's folder.</param>
@@ -102,6 +107,15 @@ internal sealed class CourseRun
 
             if (earlySite is not null) await earlySite.AddAsync(lecture, token);
         });
+
+        // One notebook may have written the data of another. This pass goes in reading order, so a
+        // change reaches the end of a chain of such notebooks.
+        foreach (var text in _texts.Where(IsStale))
+        {
+            reporter.ReportRestart();
+            _lecturesByFile[text.File] = await RunFileAsync(text.File, cancellationToken);
+        }
+
         return [.. _texts.Select(text => _lecturesByFile.GetValueOrDefault(text.File)).OfType<RenderedLecture>()];
 
         async Task<RenderedLecture> RunFileAsync(string file, CancellationToken token)
@@ -131,6 +145,16 @@ internal sealed class CourseRun
             files.Remove(next);
             yield return next;
         }
+    }
+
+    /// <summary>Whether another notebook's cells may have changed this one's data.</summary>
+    private bool IsStale(NotebookText text)
+    {
+        var hasOtherRun = _lecturesByFile.Values
+            .Any(other => other.File != text.File && other is { FromCache: false, Card.IsMarkdown: false });
+        return hasOtherRun
+            && _requestedFiles.Contains(text.File)
+            && _source.HasNewInputs(text, _lecturesByFile[text.File]);
     }
 
     private string NameOf(string file) => _texts.First(text => text.File == file).Name;

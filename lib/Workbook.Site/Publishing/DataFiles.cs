@@ -16,8 +16,10 @@ internal static class DataFiles
     public static IEnumerable<string> FindMarkdown(Course course) =>
         ListFiles(course).Where(file => CourseFolder.IsPage(file) && !NotebookFile.IsNotebook(file));
 
-    /// <summary>Whether code names Markdown, or has a string such as <c>"*.md"</c>.</summary>
-    public static bool ReadsMarkdown(NamedFiles code) => code.Strings.Concat(code.Inputs).Any(NotebookFile.IsMarkdown);
+    /// <summary>Whether code may read Markdown: it has <c>"*.md"</c>, or a folder with some.</summary>
+    public static bool ReadsMarkdown(NamedFiles code) => code.ComputesPaths
+        || code.Strings.Concat(code.Paths).Any(NotebookFile.IsMarkdown)
+        || code.Paths.SelectMany(folder => FilePattern.FindMatches(folder, "*")).Any(NotebookFile.IsMarkdown);
 
     private static IEnumerable<string> ListFiles(Course course) => course.IsWorkbook
         ? []

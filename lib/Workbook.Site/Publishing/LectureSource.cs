@@ -48,6 +48,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             return new RenderedLecture(
                 text.File, card, pageKey, () => (text.Read(), run.Read()), Failures: [], FromCache: true, TimeSpan.Zero)
             {
+                RunKey = runKey,
                 Facts = storedFacts.Facts,
                 RunWarnings = storedFacts.RunWarnings ?? [],
             };
@@ -107,15 +108,18 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
                 FromCache: cachedRun is not null,
                 result.Elapsed)
             {
+                RunKey = runKey,
                 Facts = facts,
                 RunWarnings = [.. missingData, .. FindSkippedCells(text, result).Take(1)],
             };
-            if (failures.Count > 0) return lecture;
+            if (failures.Count > 0 || !runKey.IsComplete) return lecture;
+            // If a file changed during the run, nobody knows which version the cells have read.
+            if (HasNewInputs(text, lecture)) return lecture;
 
             var kind = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? TodaysRunsKind : RunsKind;
             if (missingData.Count > 0) kind = SampleRunsKind;
             if (cachedRun is null)
-                cache.Write(kind, runKey, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
+                cache.Write(kind, runKey.Hash, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
             // The dataset may be there next time, so this page gets no key, and is not cached.
             if (kind == SampleRunsKind) return lecture;
 
@@ -138,6 +142,10 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             };
         }
     }
+
+    /// <summary>Whether a notebook's data has changed since its run began.</summary>
+    public bool HasNewInputs(NotebookText text, RenderedLecture lecture) =>
+        lecture.RunKey is { } oldKey && oldKey != _keys.ComputeKey(text);
 
     /// <summary>
     /// A notebook that this render was not asked for, with the page it has on the published site;
@@ -165,17 +173,20 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         var withCopies = KeyLineRuns.AddCopies(notebook);
         var limits = options.Limits with { WithPlainText = true };
         var run = paths.Hide(await runNotebook(withCopies, limits, progress, cancellationToken));
+        _keys.Refresh();
         return new Recordings(course.WorkbookRoot).FillIn(notebook, KeyLineRuns.MergeCopies(withCopies, run));
     }
 
-    private (string Kind, Func<NotebookRun> Read)? FindRun(string runKey)
+    private (string Kind, Func<NotebookRun> Read)? FindRun(RunKey runKey)
     {
+        if (!runKey.IsComplete) return null;
+
         List<string> kinds = [RunsKind, TodaysRunsKind];
         if (!options.RetriesFailures) kinds.Add(SampleRunsKind);
 
         foreach (var kind in kinds)
         {
-            if (cache.Find(kind, runKey) is { } readJson)
+            if (cache.Find(kind, runKey.Hash) is { } readJson)
                 return (kind, () => JsonSerializer.Deserialize(readJson(), CacheJson.Default.NotebookRun)!);
         }
 
@@ -183,8 +194,8 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     }
 
     /// <summary>A page also depends on the prose, and lasts no longer than its run.</summary>
-    private static string KeyOfPage(NotebookText text, string kindOfRun, string keyOfRun) =>
-        TextHash.Of($"{kindOfRun} {keyOfRun} {Encoding.UTF8.GetString(text.Bytes)}");
+    private static string KeyOfPage(NotebookText text, string kindOfRun, RunKey keyOfRun) =>
+        TextHash.Of($"{kindOfRun} {keyOfRun.Hash} {Encoding.UTF8.GetString(text.Bytes)}");
 
     /// <summary>A notebook's card, as far as its text determines it.</summary>
     private static LectureCard CardOf(NotebookText text)

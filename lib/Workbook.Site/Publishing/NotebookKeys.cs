@@ -6,6 +6,11 @@ using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Publishing;
 
+/// <summary>The inputs of a notebook's run.</summary>
+/// <param name="Hash">The hash of all inputs that are known.</param>
+/// <param name="IsComplete">Whether it has no others, so that its run may be cached.</param>
+internal sealed record RunKey(string Hash, bool IsComplete);
+
 /// <summary>
 /// A key for all that a notebook's run depends on: its code cells, the libraries and files that
 /// they name, the data in <c>data/</c>, this program's code and the runtime. When the key is the
@@ -14,7 +19,8 @@ namespace Workbook.Site.Publishing;
 /// <remarks>
 /// Every string in a cell is checked. If it is the path of a file, or of a folder in the
 /// repository, that path counts as an input. An instructor's notebook also depends on all
-/// <see cref="DataFiles"/>. Data that a cell downloads is not detected.
+/// <see cref="DataFiles"/>. A computed path, or a folder elsewhere, makes the key incomplete. Data
+/// that a cell downloads is not detected.
 /// </remarks>
 internal sealed class NotebookKeys(Course course)
 {
@@ -31,11 +37,12 @@ internal sealed class NotebookKeys(Course course)
         (ReadCodeId(typeof(NotebookKeys).Assembly.Location) ?? typeof(NotebookKeys).Module.ModuleVersionId).ToString();
 
     private readonly ConcurrentDictionary<string, Lazy<string>> _hashes = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string File, string Stamp), string> _contentHashes = new();
 
     /// <summary>The key of one notebook.</summary>
     /// <exception cref="NotebookException">The notebook can't be read.</exception>
     /// <exception cref="IOException">Something that it names can't be read.</exception>
-    public string ComputeKey(NotebookText notebook)
+    public RunKey ComputeKey(NotebookText notebook)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(notebook.File))!;
         var content = notebook.Read();
@@ -51,7 +58,7 @@ internal sealed class NotebookKeys(Course course)
             course.PublicPathOf(notebook.File),
             code,
         };
-        if (code.Length == 0) return TextHash.Of(string.Join('\n', parts));
+        if (code.Length == 0) return new(TextHash.Of(string.Join('\n', parts)), IsComplete: true);
 
         var isLecture = folder == course.Lectures;
         var dataFolder = Path.Combine(isLecture ? course.WorkbookRoot : course.Root, "data");
@@ -64,14 +71,19 @@ internal sealed class NotebookKeys(Course course)
         if (!isLecture && DataFiles.ReadsMarkdown(named))
             parts.Add(HashOnce("Markdown files", () => HashFiles(DataFiles.FindMarkdown(course))));
 
-        var paths = named.Strings.Select(text => ResolvePath(text, folder)).OfType<string>()
+        // Such a folder may be as large as the disk.
+        var outsideFolders = named.Paths.Where(path => !course.Contains(path) && Directory.Exists(path)).ToList();
+        var paths = named.Paths.Except(outsideFolders)
             .Union(named.Libraries)
-            .Union(named.Inputs)
+            .Union(named.Scripts)
             .Order(StringComparer.Ordinal);
         parts.AddRange(paths.Select(path => path + " " + HashOf(path)));
         parts.AddRange(OutsideCell.ListAvailableServers(code));
-        return TextHash.Of(string.Join('\n', parts));
+        return new(TextHash.Of(string.Join('\n', parts)), outsideFolders.Count == 0 && !named.ComputesPaths);
     }
+
+    /// <summary>Makes the next keys look at the disk again, because cells may have written files.</summary>
+    public void Refresh() => _hashes.Clear();
 
     /// <summary>
     /// An id that changes only with an assembly's code: that of its PDB, which hashes the sources,
@@ -89,22 +101,8 @@ internal sealed class NotebookKeys(Course course)
         return null;
     }
 
-    private string? ResolvePath(string literal, string folder)
-    {
-        if (!Path.Exists(Path.Combine(folder, literal))) return null;
-        var path = Path.GetFullPath(literal, folder);
-        if (File.Exists(path)) return path;
-
-        var namesFolder = literal.Contains('/', StringComparison.Ordinal) && Directory.Exists(path);
-        return namesFolder && IsInCourse(path) ? path : null;
-    }
-
     private bool IsForPages(FileSystemInfo entry) => entry.Name == "README.md"
         || PageOnlyEntries.Contains(Path.GetRelativePath(Path.Combine(course.WorkbookRoot, "data"), entry.FullName));
-
-    private bool IsInCourse(string path) =>
-        (path + Path.DirectorySeparatorChar)
-            .StartsWith(course.Root + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
     private string HashOnce(string name, Func<string> hash) => _hashes.GetOrAdd(name, new Lazy<string>(hash)).Value;
 
@@ -139,16 +137,16 @@ internal sealed class NotebookKeys(Course course)
     private string HashOfFolder(string folder, bool isNamedByCell)
     {
         if (!Directory.Exists(folder)) return "missing";
-        var entries = new DirectoryInfo(folder).EnumerateFileSystemInfos()
+        var entries = new DirectoryInfo(folder).EnumerateFileSystemInfos("*", new EnumerationOptions())
             .Where(entry => !entry.Name.StartsWith('.') && !OutputFolders.Contains(entry.Name))
-            .Where(entry => entry.LinkTarget is null)
+            .Where(entry => entry is FileInfo || entry.LinkTarget is null)
             .Where(entry => isNamedByCell || !IsForPages(entry))
             .OrderBy(entry => entry.Name, StringComparer.Ordinal)
             .Select(entry => entry.Name + " " + HashEntry(entry));
         return TextHash.Of(string.Join('\n', entries));
 
         string HashEntry(FileSystemInfo entry) =>
-            entry is DirectoryInfo ? HashOfFolder(entry.FullName, isNamedByCell) : HashOfFile(entry.FullName);
+            entry is DirectoryInfo ? HashOfFolder(entry.FullName, isNamedByCell) : HashIfReadable(entry.FullName);
     }
 
     /// <summary>
@@ -157,9 +155,14 @@ internal sealed class NotebookKeys(Course course)
     /// </summary>
     private string HashOfFile(string file)
     {
-        var info = new FileInfo(file);
-        if (info.Length is 0 or > MaxHashedBytes || !IsInCourse(file))
-            return $"{info.Length} {info.LastWriteTimeUtc.Ticks}";
+        var info = File.ResolveLinkTarget(file, returnFinalTarget: true) as FileInfo ?? new FileInfo(file);
+        var stamp = $"{info.Length} {info.LastWriteTimeUtc.Ticks}";
+        if (info.Length is 0 or > MaxHashedBytes || !course.Contains(info.FullName)) return stamp;
+        return _contentHashes.GetOrAdd((file, stamp), version => HashContent(version.File));
+    }
+
+    private static string HashContent(string file)
+    {
         using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         return Convert.ToHexStringLower(SHA256.HashData(stream));
     }

@@ -30,7 +30,8 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
         var words = usesGlossary ? _words.Value : null;
         var page = LectureReader.CreatePage(card, notebook, run, ListLectureNames(site), _links, words, Course);
         var files = new CellFiles(Course, notebook);
-        var plan = page.Plan! with { Folder = files.Folder, Pack = files.Pack, WithholdsData = files.WithholdsData };
+        var pack = files.NeedsOwnPack ? CellFiles.OwnPack : "";
+        var plan = page.Plan! with { Folder = files.Folder, Pack = pack, WithholdsData = files.WithholdsData };
         page = page with { Plan = plan };
 
         var parts = new SharedParts();

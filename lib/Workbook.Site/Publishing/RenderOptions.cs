@@ -128,7 +128,7 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// </summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>One sentence for each skipped file that deserves no warning.</summary>
+    /// <summary>Sentences that fail nothing, such as one for each file that stays private.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>An instructor's files that the site holds besides its pages.</summary>

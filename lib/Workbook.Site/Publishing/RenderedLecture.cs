@@ -9,7 +9,7 @@ namespace Workbook.Site.Publishing;
 /// <param name="File">The notebook's path.</param>
 /// <param name="Card">Its card.</param>
 /// <param name="CacheKey">Stands for its run in the keys of pages; null when the run may not be
-/// kept, because it failed or lacks a dataset.</param>
+/// kept, because it failed, lacks a dataset, or has uncertain inputs.</param>
 /// <param name="ReadContent">Reads the notebook and its run; null if it is unreadable, has
 /// not run yet, or keeps its published page.</param>
 /// <param name="Failures">One sentence per failure.</param>
@@ -28,6 +28,9 @@ internal sealed record RenderedLecture(
     /// Whether the published page is taken over as it is, because this render was not asked for it.
     /// </summary>
     public bool KeepsPage { get; init; }
+
+    /// <summary>The inputs with which its run began; null if it has no run.</summary>
+    public RunKey? RunKey { get; init; }
 
     /// <summary>Whether its only failure is that its file can't be read.</summary>
     public bool IsUnreadable { get; init; }

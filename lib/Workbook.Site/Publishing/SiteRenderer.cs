@@ -217,6 +217,7 @@ public sealed class SiteRenderer
         IReadOnlyList<string> scriptWarnings)
     {
         var requestedLectures = lectures.Where(lecture => requestedFiles.Contains(lecture.File));
+        var cellFiles = CellFiles.ReadAll(folder.Staging, _course);
         return new RenderResult(folder.Path, [.. requestedLectures.Select(lecture => lecture.Result)])
         {
             Warnings =
@@ -224,10 +225,11 @@ public sealed class SiteRenderer
                 .. FileWarning.Summarize(_course.Warnings),
                 .. FileWarning.Summarize(lectures.SelectMany(lecture => lecture.TextWarnings)),
                 .. lectures.SelectMany(lecture => lecture.RunWarnings),
-                .. CellFiles.ReadAll(folder.Staging, _course).SelectMany(files => files.Warnings).Distinct(),
+                .. ListedFiles.ListWarnings(_course),
+                .. cellFiles.SelectMany(files => files.Warnings).Distinct(),
                 .. scriptWarnings,
             ],
-            Notes = _course.Notes,
+            Notes = [.. _course.Notes, .. cellFiles.SelectMany(files => files.Notes), .. courseRun.Notes],
             NotebookCount = courseRun.CountedFiles.Count,
             IsStrict = _options.IsStrict,
         };

@@ -5,7 +5,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 
 namespace Workbook.Site.Tests.Publishing;
 
-/// <summary>A site publishes the files that a cell's code names, and no others.</summary>
+/// <summary>A site publishes the listed files and the loaded code, and no other data.</summary>
 public sealed class CellFilesTests : IDisposable
 {
     private readonly SmallRepository _workbook = new();
@@ -14,8 +14,9 @@ public sealed class CellFilesTests : IDisposable
     {
         foreach (var file in "a.txt data/a.txt data/b.txt data/exam.csv data/old/c.txt _key.txt ../up.txt".Split(' '))
             _workbook.Write($"mine/{file}", "text");
-        for (var week = 1; week <= 3; week++) _workbook.Write($"mine/w{week}", "text");
-        _workbook.Write("mine/_grader.cs", """Open("data/exam.csv");""");
+        _workbook.Write("mine/Zoë's, #1.csv", "text");
+        _workbook.Write("mine/data/grades/all.txt", "text");
+        _workbook.Write("mine/_grader.cs", "#load \"shared.cs\"");
         _workbook.Write("mine/empty.txt", "");
         _workbook.Write("mine/notes/draft.md", "---\ndraft: true\n---\n");
         _workbook.Write("mine/shared.cs", """string Read() => File.ReadAllText("a.txt");""");
@@ -24,53 +25,78 @@ public sealed class CellFilesTests : IDisposable
     public void Dispose() => _workbook.Dispose();
 
     [Theory]
-    [InlineData("""File.ReadAllText(@"./data/a.txt")""", "data/a.txt")]
-    [InlineData("""File.ReadAllText("empty.txt")""", "empty.txt")]
-    [InlineData("""Open(System.IO.Path.Combine("data", "a.txt"))""", "data/a.txt")]
-    [InlineData("""Open(Path.Join(Directory.GetCurrentDirectory(), "data", "a.txt"))""", "data/a.txt")]
-    [InlineData("""var folder = "data/"; var name = "a.txt"; Open(folder + name)""", "data/a.txt")]
-    [InlineData("""foreach (var name in new[] { "a", "b" }) Open($"data/{name}.txt");""", "data/a.txt data/b.txt")]
-    [InlineData("""void Show(string name) => Open($"data/{name}"); Show("a.txt");""", "data/a.txt")]
-    [InlineData("""foreach (var name in new[] { "a.txt" }) Open("data/" + name);""", "data/a.txt")]
-    [InlineData("""for (var week = 1; week < 3; week++) Open($"w{week}");""", "w1 w2")]
-    [InlineData("""if (!File.Exists("w1")) File.Copy("a.txt", "w1"); StreamWriter log = new("w2");""", "a.txt")]
-    [InlineData("""Directory.GetFiles("data")""", "data/a.txt data/b.txt data/exam.csv")]
-    [InlineData("""new DirectoryInfo("data").GetFiles("*.txt")""", "data/a.txt data/b.txt")]
-    [InlineData("""Directory.GetFiles("data", "c*", SearchOption.AllDirectories)""", "data/old/c.txt")]
-    [InlineData("""job.Run(["data/?.txt", "data/old"])""", "data/a.txt data/b.txt data/old/c.txt")]
-    [InlineData("#!import shared.cs", "a.txt shared.cs")]
-    [InlineData("#load \"shared.cs\"", "a.txt shared.cs")]
-    [InlineData("""// File.ReadAllText("data/a.txt")""", "")]
-    [InlineData("""Open(Path.Combine("data", Console.ReadLine()))""", "")]
-    [InlineData("""Print("data", "data/", "*", "."); Directory.CreateDirectory("data");""", "")]
-    [InlineData("""var log = "a.txt"; File.WriteAllText(log, ""); File.ReadAllText(log)""", "")]
-    public void Code_brings_only_the_files_that_it_names(string code, string expected)
+    [InlineData("", "")]
+    [InlineData("./data/a.txt, empty.txt", "data/a.txt empty.txt")]
+    [InlineData(@"'data\?.txt'", "data/a.txt data/b.txt")]
+    [InlineData("data/*", "data/a.txt data/b.txt data/exam.csv")]
+    [InlineData("data/", "data/a.txt data/b.txt data/exam.csv data/old/c.txt")]
+    [InlineData("'**/*.txt'", "a.txt data/a.txt data/b.txt data/old/c.txt empty.txt")]
+    public void The_list_brings_its_files(string list, string expected)
     {
-        var files = FindFiles(code);
+        var course = ReadCourse($"files: [{list}]");
 
-        Assert.Equal(expected, string.Join(' ', files.Data.Select(file => file.Name["course/".Length..])));
+        Assert.Equal(expected, ListData(course, "1"));
+        Assert.Empty(ListedFiles.ListWarnings(course));
+    }
+
+    [Theory]
+    [InlineData("data/typo.txt")]
+    [InlineData("_key.txt")]
+    [InlineData("data/grades")]
+    [InlineData("notes")]
+    [InlineData("'**/../up.txt'")]
+    public void An_entry_that_publishes_nothing_gets_a_warning(string entry)
+    {
+        var course = ReadCourse($"files: [{entry}]");
+
+        Assert.Empty(ListData(course, "1"));
+        Assert.Single(ListedFiles.ListWarnings(course));
+    }
+
+    [Theory]
+    [InlineData("""File.ReadAllText("data/a.txt")""", "")]
+    [InlineData("""Directory.GetFiles("data"); job.Run("data/*.txt")""", "")]
+    [InlineData("#!import shared.cs", "shared.cs")]
+    [InlineData("#load \"shared.cs\"", "shared.cs")]
+    [InlineData("#load \"_grader.cs\"", "")]
+    [InlineData("#if false\n#load \"shared.cs\"\n#endif", "")]
+    public void Code_brings_only_the_scripts_that_it_loads(string code, string expected) =>
+        Assert.Equal(expected, ListData(ReadCourse(""), code));
+
+    [Theory]
+    [InlineData("""Open("Zoë's, #1.csv")""")]
+    [InlineData("#load \"shared.cs\"")]
+    public void The_note_on_an_unlisted_file_has_a_line_that_lists_it(string code)
+    {
+        var note = Assert.Single(FindFiles(ReadCourse(""), code).Notes);
+
+        var files = FindFiles(ReadCourse(note.Split("course.yml: ")[1]), code);
+
+        Assert.Empty(files.Notes);
         Assert.False(files.WithholdsData);
     }
 
     [Theory]
-    [InlineData("""Open("_key.txt")""")]
-    [InlineData("""Open("../up.txt")""")]
-    [InlineData("""Directory.GetFiles("notes")""")]
-    [InlineData("#load \"_grader.cs\"")]
-    [InlineData("""Directory.CreateDirectory("data"); Directory.GetFiles("data")""")]
-    [InlineData("File.Exists(Console.ReadLine())")]
-    public void A_page_knows_when_it_may_lack_a_file(string code)
-    {
-        var files = FindFiles(code);
+    [InlineData("""Open("a.txt")""", true)]
+    [InlineData("""Open("_key.txt")""", true)]
+    [InlineData("""Open("../up.txt")""", true)]
+    [InlineData("""job.Run("notes")""", true)]
+    [InlineData("#load \"_grader.cs\"", true)]
+    [InlineData("""Directory.CreateDirectory("data"); Directory.GetFiles("data")""", true)]
+    [InlineData("File.Exists(Console.ReadLine())", true)]
+    [InlineData("""Open("data/a.txt", "*", ".") // Open("a.txt")""", false)]
+    public void A_page_knows_when_it_may_lack_a_file(string code, bool expected) =>
+        Assert.Equal(expected, FindFiles(ReadCourse("files: [data/*.txt]"), code).WithholdsData);
 
-        Assert.Empty(files.Data);
-        Assert.True(files.WithholdsData);
+    private Course ReadCourse(string yaml)
+    {
+        _workbook.Write("mine/course.yml", yaml);
+        return new CourseFile(new Course(Path.Combine(_workbook.Root, "mine"), _workbook.Root), []).Read();
     }
 
-    private CellFiles FindFiles(string code)
-    {
-        var course = new Course(Path.Combine(_workbook.Root, "mine"), _workbook.Root);
-        Cell[] cells = [Text("Never open \"data/exam.csv\"."), Code("r", "#r \"Workbook.dll\""), Code("a", code)];
-        return new CellFiles(course, new Notebook(Path.Combine(course.Root, "week.ipynb"), cells));
-    }
+    private static string ListData(Course course, string code) =>
+        string.Join(' ', CellFiles.ListOwnData(course, [FindFiles(course, code)]).Select(course.LabelOf));
+
+    private static CellFiles FindFiles(Course course, string code) =>
+        new(course, new Notebook(Path.Combine(course.Root, "week.ipynb"), [Code("a", code)]));
 }

@@ -1,7 +1,9 @@
 using System.Threading.Channels;
+using Workbook.Cells;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Serving;
+using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Publishing;
@@ -51,6 +53,62 @@ public sealed class DataFilesTests : IDisposable
         Write("notes/a.md", "two");
 
         Assert.NotEqual(before, GetKey());
+    }
+
+    [Theory]
+    [InlineData("""Count("OUTSIDE")""", 2)]
+    [InlineData("""Count("OUTSIDE/**/*.txt")""", 2)]
+    [InlineData("""Count($"OUTSIDE/part{n}")""", 2)]
+    [InlineData("""Count("../" + name)""", 2)]
+    [InlineData("""Count(name + ".txt")""", 2)]
+    [InlineData("""Count(Path.Combine(up, name))""", 2)]
+    [InlineData("""Count(Environment.GetEnvironmentVariable("BOOK"))""", 2)]
+    [InlineData("System.IO.File.ReadAllText(path)", 2)]
+    [InlineData("paths.Select(File.ReadAllText)", 2)]
+    [InlineData("StreamReader reader = new(path);", 2)]
+    [InlineData("""File.ReadAllText("OUTSIDE/Workbook.sln")""", 1)]
+    [InlineData("""Create("/no-such-znode", "/", $"{a}/{b}.", line.File)""", 1)]
+    public async Task A_notebook_runs_again_if_the_cache_cannot_know_its_files(string code, int expected)
+    {
+        Write("count.dib", code.Replace("OUTSIDE", _workbook.Root.Replace('\\', '/')));
+        var runs = 0;
+
+        await RenderAsync(_ => $"{runs++}");
+        await RenderAsync(_ => $"{runs++}");
+
+        Assert.Equal(expected, runs);
+    }
+
+    [Fact, Slow]
+    public void The_cache_knows_all_files_of_our_own_course()
+    {
+        var course = CourseFolder.Read(new() { Root = Repository.Root });
+        var keys = new NotebookKeys(course);
+
+        Assert.All(course.Pages, page => Assert.True(keys.ComputeKey(new(page.File, course)).IsComplete));
+    }
+
+    [Fact]
+    public async Task A_page_shows_what_a_chain_of_notebooks_has_just_written()
+    {
+        Write("b.dib", "Copy()");
+        var first = Write("first.txt", "none");
+        var second = Write("second.txt", "none");
+
+        foreach (var value in new[] { "Xyzzy", "Plughed", "Xyzzy", "Plughed" })
+        {
+            Write("a.dib", value);
+            var result = await RenderAsync(RunCell);
+
+            Assert.Contains($"{value}!", File.ReadAllText(Path.Combine(result.Site, "count.html")));
+        }
+
+        string RunCell(Notebook notebook)
+        {
+            if (notebook.Name == "a") Write(first, notebook.Cells[0].Source);
+            if (notebook.Name == "b") Write(second, File.ReadAllText(first));
+            return File.ReadAllText(second) + "!";
+        }
     }
 
     [Fact]
@@ -106,6 +164,14 @@ public sealed class DataFilesTests : IDisposable
         Assert.Equal(differsEachTime, third.Notice is not null);
     }
 
+    private Task<RenderResult> RenderAsync(Func<Notebook, string> runCell) => new SiteRenderer(
+        new() { Root = _folder, Home = _workbook.Root, Scripts = _workbook.Scripts, Jobs = 1 },
+        (notebook, _, _, _) =>
+        {
+            var cell = Pages.Samples.Ran(notebook.Cells[0].Id, new StreamOutput(false, runCell(notebook)));
+            return Task.FromResult(new NotebookRun([cell], TimeSpan.Zero));
+        }).RenderAsync();
+
     private async Task<SiteServer> ServeAsync(Action runCell)
     {
         var render = new RenderOptions { Root = _folder, Home = _workbook.Root, Scripts = _workbook.Scripts };
@@ -127,7 +193,7 @@ public sealed class DataFilesTests : IDisposable
 
     private string Write(string path, string text) => _workbook.Write(Path.Combine(_folder, path), text);
 
-    private string GetKey()
+    private RunKey GetKey()
     {
         var course = new Course(_folder, _workbook.Root);
         return new NotebookKeys(course).ComputeKey(new NotebookText(Path.Combine(_folder, "count.dib"), course));

@@ -104,7 +104,7 @@ public sealed class NotebookKeysTests : IDisposable
     {
         var endless = _repository.Add("03-endless", (Code("a", "Read(\"/dev/zero\")"), Ran("a")));
 
-        Assert.NotEmpty(Key(endless));
+        Assert.NotEmpty(Key(endless).Hash);
     }
 
     private Guid? CodeOf(int number, byte style)
@@ -127,6 +127,6 @@ public sealed class NotebookKeysTests : IDisposable
         return NotebookKeys.ReadCodeId(file);
     }
 
-    private string Key(string? file = null) =>
+    private RunKey Key(string? file = null) =>
         new NotebookKeys(_repository.Course).ComputeKey(new NotebookText(file ?? _notebook, _repository.Course));
 }

@@ -101,6 +101,12 @@ public sealed class OwnCourseTests : IDisposable
         "line 3: “05-raft” would build on itself; remove “03-gfs”")]
     [InlineData("pages: [_exam.md]", "line 1: .* never published")]
     [InlineData("pages: [../secret.md]", "line 1: .* inside the course")]
+    [InlineData("files: [data/../../secret]", "line 1: .* inside the course")]
+    [InlineData("files: [/etc/passwd]", "line 1: .* inside the course")]
+    [InlineData("files: [data, '!data/key.txt']", "line 1: .* leave a file out")]
+    [InlineData("files:\n- data\n- !data/key.txt", "line 3: .* leave a file out")]
+    [InlineData("files: ['']", "line 1: write one file")]
+    [InlineData("files: [*.txt]", "line 1: .* quotes")]
     [InlineData("title: A\npages:", "line 2: a list")]
     [InlineData("parts:\n  - title: A", "line 2: this part has no pages")]
     [InlineData("parts:\n  - 05-raft", "line 2: settings")]
@@ -521,6 +527,7 @@ public sealed class OwnCourseTests : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
         Write("grades/all.csv", "Xyzzy");
         Directory.CreateSymbolicLink(Path.Combine(_course, "data"), "grades");
+        Write("course.yml", "files: [data, data/all.csv]");
         WriteNotebook("mean.ipynb", Code("a", "File.ReadAllText(\"data/all.csv\")"));
 
         Assert.Equal(["week-2/a.png"], (await RenderAsync()).PublishedFiles);

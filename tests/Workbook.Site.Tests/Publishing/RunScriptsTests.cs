@@ -10,6 +10,8 @@ public sealed class RunScriptsTests : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("workbook-").FullName;
 
+    public RunScriptsTests() => Write("notebooks/course.yml", "files: [../data]");
+
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]

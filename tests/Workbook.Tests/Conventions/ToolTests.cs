@@ -82,7 +82,7 @@ public sealed class ToolTests : IDisposable
             """);
         var settings = File.ReadAllText(Outside("course/course.yml")).Replace("My course", "CS 425")
             .Replace("# - 01-mapreduce", "- 00-start").Replace("# - ", "- ").Replace("# solutions", "solutions");
-        File.WriteAllText(Outside("course/course.yml"), settings + "      - weeks/2/own.ipynb\n");
+        File.WriteAllText(Outside("course/course.yml"), settings + "      - weeks/2/own.ipynb\nfiles: [data]\n");
         var site = Environment.GetEnvironmentVariable("WORKBOOK_COURSE_SITE") ?? Outside("course/site");
 
         Assert.Matches(@"5 notebooks, \d+ cells, 0 failed", await WorkbookAsync(["render", "course", "-o", site]));

@@ -22,7 +22,7 @@ internal sealed record PagePlan(
     /// <summary>The public path of the folder in which the cells run.</summary>
     public string Folder { get; init; } = "notebooks";
 
-    /// <summary>The name of the pack with the page's own files. It may not exist.</summary>
+    /// <summary>The name of the pack with the course's own files. It may not exist.</summary>
     public string Pack { get; init; } = "";
 
     /// <summary>Whether the code may use a file that the site does not publish.</summary>

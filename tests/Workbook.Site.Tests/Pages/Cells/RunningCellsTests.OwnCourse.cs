@@ -57,6 +57,7 @@ public sealed partial class RunningCellsTests
 
     private static async Task<string> RenderOwnCourseAsync(string course)
     {
+        Write("course.yml", "files: [week-*/data/in.txt]");
         Write("week-1/data/in.txt", "week 1");
         Write("week-2/data/in.txt", "week 2");
         Write("week-2/data/5.txt", "five");

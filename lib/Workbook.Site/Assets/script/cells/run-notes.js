@@ -18,8 +18,8 @@ export function listCaveats({ hasGap, withholdsData }) {
   const caveats = [];
   if (hasGap) caveats.push("An earlier cell could not run in this page, so the result may differ in the notebook.");
   if (withholdsData) {
-    caveats.push("This page may lack a file that its code looks for. To publish one, its author gives it a name "
-      + "that is not private, and writes its whole path in a cell.");
+    caveats.push("This page may lack a file that its code looks for. To publish one, its author lists it "
+      + "under “files:” in course.yml.");
   }
   return caveats;
 }

@@ -1,0 +1,52 @@
+using Workbook.Site.Notebooks;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>The data that an author has made public, under <c>files:</c> in <c>course.yml</c>.</summary>
+internal static class ListedFiles
+{
+    /// <summary>Their full paths.</summary>
+    public static IEnumerable<string> Find(Course course) =>
+        course.FilePatterns.SelectMany(pattern => Find(course, pattern)).Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>The files that the workbook's own course lists in its folder <c>data</c>.</summary>
+    public static IEnumerable<string> FindSamples(Course course)
+    {
+        var workbook = new CourseFile(new Course(course.WorkbookRoot, course.WorkbookRoot), files: []).ReadFileList();
+        return Find(workbook).Where(file =>
+            Course.GetRelativePath(workbook.Root, file).StartsWith("data/", StringComparison.Ordinal));
+    }
+
+    /// <summary>One sentence for each entry that publishes nothing.</summary>
+    public static IEnumerable<string> ListWarnings(Course course) =>
+        from pattern in course.FilePatterns
+        where !Find(course, pattern).Any()
+        let reason = FindMatches(course, pattern).Any()
+            ? "has only private names, links, notebooks, drafts or solutions, which are never published as data"
+            : "matches no file"
+        select $"{CourseFile.Name}: “{pattern}” {reason}; correct or delete that entry of “files”.";
+
+    /// <summary>A notebook is no data, because its saved outputs may show a solution.</summary>
+    public static bool CanPublish(Course course, string file)
+    {
+        if (!course.Contains(file)) return false;
+        if (NotebookFile.IsNotebook(file) || CourseFolder.IsInToolFolder(course, file)) return false;
+        return SiteLinks.FindPublishProblem(course, GetPublicPath(course, file)) is null or SiteLinks.EmptyFileProblem;
+    }
+
+    /// <summary>The path of a course's file in a page's file system.</summary>
+    public static string GetPublicPath(Course course, string file)
+    {
+        var path = Course.GetRelativePath(course.Root, file);
+        return course.IsWorkbook ? path : $"{Course.InstructorFolder}/{path}";
+    }
+
+    private static IEnumerable<string> Find(Course course, string pattern) =>
+        FindMatches(course, pattern).Where(file => CanPublish(course, file));
+
+    private static IEnumerable<string> FindMatches(Course course, string pattern)
+    {
+        var isFolder = Directory.Exists(Path.Combine(course.CourseFileFolder, pattern));
+        return FilePattern.FindMatches(course.CourseFileFolder, isFolder ? $"{pattern}/**" : pattern);
+    }
+}
