@@ -31,7 +31,7 @@ internal static class RenderCommand
 
     private static readonly Option<bool> Strict = new("--strict")
     {
-        Description = "Fail on every warning, such as a dead link. Use this before you publish.",
+        Description = "Require a list of pages, and fail on every warning. Use this before you publish.",
     };
 
     private static readonly Option<string?> Url = new("--url")

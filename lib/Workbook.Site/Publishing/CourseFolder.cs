@@ -70,6 +70,8 @@ internal static partial class CourseFolder
             throw new SiteException(string.Join('\n', sentences));
         }
 
+        if (options.IsStrict && !hasPageList) throw new SiteException(AskForPageList(course));
+
         var folderPages = listedFiles.Where(IsFolderPage).Concat(ownPages.Where(Course.IsReadme));
         return course with
         {
@@ -79,10 +81,23 @@ internal static partial class CourseFolder
             FolderPages = folderPages.Select(course.PublicPathOf).DistinctBy(FolderOf).ToDictionary(FolderOf),
         };
 
-        bool IsSkipExpected(string file) =>
-            IsBoilerplate(course, file, hasPageList) || ReadDraftState(course, file) == DraftState.Draft;
+        bool IsSkipExpected(string file)
+        {
+            if (IsBoilerplate(course, file, hasPageList) || course.LabelOf(file).Split('/').Any(IsPrivate)) return true;
+
+            // An instructor keeps a page private by leaving it out of the list.
+            var draft = ReadDraftState(course, file);
+            return draft == DraftState.None ? hasPageList && !course.IsWorkbook : draft == DraftState.Draft;
+        }
 
         static string FolderOf(string path) => path[..path.LastIndexOf('/')];
+    }
+
+    private static string AskForPageList(Course course)
+    {
+        var entries = course.Pages.Select(page => $"\n  - {CourseFile.Quote(course.LabelOf(page.File))}");
+        return $"--strict runs and publishes only listed pages; paste this list into {CourseFile.Name}, "
+            + $"and delete the lines of private pages and of students' work:\n\npages:{string.Concat(entries)}";
     }
 
     /// <summary>Whether a file or folder of this name is never published.</summary>

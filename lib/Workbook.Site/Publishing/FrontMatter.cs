@@ -11,7 +11,7 @@ internal enum DraftState
     None,
     Draft,
 
-    /// <summary>Its settings mention a draft, but can't be read.</summary>
+    /// <summary>Its settings mention a draft, but can't be read, or have that key below another.</summary>
     Unclear,
 }
 
@@ -22,7 +22,8 @@ internal enum DraftState
 internal sealed partial record FrontMatter(int Length, string Title, DraftState Draft)
 {
     /// <summary>The end of a sentence about a page whose state is unclear.</summary>
-    public const string UnclearDraft = "may be a draft, but its front matter can't be read; correct its syntax";
+    public const string UnclearDraft =
+        "may be a draft: its front matter is broken, or has “draft” below another key; correct it, or rename that key";
 
     private const int MaxDepth = 20;
 
@@ -37,8 +38,10 @@ internal sealed partial record FrontMatter(int Length, string Title, DraftState 
         if (isClosed && ParseMapping(yaml) is { } settings)
         {
             var title = FindValues(settings, "title").OfType<YamlScalarNode>().FirstOrDefault()?.Value ?? "";
+            if (!FindValues(settings, "draft").All(IsFalse)) return new(block.Length, title, DraftState.Draft);
+
             var marks = settings.AllNodes.OfType<YamlMappingNode>().SelectMany(map => FindValues(map, "draft"));
-            return new(block.Length, title, marks.All(IsFalse) ? DraftState.None : DraftState.Draft);
+            return new(block.Length, title, marks.All(IsFalse) ? DraftState.None : DraftState.Unclear);
         }
 
         // Three hyphens may also be a rule above ordinary text.

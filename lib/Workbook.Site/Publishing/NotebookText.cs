@@ -43,6 +43,11 @@ internal sealed partial class NotebookText(string file, Course course)
         return new(file, cells);
     }
 
+    /// <summary>The notebook as readers get it.</summary>
+    /// <exception cref="NotebookException">The file can't be read.</exception>
+    public byte[] CreateDownload() =>
+        KernelSecret.RemoveFrom(course.IsLecture(file) ? Bytes : NotebookDownload.Clean(file, Bytes));
+
     /// <summary>Whether it must stay private, because it is a draft or may be one.</summary>
     public bool IsDraft() => ReadDraftState() != DraftState.None;
 

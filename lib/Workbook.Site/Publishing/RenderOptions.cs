@@ -18,7 +18,7 @@ public sealed record RenderOptions
     /// </summary>
     public bool KeepsOldSiteOnFailure { get; init; }
 
-    /// <summary>Whether warnings count as failures, as they should before publishing.</summary>
+    /// <summary>Whether warnings count as failures, and the course must list its pages.</summary>
     public bool IsStrict { get; init; }
 
     /// <summary>The course before its folder has been read.</summary>

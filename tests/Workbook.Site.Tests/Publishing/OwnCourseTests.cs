@@ -49,7 +49,8 @@ public sealed class OwnCourseTests : IDisposable
 
         Assert.Empty(result.Failures);
         Assert.Equal(["syllabus", "week-2-notes", "05-raft"], result.Notebooks.Select(page => page.Name));
-        Assert.Equal(["week-10/notes.ipynb is skipped, because course.yml does not list it."], result.Warnings);
+        Assert.Empty(result.Warnings);
+        Assert.Contains("week-10/notes.ipynb is skipped, because course.yml does not list it.", result.Notes);
         Assert.Contains("<h1>CS &lt;i&gt;", Page("index"));
         Assert.Contains("<title>Our plan", Page("syllabus"));
         Assert.Contains("""<a href="week-2-notes.html#rumors">a</a> <a href="05-raft.html">b""", Page("syllabus"));
@@ -82,8 +83,60 @@ public sealed class OwnCourseTests : IDisposable
             ["index-page", "README", "syllabus", "week-2-notes", "week-10-notes"],
             result.Notebooks.Select(page => page.Name));
         Assert.Equal(
-            [".key.ipynb", "_drafts/exam.ipynb", "submissions", "talk.qmd"],
-            result.Warnings.Select(warning => warning.Split(' ')[0]));
+            [".key.ipynb", "_drafts/exam.ipynb", "submissions"], result.Notes.Select(note => note.Split(' ')[0]));
+        Assert.StartsWith("talk.qmd", Assert.Single(result.Warnings));
+    }
+
+    [Fact]
+    public async Task A_strict_render_asks_for_a_list_of_pages_and_passes_with_the_list_that_it_prints()
+    {
+        Write("Zoë's #1.md", "# Odd");
+        foreach (var file in new[] { "_answers.md", "grades/a.md", "handed-in/eve.md" }) Write(file, "Xyzzy");
+
+        var error = await Assert.ThrowsAsync<SiteException>(() => RenderAsync(isStrict: true, []));
+
+        Assert.False(Path.Exists(Path.Combine(_course, "site")));
+        Write("course.yml", string.Join('\n', error.Message.Split('\n').Skip(1).Where(line => !line.Contains("eve"))));
+        var result = await RenderAsync(isStrict: true, []);
+        Assert.Equal((5, 0), (result.Notebooks.Count, result.Failed));
+        Assert.Empty(FilesWith("Xyzzy"));
+    }
+
+    [Fact]
+    public async Task A_download_has_no_trace_of_the_authors_runs()
+    {
+        Write("saved.ipynb", """
+            { "nbformat": 4, "nbformat_minor": 4, "metadata": { "papermill": { "input_path": "Xyzzy" } }, "cells": [
+              { "cell_type": "markdown", "metadata": {}, "source": "<!-- ![a](attachment:a.png) -->",
+                "attachments": { "a.png": { "image/png": "Xyzzy" } } },
+              { "cell_type": "code", "metadata": { "tags": ["exercise"], "executionInfo": "Xyzzy" }, "source": "1",
+                "outputs": [{ "output_type": "stream", "name": "stdout", "text": "Xyzzy" }] }] }
+            """);
+        Write("broken.ipynb", """{ "cells": [{ "outputs": "Xyzzy" """);
+        Write("node_modules/old.ipynb", "Xyzzy");
+        Write("README.md", "[a](node_modules/old.ipynb)");
+
+        await RenderAsync();
+
+        Assert.Empty(FilesWith("Xyzzy"));
+        Assert.Equal(["exercise"], NotebookFile.Read(Path.Combine(_course, "site", "saved.ipynb")).Cells[1].Tags);
+    }
+
+    [Theory]
+    [InlineData("a <!-- Xyzzy --> b<!--Xyzzy-->", "a  b")]
+    [InlineData("a <!-- Xyzzy\n\n```\nXyzzy --> b <!-- Xyzzy -->", "a  b ")]
+    [InlineData("> <div><!--\n>\n> Xyzzy --></div>", "> <div></div>")]
+    [InlineData("|a|b|\n|-|-|\n|`<!--`|c<!-- | Xyzzy -->|", "|a|b|\n|-|-|\n|`<!--`|c|")]
+    [InlineData("a\n<!-- Xyzzy\n\nXyzzy", "a\n")]
+    [InlineData("`<!-- a -->` \\<!-- b -->\n```\n<!-- c -->\n```\n<script>'<!--'</script>\n\nd <!-- e", null)]
+    public async Task A_comment_reaches_neither_the_page_nor_the_download(string text, string? download)
+    {
+        WriteNotebook("notes.ipynb", Text(text));
+
+        await RenderAsync();
+
+        Assert.Empty(FilesWith("Xyzzy"));
+        Assert.Equal(download ?? text, NotebookFile.Read(Path.Combine(_course, "site", "notes.ipynb")).Cells[0].Source);
     }
 
     [Theory]
@@ -278,6 +331,7 @@ public sealed class OwnCourseTests : IDisposable
     [InlineData(false, "<title>New")]
     public async Task An_unreadable_page_keeps_the_old_site_only_in_a_strict_render(bool isStrict, string title)
     {
+        Write("course.yml", "pages: [syllabus, week-2/notes]");
         await RenderAsync();
         Write("syllabus.md", "# New");
         Write("week-2/notes.ipynb", "{");
@@ -431,7 +485,8 @@ public sealed class OwnCourseTests : IDisposable
     [InlineData("---\n\"draft\" : 'yes' # later\n...", 0)]
     [InlineData("\uFEFF\r\n\r\n--- \r\ndraft:\r\n  on\r\n---\r", 0)]
     [InlineData("---\n{ title: A, draft: !!bool true }\n---", 0)]
-    [InlineData("---\n<<: { draft: ture }\n---", 0)]
+    [InlineData("---\n<<: { draft: ture }\n---", 2)]
+    [InlineData("---\ndue:\n  draft: March 3\n---", 2)]
     [InlineData("---\ntitle: A: B\ndraft: true\n---", 2)]
     [InlineData("---\ndraft: true\ndraft: false\n---", 2)]
     [InlineData("---\na: &a [*a]\ndraft: *a\n---", 2)]

@@ -11,6 +11,8 @@ public sealed class WarningTests : IDisposable
 {
     private readonly SmallRepository _repository = new();
 
+    public WarningTests() => _repository.Write("notebooks/course.yml", "pages: [01-one, 02-two]");
+
     public void Dispose() => _repository.Dispose();
 
     [Fact]

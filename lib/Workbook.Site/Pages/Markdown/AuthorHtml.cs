@@ -39,17 +39,9 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
         return title.Length > 0 ? title : null;
     }
 
-    /// <summary>The place of a comment that begins in a block, and ends after it; or null.</summary>
-    public static Range? FindLongComment(HtmlBlock block, string markdown)
-    {
-        const string commentEnd = "-->";
-        var blockEnd = Math.Min(block.Span.End + 1, markdown.Length);
-        var lastTag = TagRegex().Matches(markdown[..blockEnd], block.Span.Start).LastOrDefault();
-        if (lastTag is null || lastTag.Groups["name"].Success) return null;
-
-        var end = markdown.IndexOf(commentEnd, lastTag.Index, StringComparison.Ordinal);
-        return end < blockEnd ? null : lastTag.Index..(end + commentEnd.Length);
-    }
+    /// <summary>Whether a tag or a comment begins there, outside any script or attribute.</summary>
+    public static bool BeginsTag(string markdown, int blockStart, int position) =>
+        TagRegex().Matches(markdown, blockStart).Any(tag => tag.Index == position);
 
     private static bool IsFalseTag(Match tag, string markdown)
     {

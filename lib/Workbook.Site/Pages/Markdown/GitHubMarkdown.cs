@@ -51,8 +51,7 @@ internal static class GitHubMarkdown
         while (true)
         {
             var document = Markdown.Parse(markdown, pipeline);
-            var comments = document.Descendants<HtmlBlock>().Select(html => AuthorHtml.FindLongComment(html, markdown));
-            if (comments.FirstOrDefault(place => place is not null) is not { } comment) return document;
+            if (HtmlComments.FindUnparsed(document, markdown) is not { } comment) return document;
 
             // The line breaks come last, because spaces would indent the text after the comment.
             var text = markdown[comment];
