@@ -22,6 +22,8 @@ internal static class NewCommand
         # - Pages: choose the source "GitHub Actions".
         # - Secrets and variables, Actions, Variables: set WORKBOOK_REPOSITORY to the owner/name of the workbook
         #   or of your fork of it. WORKBOOK_REF may name a tag, so that the lectures don't change during the term.
+        # A public repository shows all its files and their history, also the solutions and drafts that the
+        # site leaves out. Make it private if it has any.
         name: Site
 
         on:
@@ -86,6 +88,9 @@ internal static class NewCommand
         # address: https://example.org/course/
         # solutions: false
 
+        # Cells can read these files in the page, and so can everybody else.
+        # files: [data/*.txt]
+
         # A page is a file of yours, or one of the workbook's lectures by its name.
         parts:
           - title: Week 1
@@ -94,6 +99,21 @@ internal static class NewCommand
               - election.ipynb
               # - 01-mapreduce
               # - 05-raft
+
+        """;
+
+    private const string GitIgnore = """
+
+        /site/
+        /.site.*
+        /.workbook/
+        .ipynb_checkpoints/
+
+        # Students' work, their grades, and your keys.
+        *[Ss]ubmissions*
+        !*[Ss]ubmissions*.md
+        [Gg]rades/
+        .env*
 
         """;
 
@@ -130,8 +150,7 @@ internal static class NewCommand
                 throw new IOException($"it has a file {existingFile} already");
             Directory.CreateDirectory(Path.Join(folder, ".github", "workflows"));
             foreach (var (name, text) in files) File.WriteAllText(Path.Join(folder, name), text);
-            File.AppendAllText(
-                Path.Join(folder, ".gitignore"), "\n/site/\n/.site.*\n/.workbook/\nsubmissions/\ngrades/\n");
+            File.AppendAllText(Path.Join(folder, ".gitignore"), GitIgnore);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
