@@ -9,7 +9,7 @@ namespace Workbook.Tests.Conventions;
 internal static class Repository
 {
     private static readonly string[] Made =
-        [".git", "bin", "obj", "node_modules", ".workbook", ".vs", ".idea", "TestResults"];
+        [".git", "bin", "obj", "node_modules", ".workbook", ".set-aside", ".vs", ".idea", "TestResults"];
 
     /// <summary>The built program <c>workbook</c>.</summary>
     public static string Program => FullPath("lib/Workbook.Cli/bin/Release/net10.0/Workbook.Cli.dll");

@@ -40,7 +40,7 @@ internal static class CourseArgument
                 "A clone's lectures need the clone's own program: run "
                 + $"`dotnet run --project lib/Workbook.Cli -c Release -- {arguments.CommandResult.Command.Name}`.");
 
-        var options = new RenderOptions { Root = root };
+        var options = new RenderOptions { Root = root, ReportSetAside = RenderScreen.PrintLine };
         if (root == cloneRoot) return options;
 
         // The course is read here only as a check. If the folder has no pages, this throws before

@@ -62,10 +62,22 @@ internal static partial class AssetFiles
             $"document.currentScript.lectures = [{string.Join(',', taskLists)}];\n");
     }
 
-    /// <summary>Copies the files that a page of the old site names into the new one.</summary>
-    public static void CopyAssetsOfPage(string html, SiteFolder folder)
+    /// <summary>
+    /// The files that a lecture's page loads. It also names the other pages' packs of data, but it
+    /// never loads those, and they may have been withdrawn.
+    /// </summary>
+    public static IEnumerable<string> ListAssetsOfPage(string lecture, string html)
     {
-        foreach (var address in AddressRegex().Matches(html).Select(match => match.Value).Distinct())
+        var ownPack = $"assets/run/{PagePack.DataPackOf(lecture)}-";
+        return AddressRegex().Matches(html).Select(match => match.Value).Distinct().Where(address =>
+            !address.StartsWith($"assets/run/{PagePack.DataPackPrefix}", StringComparison.Ordinal)
+            || address.StartsWith(ownPack, StringComparison.Ordinal));
+    }
+
+    /// <summary>Copies the files that a page of the old site names into the new one.</summary>
+    public static void CopyAssetsOfPage(string lecture, string html, SiteFolder folder)
+    {
+        foreach (var address in ListAssetsOfPage(lecture, html))
         {
             var original = Path.Combine(folder.Path, address);
             var copy = Path.Combine(folder.Staging, address);

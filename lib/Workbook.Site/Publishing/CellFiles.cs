@@ -8,7 +8,7 @@ internal sealed class CellFiles(Course course, Notebook notebook)
     private readonly NamedFiles _named = new(notebook, script => CanPublishData(course, script));
 
     /// <summary>The name of the pack with <see cref="Data"/>. Only this page loads it.</summary>
-    public string Pack => "files" + TextHash.Of(course.NameOf(notebook.Path))[..10];
+    public string Pack => PagePack.DataPackOf(course.NameOf(notebook.Path));
 
     /// <summary>The public path of the notebook's folder. A page runs its cells there.</summary>
     public string Folder => Path.GetDirectoryName(course.PublicPathOf(notebook.Path))!.Replace('\\', '/');

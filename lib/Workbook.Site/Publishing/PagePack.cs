@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Publishing;
 
@@ -11,6 +12,8 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 internal static class PagePack
 {
+    public const string DataPackPrefix = "files";
+
     private const int PartBytes = 1 << 20;
 
     /// <summary>The scripts, each in one line.</summary>
@@ -48,6 +51,9 @@ internal static class PagePack
         from pack in scripts.GroupBy(PackNameOf)
         from part in pack.Index()
         select ($"{pack.Key}-{part.Index + 1}", part.Item + "\n");
+
+    /// <summary>The name of the pack with the files that only this page loads.</summary>
+    public static string DataPackOf(string lecture) => DataPackPrefix + TextHash.Of(lecture)[..10];
 
     /// <summary>Writes each script into a folder, under its name.</summary>
     public static async Task WriteAsync(

@@ -109,6 +109,9 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
         BusyFiles.MoveFile(temporaryFile, path);
     }
 
+    /// <summary>Whether <see cref="WriteFile"/> has yet to give a file its real name.</summary>
+    public static bool IsTemporary(string path) => Guid.TryParseExact(Path.GetFileName(path), "n", out _);
+
     /// <summary>The element of <c>HeadView.razor</c> that names the runner's scripts.</summary>
     public static string RenderRunnerElement(IReadOnlyList<string> runner) =>
         runner.Count == 0

@@ -15,6 +15,8 @@ internal sealed class PublishedFacts(Course course)
     private readonly ContentCache _store =
         new(Path.Combine(course.Root, ".workbook", "facts"), ignoresOldEntries: false);
 
+    private readonly string _settings = ReadSettings(Path.Combine(course.CourseFileFolder, CourseFile.Name));
+
     /// <summary>The facts of a lecture's page in a site; null when they are unknown.</summary>
     public LectureFacts? Read(string site, string lecture)
     {
@@ -32,14 +34,19 @@ internal sealed class PublishedFacts(Course course)
     }
 
     /// <summary>
-    /// Whether a notebook has a published page whose facts are unknown, perhaps because another
-    /// machine made it. That page can't be kept, or the atlas would lose its rules.
+    /// Whether a notebook has a published page that can't be kept. Its facts may be unknown,
+    /// perhaps because another machine made it, and the atlas would lose its rules. Or somebody has
+    /// edited one of its files, which the new site must not list as its own.
     /// </summary>
-    public bool AreLost(SiteFolder folder, string notebook)
+    public bool IsStale(SiteFolder folder, string notebook)
     {
         var lecture = course.NameOf(notebook);
-        var hasPage = folder.IsPublished && File.Exists(PageOf(folder.Path, lecture));
-        return hasPage && Find(folder.Path, lecture) is null;
+        var page = PageOf(folder.Path, lecture);
+        if (!folder.IsPublished || !File.Exists(page)) return false;
+        if (Find(folder.Path, lecture) is null) return true;
+
+        var assets = AssetFiles.ListAssetsOfPage(lecture, File.ReadAllText(page));
+        return assets.Append(lecture + ".ipynb").Any(folder.IsEdited);
     }
 
     /// <summary>Keeps the facts of a site whose pages are complete.</summary>
@@ -68,11 +75,13 @@ internal sealed class PublishedFacts(Course course)
     }
 
     /// <summary>
-    /// The hash of the page and of the setting <c>solutions</c>. When that setting changes, the
-    /// facts count as lost, so an old page with solutions is rendered again.
+    /// The hash of the page and of <c>course.yml</c>. When that file changes, the facts count as
+    /// lost, so an old page with withdrawn solutions or files is rendered again.
     /// </summary>
     private string KeyOf(string site, string lecture) =>
-        TextHash.Of(course.HasSolutions + File.ReadAllText(PageOf(site, lecture)));
+        TextHash.Of(_settings + File.ReadAllText(PageOf(site, lecture)));
+
+    private static string ReadSettings(string file) => File.Exists(file) ? File.ReadAllText(file) : "";
 
     private static string PageOf(string site, string lecture) => Path.Combine(site, lecture + ".html");
 }

@@ -67,6 +67,9 @@ public sealed record RenderOptions
     /// </summary>
     public WaitingReader? Reader { get; init; }
 
+    /// <summary>Receives a sentence that says where edited files of the site have gone.</summary>
+    public Action<string>? ReportSetAside { get; init; }
+
     /// <summary>Hides paths for the repository around a folder, or else for that folder.</summary>
     public static PrivatePaths CreatePrivatePaths(string folder) => new(RepositoryRoot.FindOrNull(folder) ?? folder);
 }

@@ -56,8 +56,9 @@ public sealed class SiteRenderer
     {
         string[] notebooks = [.. _course.Pages.Select(page => page.File)];
         var requestedFiles = FindRequestedFiles(notebooks);
-        using var folder = SiteFolder.Open(_options.Output ?? Path.Combine(_options.Root, "site"));
-        requestedFiles = [.. notebooks.Where(file => requestedFiles.Contains(file) || _facts.AreLost(folder, file))];
+        using var setAside = new SetAsideFolder(_options.Root, _options.ReportSetAside);
+        using var folder = SiteFolder.Open(_options.Output ?? Path.Combine(_options.Root, "site"), setAside);
+        requestedFiles = [.. notebooks.Where(file => requestedFiles.Contains(file) || _facts.IsStale(folder, file))];
 
         // Only the very first render has to fetch MiniSearch, and to build the browser program.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -143,8 +144,7 @@ public sealed class SiteRenderer
         };
         if (!needsEarlySite) return (pageWriter, null);
 
-        var earlyWriter = pageWriter with { Folder = folder.Path };
-        var earlySite = new EarlySite(earlyWriter, _scripts, courseRun.ListLectures(), RunsCells)
+        var earlySite = new EarlySite(folder, pageWriter, _scripts, courseRun.ListLectures(), RunsCells)
         {
             Reader = _options.Reader,
         };

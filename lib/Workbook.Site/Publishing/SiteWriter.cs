@@ -60,7 +60,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
 
         foreach (var (lecture, page) in lectures.Zip(pages))
         {
-            if (lecture.KeepsPage) AssetFiles.CopyAssetsOfPage(page.Html, folder);
+            if (lecture.KeepsPage) AssetFiles.CopyAssetsOfPage(lecture.Card.Name, page.Html, folder);
         }
 
         AssetFiles.WriteTasks(folder.Staging, pages);

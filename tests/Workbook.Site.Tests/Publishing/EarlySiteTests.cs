@@ -155,7 +155,7 @@ public sealed class EarlySiteTests : IDisposable
     public async Task The_browser_program_is_built_after_the_first_lecture_and_the_plots_and_reaches_all_pages(
         params string[] firstPages)
     {
-        using var folder = SiteFolder.Open(_repository.Site);
+        using var folder = SiteFolder.Open(_repository.Site, new SetAsideFolder(_repository.Root, report: null));
         EarlySite.Begin(folder, _repository.Course.Cover);
         var cache = new ContentCache(Path.Combine(_repository.Root, "cache"), ignoresOldEntries: false);
         var texts = CourseTexts.Read(_repository.Course);
@@ -163,7 +163,7 @@ public sealed class EarlySiteTests : IDisposable
         var lectures = Names.Union(firstPages).ToDictionary(name => name, name => new RenderedLecture(
             Path.Combine(_repository.Course.Lectures, name),
             LectureReader.CreatePlaceholderCard(name), null, () => Notebook(name), [], false, TimeSpan.Zero));
-        var site = new EarlySite(writer, new ScriptStore(_repository.Root), lectures.Values, runsCells: true);
+        var site = new EarlySite(folder, writer, new ScriptStore(_repository.Root), lectures.Values, runsCells: true);
         var program = Path.GetDirectoryName(_repository.Write("program/program-1.js", "the program"));
 
         var added = site.AddProgramAsync(_ =>

@@ -30,7 +30,7 @@ public sealed class SiteFolderTests : IDisposable
     public void What_somebody_has_added_outlasts_a_render_and_one_that_was_killed_after_the_exchange(string folder)
     {
         Publish(("index.html", "old"));
-        CopyMarkerTo(folder);
+        if (folder != "site") CopyMarkerTo(folder);
         Directory.CreateDirectory(Path.Combine(_parent, folder, ".git"));
         string[] added = [".git/HEAD", "CNAME", "raft.pdf"];
         foreach (var name in added) File.WriteAllText(Path.Combine(_parent, folder, name), "mine");
@@ -67,7 +67,8 @@ public sealed class SiteFolderTests : IDisposable
     [Fact]
     public void A_site_that_is_replaced_file_by_file_loses_its_old_files_and_keeps_what_somebody_has_added()
     {
-        Publish(("index.html", "old"), ("gone.html", "old"), ("assets/run/gone.js", "old"), ("CNAME", "mine"));
+        Publish(("index.html", "old"), ("gone.html", "old"), ("assets/run/gone.js", "old"));
+        WriteOwnFile("site/CNAME");
 
         using (var folder = Stage(("index.html", "new"), ("assets/a.css", "new")))
         {
@@ -85,7 +86,7 @@ public sealed class SiteFolderTests : IDisposable
     public void A_render_that_ends_before_publishing_leaves_the_old_site_and_nothing_else()
     {
         Publish(("index.html", "old"));
-        using (var folder = SiteFolder.Open(Site))
+        using (var folder = Open(Site))
             File.WriteAllText(Path.Combine(folder.Staging, "index.html"), "half");
 
         Assert.Equal("old", File.ReadAllText(Path.Combine(Site, "index.html")));
@@ -96,8 +97,8 @@ public sealed class SiteFolderTests : IDisposable
     public void The_leftovers_of_a_killed_render_are_removed()
     {
         Publish(("index.html", "old"));
-        CopyMarkerTo(".site.new");
-        File.WriteAllText(Path.Combine(_parent, ".site.new", "index.html"), "half");
+        using (var killed = Stage(("index.html", "half"))) Directory.Move(killed.Staging, $"{Site}-half");
+        Directory.Move($"{Site}-half", Path.Combine(_parent, ".site.new"));
         File.WriteAllText(Path.Combine(_parent, ".site.lock"), "");
 
         Publish(("index.html", "new"));
@@ -113,7 +114,7 @@ public sealed class SiteFolderTests : IDisposable
         Directory.Move(Site, Path.Combine(_parent, ".site.old"));
         CopyMarkerTo(".site.new");
 
-        using (SiteFolder.Open(Site)) Assert.Equal("old", File.ReadAllText(Path.Combine(Site, "index.html")));
+        using (Open(Site)) Assert.Equal("old", File.ReadAllText(Path.Combine(Site, "index.html")));
     }
 
     [Fact]
@@ -122,7 +123,7 @@ public sealed class SiteFolderTests : IDisposable
         Directory.CreateDirectory(Site);
         File.WriteAllText(Path.Combine(Site, "thesis.tex"), "years of work");
 
-        var error = Assert.Throws<SiteException>(() => SiteFolder.Open(Site));
+        var error = Assert.Throws<SiteException>(() => Open(Site));
 
         Assert.Equal(
             $"{Site} holds files that are not a workbook site and would be lost; give --output an empty or a new folder.",
@@ -136,7 +137,7 @@ public sealed class SiteFolderTests : IDisposable
         Directory.CreateDirectory(Path.Combine(_parent, ".site.new"));
         File.WriteAllText(Path.Combine(_parent, ".site.new", "mine"), "");
 
-        var error = Assert.Throws<SiteException>(() => SiteFolder.Open(Site));
+        var error = Assert.Throws<SiteException>(() => Open(Site));
 
         Assert.EndsWith(
             ".site.new is in the way and was not created by workbook; move it elsewhere, then try again.",
@@ -152,7 +153,7 @@ public sealed class SiteFolderTests : IDisposable
 
         Assert.EndsWith(
             "is in the way and was not created by workbook; move it elsewhere, then try again.",
-            Assert.Throws<SiteException>(() => SiteFolder.Open(Site)).Message);
+            Assert.Throws<SiteException>(() => Open(Site)).Message);
         Assert.Equal("mine", File.ReadAllText(file));
     }
 
@@ -168,8 +169,8 @@ public sealed class SiteFolderTests : IDisposable
     [Fact]
     public void A_second_render_is_told_that_there_is_a_first()
     {
-        using var first = SiteFolder.Open(Site);
-        var error = Assert.Throws<SiteException>(() => SiteFolder.Open(Site));
+        using var first = Open(Site);
+        var error = Assert.Throws<SiteException>(() => Open(Site));
 
         Assert.Equal($"Another render is writing {Site}; wait for it to finish, then try again.", error.Message);
         Assert.True(File.Exists(Path.Combine(first.Staging, SiteFolder.Marker)));
@@ -180,7 +181,7 @@ public sealed class SiteFolderTests : IDisposable
     {
         File.WriteAllText(Site, "a file");
 
-        var error = Assert.Throws<SiteException>(() => SiteFolder.Open(Site));
+        var error = Assert.Throws<SiteException>(() => Open(Site));
 
         Assert.Equal($"{Site} is a file; give --output the name of a folder.", error.Message);
     }
@@ -190,7 +191,7 @@ public sealed class SiteFolderTests : IDisposable
     {
         File.WriteAllText(Path.Combine(_parent, "file"), "");
 
-        var error = Assert.Throws<SiteException>(() => SiteFolder.Open(Path.Combine(_parent, "file", "site")));
+        var error = Assert.Throws<SiteException>(() => Open(Path.Combine(_parent, "file", "site")));
 
         Assert.Contains("cannot be written", error.Message);
         Assert.Contains("--output", error.Message);
@@ -199,7 +200,7 @@ public sealed class SiteFolderTests : IDisposable
     [Fact]
     public void The_root_of_a_disk_is_refused() =>
         Assert.Contains(
-            "root of a disk", Assert.Throws<SiteException>(() => SiteFolder.Open(Path.GetPathRoot(_parent)!)).Message);
+            "root of a disk", Assert.Throws<SiteException>(() => Open(Path.GetPathRoot(_parent)!)).Message);
 
     [Fact, Slow]
     public void A_link_to_a_folder_stays_a_link()
@@ -227,6 +228,81 @@ public sealed class SiteFolderTests : IDisposable
         Assert.True(File.Exists(Path.Combine(other, "a")));
     }
 
+    [Theory]
+    [InlineData("new.html", "new.html")]
+    [InlineData("files", "files/a.txt")]
+    [InlineData("files/a/mine.txt", "files/a")]
+    public void A_file_or_folder_in_the_way_is_set_aside_however_the_site_is_replaced(string mine, string ours)
+    {
+        Action<SiteFolder>[] ways = [folder => folder.Publish(), folder => folder.ReplaceFileByFile()];
+        foreach (var (index, replace) in ways.Index())
+        {
+            Publish(("index.html", "old"));
+            WriteOwnFile($"site/{mine}");
+
+            using (var folder = Stage((ours, "new"))) replace(folder);
+
+            Assert.Equal([ours], Pages());
+            Assert.Equal("new", File.ReadAllText(Path.Combine(Site, ours)));
+            Assert.Equal("mine", ReadSetAside($"{index + 1}/{mine}"));
+        }
+    }
+
+    [Fact]
+    public void A_render_killed_after_the_exchange_loses_no_edit_and_brings_no_old_page_back()
+    {
+        Publish(("gone.html", "old"), ("edited.html", "old"));
+        Directory.Move(Site, $"{Site}-old");
+        Publish(("files/a.txt", "new"));
+        Directory.Move($"{Site}-old", Path.Combine(_parent, ".site.new"));
+        WriteOwnFile(".site.new/edited.html");
+        WriteOwnFile(".site.new/files/mine.txt");
+
+        Open(Site).Dispose();
+
+        Assert.Equal(["files/a.txt", "files/mine.txt"], Pages());
+        Assert.Equal("mine", ReadSetAside("1/edited.html"));
+    }
+
+    [Fact]
+    public void A_replacement_that_fails_midway_leaves_no_page_unlisted_and_loses_no_edit()
+    {
+        Publish(("index.html", "old"));
+        WriteOwnFile("site/index.html");
+        WriteOwnFile(SetAsideFolder.Name);
+        using (var folder = Stage(("pack.js", "new"), ("index.html", "new")))
+            Assert.ThrowsAny<IOException>(folder.ReplaceFileByFile);
+        Assert.Contains("pack.js", Pages());
+        File.Delete(Path.Combine(_parent, SetAsideFolder.Name));
+
+        Publish(("index.html", "newer"));
+
+        Assert.Equal(["index.html"], Pages());
+        Assert.Equal("mine", ReadSetAside("1/index.html"));
+    }
+
+    [Fact, Slow]
+    public void No_file_behind_a_link_is_deleted()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
+        Publish(("assets/a.css", "old"));
+        var outside = Path.Combine(_parent, "outside");
+        Directory.Move(Path.Combine(Site, "assets"), outside);
+        Directory.CreateSymbolicLink(Path.Combine(Site, "assets"), outside);
+        File.CreateSymbolicLink(Path.Combine(Site, "dangling"), "nowhere");
+
+        Publish(("assets/b.css", "new"));
+
+        Assert.Equal(["a.css"], WrittenFiles.ListFiles(outside));
+        Assert.Equal(["assets/b.css", "dangling"], Pages());
+    }
+
+    private SiteFolder Open(string path) => SiteFolder.Open(path, new SetAsideFolder(_parent, report: null));
+
+    private void WriteOwnFile(string name) => PageWriter.WriteFile(Path.Combine(_parent, name), "mine");
+
+    private string ReadSetAside(string name) => File.ReadAllText(Path.Combine(_parent, SetAsideFolder.Name, name));
+
     private string[] Pages() =>
         Directory.GetFiles(Site, "*", SearchOption.AllDirectories)
             .Select(file => Path.GetRelativePath(Site, file).Replace('\\', '/'))
@@ -242,7 +318,7 @@ public sealed class SiteFolderTests : IDisposable
 
     private SiteFolder Stage(params (string Name, string Text)[] files)
     {
-        var folder = SiteFolder.Open(Site);
+        var folder = Open(Site);
         foreach (var (name, text) in files)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(folder.Staging, name))!);
