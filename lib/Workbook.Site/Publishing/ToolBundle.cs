@@ -15,6 +15,8 @@ internal static class ToolBundle
     /// <exception cref="SiteException">A part could not be built or fetched.</exception>
     public static async Task PackAsync(string clone, string archive, CancellationToken cancellationToken)
     {
+        if (Path.Exists(archive)) throw new SiteException($"{archive} already exists; delete it or give another name.");
+
         var stateFolder = Path.Combine(clone, ".workbook");
         var program = await new BrowserProgram(clone, Path.Combine(stateFolder, "browser"), retriesFailures: true)
             .FindAsync(cancellationToken);
@@ -39,7 +41,7 @@ internal static class ToolBundle
             zip.CreateEntryFromFile(file, Course.GetRelativePath(clone, file));
     }
 
-    /// <summary>Unpacks the archive into a course, once per version.</summary>
+    /// <summary>Unpacks the archive into a course, once per version, and after damage.</summary>
     /// <returns>The folder with the archive's files.</returns>
     /// <exception cref="SiteException">The course's folder can't be written.</exception>
     public static string Unpack(string archive, string course)
@@ -51,7 +53,10 @@ internal static class ToolBundle
             using var zip = ZipFile.OpenRead(archive);
             var version = TextHash.Of(string.Concat(zip.Entries.Select(entry => $"{entry.FullName} {entry.Crc32}")));
             var home = Path.Combine(stateFolder, $"tool-{version[..8]}");
-            if (Directory.Exists(home)) return home;
+            var program = Path.Combine(home, BrowserProgram.PrebuiltFolder);
+            if (new WrittenFiles(program, BrowserProgram.HashListFile).AreIntact()) return home;
+
+            BusyFiles.Discard(home);
             zip.ExtractToDirectory(temporaryFolder);
             File.WriteAllText(Path.Combine(stateFolder, ".gitignore"), "*\n");
             foreach (var oldVersion in Directory.GetDirectories(stateFolder, "tool-*").Except([home]))

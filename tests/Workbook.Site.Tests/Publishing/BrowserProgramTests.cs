@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Tests.Conventions;
 using Xunit;
@@ -28,5 +30,61 @@ public sealed class BrowserProgramTests
         repository.Write($"lib/{source}", "class New;");
 
         Assert.Equal(isPublished, program.ComputeKey() != before);
+    }
+
+    [Theory]
+    [InlineData("runtime-1.js", "")]
+    [InlineData("runtime-1.js", "the pogrram")]
+    [InlineData("runtime-1.js", null)]
+    [InlineData(BrowserProgram.HashListFile, "")]
+    public async Task A_damaged_build_is_not_used(string name, string? text)
+    {
+        using var repository = new SmallRepository();
+        repository.Write("Directory.Packages.props", "<Project />");
+        repository.Write("lib/Workbook.Browser/Workbook.Browser.csproj", "<Project />");
+        var program = new BrowserProgram(repository.Root, cacheFolder: repository.Root, retriesFailures: false);
+        var build = WriteBuild(repository, program.ComputeKey());
+        // A remembered failure stands in for the new build, which would take a minute.
+        File.WriteAllText(build + ".failed", "no SDK");
+        Assert.Equal(build, (await program.FindAsync(TestContext.Current.CancellationToken)).Folder);
+
+        if (text is null) File.Delete(Path.Combine(build, name));
+        else File.WriteAllText(Path.Combine(build, name), text);
+
+        Assert.Equal(new(Folder: null, "no SDK"), await program.FindAsync(TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public void The_tool_unpacks_a_damaged_program_again()
+    {
+        using var repository = new SmallRepository();
+        WriteBuild(repository, $"bundle/{BrowserProgram.PrebuiltFolder}");
+        var archive = Path.Combine(repository.Root, "bundle.zip");
+        ZipFile.CreateFromDirectory(Path.Combine(repository.Root, "bundle"), archive);
+        var home = ToolBundle.Unpack(archive, repository.Root);
+        var script = repository.Write(Path.Combine(home, BrowserProgram.PrebuiltFolder, "runtime-1.js"), "");
+
+        ToolBundle.Unpack(archive, repository.Root);
+
+        Assert.Equal("the program", File.ReadAllText(script));
+    }
+
+    [Fact]
+    public async Task A_bundle_replaces_no_file()
+    {
+        using var repository = new SmallRepository();
+        var archive = repository.Write("mine.zip", "mine");
+
+        var error = await Assert.ThrowsAsync<SiteException>(
+            () => ToolBundle.PackAsync(repository.Root, archive, TestContext.Current.CancellationToken));
+
+        Assert.StartsWith(archive, error.Message);
+    }
+
+    private static string WriteBuild(SmallRepository repository, string folder)
+    {
+        var build = Path.GetDirectoryName(repository.Write($"{folder}/runtime-1.js", "the program"))!;
+        WrittenFiles.CreateList(build, BrowserProgram.HashListFile);
+        return build;
     }
 }
