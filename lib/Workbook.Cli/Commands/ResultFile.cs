@@ -1,14 +1,23 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Workbook.Files;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// A file that <c>workbook check</c> writes atomically. A temporary file is opened before the
-/// search begins, so that a bad path fails early. It is renamed when it is complete.
+/// A single file that a command writes atomically. A temporary file is opened before the work
+/// begins, so that a bad path fails early. It is renamed when it is complete.
 /// </summary>
-internal sealed class ResultFile : IDisposable
+internal sealed partial class ResultFile : IDisposable
 {
+    /// <summary>
+    /// A text has these words where its checksum belongs. An old file is replaced only if its
+    /// checksum is right, and is set aside otherwise.
+    /// </summary>
+    public const string BlankChecksum = "workbook-checksum:";
+
     private readonly string _option;
     private readonly string _path;
     private readonly string _temporaryPath;
@@ -19,23 +28,24 @@ internal sealed class ResultFile : IDisposable
         _option = option;
         _path = path;
         _temporaryPath = $"{path}.{Environment.ProcessId}.tmp";
-        _file = new(_temporaryPath, FileMode.CreateNew, FileAccess.Write);
+        // With a buffer, closing the file would write again, and throw on a full disk.
+        _file = new(_temporaryPath, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0);
     }
 
     /// <summary>Opens a file that an option names.</summary>
     /// <param name="option">The option.</param>
     /// <param name="path">The file.</param>
-    /// <param name="historyPath">The history, which must not be overwritten.</param>
+    /// <param name="historyPath">The history, if any, which must not be overwritten.</param>
     /// <param name="header">
     /// An existing file may be overwritten only if it begins with this text. With null, it never
     /// may.
     /// </param>
-    public static ResultFile Open(string option, string path, string historyPath, string? header)
+    public static ResultFile Open(string option, string path, string? historyPath, string? header)
     {
         try
         {
             var fullPath = Path.GetFullPath(path);
-            if (fullPath == Path.GetFullPath(historyPath))
+            if (historyPath is not null && fullPath == Path.GetFullPath(historyPath))
                 throw new InvalidDataException($"{option} {path} would overwrite the history; give another name.");
             if (Directory.Exists(fullPath))
                 throw new InvalidDataException($"{option} {path} is a folder; give the name of a file.");
@@ -62,9 +72,10 @@ internal sealed class ResultFile : IDisposable
     {
         try
         {
-            _file!.Write(Encoding.UTF8.GetBytes(text));
+            _file!.Write(Encoding.UTF8.GetBytes(FillInChecksum(text)));
             _file.Flush(flushToDisk: true);
             Close();
+            SetAsideIfEdited();
             BusyFiles.MoveFile(_temporaryPath, _path);
             return true;
         }
@@ -97,6 +108,26 @@ internal sealed class ResultFile : IDisposable
         using var stream = file.OpenRead();
         var bytesRead = stream.ReadAtLeast(beginning, beginning.Length, throwOnEndOfStream: false);
         return bytesRead == beginning.Length && Encoding.UTF8.GetString(beginning) == header;
+    }
+
+    private static string FillInChecksum(string text)
+    {
+        var blankText = ChecksumRegex().Replace(text, BlankChecksum, count: 1);
+        return ChecksumRegex().Replace(blankText, BlankChecksum + TextHash.Of(blankText), count: 1);
+    }
+
+    [GeneratedRegex(BlankChecksum + "[0-9a-f]*")]
+    private static partial Regex ChecksumRegex();
+
+    private void SetAsideIfEdited()
+    {
+        if (new FileInfo(_path) is not { Exists: true, Length: > 0 } file) return;
+
+        var text = file.LinkTarget is null ? File.ReadAllText(_path) : "";
+        if (ChecksumRegex().IsMatch(text) && text == FillInChecksum(text)) return;
+
+        using var setAside = new SetAsideFolder(file.DirectoryName!, Console.Error.WriteLine);
+        setAside.Add(file.DirectoryName!, file.Name);
     }
 
     private void Close()

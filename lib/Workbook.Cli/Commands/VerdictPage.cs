@@ -17,6 +17,7 @@ internal static class VerdictPage
         var title = WebUtility.HtmlEncode($"{verdict}: {Path.GetFileName(name)}");
         var bundle = answer.ToMimeBundle();
         return Header + $$"""
+            <!-- {{ResultFile.BlankChecksum}} -->
             <html lang="en">
             <head>
             <meta charset="utf-8">

@@ -270,6 +270,23 @@ public sealed class CheckCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Only_an_edited_page_is_set_aside()
+    {
+        var page = Path.Combine(_folder.Path, "page.html");
+        string[] check = ["check", _folder.Write("good.txt", Linearizable), "--html", page];
+        await RunAsync(check);
+        await RunAsync(check);
+        await File.AppendAllTextAsync(page, "my note");
+
+        var (exitCode, _, error) = await RunAsync(check);
+
+        var setAside = Path.Combine(".set-aside", "1");
+        Assert.Equal(0, exitCode);
+        Assert.Contains(setAside, error);
+        Assert.EndsWith("my note", await File.ReadAllTextAsync(Path.Combine(_folder.Path, setAside, "page.html")));
+    }
+
+    [Fact]
     public async Task A_page_that_cannot_be_written_leaves_what_was_there()
     {
         var page = Path.Combine(_folder.Path, "page.html");
