@@ -84,9 +84,8 @@ internal sealed class GradeCommand
 
     private readonly Option<string> _output = new("--output", "-o")
     {
-        Description = "The folder for the results.",
+        Description = "The folder for the results. Default: one per lab, such as grades/lab-2.",
         HelpName = "OUT",
-        DefaultValueFactory = _ => "grades",
     };
 
     private Option[] GradingOptions =>
@@ -127,13 +126,14 @@ internal sealed class GradeCommand
             var isOneStudent = parsed.GetValue(_oneStudent) || IsGiven(parsed, _gradescope);
             using var download = Download.Open(work, isOneStudent);
             isWholeClass = !download.IsOneStudent;
-            if (isWholeClass) await GradeClassAsync(parsed, download, stop);
-            else await GradeStudentAsync(parsed, download, stop);
+            if (!isWholeClass) return await GradeStudentAsync(parsed, download, stop);
+
+            await GradeClassAsync(parsed, download, stop);
             return 0;
         }
         catch (Exception error)
             when (error is SiteException or NotebookException or SubmissionException or IOException
-                or UnauthorizedAccessException)
+                or UnauthorizedAccessException or InvalidDataException)
         {
             await Console.Error.WriteLineAsync(error.Message);
             return ExitCodes.CannotRun;
@@ -147,7 +147,7 @@ internal sealed class GradeCommand
         }
     }
 
-    private async Task GradeStudentAsync(ParseResult parsed, Download download, CancellationToken stop)
+    private async Task<int> GradeStudentAsync(ParseResult parsed, Download download, CancellationToken stop)
     {
         RejectOptions(parsed, [_shard], "This is one student's work");
         var submission = download.Submissions[0];
@@ -157,6 +157,7 @@ internal sealed class GradeCommand
         var settings = ReadSettings(parsed, lab);
         var points = ReadPoints(parsed, settings);
         var sandbox = await FindSandboxAsync(parsed, shouldWarn: false);
+        using var gradescopeFile = OpenGradescopeFile(parsed);
 
         Console.WriteLine(settings.DescribeScope());
         var result = await new Grader(settings, sandbox, cache: null).GradeAsync(submission, stop);
@@ -164,22 +165,32 @@ internal sealed class GradeCommand
         Console.WriteLine();
         foreach (var line in report.ToTerminalLines()) Console.WriteLine(line);
 
-        if (parsed.GetValue(_gradescope) is { } path)
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-            await File.WriteAllTextAsync(path, report.ToGradescopeJson(), stop);
-        }
-
+        var isWritten = gradescopeFile?.TryWrite(report.ToGradescopeJson()) ?? true;
         if (IsGiven(parsed, _output))
             WriteTable(parsed, new ShardFile(Shard.WholeClass, settings, Submissions: "", [result]));
+        return isWritten ? 0 : ExitCodes.CannotRun;
+    }
+
+    private ResultFile? OpenGradescopeFile(ParseResult parsed)
+    {
+        if (parsed.GetValue(_gradescope) is not { } path) return null;
+        if (Path.GetDirectoryName(path) is { Length: > 0 } folder) Directory.CreateDirectory(folder);
+        return ResultFile.Open(_gradescope.Name, path, historyPath: null, StudentReport.GradescopeHeader);
+    }
+
+    private string ChooseOutput(ParseResult parsed, string lab)
+    {
+        var output = parsed.GetValue(_output) ?? Path.Combine("grades", $"lab-{lab}");
+        GradeBook.RefuseOtherLab(output, lab);
+        return output;
     }
 
     private async Task GradeClassAsync(ParseResult parsed, Download download, CancellationToken stop)
     {
         var folder = parsed.GetRequiredValue(_workPath);
-        var output = parsed.GetRequiredValue(_output);
         var lab = parsed.GetValue(_lab) ?? throw new SiteException(
             "The lab is missing; name it, as in --lab 2, or add --one if this is one student's work.");
+        var output = ChooseOutput(parsed, GradedLabs.GetByName(lab).Name);
         if (WithSeparator(output).StartsWith(WithSeparator(folder), StringComparison.Ordinal))
             throw new SiteException($"{output} lies among the submissions; choose another folder with --output.");
 
@@ -209,7 +220,7 @@ internal sealed class GradeCommand
         }
         else
         {
-            var shardPath = results.Write(output);
+            var shardPath = results.Write(output, RenderScreen.PrintLine);
             Console.WriteLine($"Shard {shard} is in {shardPath}.");
         }
 
@@ -225,9 +236,9 @@ internal sealed class GradeCommand
 
     private void WriteTable(ParseResult parsed, ShardFile results)
     {
-        var output = parsed.GetRequiredValue(_output);
+        var output = ChooseOutput(parsed, results.Settings.Lab);
         var book = new GradeBook(results.Settings, ReadPoints(parsed, results.Settings), results.Students);
-        var courseSystem = book.Write(output);
+        var courseSystem = book.Write(output, RenderScreen.PrintLine);
 
         var index = Path.Combine(output, "index.html");
         var uploadHint = courseSystem is null ? "" : $" upload.csv is for {courseSystem}.";

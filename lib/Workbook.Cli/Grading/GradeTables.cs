@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Workbook.Cli.Grading;
 
 /// <summary>Writes the results as CSV: all of them, and the points for a course system.</summary>
@@ -9,15 +7,11 @@ internal sealed class GradeTables(GradeSettings settings, Points points, IReadOn
     internal CourseSystem? UploadTarget => results.Select(result => (CourseSystem?)result.Student.System)
         .FirstOrDefault(system => system is CourseSystem.Canvas or CourseSystem.Moodle or CourseSystem.Blackboard);
 
-    internal void Write(string folder)
+    internal IEnumerable<(string Name, string Text)> FormatFiles()
     {
         // Excel reads a file as UTF-8 only when it starts with a byte order mark.
-        var utf8WithMark = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true);
-        File.WriteAllText(Path.Combine(folder, "grades.csv"), FormatCsv(BuildGradeRows()), utf8WithMark);
-
-        var uploadPath = Path.Combine(folder, "upload.csv");
-        if (UploadTarget is null) File.Delete(uploadPath);
-        else File.WriteAllText(uploadPath, FormatCsv(BuildUploadRows()));
+        yield return ("grades.csv", "\uFEFF" + FormatCsv(BuildGradeRows()));
+        if (UploadTarget is not null) yield return ("upload.csv", FormatCsv(BuildUploadRows()));
     }
 
     private IEnumerable<string[]> BuildGradeRows()

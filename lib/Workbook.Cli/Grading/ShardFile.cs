@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Workbook.Files;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Grading;
 
@@ -17,12 +17,14 @@ internal sealed record ShardFile(
     /// <summary>
     /// Writes the file, and gives its path. A job that is killed leaves no half file.
     /// </summary>
-    public string Write(string folder)
+    public string Write(string folder, Action<string>? reportSetAside = null)
     {
-        var path = Path.Combine(folder, $"shard-{Shard.Number}-of-{Shard.Count}.json");
-        File.WriteAllBytes($"{path}.part", JsonSerializer.SerializeToUtf8Bytes(this, GradeJson.Default.ShardFile));
-        BusyFiles.MoveFile($"{path}.part", path);
-        return path;
+        var name = $"shard-{Shard.Number}-of-{Shard.Count}";
+        var json = JsonSerializer.SerializeToUtf8Bytes(this, GradeJson.Default.ShardFile);
+        using var setAside = new SetAsideFolder(folder, reportSetAside);
+        // Many machines may write to this folder at once, so each shard has a list of its own.
+        new WrittenFiles(folder, $".workbook-{name}-lab-{Settings.Lab}").Write([($"{name}.json", json)], setAside);
+        return Path.Combine(folder, $"{name}.json");
     }
 
     /// <summary>Puts together the shards in a folder, and in the folders below it.</summary>
@@ -33,11 +35,14 @@ internal sealed record ShardFile(
         var paths = Directory.Exists(folder)
             ? Directory.GetFiles(folder, FileNamePattern, SearchOption.AllDirectories)
             : [];
+        paths = Array.FindAll(paths, path => !Path.GetRelativePath(folder, path).Contains(SetAsideFolder.Name));
         if (paths.Length == 0)
             throw new SiteException($"{folder} holds no shards; name the folder that `grade --shard` wrote to.");
 
         var files = paths.Order(StringComparer.Ordinal).Select(Read).OrderBy(file => file.Shard.Number).ToList();
         var first = files[0];
+        if (files.Any(file => file.Settings.Lab != first.Settings.Lab))
+            throw new SiteException($"{folder} holds the shards of several labs; name the folder of one lab.");
         foreach (var file in files) first.EnsureCompatible(file);
 
         var filesByNumber = files.ToLookup(file => file.Shard.Number);

@@ -1,11 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Workbook.Cli.Commands;
 
 namespace Workbook.Cli.Grading;
 
 /// <summary>One student's result as plain text: for the terminal, and for Gradescope.</summary>
 internal sealed class StudentReport(GradeSettings settings, Points points, WorkResult work)
 {
+    /// <summary>The beginning of <see cref="ToGradescopeJson"/>.</summary>
+    internal const string GradescopeHeader = "{\n  \"score\": ";
+
     /// <summary>Later failures mostly have the same cause.</summary>
     private const int MaxFailuresPerPart = 3;
 
@@ -52,8 +56,9 @@ internal sealed class StudentReport(GradeSettings settings, Points points, WorkR
             ["output_format"] = "text",
             ["test_output_format"] = "text",
             ["tests"] = new JsonArray([.. settings.ListTests().Select(ToGradescopeTest)]),
+            ["extra_data"] = new JsonObject { ["checksum"] = ResultFile.BlankChecksum },
         };
-        return json.ToJsonString(new JsonSerializerOptions { WriteIndented = true });
+        return json.ToJsonString(new JsonSerializerOptions { WriteIndented = true, NewLine = "\n" });
     }
 
     private JsonNode ToGradescopeTest(GradedTest test)
