@@ -24,9 +24,9 @@ public static class VsCodeExtension
         }
     }
 
-    internal static void Write(string path)
+    internal static void Write(Stream target)
     {
-        using var zip = new ZipArchive(File.Create(path), ZipArchiveMode.Create);
+        using var zip = new ZipArchive(target, ZipArchiveMode.Create);
         var files = typeof(VsCodeExtension).Assembly.GetManifestResourceNames()
             .Where(name => name.StartsWith(Folder, StringComparison.Ordinal));
         foreach (var name in files)

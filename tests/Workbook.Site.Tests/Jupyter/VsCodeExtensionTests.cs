@@ -169,7 +169,7 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
     private Dictionary<string, string> Packed()
     {
         var file = Path.Combine(_folder.Path, "workbook.vsix");
-        VsCodeExtension.Write(file);
+        VsCodeExtension.Write(File.Create(file));
         using var zip = ZipFile.OpenRead(file);
         return zip.Entries.ToDictionary(entry => entry.FullName, entry =>
         {
