@@ -56,7 +56,7 @@ internal static class RecordCommand
     {
         var notebook = NotebookFile.Read(file);
         var root = RepositoryRoot.Find(Path.GetDirectoryName(notebook.Path)!);
-        var recordings = new Recordings(root);
+        var recordings = new Recordings(root, Console.WriteLine);
         var cellCount = await recordings.RecordAsync(notebook, NotebookRunner.RunAsync, limits, cancellationToken);
 
         var noun = cellCount == 1 ? "cell" : "cells";

@@ -11,7 +11,8 @@ namespace Workbook.Site.Publishing;
 /// shows one when its cell can't run, so that the text never describes a missing output.
 /// </summary>
 /// <param name="root">The repository's folder.</param>
-public sealed class Recordings(string root)
+/// <param name="report">Is told where a replaced recording has gone.</param>
+public sealed class Recordings(string root, Action<string>? report = null)
 {
     private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
@@ -45,9 +46,16 @@ public sealed class Recordings(string root)
         var recordings = from cell in cells
                          join cellRun in run.Cells on cell.Cell.Id equals cellRun.CellId
                          select new Recording(cellRun.CellId, cell.CodeHash, today, cellRun.Outputs);
-        Directory.CreateDirectory(Path.GetDirectoryName(FileOf(notebook))!);
-        File.WriteAllText(FileOf(notebook), JsonSerializer.Serialize(recordings, JsonOptions) + "\n");
+        Save(FileOf(notebook), JsonSerializer.Serialize(recordings, JsonOptions) + "\n");
         return cells.Count;
+    }
+
+    /// <summary>The old file may be edited, or another notebook's, so it is set aside.</summary>
+    private void Save(string file, string json)
+    {
+        using var setAside = new SetAsideFolder(root, report);
+        if (File.Exists(file) && File.ReadAllText(file) != json) setAside.Add(root, Course.GetRelativePath(root, file));
+        PageWriter.WriteFile(file, json);
     }
 
     /// <summary>The run, with a recording for each cell that lacked a server or package.</summary>

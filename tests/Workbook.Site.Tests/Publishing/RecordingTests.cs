@@ -69,6 +69,17 @@ public sealed class RecordingTests : IDisposable
     }
 
     [Fact]
+    public async Task A_file_in_the_place_of_a_recording_is_set_aside()
+    {
+        _repository.Write("data/recordings/01-n.json", "mine");
+
+        await RecordAsync(Loads, Says("saved"));
+
+        var file = Path.Combine(_repository.Root, ".set-aside/1/data/recordings/01-n.json");
+        Assert.Equal("mine", File.ReadAllText(file));
+    }
+
+    [Fact]
     public async Task Nothing_is_recorded_without_the_server_or_the_package()
     {
         await Assert.ThrowsAsync<NotebookException>(() => RecordAsync(Asks, Says("no server")));
