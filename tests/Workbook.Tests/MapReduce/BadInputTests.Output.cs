@@ -36,6 +36,23 @@ public sealed partial class BadInputTests
         Assert.Empty(folder.Others("in.txt", "out"));
     }
 
+    [Theory]
+    [InlineData("mr-out-0.bak")]
+    [InlineData("mr-out-all")]
+    [InlineData("mr-out-7/notes.txt")]
+    public void A_file_whose_name_only_begins_like_an_output_is_not_replaced(string name)
+    {
+        using var folder = new Folder();
+        var file = folder.Write("in.txt", "some words");
+        var mine = Path.Combine(folder.Output, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(mine)!);
+        File.WriteAllText(mine, "mine");
+
+        Refused(() => Words.Run([file], folder.Output, 1, new RunOptions { Overwrite = true }));
+
+        Assert.Equal("mine", File.ReadAllText(mine));
+    }
+
     [Fact]
     public void A_failed_job_leaves_the_output_that_it_was_to_replace()
     {

@@ -107,6 +107,11 @@ internal sealed class RealRun
         }
     }
 
+    private static bool IsOutputFile(string folder, string name) =>
+        name.Split('-') is ["mr", "out", [_, ..] number]
+        && number.All(char.IsAsciiDigit)
+        && File.Exists(Path.Combine(folder, name));
+
     private void CheckReplaceable(string output)
     {
         if (!Directory.Exists(output)) return;
@@ -115,7 +120,7 @@ internal sealed class RealRun
             throw new MapReduceException(
                 $"The output folder {output} is not empty; name another one, or let its files be replaced with new RunOptions {{ Overwrite = true }}.");
 
-        var foreignFile = names.Find(name => !name!.StartsWith("mr-out-", StringComparison.Ordinal));
+        var foreignFile = names.Find(name => !IsOutputFile(output, name!));
         if (foreignFile is not null)
             throw new MapReduceException(
                 $"The output folder {output} holds {foreignFile}, which no job has written and which would be lost; "
