@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Workbook.Files;
 
 namespace Workbook.GoLab;
@@ -6,7 +7,7 @@ namespace Workbook.GoLab;
 /// Keeps the newest compiled Rafts and replays. A compiled Raft is native code, so the cache is in
 /// the user's own profile, and never in the folder under test.
 /// </summary>
-internal sealed class GoCache(string? parent)
+internal sealed partial class GoCache(string? parent)
 {
     public const int MaxModules = 4;
     public const int MaxReplays = 100;
@@ -14,7 +15,7 @@ internal sealed class GoCache(string? parent)
     public string PathOf(string name) =>
         Path.GetFullPath(Path.Combine(parent ?? GetProfileFolder(), "workbook-go", name));
 
-    /// <summary>Stores a file, and deletes the oldest ones with its extension.</summary>
+    /// <summary>Stores a file, and deletes our oldest ones with its extension.</summary>
     public string Add(string name, byte[] content, int maxFiles)
     {
         var file = PathOf(name);
@@ -26,7 +27,7 @@ internal sealed class GoCache(string? parent)
             BusyFiles.MoveFile(temporaryFile, file);
 
             var othersNewestFirst = folder.GetFiles($"*{Path.GetExtension(name)}")
-                .Where(other => other.Name != name)
+                .Where(other => other.Name != name && OwnNameRegex().IsMatch(other.Name))
                 .OrderByDescending(other => other.LastWriteTimeUtc);
             foreach (var oldFile in othersNewestFirst.Skip(maxFiles - 1)) oldFile.Delete();
         }
@@ -39,6 +40,10 @@ internal sealed class GoCache(string? parent)
 
         return file;
     }
+
+    /// <summary>A name of ours is a long hash, or ends in a seed and a short hash.</summary>
+    [GeneratedRegex(@"(^[0-9a-f]{24,32}|-\d+-[0-9a-f]{8})\.\w+$")]
+    private static partial Regex OwnNameRegex();
 
     private static string GetProfileFolder() => Environment.GetFolderPath(
         Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);

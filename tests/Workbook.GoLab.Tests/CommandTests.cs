@@ -118,14 +118,16 @@ public sealed class CommandTests(Sample sample)
     public void The_cache_keeps_only_the_newest_files_of_a_kind()
     {
         var cache = new GoCache(sample.NewFolder());
-        cache.Add("other.html", [], maxFiles: 2);
+        cache.Add("Test-0-0123abcd.html", [], maxFiles: 2);
+        File.WriteAllText(cache.PathOf("mine.cwasm"), "");
+        File.SetLastWriteTimeUtc(cache.PathOf("mine.cwasm"), DateTime.UnixEpoch);
 
         for (var day = 1; day <= 4; day++)
-            File.SetLastWriteTimeUtc(cache.Add($"{day}.cwasm", [], maxFiles: 2), DateTime.UnixEpoch.AddDays(day));
+            File.SetLastWriteTimeUtc(cache.Add($"{day:x24}.cwasm", [], maxFiles: 2), DateTime.UnixEpoch.AddDays(day));
 
         Assert.Equal(
-            ["3.cwasm", "4.cwasm", "other.html"],
-            Directory.GetFiles(cache.PathOf("")).Select(Path.GetFileName).Order());
+            [$"{3:x24}.cwasm", $"{4:x24}.cwasm", "Test-0-0123abcd.html", "mine.cwasm"],
+            Directory.GetFiles(cache.PathOf("")).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     private static void AssertRefused(string words, (int ExitCode, string Output, string Errors) run)
