@@ -62,10 +62,14 @@ internal static partial class AssetFiles
             $"document.currentScript.lectures = [{string.Join(',', taskLists)}];\n");
     }
 
+    /// <summary>The files that a page names.</summary>
+    public static IEnumerable<string> ListAssetsOfPage(string html) =>
+        AddressRegex().Matches(html).Select(match => match.Value).Distinct();
+
     /// <summary>Copies the files that a page of the old site names into the new one.</summary>
     public static void CopyAssetsOfPage(string html, SiteFolder folder)
     {
-        foreach (var address in AddressRegex().Matches(html).Select(match => match.Value).Distinct())
+        foreach (var address in ListAssetsOfPage(html))
         {
             var original = Path.Combine(folder.Path, address);
             var copy = Path.Combine(folder.Staging, address);

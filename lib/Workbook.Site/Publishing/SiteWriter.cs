@@ -50,7 +50,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         {
             var lecture = lectures[index];
             LaidOutPage page;
-            if (lecture.KeepsPage) page = await KeepPageAsync(lecture);
+            if (lecture.KeepsPage) page = await KeepPageAsync(lecture, runner);
             else (lecture, page) = await pageWriter.WriteAsync(site, lecture);
 
             sources.AddLinksFrom(lecture.Card, page.Html);
@@ -112,7 +112,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
             File.Copy(scripts.MiniSearch, Path.Combine(assets, PinnedScript.MiniSearch.Name));
     }
 
-    private async Task<LaidOutPage> KeepPageAsync(RenderedLecture lecture)
+    private async Task<LaidOutPage> KeepPageAsync(RenderedLecture lecture, IReadOnlyList<string> runner)
     {
         var name = lecture.Card.Name + ".html";
         foreach (var file in new[] { lecture.Card.Name + ".ipynb", name })
@@ -122,6 +122,8 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         }
 
         var html = writer.Address.AddToPage(name, await File.ReadAllTextAsync(Path.Combine(folder.Staging, name)));
+        // All pages share the packs, and the old ones may hold files that have been withdrawn.
+        html = HtmlTag.Replace(html, "<meta name=\"workbook-runner\"", _ => PageWriter.RenderRunnerElement(runner));
         await File.WriteAllTextAsync(Path.Combine(folder.Staging, name), html);
         return new LaidOutPage(html, [.. _oldSearchRecords.Value[lecture.Card.Href]], lecture.Mentions);
     }
