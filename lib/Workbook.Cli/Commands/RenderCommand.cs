@@ -8,7 +8,8 @@ namespace Workbook.Cli.Commands;
 /// <summary><c>workbook render</c>: runs the notebooks and publishes the course site.</summary>
 internal static class RenderCommand
 {
-    private const string OldSiteKept = "The old site is unchanged. `workbook serve` shows the pages that failed.";
+    private const string OldSiteKept = "The old site is unchanged, so it still has what you have withdrawn since. "
+        + "`workbook serve` shows the pages that failed.";
 
     private const string ExamplesReady = "The first page and its examples are ready: reload, and they are live.";
 

@@ -86,13 +86,14 @@ internal sealed class CellFiles(Course course, Notebook notebook)
     public static IReadOnlyList<CellFiles> ReadAll(string site, Course course)
     {
         List<CellFiles> all = [];
-        foreach (var copy in Directory.EnumerateFiles(site, "*.ipynb").Order(StringComparer.Ordinal))
+        foreach (var page in course.Pages.Where(page => NotebookFile.IsNotebook(page.File)))
         {
-            var page = course.Pages.FirstOrDefault(page => page.Name == Path.GetFileNameWithoutExtension(copy));
-            var original = page?.File ?? Path.Combine(course.CourseFileFolder, Path.GetFileName(copy));
+            var copy = Path.Combine(site, page.Name + ".ipynb");
+            if (!File.Exists(copy)) continue;
+
             try
             {
-                all.Add(new CellFiles(course, NotebookFile.Read(copy) with { Path = original }));
+                all.Add(new CellFiles(course, NotebookFile.Read(copy) with { Path = page.File }));
             }
             catch (NotebookException)
             {

@@ -105,10 +105,11 @@ public sealed class RunScriptsTests : IDisposable
     {
         Directory.CreateDirectory(Path.Combine(_root, site));
         var cache = new ContentCache(Path.Combine(_root, "cache"), ignoresOldEntries: false);
+        var page = new ListedPage("a", Path.Combine(_root, "notebooks", "a.ipynb"), Needs: []);
         return RunScripts.WriteAsync(
             Path.Combine(_root, site),
             Path.Combine(_root, "program"),
-            new Course(_root, _root),
+            new Course(_root, _root) { Parts = [new("", "", [page])] },
             cache,
             TestContext.Current.CancellationToken);
     }
