@@ -16,7 +16,7 @@ public sealed class NewCommandTests
         await CommandLine.RunAsync(folder.Path, "new", ".");
         var git = new Command("git").WithWorkingDirectory(folder.Path);
 
-        await git.WithArguments("init").ExecuteAsync();
+        await git.WithArguments("init").ExecuteBufferedAsync();
         var added = await git.WithArguments("add --all --verbose").ExecuteBufferedAsync();
 
         Assert.All(["course.yml", "late-submissions.md"], file => Assert.Contains(file, added.StandardOutput));
