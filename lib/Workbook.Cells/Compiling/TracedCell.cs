@@ -158,9 +158,7 @@ internal sealed class TracedCell
     {
         if (IsConditionInExploration(lambda)) return true;
 
-        var function = (IMethodSymbol)_model.GetSymbolInfo(lambda).Symbol!;
-        var returnsPlainTask = function.IsAsync && function.ReturnType is INamedTypeSymbol { Arity: 0 };
-        return !function.ReturnsVoid && !returnsPlainTask;
+        return LambdaBlocks.ReturnsValue((IMethodSymbol)_model.GetSymbolInfo(lambda).Symbol!);
     }
 
     /// <summary>Such a lambda always returns a value, so the compiler need not be asked.</summary>

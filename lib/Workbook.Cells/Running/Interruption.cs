@@ -8,7 +8,7 @@ namespace Workbook.Cells;
 /// <summary>
 /// Lets a reader interrupt a cell and keep the variables. .NET can't abort a thread, and
 /// <c>ControlledExecution</c> often crashes the runtime on Linux. So the cell's code gets a check
-/// after each await, and at the start of each loop's body, function's block and catch block.
+/// at the start of each body, between statements, and after each await.
 /// </summary>
 public static class Interruption
 {
@@ -28,13 +28,17 @@ public static class Interruption
     /// Tasks inherit this from the cell that started them. An interrupt therefore spares the tasks
     /// of earlier cells, and still reaches its own when they wake up during a later cell.
     /// </summary>
-    private static readonly AsyncLocal<CancellationToken> CellToken = new();
+    private static readonly AsyncLocal<CancellationToken> CellToken = new(change => _threadToken = change.CurrentValue);
+
+    /// <summary>A copy of <see cref="CellToken"/>, which is too slow for hot loops.</summary>
+    [ThreadStatic]
+    private static CancellationToken _threadToken;
 
     /// <summary>Throws when the cell that started the caller has been interrupted.</summary>
     /// <returns>Always true, so that an expression can call it.</returns>
     public static bool Check()
     {
-        if (CellToken.Value.IsCancellationRequested) throw new InterruptedException();
+        if (_threadToken.IsCancellationRequested) throw new InterruptedException();
         return true;
     }
 
@@ -57,63 +61,84 @@ public static class Interruption
     /// <summary>The cell with its checks, on the same lines; null when it needs none.</summary>
     internal static string? WithChecks(SyntaxTree cell)
     {
-        var wrappers = cell.GetRoot().DescendantNodes(node => FindUninterruptibleBlock(node) is null)
-            .SelectMany(ListWrappers)
-            .ToList();
-        if (wrappers.Count == 0) return null;
+        var nodes = cell.GetRoot().DescendantNodes(node => !MustFinish(node.Parent)).ToList();
+        var wrappers = nodes.SelectMany(ListWrappers).ToList();
+        var arrowChanges = nodes.OfType<ArrowExpressionClauseSyntax>().SelectMany(ConvertToBlock);
 
         // At one position, inner wrappers end before outer ones, and then the next ones begin.
         var ends = wrappers.Select(wrapper => Insert(wrapper.Node.Span.End, wrapper.After)).Reverse();
         var starts = wrappers.Select(wrapper => Insert(wrapper.Node.SpanStart, wrapper.Before));
-        return cell.GetText().WithChanges(ends.Concat(starts).OrderBy(change => change.Span.Start)).ToString();
+        var changes = ends.Concat(starts).Concat(arrowChanges).OrderBy(change => change.Span.Start).ToList();
+        return changes.Count == 0 ? null : cell.GetText().WithChanges(changes).ToString();
     }
+
+    private static TextChange[] ConvertToBlock(ArrowExpressionClauseSyntax arrow)
+    {
+        if (!MayCall(arrow)) return [];
+
+        var (start, end) = ArrowBody.ToBlock(arrow, OpenBody(arrow), "}");
+        return [start, end];
+    }
+
+    private static string OpenBody(SyntaxNode body) =>
+        "{" + (MustFinish(body.Parent) ? SuspendChecksClause : CheckCall);
 
     private static TextChange Insert(int position, string text) => new(new TextSpan(position, 0), text);
 
     private static IEnumerable<(SyntaxNode Node, string Before, string After)> ListWrappers(SyntaxNode node)
     {
-        if (FindUninterruptibleBlock(node) is { } body) yield return (body, "{" + SuspendChecksClause, "}");
-
         if (node is StatementSyntax && IsLoop(node.Parent))
-            yield return (node, "{" + CheckCall + CountIterationCall, "}");
-        else if (NeedsCheckAtStart(node))
-            yield return (node, "{" + CheckCall, "}");
+            yield return (node, OpenBody(node) + CountIterationCall, HeadHasCall(node) ? CheckCall + "}" : "}");
+        else if (node is BlockSyntax || (node is StatementSyntax && !IsInList(node)))
+            yield return (node, OpenBody(node), "}");
+        else if (NeedsCheckBefore(node))
+            yield return (node, CheckCall, "");
 
         if (node is AwaitExpressionSyntax { Parent: not AwaitExpressionSyntax } && !MayBeVoid(node))
             yield return (node, "((", CheckingPairEnd);
 
         if (node is ExpressionStatementSyntax { Expression: AwaitExpressionSyntax, SemicolonToken.IsMissing: false })
-        {
-            // Braces would hide an `out var` from the statements that follow.
-            var isInList = node.Parent
-                is BlockSyntax or GlobalStatementSyntax or SwitchSectionSyntax or LabeledStatementSyntax;
-            yield return isInList ? (node, "", CheckCall) : (node, "{", CheckCall + "}");
-        }
+            yield return (node, "", CheckCall);
     }
 
-    /// <summary>
-    /// A <c>goto</c> can form a loop, a library's loop can call a function, and a <c>catch</c> can
-    /// swallow the interrupt.
-    /// </summary>
-    private static bool NeedsCheckAtStart(SyntaxNode node) => node switch
+    /// <summary>Such a statement gets no braces, because they would hide its variables.</summary>
+    private static bool IsInList(SyntaxNode statement) =>
+        statement.Parent is BlockSyntax or GlobalStatementSyntax or SwitchSectionSyntax or LabeledStatementSyntax;
+
+    private static bool NeedsCheckBefore(SyntaxNode node)
     {
-        GotoStatementSyntax => true,
-        BlockSyntax => node.Parent is MethodDeclarationSyntax
-            or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax or CatchClauseSyntax,
-        _ => false,
-    };
+        if (node is not StatementSyntax statement)
+            return node is FieldDeclarationSyntax { Parent: CompilationUnitSyntax };
+
+        // Its block has a check. An earlier one would skip the `finally` that frees a lock.
+        if (statement is TryStatementSyntax) return false;
+        if (statement.Parent is not BlockSyntax block) return true;
+
+        var index = block.Statements.IndexOf(statement);
+        return index > 0 && !(IsArithmetic(statement) && IsArithmetic(block.Statements[index - 1]));
+    }
+
+    /// <summary>Such statements take less time than a check between them.</summary>
+    private static bool IsArithmetic(StatementSyntax statement) =>
+        statement is ExpressionStatementSyntax or LocalDeclarationStatementSyntax && !MayCall(statement);
+
+    /// <summary>A member may be a property that blocks, such as a task's <c>Result</c>.</summary>
+    private static bool MayCall(SyntaxNode code) => code.DescendantNodes().Any(node => node
+        is ArgumentListSyntax or MemberAccessExpressionSyntax or MemberBindingExpressionSyntax or SpreadElementSyntax);
+
+    /// <summary>A head such as <c>while (queue.TryDequeue(…))</c> must not run once more.</summary>
+    private static bool HeadHasCall(SyntaxNode loopBody) =>
+        loopBody.Parent!.DescendantNodes(node => node != loopBody).OfType<InvocationExpressionSyntax>().Any();
 
     private static bool MayBeVoid(SyntaxNode expression) => expression.Parent
         is ExpressionStatementSyntax or ArrowExpressionClauseSyntax or LambdaExpressionSyntax or ForStatementSyntax;
 
     /// <summary>Code that cleans up or initializes a type runs once, and must finish.</summary>
-    private static BlockSyntax? FindUninterruptibleBlock(SyntaxNode node) => node switch
+    private static bool MustFinish(SyntaxNode? node) => node switch
     {
-        FinallyClauseSyntax clause => clause.Block,
-        MethodDeclarationSyntax { Identifier.Text: "Dispose" or "DisposeAsync" } method => method.Body,
-        ConstructorDeclarationSyntax constructor when constructor.Modifiers.Any(SyntaxKind.StaticKeyword) =>
-            constructor.Body,
-        _ => null,
+        FinallyClauseSyntax or MethodDeclarationSyntax { Identifier.Text: "Dispose" or "DisposeAsync" } => true,
+        ConstructorDeclarationSyntax constructor => constructor.Modifiers.Any(SyntaxKind.StaticKeyword),
+        _ => false,
     };
 
     private static bool IsLoop(SyntaxNode? node) =>

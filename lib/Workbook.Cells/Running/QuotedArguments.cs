@@ -49,6 +49,10 @@ internal static class QuotedArguments
         node is InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax member }
         && member.Expression is IdentifierNameSyntax { Identifier.Text: "Explore" };
 
+    /// <summary>Whether the compiler gives this method the text of an argument.</summary>
+    internal static bool QuotesArgument(ISymbol? callee) =>
+        callee is IMethodSymbol method && method.Parameters.Any(parameter => FindQuotedName(parameter) is not null);
+
     private static bool MayGetInsertions(SyntaxNode node) => node is BlockSyntax or AwaitExpressionSyntax
         or ParenthesizedLambdaExpressionSyntax { ParameterList.Parameters.Count: 0 };
 

@@ -109,9 +109,9 @@ public sealed class BrokenCellsTests : IDisposable
             "var later = \"too\"; gate.SetResult(\"overwritten\");",
             "$\"{word} {later}\"");
 
-        Assert.Equal(
-            ["", "!TimeLimit: The cell was stopped: it ran longer than 20 s.!", "", "[kept too]"],
-            run.Cells.Select(cell => cell.Text()));
+        const string error =
+            "!TimeLimit: The cell was stopped: it ran longer than 20 s. Some of its code may have run after that.!";
+        Assert.Equal(["", error, "", "[kept too]"], run.Cells.Select(cell => cell.Text()));
     }
 
     [Fact]

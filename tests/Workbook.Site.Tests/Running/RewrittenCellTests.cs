@@ -1,3 +1,4 @@
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Scripting;
 using Microsoft.CodeAnalysis.Scripting;
@@ -91,6 +92,14 @@ public sealed class RewrittenCellTests
         Name
         """,
         "string F(int x, [CallerArgumentExpression(\"x\")] string text = \"\") => text; F(await Get(1))",
+        "string F(Func<int> f, [CallerArgumentExpression(\"f\")] string text = \"\") => text; F(() => n++)",
+        "string F(bool b, [CallerArgumentExpression(\"b\")] string s = \"\") => s; F(\"a\".Any(c => c.Equals(1)))",
+        "new[] { \"a\" }.AsQueryable().Count(s => s.Any(c => char.IsLetter(c)))",
+        "(from s in new[] { \"a\" }.AsQueryable() where s.Any(c => char.IsLetter(c)) select s).Count()",
+        "Func<int, Func<int, int>> F()=>a=>b=>Math.Max(a, b);F()(1)(2)",
+        "await Task.Run(async () => await Get(1)) + await Task.Run(() => Get(2))",
+        "Func<int> f = () => throw new Exception(n.ToString()); const int k = 1; static int s = 2; k + s",
+        "switch (n) { case 0: int G() => 1; var a = G(); n = a; break; default: { break; } } n",
         "while (n < 2)\n#if NEVER\nn--;\n#else\nn++;\n#endif\nn",
     ];
 
@@ -99,14 +108,53 @@ public sealed class RewrittenCellTests
     public async Task A_cell_keeps_its_value_in_the_kernel_and_in_the_page(string code)
     {
         var cell = CSharpScript.Create(Prelude + code, Options).GetCompilation();
-        var model = cell.GetSemanticModel(cell.SyntaxTrees.Single());
         var expected = await EvaluateAsync(Prelude + code);
 
-        var inKernel = CellEngine.RewriteCell(model, new BundledFiles(Repository.Root), isInterruptible: true);
+        var inKernel = RewriteForKernel(cell);
         var inPage = TracedCell.Of(cell, number: 0);
 
         Assert.Equal(expected, ((CellResult?)await EvaluateAsync(inKernel))?.Result);
         Assert.Equal(expected, await EvaluateAsync(inPage));
+    }
+
+    /// <summary><c>Stop()</c> stands for a long call, in which the reader presses Stop.</summary>
+    [Theory]
+    [InlineData("Stop(); Steps++;")]
+    [InlineData("var a = Stop(); var b = Steps++;")]
+    [InlineData("Stop(); Steps++")]
+    [InlineData("await Task.Yield(); Stop(); Steps++;")]
+    [InlineData("for (var i = 0; i < 2; i++) { Stop(); Steps++; }")]
+    [InlineData("do Stop(); while (Math.Abs(Steps++) < 0);")]
+    [InlineData("if (Stop()) Steps++;")]
+    [InlineData("if (!Stop()) { } else if (Steps++ > 0) { }")]
+    [InlineData("switch (Stop()) { case true: Steps++; break; }")]
+    [InlineData("lock (Stop().ToString()) Steps++;")]
+    [InlineData("void F() { Stop(); next: Steps++; } F();")]
+    [InlineData("{ var lazy = new Lazy<bool>(Stop); var value = lazy.Value; Steps++; }")]
+    [InlineData("int F() { Stop(); return 1; } Steps = F();")]
+    [InlineData("int P { set { Stop(); Steps++; } } P = 1;")]
+    [InlineData("class C { public C(Func<bool> stop, dynamic cell) { stop(); cell.Steps++; } } new C(Stop, Self);")]
+    [InlineData("Array.ForEach([0, 1], i => Steps += Stop() ? i : 0);")]
+    [InlineData("new[] { 0, 1 }.Select(i => Steps += Stop() ? i : 0).ToList();")]
+    [InlineData("void F(int i) => Steps += Stop() ? i : 0; Array.ForEach([0, 1], F);")]
+    [InlineData("try { Stop(); Steps++; } catch { Steps++; }")]
+    [InlineData("try { throw new Exception(); } catch { Stop(); Steps++; }")]
+    [InlineData("Steps++; try { } finally { Stop(); Steps--; } Steps++;")]
+    [InlineData("Steps++; Stop(); try { Steps++; } finally { Steps--; }")]
+    [InlineData("""
+        class C(Action undo) : IDisposable { public void Dispose() => undo(); }
+        using (new C(() => Steps--)) { Steps++; Stop(); Steps++; }
+        """)]
+    public async Task A_stopped_cell_only_cleans_up(string code)
+    {
+        using var interrupt = new CancellationTokenSource();
+        var globals = new StoppedCell(interrupt);
+        var cell = CSharpScript.Create(code, Options, typeof(StoppedCell)).GetCompilation();
+        Interruption.SetToken(interrupt.Token);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => EvaluateAsync(RewriteForKernel(cell), globals));
+
+        Assert.Equal(0, globals.Steps);
     }
 
     [Fact]
@@ -131,6 +179,23 @@ public sealed class RewrittenCellTests
         Assert.Equal(["once[abc]", "[abcabc]"], run.Cells.Select(cell => cell.Text()));
     }
 
-    private static Task<object> EvaluateAsync(string code) =>
-        CSharpScript.EvaluateAsync(code, Options, cancellationToken: TestContext.Current.CancellationToken);
+    private static string RewriteForKernel(Compilation cell) => CellEngine.RewriteCell(
+        cell.GetSemanticModel(cell.SyntaxTrees.Single()), new BundledFiles(Repository.Root), isInterruptible: true);
+
+    private static Task<object> EvaluateAsync(string code, object? globals = null) =>
+        CSharpScript.EvaluateAsync(code, Options, globals, cancellationToken: TestContext.Current.CancellationToken);
+
+    /// <summary>The names that a stopped cell sees.</summary>
+    public sealed class StoppedCell(CancellationTokenSource interrupt)
+    {
+        public int Steps { get; set; }
+
+        public StoppedCell Self => this;
+
+        public bool Stop()
+        {
+            interrupt.Cancel();
+            return true;
+        }
+    }
 }
