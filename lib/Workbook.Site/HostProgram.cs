@@ -19,7 +19,8 @@ internal static class HostProgram
 
     private static int Main(string[] args)
     {
-        if (args is not [HostStart.RunCells, var pipeName, var runner] || !int.TryParse(runner, out var runnerId))
+        if (args is not [HostStart.RunCells, var mark, var folder, var runner]
+            || !int.TryParse(runner, out var runnerId))
         {
             Console.Error.WriteLine("This program is an internal part of `workbook`; use `workbook run FILE`.");
             return FailureExitCode;
@@ -28,12 +29,15 @@ internal static class HostProgram
         OwnProcessGroup.Create();
         foreach (var name in HostStart.PrivateEnvironment) Environment.SetEnvironmentVariable(name, null);
 
+        var temporary = new HostFolder(folder);
+        var pipeName = temporary.GetPipeName(mark);
         using var stream = new NamedPipeClientStream(".", pipeName, PipeDirection.InOut, PipeOptions.Asynchronous);
-        if (!TryConnect(stream, runnerId)) return FailureExitCode;
-        RunCells(new(stream, ProtocolJson.Default.HostReport, ProtocolJson.Default.HostRequest), pipeName);
+        if (TryConnect(stream, runnerId))
+            RunCells(new(stream, ProtocolJson.Default.HostReport, ProtocolJson.Default.HostRequest), mark);
 
         // The runner is gone or done. Programs that cells started must not outlive this process.
-        Leftovers.Kill(HostStart.MarkVariable, pipeName);
+        Leftovers.Kill(HostStart.MarkVariable, mark);
+        temporary.Discard();
         OwnProcessGroup.End();
         return 0;
     }

@@ -18,15 +18,21 @@ internal sealed class HostProcess : IAsyncDisposable
     /// </summary>
     private readonly string _mark;
 
+    private readonly HostFolder _temporary;
     private ProcessTree? _killedTree;
     private readonly MessagePipe<HostRequest, HostReport> _pipe;
     private readonly Channel<HostReport> _reports = Channel.CreateUnbounded<HostReport>();
 
     private HostProcess(
-        Process process, string mark, MessagePipe<HostRequest, HostReport> pipe, Action<bool, string> print)
+        Process process,
+        string mark,
+        HostFolder temporary,
+        MessagePipe<HostRequest, HostReport> pipe,
+        Action<bool, string> print)
     {
         _process = process;
         _mark = mark;
+        _temporary = temporary;
         _pipe = pipe;
         Output = new NativeOutput(process.StandardOutput.BaseStream, mark, text => print(false, text));
         Errors = new NativeOutput(process.StandardError.BaseStream, mark, text => print(true, text));
@@ -57,26 +63,26 @@ internal sealed class HostProcess : IAsyncDisposable
     internal static async Task<HostProcess> StartAsync(
         string folder, RunOptions options, Action<bool, string> print, CancellationToken cancellationToken)
     {
-        // The name is kept short, because it becomes part of a Unix socket's path.
-        var name = $"workbook-{Guid.NewGuid():N}"[..24];
-        var server = OpenPipe(name);
+        var mark = $"workbook-{Guid.NewGuid():N}"[..24];
+        var (temporary, server) = CreateFolderAndPipe(mark);
         Process? process = null;
         try
         {
-            process = Process.Start(HostStart.CreateStartInfo(name, folder, options))
+            process = Process.Start(HostStart.CreateStartInfo(mark, temporary, folder, options))
                 ?? throw new InvalidOperationException("the process was not started");
             // A cell that reads the console gets end of input, and does not wait forever.
             process.StandardInput.Close();
             await ConnectAsync(server, process, options.StartTimeout, cancellationToken);
             var json = ProtocolJson.Default;
             var pipe = new MessagePipe<HostRequest, HostReport>(server, json.HostRequest, json.HostReport);
-            return new HostProcess(process, name, pipe, print);
+            return new HostProcess(process, mark, temporary, pipe, print);
         }
         catch (Exception error)
         {
             await server.DisposeAsync();
             if (process is not null) ProcessTree.KillTree(process);
             process?.Dispose();
+            temporary.Discard();
             if (error is System.ComponentModel.Win32Exception)
                 throw new InvalidOperationException(
                     $"The process that runs cells could not be started: {error.Message}", error);
@@ -151,6 +157,7 @@ internal sealed class HostProcess : IAsyncDisposable
         if (_killedTree is { } killed) await killed.WaitForExitAsync();
         _pipe.Dispose();
         _process.Dispose();
+        _temporary.Discard();
     }
 
     private static async Task ConnectAsync(
@@ -172,26 +179,31 @@ internal sealed class HostProcess : IAsyncDisposable
     private static string DescribeTimeout(TimeSpan limit) =>
         $"it took longer than {Durations.FormatSeconds(limit)}; on a busy machine, give a longer --timeout.";
 
-    private static NamedPipeServerStream OpenPipe(string name)
+    private static (HostFolder Folder, NamedPipeServerStream Pipe) CreateFolderAndPipe(string mark)
     {
+        HostFolder? folder = null;
         try
         {
-            return new NamedPipeServerStream(
-                name,
+            folder = HostFolder.Create();
+            var pipe = new NamedPipeServerStream(
+                folder.GetPipeName(mark),
                 PipeDirection.InOut,
                 maxNumberOfServerInstances: 1,
                 PipeTransmissionMode.Byte,
                 PipeOptions.Asynchronous | PipeOptions.CurrentUserOnly);
+            return (folder, pipe);
         }
         catch (Exception error) when (error is ArgumentException
             or IOException
             or System.Net.Sockets.SocketException
             or UnauthorizedAccessException)
         {
+            folder?.Discard();
+            var variable = OperatingSystem.IsWindows() ? "TMP" : "TMPDIR";
             var reason = error.Message.ReplaceLineEndings(" ").TrimEnd('.');
             throw new InvalidOperationException(
                 $"The process that runs cells can't be reached ({reason}); "
-                + $"set TMPDIR to a writable folder with a short path, instead of {Path.GetTempPath()}.",
+                + $"set {variable} to a writable folder with a short path, instead of {Path.GetTempPath()}.",
                 error);
         }
     }

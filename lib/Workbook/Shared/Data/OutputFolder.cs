@@ -13,6 +13,12 @@ internal sealed class OutputFolder : IDisposable
     private readonly string _hiddenFolder;
     private readonly FileStream _lockFile;
 
+    /// <summary>
+    /// In a notebook, this file names the hidden folder. The notebook's runner then removes that
+    /// folder if it has to kill this process.
+    /// </summary>
+    private readonly string? _noteFile;
+
     /// <summary>Checks the output folder, and creates the hidden one.</summary>
     /// <param name="output">The output folder. Missing parents are created with it.</param>
     /// <param name="checkReplaceable">Gets the output's full path, and throws if the job may not
@@ -37,6 +43,7 @@ internal sealed class OutputFolder : IDisposable
             var prefix = $".{Path.GetFileName(_output)}.unfinished-";
             foreach (var folder in Directory.GetDirectories(parent, $"{prefix}*")) RemoveIfAbandoned(folder);
             _hiddenFolder = Path.Combine(parent, $"{prefix}{Guid.NewGuid():N}");
+            _noteFile = WriteNote(_hiddenFolder);
             IntermediateFolder = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "intermediate")).FullName;
             StagingFolder = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "output")).FullName;
             _lockFile = new FileStream(LockFileOf(_hiddenFolder), FileMode.Create, FileAccess.Write, FileShare.None);
@@ -67,6 +74,8 @@ internal sealed class OutputFolder : IDisposable
         // We check again, because the job may have taken hours.
         _checkReplaceable(_output);
         Directory.CreateDirectory(Path.GetDirectoryName(_output)!);
+        // The hidden folder is about to hold the only copy of the old output.
+        if (File.Exists(_noteFile)) BusyFiles.Retry(() => File.Delete(_noteFile));
         if (Directory.Exists(_output)) BusyFiles.MoveFolder(_output, OldOutputOf(_hiddenFolder));
         try
         {
@@ -94,6 +103,16 @@ internal sealed class OutputFolder : IDisposable
         {
             // Another program has the folder open. The next job will remove it.
         }
+    }
+
+    private static string? WriteNote(string hiddenFolder)
+    {
+        var notesFolder = Environment.GetEnvironmentVariable("WORKBOOK_UNFINISHED_NOTES");
+        if (!Directory.Exists(notesFolder)) return null;
+
+        var file = Path.Combine(notesFolder, Path.GetFileName(hiddenFolder));
+        File.WriteAllText(file, hiddenFolder);
+        return file;
     }
 
     /// <summary>The path itself if it exists, or else the nearest folder above it.</summary>
