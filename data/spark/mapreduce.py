@@ -1,7 +1,8 @@
-"""Usage: spark-submit mapreduce.py PROGRAM FILES... OUTPUT
+"""Usage: SPARK_LOCAL_IP=127.0.0.1 spark-submit mapreduce.py PROGRAM FILES... OUTPUT
 
 PROGRAM is a published job.cs. It reads, maps and reduces, with the same code as a cell.
 Spark copies it to the workers, schedules its tasks, shuffles their files, and repeats lost work.
+SPARK_LOCAL_IP keeps other machines out. Leave it out only for a cluster of several machines.
 """
 import os
 import re

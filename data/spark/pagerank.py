@@ -1,7 +1,8 @@
-"""Usage: spark-submit pagerank.py LINKS OUTPUT
+"""Usage: SPARK_LOCAL_IP=127.0.0.1 spark-submit pagerank.py LINKS OUTPUT
 
 LINKS is a UTF-8 file with one link per line: two names, with white space or a comma between them.
 OUTPUT is a new folder. Its lines have a page, a tab and the rank that PageRank.Run gives it.
+SPARK_LOCAL_IP keeps other machines out. Leave it out only for a cluster of several machines.
 """
 import re
 import sys

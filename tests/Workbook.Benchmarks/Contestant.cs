@@ -32,7 +32,7 @@ internal sealed partial record Contestant(string[] Command, string Setup = "true
             + "and connect to the network.");
 
     public static Contestant Spark(string task) => new(
-        ["spark-submit", "spark.py", task],
+        ["env", "SPARK_LOCAL_IP=127.0.0.1", "spark-submit", "spark.py", task],
         "command -v spark-submit",
         "Spark is left out, because spark-submit is not on the PATH: get it with "
             + "`micromamba create -n spark -c conda-forge pyspark=4.1 openjdk=17`, and activate that environment.");

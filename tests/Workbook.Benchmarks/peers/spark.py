@@ -1,4 +1,4 @@
-# spark-submit spark.py word-count|pagerank INPUT OUTPUT
+# SPARK_LOCAL_IP=127.0.0.1 spark-submit spark.py word-count|pagerank INPUT OUTPUT
 # Data frames keep all work in the JVM. The RDDs of lecture 15 would run it in Python processes.
 import sys
 from pyspark.sql import SparkSession, functions as sql

@@ -92,7 +92,8 @@ public sealed class ScaleOutTests : IDisposable
         await RunShellAsync(".workbook/job/job cell data/harbour; diff -r cell .workbook/results", exitCode: 0);
         Assert.Contains("elephants 1874.txt 1", Directory.GetFiles(Locate("cell")).SelectMany(File.ReadLines));
 
-        const string submit = "spark-submit data/spark/mapreduce.py .workbook/job/job old.txt";
+        const string submit =
+            "SPARK_LOCAL_IP=127.0.0.1 spark-submit data/spark/mapreduce.py .workbook/job/job old.txt";
         _folder.Write("old.txt", Encoding.Latin1.GetBytes($"{new string('\n', 100_000)}café au lait"));
         Assert.Contains("exists already", await RunShellAsync($"{submit} .workbook/results", exitCode: 1));
         Assert.Contains("old.txt is not UTF-8", await RunShellAsync($"{submit} .workbook/failed", exitCode: 1));

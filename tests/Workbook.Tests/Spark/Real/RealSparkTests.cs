@@ -13,6 +13,7 @@ namespace Workbook.Tests.Spark.Real;
 public sealed class RealSparkTests
 {
     private const string Program = "data/spark/pagerank.py";
+    private const string OnLoopback = "SPARK_LOCAL_IP=127.0.0.1";
 
     /// <summary>The relative difference that the order of a floating-point sum may cause.</summary>
     private const double Rounding = 1e-12;
@@ -42,8 +43,7 @@ public sealed class RealSparkTests
         folder.Write("old.txt", Encoding.Latin1.GetBytes("bar pub\npub café\n"));
         folder.Write("pagerank.py", Repository.Text(Program));
 
-        var said = await Dotnet.RunAsync(
-            "spark-submit", folder.Path, ["--master", RequireMaster(), "pagerank.py", "old.txt", "out"], exitCode: 1);
+        var said = await SubmitAsync(folder.Path, "old.txt", "out", exitCode: 1);
 
         Assert.Contains("old.txt has the line", said);
         Assert.False(Path.Exists(folder.Output));
@@ -61,10 +61,9 @@ public sealed class RealSparkTests
         var ring = names.Zip([.. names[1..], names[0]], (from, to) => $"{from}\t{to}\n");
         var file = folder.Write("links.txt", string.Concat(ring));
         folder.Write("pagerank.py", Repository.Text(Program));
-        string[] submit = ["--master", RequireMaster(), "pagerank.py", "links.txt"];
 
-        await Dotnet.RunAsync("spark-submit", folder.Path, [.. submit, folder.Output], exitCode: 0);
-        var refusal = await Dotnet.RunAsync("spark-submit", folder.Path, [.. submit, "nofs://a/out"], exitCode: 1);
+        await SubmitAsync(folder.Path, "links.txt", folder.Output, exitCode: 0);
+        var refusal = await SubmitAsync(folder.Path, "links.txt", "nofs://a/out", exitCode: 1);
 
         var rows = Directory.GetFiles(folder.Output, "part-*").SelectMany(File.ReadLines);
         Assert.Equal(EdgeList.Read(file).Pages.Order(), rows.Select(row => row.Split('\t')[0]).Order());
@@ -74,6 +73,43 @@ public sealed class RealSparkTests
     [Fact]
     public void Without_Spark_the_table_says_what_to_do() =>
         Assert.Contains("WORKBOOK_SPARK", RealSpark.CompareRanks(null, Program, Links).ToText());
+
+    [Fact, Slow]
+    public void A_real_Spark_on_this_machine_listens_on_loopback()
+    {
+        RequireMaster();
+        using var folder = new MapReduceInputs.Folder();
+        var program = folder.Write("address.py", """
+            import pyspark, socket
+            host = pyspark.SparkContext().getConf().get("spark.driver.host")
+            raise SystemExit(f"listens on {socket.gethostbyname(host)}")
+            """);
+
+        var error = Assert.Throws<SparkException>(() => RealSpark.CompareRanks("local[1]", program, Links));
+
+        Assert.Contains("listens on 127.0.0.1", error.Message);
+    }
+
+    [Theory, Slow]
+    [InlineData("notebooks", ".ipynb")]
+    [InlineData("lib", ".md")]
+    [InlineData("data", ".py")]
+    public void Every_recipe_keeps_Spark_on_loopback(string folder, string extension)
+    {
+        var recipes = Repository.Under(folder, extension)
+            .SelectMany(file => Repository.Text(file).Split('\n'))
+            .Where(line => line.Contains("spark-submit ", StringComparison.Ordinal))
+            .ToList();
+
+        Assert.NotEmpty(recipes);
+        Assert.All(recipes, recipe => Assert.Contains($"{OnLoopback} spark-submit", recipe));
+    }
+
+    private static Task<string> SubmitAsync(string folder, string links, string output, int exitCode)
+    {
+        string[] command = [OnLoopback, "spark-submit", "--master", RequireMaster(), "pagerank.py", links, output];
+        return Dotnet.RunAsync("env", folder, command, exitCode);
+    }
 
     private static string RequireMaster()
     {

@@ -56,7 +56,8 @@ public abstract partial class Job
                 break;
             default:
                 throw new MapReduceException(
-                    "This program runs tasks for Spark: start `spark-submit mapreduce.py PROGRAM FILES OUTPUT`.");
+                    "This program runs tasks for Spark: start "
+                    + "`SPARK_LOCAL_IP=127.0.0.1 spark-submit mapreduce.py PROGRAM FILES OUTPUT`.");
         }
     }
 }

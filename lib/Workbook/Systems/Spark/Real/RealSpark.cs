@@ -60,7 +60,7 @@ public static class RealSpark
                 string.Concat(links.NumberedLinks.Select(link => $"{link.From} {link.To}\n")));
 
             // The program prints Spark's version, and writes lines of a page's number and its rank.
-            var version = SubmitProgram(folder.FullName, "--master", master, "pagerank.py", "links.txt", "ranks");
+            var version = SubmitProgram(folder.FullName, master, "pagerank.py", "links.txt", "ranks");
             var rows = Directory.GetFiles(Path.Combine(folder.FullName, "ranks"), "part-*")
                 .SelectMany(File.ReadLines)
                 .Select(line => line.Split('\t'));
@@ -75,14 +75,19 @@ public static class RealSpark
     }
 
     /// <summary>Runs a program, and returns the last line that it has printed.</summary>
-    private static string SubmitProgram(string folder, params string[] arguments)
+    private static string SubmitProgram(string folder, string master, params string[] arguments)
     {
-        var startInfo = new ProcessStartInfo("spark-submit", arguments)
+        var startInfo = new ProcessStartInfo("spark-submit", ["--master", master, .. arguments])
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        // Spark asks for no password, and would listen on the machine's network address.
+        if (master.StartsWith("local", StringComparison.Ordinal)) startInfo.Environment["SPARK_LOCAL_IP"] = "127.0.0.1";
+        // Java ignores TMPDIR, so a killed Spark would leave its files in /tmp.
+        startInfo.Environment["SPARK_SUBMIT_OPTS"] =
+            $"\"-Djava.io.tmpdir={folder}\" {Environment.GetEnvironmentVariable("SPARK_SUBMIT_OPTS")}";
         try
         {
             using var spark = Process.Start(startInfo)!;
