@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Clusters;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -20,6 +21,8 @@ public abstract class ClerkHarness : GroupHarness
     private readonly HistoryRecorder _history;
     private readonly List<StoreClerk> _clerks = [];
     private readonly Queue<OpenRequest> _openRequests = [];
+    private string? _silentRequest;
+    private bool _hasUsedRaft;
 
     /// <summary>A harness whose servers have not booted yet.</summary>
     private protected ClerkHarness(HarnessOptions options, IReadOnlyList<IReadOnlyList<NodeId>> groups)
@@ -84,6 +87,7 @@ public abstract class ClerkHarness : GroupHarness
         {
             var answer = await send();
             openRequest.IsAnswered = true;
+            if (!Traffic.HasSentRequest(client)) _silentRequest ??= openRequest.Description;
             completion.SetResult(answer);
         });
         return completion.Task;
@@ -102,6 +106,18 @@ public abstract class ClerkHarness : GroupHarness
 
     private protected abstract Clerk MakeClerk();
 
+    /// <summary>Whether the server runs the service that this part of the lab asks for.</summary>
+    private protected virtual bool IsUnderTest(NodeId server) => true;
+
+    private protected override string? FindShortcut()
+    {
+        if (_silentRequest is not null)
+            return $"{_silentRequest} has returned without sending a request. A clerk must ask the servers.";
+        if (!_hasUsedRaft)
+            return "the servers have answered, but their Raft has applied no command. Give each change to Raft.Start.";
+        return base.FindShortcut();
+    }
+
     /// <summary>Names the current leaders, as the end of a sentence.</summary>
     private protected abstract string DescribeLeaders();
 
@@ -119,6 +135,9 @@ public abstract class ClerkHarness : GroupHarness
     protected override void AfterEvent()
     {
         base.AfterEvent();
+        if (!_hasUsedRaft && Run.LastActiveNode is { Process: Replica { Raft.LastDeliveredIndex: > 0 } } node)
+            _hasUsedRaft = IsUnderTest(node.Id);
+
         while (_openRequests.TryPeek(out var oldest) && oldest.IsAnswered) _openRequests.Dequeue();
         if (!_openRequests.TryPeek(out var longestWaiting) || Run.Now - longestWaiting.Since < RequestTimeout) return;
 

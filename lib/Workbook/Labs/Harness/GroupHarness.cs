@@ -32,6 +32,8 @@ public abstract class GroupHarness : Harness
     {
         Run.View = KeyValueDiagrams.View;
         _servers = [.. groups.SelectMany(group => group)];
+        // A student's code gets this list, and must not be able to change it.
+        Servers = [.. _servers];
         var recordsReplay = options.TraceLimit == TraceLimit.Unlimited;
         foreach (var (number, group) in groups.Index())
         {
@@ -52,7 +54,7 @@ public abstract class GroupHarness : Harness
     }
 
     /// <inheritdoc/>
-    public override IReadOnlyList<NodeId> Servers => _servers;
+    public override IReadOnlyList<NodeId> Servers { get; }
 
     /// <summary>The servers that are up and can reach others.</summary>
     public IEnumerable<NodeId> ConnectedServers => _servers.Where(IsConnected);
@@ -152,6 +154,11 @@ public abstract class GroupHarness : Harness
         if (Options.Figure3 == Figure3Mode.Required)
             ReportFailure(_violation.Property.Name, _violation.ToString(), verdict: _violation);
     }
+
+    private protected override string? FindShortcut() => _leaderByTerm.Values
+        .Where(leader => _groupByServer[leader].Nodes.Count > 1 && !Traffic.HasSentRequest(leader))
+        .Select(leader => $"{leader} has led without sending a request. A candidate must ask the others for votes.")
+        .FirstOrDefault();
 
     /// <summary>
     /// Calls a peer on its own node, so that its awaits and exceptions belong to that node.

@@ -132,6 +132,12 @@ public abstract class Harness
     {
     }
 
+    /// <summary>
+    /// Says how a run got right results without the lab's protocol, as through a static field; null
+    /// if it did not. Only a run that has passed is asked, because other failures explain more.
+    /// </summary>
+    private protected virtual string? FindShortcut() => null;
+
     /// <summary>Frees the servers' resources, however the run has ended.</summary>
     private protected virtual void ReleaseResources()
     {
@@ -211,6 +217,8 @@ public abstract class Harness
             _context.Enter(() => script = RunScript());
             while (!script!.IsCompleted && _failure is null) RunNextEvent();
             if (_failure is null && script.Exception is { } error) ExceptionDispatchInfo.Throw(error.InnerException!);
+            if (_failure is null && !IsShrunkRun && FindShortcut() is { } shortcut)
+                ReportFailure(LabFailures.Shortcut, shortcut, isCertain: false);
         }
         catch (SimulationException error)
         {

@@ -16,6 +16,7 @@ public sealed class Traffic
     private const ulong NoFingerprint = 0;
 
     private readonly Harness _harness;
+    private readonly HashSet<Node> _requesters = [];
 
     /// <summary>A ring of the latest mutable messages, which receivers may still change.</summary>
     private readonly Delivery?[] _recentDeliveries = new Delivery?[RingSize];
@@ -36,6 +37,9 @@ public sealed class Traffic
     /// The bytes of those requests: each message's own size, or an estimate if it gives none.
     /// </summary>
     public long Bytes { get; private set; }
+
+    /// <summary>Whether the node has sent a request to another node.</summary>
+    internal bool HasSentRequest(NodeId node) => _requesters.Contains(_harness.Run[node]);
 
     /// <summary>From now on, a message that is changed after it was sent fails the test.</summary>
     internal void GuardMessages()
@@ -67,6 +71,7 @@ public sealed class Traffic
         if (delivery.IsAnswer || delivery.From == delivery.To) return;
 
         Requests++;
+        _requesters.Add(delivery.From);
         var bytes = delivery.Message.WireBytes();
         Bytes += bytes > 0 ? bytes : MessageShape.EstimateBytes(delivery.Message);
     }

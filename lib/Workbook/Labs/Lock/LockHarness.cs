@@ -88,6 +88,13 @@ internal sealed class LockHarness(
 
     protected override Task RunScript() => script(this);
 
+    private protected override string? FindShortcut() => _turns
+        .Where(turn => turn.AcquiredAt is not null)
+        .DistinctBy(turn => (turn.Client, turn.Name))
+        .Where(firstTurn => !PacketsOf(firstTurn).Exists(IsSuccessfulPut))
+        .Select(turn => $"{turn.Client} has held {turn.Name} without a successful put. Keep the lock in the store.")
+        .FirstOrDefault();
+
     protected override IEnumerable<(string Field, ReplayView View)> FieldsOf(Process process)
     {
         var fields = LockLabView.FieldsOf(process).ToList();

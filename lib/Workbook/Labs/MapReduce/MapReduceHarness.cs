@@ -46,6 +46,7 @@ public sealed class MapReduceHarness : Harness
     private readonly Func<MapReduceHarness, Task> _script;
     private readonly List<FunctionCall> _calls = [];
     private readonly string[] _inputs;
+    private readonly string _expectedOutput;
     private readonly SortedDictionary<string, bool> _isMappedByFile = new(StringComparer.Ordinal);
 
     /// <summary>
@@ -69,6 +70,9 @@ public sealed class MapReduceHarness : Harness
         _inputs = [.. Enumerable.Range(1, InputFileCount).Select(number => $"pg-{number}.txt")];
         foreach (var input in _inputs)
             Files[input] = string.Join(" ", Enumerable.Range(0, WordsPerFile).Select(_ => Random.Pick(words)));
+
+        // This can't wait until the end, because workers can overwrite the input files.
+        _expectedOutput = RunSequentially();
     }
 
     /// <inheritdoc/>
@@ -127,7 +131,7 @@ public sealed class MapReduceHarness : Harness
 
     private void CheckOutput()
     {
-        var expectedLines = RunSequentially().Split('\n');
+        var expectedLines = _expectedOutput.Split('\n');
         var actualLines = Output.Split('\n');
         if (expectedLines.SequenceEqual(actualLines)) return;
 
@@ -226,7 +230,7 @@ public sealed class MapReduceHarness : Harness
     protected override void BootServers()
     {
         if (Options.GuardMessages && _parts != LabMapReduce.Library) Traffic.GuardMessages();
-        Run.Add(Coordinator, () => RequireInstance(_parts.Coordinator(_inputs, Reducers), "coordinator"));
+        Run.Add(Coordinator, () => RequireInstance(_parts.Coordinator([.. _inputs], Reducers), "coordinator"));
         foreach (var worker in Workers)
             Run.Add(worker, () => RequireInstance(_parts.Worker(), "worker").AttachTo(this));
     }
@@ -235,6 +239,15 @@ public sealed class MapReduceHarness : Harness
     protected override Task RunScript() => _script(this);
 
     private protected override RuleMonitor NewMonitor() => new JobMonitor(this, _inputs);
+
+    private protected override string? FindShortcut()
+    {
+        if (Traffic.Requests == 0)
+            return "the job is done, but nobody has sent a message. Workers must get their tasks from the coordinator.";
+        if (MapCalls == 0 || MapCalls == _calls.Count)
+            return "the job is done without one of its functions. Workers must call both Map and Reduce.";
+        return null;
+    }
 
     internal bool HasExited(NodeId worker) => Run[worker].Process is LabWorker { HasExited: true };
 

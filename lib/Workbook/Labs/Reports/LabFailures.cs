@@ -10,6 +10,7 @@ internal static class LabFailures
     public const string Exception = "Exception";
     public const string NoAnswer = "No answer";
     public const string OutOfTime = "120 s";
+    public const string Shortcut = "The protocol is skipped";
     public const string Silence = "Silence";
     public const string Standstill = "Standstill";
     public const string WrongValue = "Wrong value";

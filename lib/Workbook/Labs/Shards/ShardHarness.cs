@@ -93,6 +93,9 @@ public sealed class ShardHarness : ClerkHarness
 
     private protected override RuleMonitor NewMonitor() => new ShardMonitor(this);
 
+    private protected override bool IsUnderTest(NodeId server) =>
+        Groups.Count == 0 || _groupByServer.ContainsKey(server);
+
     private protected override Clerk MakeClerk() => _shards.Clerk(ControllerServers);
 
     private protected override Replica CreateReplica(NodeId server)
