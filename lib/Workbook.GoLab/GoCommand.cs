@@ -19,8 +19,8 @@ internal static class GoCommand
     {
         Argument<string> folder = new("folder") { Description = "The folder with your raft.go. It is only read." };
         Option<string[]> tests = new("--test") { Description = "Run only this test, or this part (A to D)." };
-        Option<uint?> seeds = new("--seeds") { Description = "The number of seeds per test: 2, or 1 with --seed." };
-        Option<uint?> seed = new("--seed") { Description = "The first seed. Goroutines stall in odd seeds." };
+        Option<long?> seeds = new("--seeds") { Description = "The number of seeds per test: 2, or 1 with --seed." };
+        Option<long?> seed = new("--seed") { Description = "The first seed. Goroutines stall in odd seeds." };
         Option<string[]> variables = new("--env") { Description = "A variable that your Raft sees, as NAME=VALUE." };
         Option<string> cache = new("--cache") { Description = "Another place for compiled code and replays." };
         RootCommand command = new("Runs the Raft lab's tests on your Go Raft, in a deterministic simulator.")
@@ -31,7 +31,10 @@ internal static class GoCommand
         command.SetAction(options =>
         {
             var firstSeed = options.GetValue(seed);
-            var defaultSeedCount = firstSeed is null ? 2u : 1u;
+            if (firstSeed is < 0 or > uint.MaxValue)
+                throw new BadInputException($"Give --seed a number from 0 to {uint.MaxValue}.");
+
+            var defaultSeedCount = firstSeed is null ? 2 : 1;
             var seedCount = options.GetValue(seeds) ?? defaultSeedCount;
             if (seedCount is < 1 or > 100_000) throw new BadInputException("Give --seeds a number from 1 to 100000.");
 
@@ -50,7 +53,8 @@ internal static class GoCommand
 
             using var module = GoBuild.Compile(raftFolder, goCache, output);
             var report = new GoReport(output, goCache, FormatCommandLine(raftFolder, environment, cacheFolder));
-            return GoSuite.Run(new GoProgram(module, environment), chosenTests, firstSeed ?? 0, (int)seedCount, report);
+            var program = new GoProgram(module, environment);
+            return GoSuite.Run(program, chosenTests, (uint)(firstSeed ?? 0), (int)seedCount, report);
         });
 
         try

@@ -98,6 +98,8 @@ public sealed class CommandTests(Sample sample)
     [Theory]
     [InlineData("--test", "TestNothing", "There is no test")]
     [InlineData("--seeds", "0", "a number from 1")]
+    [InlineData("--seeds", "-1", "a number from 1")]
+    [InlineData("--seed", "-1", "a number from 0")]
     [InlineData("--seed", "many", "See --help")]
     [InlineData("--env", "VERBOSE", "a name and a value")]
     [InlineData("--env", "VARIANT=Skeleton", "write its election first")]

@@ -33,16 +33,11 @@ internal static class BadArguments
         [root, .. root.Subcommands.SelectMany(ListCommandsFrom)];
 
     /// <summary>
-    /// Whether the command line can't be understood. Always false for <c>node</c> and <c>check</c>,
-    /// which report such errors with other exit codes.
+    /// Whether the command line can't be understood. Always false for <c>check</c>, which reports
+    /// such errors with another exit code.
     /// </summary>
-    public static bool HasParseError(ParseResult arguments)
-    {
-        if (arguments.Action is not ParseErrorAction) return false;
-
-        var isNodeCommand = arguments.CommandResult.Command.Parents.Any(parent => parent.Name == NodeCommand.Name);
-        return !isNodeCommand && !CheckCommand.IsRequested(arguments);
-    }
+    public static bool HasParseError(ParseResult arguments) =>
+        arguments.Action is ParseErrorAction && !CheckCommand.IsRequested(arguments);
 
     public static int ReportParseError(ParseResult arguments)
     {

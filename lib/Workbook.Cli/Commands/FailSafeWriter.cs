@@ -4,7 +4,7 @@ namespace Workbook.Cli.Commands;
 
 /// <summary>
 /// Wraps standard output or error, so that a command finishes its work even if printing fails, as
-/// on a full disk. The failure is reported at the end.
+/// on a full disk. The failure is reported at the end. It also replaces control characters.
 /// </summary>
 /// <param name="inner">The underlying writer.</param>
 internal sealed class FailSafeWriter(TextWriter inner) : TextWriter
@@ -14,12 +14,15 @@ internal sealed class FailSafeWriter(TextWriter inner) : TextWriter
 
     public override Encoding Encoding => inner.Encoding;
 
-    public override void Write(char value) => TryPrint(() => inner.Write(value));
+    /// <summary>Whether control characters pass. The command must then clean its texts.</summary>
+    public bool KeepsControls { get; init; }
 
-    public override void Write(char[] buffer, int index, int count) =>
-        TryPrint(() => inner.Write(buffer, index, count));
+    public override void Write(char value) => Write(value.ToString());
 
-    public override void Write(string? value) => TryPrint(() => inner.Write(value));
+    public override void Write(char[] buffer, int index, int count) => Write(new string(buffer, index, count));
+
+    public override void Write(string? value) =>
+        TryPrint(() => inner.Write(KeepsControls ? value : TerminalText.ReplaceControls(value ?? "")));
 
     public override void Flush() => TryPrint(inner.Flush);
 

@@ -280,11 +280,6 @@ internal sealed class GradeCommand
         Description = description,
         HelpName = "N",
         DefaultValueFactory = _ => defaultValue,
-        CustomParser = result =>
-        {
-            if (int.TryParse(result.Tokens[0].Value, out var value) && value >= 1 && value <= max) return value;
-            result.AddError($"{name} takes a number from 1 to {max}, not '{result.Tokens[0].Value}'.");
-            return 0;
-        },
+        CustomParser = result => NumberOptions.Read(result, min: 1, max),
     };
 }

@@ -51,16 +51,12 @@ internal static class MutateCommand
         return command;
     }
 
-    private static Option<int> CreateIntOption(string name, string description, int defaultValue)
+    private static Option<int> CreateIntOption(string name, string description, int defaultValue) => new(name)
     {
-        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => defaultValue };
-        option.Validators.Add(result =>
-        {
-            if (result.Tokens is [var token] && token.Value.StartsWith('-'))
-                result.AddError($"{name} needs a number that is 0 or more.");
-        });
-        return option;
-    }
+        Description = description,
+        DefaultValueFactory = _ => defaultValue,
+        CustomParser = result => NumberOptions.Read(result, min: 0, int.MaxValue),
+    };
 
     /// <returns>1 if a mutant survives that is not set aside.</returns>
     private static int Run(string[] systems, int runs, string[] onlyIds, Sample sample)

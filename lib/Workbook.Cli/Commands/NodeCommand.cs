@@ -8,9 +8,7 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class NodeCommand
 {
-    public const string Name = "node";
-
-    public static Command Create() => new(Name, "Run one of the library's nodes as a separate process.")
+    public static Command Create() => new("node", "Run one of the library's nodes as a separate process.")
     {
         ZooKeeperCommand.Create(),
         RpcCommands.CreateServer(),

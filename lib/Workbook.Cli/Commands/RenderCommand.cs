@@ -45,19 +45,13 @@ internal static class RenderCommand
         Description = "How many notebooks run at once. Each needs a core and some memory.",
         HelpName = "N",
         DefaultValueFactory = _ => Parallelism.ChooseJobCount(),
+        CustomParser = result => NumberOptions.Read(result, min: 1, MaxJobs),
     };
 
     private static readonly LimitOptions Limits = new();
 
     public static Command Create()
     {
-        Jobs.Validators.Add(result =>
-        {
-            if (result.Tokens is not [var token]) return;
-
-            var isValid = int.TryParse(token.Value, out var number) && number is >= 1 and <= MaxJobs;
-            if (!isValid) result.AddError($"--jobs takes a whole number from 1 to {MaxJobs}, not '{token.Value}'.");
-        });
         var command = new Command(
             "render", "Run all notebooks and publish the course site. "
             + "Exit code: 0 nothing failed, 1 a cell or a page failed, or --strict met a warning, "

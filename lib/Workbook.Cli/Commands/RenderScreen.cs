@@ -38,14 +38,11 @@ internal static class RenderScreen
     /// Puts text from a notebook on one line, and removes the characters that could control the
     /// terminal.
     /// </summary>
-    public static string Sanitize(string text) => string.Concat(text.Select(ToPrintable));
+    public static string Sanitize(string text) =>
+        TerminalText.ReplaceControls(text.ReplaceLineEndings(" ").Replace('\t', ' '));
 
-    private static char ToPrintable(char letter)
-    {
-        const char ReplacementCharacter = '\uFFFD';
-        if (letter is '\n' or '\r' or '\t') return ' ';
-        return char.IsControl(letter) ? ReplacementCharacter : letter;
-    }
+    /// <summary>The same, for a line with markup.</summary>
+    public static string EscapeMarkup(string text) => Markup.Escape(Sanitize(text));
 
     private static string DescribeOutcome(NotebookResult result) => result switch
     {
@@ -112,7 +109,5 @@ internal static class RenderScreen
             bar.StopTask();
             if (progress.Result.Failures is [var first, ..]) PrintLine(first);
         }
-
-        private static string EscapeMarkup(string text) => Markup.Escape(Sanitize(text));
     }
 }

@@ -18,6 +18,7 @@ internal static class RpcCommands
     {
         Description = "The port to listen on at 127.0.0.1; 0 picks a free port.",
         HelpName = "PORT",
+        CustomParser = NumberOptions.ReadPort,
     };
     private static readonly Option<string> Folder = new("--folder")
     {

@@ -63,6 +63,7 @@ internal static class RunCommand
         {
             var notebook = NotebookFile.Read(FindNotebook(file));
             if (ownMachine) notebook = notebook.OnOwnMachine();
+            RequireCodeToRun(notebook);
             var paths = RenderOptions.CreatePrivatePaths(Path.GetDirectoryName(notebook.Path)!);
             var result = asJson
                 ? await NotebookRunner.RunAsync(notebook, options, progress: null, cancellationToken)
@@ -89,6 +90,19 @@ internal static class RunCommand
             return ExitCodes.Interrupted;
         }
     }
+
+    private static void RequireCodeToRun(Notebook notebook)
+    {
+        if (HasCodeToRun(notebook)) return;
+
+        var advice = HasCodeToRun(notebook.OnOwnMachine())
+            ? "its cells are for your own machine, so add --own-machine"
+            : $"give a notebook with C# cells that are not tagged {CellTag.SkipExecution}";
+        throw new NotebookException($"{Path.GetFileName(notebook.Path)} has nothing to run: {advice}.");
+    }
+
+    private static bool HasCodeToRun(Notebook notebook) =>
+        notebook.ListCellsToRun().Exists(cell => !string.IsNullOrWhiteSpace(cell.Source));
 
     /// <summary>A name means a notebook of this folder, this course, or the workbook.</summary>
     private static string FindNotebook(string name)
@@ -131,7 +145,7 @@ internal static class RunCommand
             ShowsSolutions = shown.Solutions,
         };
         var run = AnsiConsole.Profile.Capabilities.Interactive
-            ? await AnsiConsole.Status().StartAsync(notebook.Name, RunNotebookAsync)
+            ? await AnsiConsole.Status().StartAsync(RenderScreen.EscapeMarkup(notebook.Name), RunNotebookAsync)
             : await RunNotebookAsync(statusLine: null);
         transcript.PrintSummary(run);
         return run;
@@ -156,7 +170,7 @@ internal static class RunCommand
 
             var status = $"cell {progress.Index + 1} of {progress.Count}";
             if (progress.Note is { } note) status += $": {note}";
-            statusLine?.Status(Markup.Escape(status));
+            statusLine?.Status(RenderScreen.EscapeMarkup(status));
         }
     }
 }

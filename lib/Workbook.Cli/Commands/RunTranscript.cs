@@ -48,7 +48,7 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
         var sourceLines = source.Split('\n', StringSplitOptions.TrimEntries);
         var firstLine = sourceLines.Skip(SetupLines.Count(source)).FirstOrDefault(line => line != "", sourceLines[0]);
         if (IsHiddenSolution(progress.Cell)) firstLine = $"{CellTag.SolutionLine} (--solutions shows its result)";
-        var preview = Markup.Escape(Truncate(firstLine, MaxPreviewLength));
+        var preview = RenderScreen.EscapeMarkup(Truncate(firstLine, MaxPreviewLength));
         var elapsed = FormatSeconds(run.Elapsed);
         console.MarkupLine($"[{color}]{mark}[/] [bold]{progress.Index + 1}[/] [gray]{elapsed}  {preview}[/]");
 
@@ -78,7 +78,7 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
         var summary = $"{notebook.Name}: {Plural.Of(run.Cells.Count, "cell")}, {run.Failed} failed";
         if (skippedCount > 0) summary += $", {skippedCount} skipped";
         if (notRunCount > 0) summary += $", {notRunCount} not run";
-        console.WriteLine($"{summary}, {FormatSeconds(run.Elapsed)}");
+        console.WriteLine($"{RenderScreen.Sanitize(summary)}, {FormatSeconds(run.Elapsed)}");
     }
 
     /// <summary>The new and changed outputs. A stream that grew yields only its new text.</summary>
@@ -178,7 +178,8 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
             if (length == 0) continue;
 
             var text = new Paragraph(Indent);
-            foreach (var segment in line.Take(length)) text.Append(segment.Text, segment.Style);
+            foreach (var segment in line.Take(length))
+                text.Append(TerminalText.ReplaceControls(segment.Text), segment.Style);
             console.Write(text);
             console.WriteLine();
         }
@@ -190,7 +191,7 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
         {
             if (cell.Kind != CellKind.Markdown) continue;
             foreach (var (level, text) in MarkdownText.ListHeadings(cell.Source))
-                console.MarkupLine($"\n[bold blue]{new string('#', level)} {Markup.Escape(text)}[/]");
+                console.MarkupLine($"\n[bold blue]{new string('#', level)} {RenderScreen.EscapeMarkup(text)}[/]");
         }
     }
 
@@ -199,7 +200,8 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
         if (text.Length == 0) return;
 
         var style = color is null ? Style.Plain : Style.Parse(color);
-        foreach (var line in text.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n'))
+        var plainText = TerminalText.RemoveColors(text).ReplaceLineEndings("\n");
+        foreach (var line in TerminalText.ReplaceControls(plainText).TrimEnd('\n').Split('\n'))
         {
             foreach (var row in WrapLine(line, TextWidth))
                 console.Write(new Text($"{Indent}{row}\n", style) { Overflow = Overflow.Fold });

@@ -19,16 +19,8 @@ internal static class ServeCommand
                 $"The port on 127.0.0.1; 0 picks a free port. Default: {ServeOptions.DefaultPort}, "
                     + "or the next free port.",
             HelpName = "N",
+            CustomParser = result => NumberOptions.ReadPort(result),
         };
-        port.Validators.Add(result =>
-        {
-            if (result.Tokens.Count > 0
-                && int.TryParse(result.Tokens[0].Value, out var number)
-                && number is < 0 or > 65_535)
-            {
-                result.AddError($"--port takes a number from 0 to 65535, not {number}.");
-            }
-        });
         var output = new Option<string?>("--output", "-o")
         {
             Description = "The site's folder. Default: site in a clone, and .workbook/preview elsewhere.",

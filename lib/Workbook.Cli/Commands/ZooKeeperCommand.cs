@@ -21,12 +21,14 @@ internal static class ZooKeeperCommand
     {
         Description = "The port on 127.0.0.1 for clients; 0 picks a free port.",
         HelpName = "PORT",
+        CustomParser = NumberOptions.ReadPort,
         DefaultValueFactory = _ => StandardClientPort,
     };
     private static readonly Option<int> Port = new("--listen")
     {
         Description = "The port on 127.0.0.1 for the other servers; 0 picks a free port.",
         HelpName = "PORT",
+        CustomParser = NumberOptions.ReadPort,
     };
     private static readonly Option<string[]> Servers = new("--servers")
     {

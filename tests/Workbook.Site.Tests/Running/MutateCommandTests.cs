@@ -24,7 +24,7 @@ public sealed class MutateCommandTests
     [InlineData("Paxes", "There is no system Paxes; name one of Aurora, ")]
     [InlineData("Seats --only 12", "No mutant has the id 12;")]
     [InlineData("Seats --skip 9999", "The draw has no mutants;")]
-    [InlineData("--count -1", "--count needs a number that is 0 or more.")]
+    [InlineData("--count -1", "--count takes a whole number from 0 to 2147483647, not '-1'.")]
     public async Task Bad_input_gets_one_sentence(string arguments, string sentence)
     {
         var (exitCode, _, errors) = await CommandLine.RunAsync(Root, ["mutate", .. arguments.Split(' ')]);

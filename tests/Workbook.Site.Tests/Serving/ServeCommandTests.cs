@@ -33,7 +33,7 @@ public sealed class ServeCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--port takes a number from 0 to 65535, not 70000.", "--port", "70000")]
+    [InlineData("--port takes a whole number from 0 to 65535, not '70000'.", "--port", "70000")]
     [InlineData("There are no notebooks in", "--port", "0")]
     public async Task A_failure_to_serve_is_reported(string sentence, params string[] arguments)
     {

@@ -75,10 +75,18 @@ public sealed class ZooKeeperNode : IDisposable
     /// </summary>
     /// <exception cref="IOException">A port is taken.</exception>
     /// <exception cref="ArgumentException">
-    /// The server's address is not in its own group.
+    /// A port or an address is invalid, or the server's address is not in its own group.
     /// </exception>
     public ZooKeeperNode(ZooKeeperNodeOptions options)
     {
+        if (options.ClientPort is < 0 or > IPEndPoint.MaxPort)
+            throw new ArgumentException($"{options.ClientPort} is not a port; give one up to 65535, or 0 for any.");
+        foreach (var server in options.Servers)
+        {
+            if (!IPEndPoint.TryParse(server, out var address) || address.Port == 0)
+                throw new ArgumentException($"'{server}' is not a server's address; give one such as 127.0.0.1:4801.");
+        }
+
         _options = options;
         _node = new LiveNode(new LiveOptions { Port = options.Port, Folder = options.Folder, Log = options.Log });
         _clientListener = new TcpListener(IPAddress.Loopback, options.ClientPort);
