@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Workbook.Cells;
@@ -9,7 +8,7 @@ namespace Workbook.Site.Notebooks;
 /// The scripts, libraries and paths that a notebook's code spells out. A string only tells the
 /// cache where to look, and the author what a page lacks. It never makes a file public.
 /// </summary>
-internal sealed partial class NamedFiles
+internal sealed class NamedFiles
 {
     private readonly List<CompilationUnitSyntax> _code = [];
     private readonly HashSet<string> _scripts = [];
@@ -52,9 +51,9 @@ internal sealed partial class NamedFiles
         IdentifierNameSyntax type =>
             type.Identifier.Text is "Directory" or "DirectoryInfo" or "FileInfo" or "FileStream" or "StreamReader",
         InterpolatedStringExpressionSyntax { Contents: [_, .., InterpolatedStringTextSyntax end] } =>
-            ExtensionRegex().IsMatch(end.TextToken.ValueText),
+            MayEndFileName(end.TextToken.ValueText),
         BinaryExpressionSyntax { OperatorToken.Text: "+", Right: LiteralExpressionSyntax end } =>
-            ExtensionRegex().IsMatch(end.Token.ValueText),
+            MayEndFileName(end.Token.ValueText),
         _ => false,
     });
 
@@ -120,6 +119,7 @@ internal sealed partial class NamedFiles
         };
     }
 
-    [GeneratedRegex(@"\.[a-z]{2,5}$")]
-    private static partial Regex ExtensionRegex();
+    /// <summary>Simulated files have names, too, so a real file must have the same extension.</summary>
+    private bool MayEndFileName(string text) =>
+        Path.HasExtension(text) && FilePattern.FindMatches(Folder, $"**/*{Path.GetExtension(text)}").Any();
 }

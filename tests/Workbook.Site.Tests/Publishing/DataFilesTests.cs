@@ -70,6 +70,7 @@ public sealed class DataFilesTests : IDisposable
     [InlineData("""Create("/no-such-znode", "/", $"{a}/{b}.", line.File)""", 1)]
     public async Task A_notebook_runs_again_if_the_cache_cannot_know_its_files(string code, int expected)
     {
+        Write("a.txt", "one");
         Write("count.dib", code.Replace("OUTSIDE", _workbook.Root.Replace('\\', '/')));
         var runs = 0;
 
