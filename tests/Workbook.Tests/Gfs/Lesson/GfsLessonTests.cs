@@ -18,7 +18,7 @@ public sealed class GfsLessonTests
     [Fact]
     public void Two_long_writes_leave_a_mixture_that_is_the_same_everywhere()
     {
-        var ends = Enumerable.Range(1, 20).Select(seed => GfsExamples.RunTwoLongWrites((ulong)seed).CopiesOf("/data"))
+        var ends = Enumerable.Range(1, 20).Select(seed => GfsExamples.RunTwoLongWrites((ulong)seed).CopiesOf("/file"))
             .Select(copies => copies.Select(copy => copy.Content).Distinct().ToList()).ToList();
         Assert.All(ends, end => Assert.Single(end));
         Assert.Contains(ends, end => end[0].Contains('A') && end[0].Contains('B'));

@@ -27,9 +27,9 @@ public static class GfsExamples
     public static GfsCluster RunTwoLongWrites(ulong seed = 5)
     {
         var gfs = new GfsCluster(chunkservers: 3, seed: seed, options: new GfsOptions { MaxWriteSize = 3 });
-        gfs.Write("/data", 0, "---------", "c1").Write("/data", 0, "---------", "c2");
-        gfs.Do("c1", client => client.Write("/data", 0, "AAAAAAAAA"u8.ToArray()));
-        gfs.Do("c2", client => client.Write("/data", 0, "BBBBBBBBB"u8.ToArray()));
+        gfs.Write("/file", 0, "---------", "c1").Write("/file", 0, "---------", "c2");
+        gfs.Do("c1", client => client.Write("/file", 0, "AAAAAAAAA"u8.ToArray()));
+        gfs.Do("c2", client => client.Write("/file", 0, "BBBBBBBBB"u8.ToArray()));
         return gfs.RunFor(1.Seconds());
     }
 
