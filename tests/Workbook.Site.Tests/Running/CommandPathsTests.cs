@@ -49,8 +49,9 @@ public sealed class CommandPathsTests : IDisposable
     public async Task A_failure_to_print_is_reported_at_the_end()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Prints to a device that is always full.");
+        File.WriteAllText(Path.Combine(_repository.Root, "sum.dib"), "#!csharp\n1 + 1\n");
 
-        var ended = await Task.WhenAll(((string[])["render", $"run {_notebook}", $"check {_history}"])
+        var ended = await Task.WhenAll(((string[])["render", "run sum.dib", $"check {_history}"])
             .Select(async command =>
             {
                 var program = Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll");
