@@ -37,7 +37,7 @@ internal static class HostProgram
 
         // The runner is gone or done. Programs that cells started must not outlive this process.
         Leftovers.Kill(HostStart.MarkVariable, mark);
-        temporary.Discard();
+        temporary.DiscardFromInside();
         OwnProcessGroup.End();
         return 0;
     }

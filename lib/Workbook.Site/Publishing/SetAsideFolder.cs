@@ -69,7 +69,7 @@ internal sealed class SetAsideFolder(string parent, Action<string>? report) : ID
         }
         else
         {
-            File.Move(source, target);
+            BusyFiles.MoveFile(source, target);
         }
     }
 

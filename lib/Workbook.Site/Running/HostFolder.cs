@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Workbook.Files;
 
 namespace Workbook.Site.Running;
 
@@ -15,8 +16,6 @@ internal sealed record HostFolder(string FullName)
     private const string NotesVariable = "WORKBOOK_UNFINISHED_NOTES";
 
     private const int MaxDeleteAttempts = 10;
-
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The name is short, because macOS allows a socket's path only 104 bytes.</summary>
     internal static HostFolder Create()
@@ -41,7 +40,12 @@ internal sealed record HostFolder(string FullName)
     }
 
     /// <summary>Deletes the folder, and the work folders of unfinished jobs.</summary>
-    internal void Discard()
+    internal void Discard() => DiscardWith(BusyFiles.Discard);
+
+    /// <summary>The same in the cell process, which has no engine, and so no <c>BusyFiles</c>.</summary>
+    internal void DiscardFromInside() => DiscardWith(DeleteWithRetry);
+
+    private void DiscardWith(Action<string> delete)
     {
         try
         {
@@ -49,7 +53,7 @@ internal sealed record HostFolder(string FullName)
             {
                 // A kill may have cut the note short, and then it would name a folder further up.
                 var workFolder = File.ReadAllText(note);
-                if (Path.GetFileName(workFolder) == Path.GetFileName(note)) DeleteWithRetry(workFolder);
+                if (Path.GetFileName(workFolder) == Path.GetFileName(note)) delete(workFolder);
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -57,10 +61,9 @@ internal sealed record HostFolder(string FullName)
             // The notes are gone. The next job with the same output removes the work folder.
         }
 
-        DeleteWithRetry(FullName);
+        delete(FullName);
     }
 
-    /// <summary>A cell process has no engine, so it can't use <c>BusyFiles</c>.</summary>
     private static void DeleteWithRetry(string folder)
     {
         for (var attempt = 0; attempt < MaxDeleteAttempts && Directory.Exists(folder); attempt++)
@@ -71,8 +74,7 @@ internal sealed record HostFolder(string FullName)
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                // A cell has just added a file, or a virus scanner has one open.
-                Thread.Sleep(RetryDelay);
+                // A cell is still running, and has just added a file.
             }
         }
     }
