@@ -18,6 +18,12 @@ public sealed partial class RunningCellsTests
         Code("import", "var before = 2;\n#!import ../shared.cs\nTwice(before)"),
         Code("usings", """Regex.Count("aba", "a")"""),
         Code("load", "#load \"../more.csx\"\nvar (u, v) = await Task.FromResult((three, 4));\nu + v"),
+        Code("zip", """
+            var zip = new MemoryStream();
+            System.IO.Compression.ZipFile.CreateFromDirectory("../week-1/data", zip);
+            new System.IO.Compression.ZipArchive(zip).Entries[0].Name
+            """),
+        Code("xml", """System.Xml.Linq.XElement.Parse("<a>text</a>").Value"""),
         Code("throws", "var early = 7;\nthrow new Exception(\"expected\");", CellTag.RaisesException),
         Code("after", "early + servers"),
     ];
