@@ -57,6 +57,8 @@ internal sealed class NamedFiles
         _ => false,
     });
 
+    private bool MayUseAnyFile => ComputesPaths || !_libraries.All(LibraryFiles.IsWorkbook);
+
     private IEnumerable<SyntaxNode> Nodes => _code.SelectMany(code => code.DescendantNodes());
 
     private IEnumerable<string> InterpolationStarts => Nodes.OfType<InterpolatedStringExpressionSyntax>()
@@ -66,6 +68,12 @@ internal sealed class NamedFiles
 
     internal bool HasIdentifier(params string[] names) =>
         _code.SelectMany(code => code.DescendantTokens()).Any(token => names.Contains(token.Text));
+
+    internal bool MayShareFilesWith(NamedFiles other) =>
+        (MayUseAnyFile && other.MayUseAnyFile) || Paths.Any(other.MayUse) || other.Paths.Any(MayUse);
+
+    private bool MayUse(string path) =>
+        MayUseAnyFile || Paths.Any(named => path.StartsWith(named, StringComparison.Ordinal));
 
     private void AddCode(string source, string folder)
     {

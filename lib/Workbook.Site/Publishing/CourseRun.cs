@@ -30,11 +30,6 @@ internal sealed class CourseRun
     /// <summary>The requested files that the progress and the summary count: all but the guides.</summary>
     public IReadOnlyList<string> CountedFiles => [.. _requestedFiles.Where(file => !_course.IsGuide(file))];
 
-    /// <summary>One sentence if the data has changed again during the second pass.</summary>
-    public IEnumerable<string> Notes => _texts.Where(IsStale).Take(1).Select(text =>
-        $"Cells keep changing the course's files, so pages such as {text.Label} may show older data; "
-        + "list a notebook that writes a file before those that read it.");
-
     /// <summary>Finds the notebooks that need not run, and copies all into the new site.</summary>
     /// <param name="source">Gets each notebook's run.</param>
     /// <param name="folder">The site's folder.</param>
@@ -150,12 +145,18 @@ internal sealed class CourseRun
     /// <summary>Whether another notebook's cells may have changed this one's data.</summary>
     private bool IsStale(NotebookText text)
     {
-        var hasOtherRun = _lecturesByFile.Values
-            .Any(other => other.File != text.File && other is { FromCache: false, Card.IsMarkdown: false });
-        return hasOtherRun
-            && _requestedFiles.Contains(text.File)
-            && _source.HasNewInputs(text, _lecturesByFile[text.File]);
+        if (!_requestedFiles.Contains(text.File) || !_texts.Any(HasRun)) return false;
+        if (!_source.HasNewInputs(text, _lecturesByFile[text.File])) return false;
+        if (!HasRun(text)) return true;
+
+        // The change may be its own, and a cell such as File.Copy can't run twice.
+        var files = new NamedFiles(text.Read());
+        var earlierRuns = _texts.TakeWhile(other => other != text).Where(HasRun);
+        return earlierRuns.Any(other => files.MayShareFilesWith(new NamedFiles(other.Read())));
     }
+
+    private bool HasRun(NotebookText text) =>
+        _lecturesByFile.GetValueOrDefault(text.File) is { FromCache: false, RunKey: not null };
 
     private string NameOf(string file) => _texts.First(text => text.File == file).Name;
 }

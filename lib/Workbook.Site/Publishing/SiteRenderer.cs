@@ -229,7 +229,7 @@ public sealed class SiteRenderer
                 .. cellFiles.SelectMany(files => files.Warnings).Distinct(),
                 .. scriptWarnings,
             ],
-            Notes = [.. _course.Notes, .. cellFiles.SelectMany(files => files.Notes), .. courseRun.Notes],
+            Notes = [.. _course.Notes, .. cellFiles.SelectMany(files => files.Notes)],
             NotebookCount = courseRun.CountedFiles.Count,
             IsStrict = _options.IsStrict,
         };

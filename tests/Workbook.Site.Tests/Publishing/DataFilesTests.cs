@@ -92,13 +92,14 @@ public sealed class DataFilesTests : IDisposable
     [Fact]
     public async Task A_page_shows_what_a_chain_of_notebooks_has_just_written()
     {
-        Write("b.dib", "Copy()");
+        Write("b.dib", """Copy("first.txt", "second.txt")""");
+        Write("count.dib", "File.ReadAllText(path)");
         var first = Write("first.txt", "none");
         var second = Write("second.txt", "none");
 
         foreach (var value in new[] { "Xyzzy", "Plughed", "Xyzzy", "Plughed" })
         {
-            Write("a.dib", value);
+            Write("a.dib", $"Write(\"first.txt\"); // {value}");
             var result = await RenderAsync(RunCell);
 
             Assert.Contains($"{value}!", File.ReadAllText(Path.Combine(result.Site, "count.html")));
@@ -110,6 +111,17 @@ public sealed class DataFilesTests : IDisposable
             if (notebook.Name == "b") Write(second, File.ReadAllText(first));
             return File.ReadAllText(second) + "!";
         }
+    }
+
+    [Fact]
+    public async Task No_notebook_runs_twice_because_of_its_own_file()
+    {
+        foreach (var name in "ab") Write($"{name}.dib", $"Write(\"{name}.txt\")");
+        var runs = 0;
+
+        await RenderAsync(notebook => Write($"{notebook.Name}.txt", $"{runs++}"));
+
+        Assert.Equal(3, runs);
     }
 
     [Fact]
