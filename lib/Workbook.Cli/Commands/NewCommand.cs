@@ -110,10 +110,15 @@ internal static class NewCommand
         .ipynb_checkpoints/
 
         # Students' work, their grades, and your keys.
-        *[Ss]ubmissions*
-        !*[Ss]ubmissions*.md
+        *[Ss]ubmissions*/
+        *[Ss]ubmissions*.zip
+        *[Ss]ubmissions*gz
         [Gg]rades/
+        [Gg]rades*.csv
         .env*
+
+        # A course system gives its download any name. Keep zip files for students in a subfolder.
+        /*.zip
 
         """;
 

@@ -11,15 +11,16 @@ public sealed class NewCommandTests
     public async Task Git_takes_a_new_course_without_submissions_grades_and_keys()
     {
         using var folder = new TemporaryFolder();
-        string[] privateFiles = ["submissions.zip", "Lab2-Submissions/1001.ipynb", "grades/lab-2/grades.csv", ".env"];
-        foreach (var file in privateFiles.Append("late-submissions.md")) folder.Write(file, "text");
+        string[] privateFiles =
+            ["submissions.zip", "CS425-Lab 2.zip", "Lab2-Submissions/1001.ipynb", "grades/lab-2/grades.csv", ".env"];
+        foreach (var file in privateFiles.Append("submissions.ipynb")) folder.Write(file, "text");
         await CommandLine.RunAsync(folder.Path, "new", ".");
         var git = new Command("git").WithWorkingDirectory(folder.Path);
 
         await git.WithArguments("init").ExecuteBufferedAsync();
         var added = await git.WithArguments("add --all --verbose").ExecuteBufferedAsync();
 
-        Assert.All(["course.yml", "late-submissions.md"], file => Assert.Contains(file, added.StandardOutput));
+        Assert.All(["course.yml", "submissions.ipynb"], file => Assert.Contains(file, added.StandardOutput));
         Assert.All(privateFiles, file => Assert.DoesNotContain(file, added.StandardOutput));
     }
 }
