@@ -129,6 +129,7 @@ public sealed class OwnCourseTests : IDisposable
     [InlineData("|a|b|\n|-|-|\n|`<!--`|c<!-- | Xyzzy -->|", "|a|b|\n|-|-|\n|`<!--`|c|")]
     [InlineData("a\n<!-- Xyzzy\n\nXyzzy", "a\n")]
     [InlineData("`<!-- a -->` \\<!-- b -->\n```\n<!-- c -->\n```\n<script>'<!--'</script>\n\nd <!-- e", null)]
+    [InlineData("a <!-- b\n\n```mermaid\nA --> B\n```", null)]
     public async Task A_comment_reaches_neither_the_page_nor_the_download(string text, string? download)
     {
         WriteNotebook("notes.ipynb", Text(text));

@@ -59,11 +59,17 @@ internal static class HtmlComments
         if (!isComment) return null;
 
         var end = markdown.IndexOf(EndMark, start, StringComparison.Ordinal);
+        // A stray mark in prose must not pair up with an arrow in later code, such as a diagram.
+        while (owner is null && end >= 0 && IsInClosedCode(document, end))
+            end = markdown.IndexOf(EndMark, end + 1, StringComparison.Ordinal);
         if (end >= 0) return end + EndMark.Length;
 
         // Without an end, the mark hides the rest of its block of HTML, and is mere text elsewhere.
         return owner is null ? null : Math.Min(owner.Span.End + 1, markdown.Length);
     }
+
+    private static bool IsInClosedCode(MarkdownDocument document, int position) => document.Descendants().Any(part =>
+        part is CodeInline or FencedCodeBlock { ClosingFencedCharCount: > 0 } && Contains(part.Span, position));
 
     private static bool Contains(SourceSpan span, int position) => span.Start <= position && position <= span.End;
 }
