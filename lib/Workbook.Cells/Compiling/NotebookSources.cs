@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Workbook.Cells;
 
@@ -8,6 +9,16 @@ namespace Workbook.Cells;
 /// </summary>
 internal sealed class NotebookSources(string folder) : SourceFileResolver([], folder)
 {
+    /// <summary>Whether a loaded file gets the checks of <see cref="Interruption"/>.</summary>
+    internal bool IsInterruptible { get; init; }
+
+    public override SourceText ReadText(string resolvedPath)
+    {
+        var text = base.ReadText(resolvedPath);
+        var withChecks = IsInterruptible ? Interruption.WithChecks(CellSyntax.Parse(text.ToString()).SyntaxTree) : null;
+        return withChecks is null ? text : SourceText.From(withChecks, text.Encoding);
+    }
+
     public override string? ResolveReference(string path, string? baseFilePath) =>
         base.ResolveReference(path, AsFilePath(baseFilePath));
 

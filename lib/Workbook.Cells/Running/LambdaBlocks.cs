@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Text;
 
@@ -37,12 +38,14 @@ internal static class LambdaBlocks
 
     /// <summary>
     /// An expression tree can't hold statements, and a query may become one. A report may quote the
-    /// text of an argument.
+    /// text of an argument. An interrupt in a type's initializer would break that type for good.
     /// </summary>
     private static bool MustStayAsWritten(SyntaxNode node, SemanticModel model) => node switch
     {
         LambdaExpressionSyntax => model.GetTypeInfo(node).ConvertedType is not { TypeKind: TypeKind.Delegate },
         QueryExpressionSyntax => true,
+        MemberDeclarationSyntax member and (FieldDeclarationSyntax or PropertyDeclarationSyntax) =>
+            member.Modifiers.Any(SyntaxKind.StaticKeyword),
         ArgumentListSyntax => QuotedArguments.QuotesArgument(model.GetSymbolInfo(node.Parent!).Symbol),
         _ => false,
     };

@@ -186,6 +186,13 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.failure('try { Console.Write("stop me"); await gate.Task; steps++; } finally { left.SetResult(); }')
         self.assertEqual("0", self.value("gate.SetResult(); await left.Task; steps"))
 
+    def test_an_interrupt_stops_a_loaded_script(self):
+        with tempfile.NamedTemporaryFile("w", suffix=".csx") as script:
+            script.write('void Spin() { Console.Write("stop me"); while (true); }')
+            script.flush()
+            self.run_cell(f'#load "{script.name}"')
+        self.assertIn("still there", self.failure("Spin();"))
+
     def test_an_interrupt_stops_a_cells_thread_and_lets_it_clean_up(self):
         self.run_cell("var cleaned = 0; void Clean() { while (cleaned < 3) cleaned++; }"
                       'var thread = new System.Threading.Thread(() => {'
