@@ -128,6 +128,12 @@ internal sealed class NamedFiles
     }
 
     /// <summary>Simulated files have names, too, so a real file must have the same extension.</summary>
-    private bool MayEndFileName(string text) =>
-        Path.HasExtension(text) && FilePattern.FindMatches(Folder, $"**/*{Path.GetExtension(text)}").Any();
+    private bool MayEndFileName(string text)
+    {
+        if (!Path.HasExtension(text) || !Directory.Exists(Folder)) return false;
+
+        // A pattern finds no hidden file, but the folder's own list has them.
+        var files = Directory.EnumerateFiles(Folder).Concat(FilePattern.FindMatches(Folder, "**"));
+        return files.Any(file => Path.GetExtension(file) == Path.GetExtension(text));
+    }
 }

@@ -60,6 +60,7 @@ public sealed class DataFilesTests : IDisposable
     [InlineData("""Count("OUTSIDE/**/*.txt")""", 2)]
     [InlineData("""Count($"OUTSIDE/part{n}")""", 2)]
     [InlineData("""Count("../" + name)""", 2)]
+    [InlineData("""XDocument.Load($".settings{n}.xml")""", 2)]
     [InlineData("""Count(name + ".txt")""", 2)]
     [InlineData("""Count(Path.Combine(up, name))""", 2)]
     [InlineData("""Count(Environment.GetEnvironmentVariable("BOOK"))""", 2)]
@@ -71,6 +72,7 @@ public sealed class DataFilesTests : IDisposable
     public async Task A_notebook_runs_again_if_the_cache_cannot_know_its_files(string code, int expected)
     {
         Write("a.txt", "one");
+        Write(".settings1.xml", "one");
         Write("count.dib", code.Replace("OUTSIDE", _workbook.Root.Replace('\\', '/')));
         var runs = 0;
 
