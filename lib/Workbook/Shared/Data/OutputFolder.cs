@@ -74,8 +74,8 @@ internal sealed class OutputFolder : IDisposable
         // We check again, because the job may have taken hours.
         _checkReplaceable(_output);
         Directory.CreateDirectory(Path.GetDirectoryName(_output)!);
-        // The hidden folder is about to hold the only copy of the old output.
-        if (File.Exists(_noteFile)) BusyFiles.Retry(() => File.Delete(_noteFile));
+        // The hidden folder is about to hold the only copy of the old output, so the note must go.
+        if (File.Exists(_noteFile)) BusyFiles.MoveFile(_noteFile, Path.Combine(_hiddenFolder, "note"));
         if (Directory.Exists(_output)) BusyFiles.MoveFolder(_output, OldOutputOf(_hiddenFolder));
         try
         {
