@@ -36,6 +36,9 @@ public interface ICluster
 [TypeFormatterSource]
 public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<TSelf>
 {
+    private const int ScriptTimeoutFactor = 20;
+    private const int MaxScriptEvents = 1_000_000;
+
     private readonly List<StoryFrame> _frames = [];
 
     /// <summary>Creates a cluster on a simulation. You may add its nodes later.</summary>
@@ -211,6 +214,17 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
         return text;
     }
 
+    /// <summary>
+    /// Starts a script on a node. The script is lost if a planned fault has crashed that node.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The caller has crashed the node.</exception>
+    protected TSelf StartScript<T>(NodeId node, Func<T, Task> script) where T : ScriptedProcess<T>
+    {
+        if (Run[node].IsUp || Run[node].IsCrashedByScript) Run.Process<T>(node).Do(script);
+        Run.ThrowIfFailed();
+        return Self;
+    }
+
     /// <summary>Starts a script on a node, and runs until the script ends.</summary>
     /// <returns>False if the script has not ended after that much virtual time.</returns>
     /// <remarks>The script's exception is rethrown here, and the run can go on.</remarks>
@@ -273,12 +287,15 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
 
     /// <summary>
     /// Ends a scenario: waits for the planned faults, heals the network, and restarts all machines.
-    /// Every client must get its answer. Then it reads everything again, to reveal lost writes.
+    /// Every script must end, and every client must get its answer. Then the clients read again, to
+    /// reveal lost writes, and all properties are checked.
     /// </summary>
     /// <remarks>
-    /// A script that keeps completing operations is not stuck. If it never lets the system come to
-    /// rest, the run ends as inconclusive.
+    /// Your scripts get 20 times as long as one request, which is 200 s in most systems, and at
+    /// most a million events. Give longer ones their time with <see cref="RunFor"/> first.
     /// </remarks>
+    /// <exception cref="SimulationException">A script has not ended, or a property is broken.
+    /// <see cref="Play"/> returns that as its result.</exception>
     public virtual TSelf Quiesce()
     {
         if (!WaitOutFaults()) return Self;
@@ -289,7 +306,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
 
         foreach (var read in Run.Operations.Where(operation => operation.IsRead)) Run.Ask(read);
         AwaitAnswers(Property.Answered, Run.DescribeUnanswered, LivenessTimeout);
-        return Self;
+        return JudgeRun();
     }
 
     /// <summary>Waits for the planned faults, heals all cuts, and resumes paused nodes.</summary>
@@ -303,36 +320,54 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
         return true;
     }
 
-    /// <summary>Waits until nothing is missing. Every answer restarts the timeout.</summary>
-    /// <param name="countCompleted">
-    /// Counts the operations that clients have completed. It shows the progress of scripts, whose
-    /// operations are not in <see cref="Simulation.Requests"/>.
-    /// </param>
-    private protected void AwaitAnswers(
-        Property property, Func<string?> describeMissing, TimeSpan timeout, Func<int>? countCompleted = null)
+    /// <summary>
+    /// Waits until all scripts have ended, and nothing is missing. The timeout starts again
+    /// whenever a request or one of the library's short scripts ends.
+    /// </summary>
+    private protected void AwaitAnswers(Property property, Func<string?> describeMissing, TimeSpan timeout)
     {
-        // A script may never end, so the wait for scripts needs limits of its own.
-        const int maxTimeouts = 20;
-        const int maxOperations = 200_000;
-        var scriptLimit = maxTimeouts * Run.ScaleTimeout(timeout);
-        var start = Run.FaultsEnd > Run.Now ? Run.FaultsEnd : Run.Now;
-        for (var operations = 1; ; operations++)
+        AwaitUserScripts();
+        AwaitProgress(property, () => describeMissing() ?? Run.OpenScripts.Describe(), CountOpenWork, timeout);
+    }
+
+    private int CountOpenWork() => Run.OpenScripts.Count + Run.Requests.Count(request => request.IsOpen);
+
+    /// <summary>Nobody can tell a long script from an endless one, so the wait is generous.</summary>
+    private void AwaitUserScripts()
+    {
+        var scripts = Run.OpenScripts;
+        if (!scripts.HasUserCode) return;
+
+        var start = Run.Now;
+        var lastEvent = Run.Events + MaxScriptEvents;
+        var limit = ScriptTimeoutFactor * Run.ScaleTimeout(LivenessTimeout);
+        Run.RunUntil(() => !scripts.HasUserCode || Run.Events >= lastEvent, limit);
+        if (!scripts.HasUserCode || Run.IsTruncated || Run.IsAbandoned) return;
+
+        var message = $"{scripts.Describe()}, although Quiesce has waited {Words.Time(Run.Now - start)}. "
+            + "If a script is neither stuck nor endless, give it more time with RunFor first.";
+        Run.Judge(new Violation(Property.Answered, message)
         {
-            var openCount = CountOpenRequests();
-            var completedCount = countCompleted?.Invoke();
-            AwaitProgress(property, () => HasCompletedMore() ? null : describeMissing(), CountOpenRequests, timeout);
-            if (!HasCompletedMore() || describeMissing() is not { } missing) return;
+            Headline = "A script does not end",
+            IsLiveness = true,
+            IsInconclusive = Run.Events >= lastEvent,
+        });
+    }
 
-            if (CountOpenRequests() < openCount) start = Run.Now;
-            Run.Require(
-                Run.Now - start < scriptLimit && operations < maxOperations,
-                $"A script is still at work after {Words.Time(Run.Now - start)} ({missing}): "
-                + "let it end with RunFor before Quiesce.");
+    /// <summary>
+    /// Checks all safety properties, as the last step of <see cref="Quiesce"/>. Inside
+    /// <see cref="Play"/> it does nothing, because that method checks them at its end.
+    /// </summary>
+    /// <exception cref="SimulationException">A property is broken, or the checker gave
+    /// up.</exception>
+    protected TSelf JudgeRun()
+    {
+        if (Run.IsJudgedAtEnd) return Self;
 
-            bool HasCompletedMore() => countCompleted?.Invoke() > completedCount;
-        }
-
-        int CountOpenRequests() => Run.Requests.Count(request => request.IsOpen);
+        Run.CheckInvariantsAtEnd();
+        var result = WithFinalChecks(new ScenarioRun(null, Run));
+        Run.Judge(result.Violation).Require(!result.IsUndecided, "The checker gave up: try a shorter run.");
+        return Self;
     }
 
     /// <summary>
@@ -387,9 +422,22 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
 
     /// <summary>
     /// Runs a script, and then waits for the <em>eventually</em> properties. A broken property or
-    /// an exception in a process is returned as a violation, not thrown.
+    /// an exception in a process is returned as a violation, not thrown. It judges only what has
+    /// happened: end the script with <see cref="Quiesce"/> to demand that all clients finish.
     /// </summary>
-    public ScenarioRun Play(Action<TSelf> story) => CompleteResult(ScenarioRun.Play(Run, _ => story(Self)));
+    public ScenarioRun Play(Action<TSelf> story)
+    {
+        var wasJudgedAtEnd = Run.IsJudgedAtEnd;
+        Run.IsJudgedAtEnd = true;
+        try
+        {
+            return CompleteResult(ScenarioRun.Play(Run, _ => story(Self)));
+        }
+        finally
+        {
+            Run.IsJudgedAtEnd = wasJudgedAtEnd;
+        }
+    }
 
     ScenarioRun ICluster.Verdict() => CompleteResult(new ScenarioRun(null, Run));
 

@@ -45,8 +45,7 @@ public static class HardScenario
     /// <summary>A run without a verdict must not count as a correct one.</summary>
     private static ScenarioRun RequireVerdict(ScenarioRun result)
     {
-        var hasCheckerGivenUp = result.SometimesReached.Contains(ScenarioRun.CheckerGaveUp);
-        if (result.Message is not null || !hasCheckerGivenUp) return result;
+        if (result.Message is not null || !result.IsUndecided) return result;
         return MarkInconclusive(
             result, "the checker gives a verdict", "The checker gave up, so nobody knows if the history is right.");
     }

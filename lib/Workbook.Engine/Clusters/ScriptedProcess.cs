@@ -12,8 +12,26 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     /// <summary>The time on this process's clock, for use in scripts.</summary>
     public Instant Time => Now;
 
-    /// <summary>Starts a script alongside the process's other work.</summary>
-    public void Do(Func<TSelf, Task> script) => Spawn(() => script((TSelf)this));
+    /// <summary>
+    /// Starts a script alongside the process's other work. <see cref="Cluster{TSelf}.Quiesce"/>
+    /// waits for its end. A crash ends it for good.
+    /// </summary>
+    public void Do(Func<TSelf, Task> script)
+    {
+        var run = OwnHost is SimulatedHost { IsOver: false } host ? host.Node.Simulation : null;
+        var markEnded = run?.OpenScripts.Add(Self, script);
+        Spawn(async () =>
+        {
+            await script((TSelf)this);
+            markEnded?.Invoke();
+        });
+    }
+
+    /// <summary>
+    /// Starts a script that is endless on purpose. <see cref="Cluster{TSelf}.Quiesce"/> does not
+    /// wait for it, so it must pause long enough for the system to come to rest.
+    /// </summary>
+    public void DoInBackground(Func<TSelf, Task> script) => Spawn(() => script((TSelf)this));
 
     /// <summary>Waits for the given time, for use in scripts.</summary>
     public new Task Sleep(TimeSpan length) => base.Sleep(length);

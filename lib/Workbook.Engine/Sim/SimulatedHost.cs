@@ -51,7 +51,11 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     public bool WaitsFor(NodeId callee) => _calls.WaitsFor(callee);
 
-    public void End() => IsOver = true;
+    public void End()
+    {
+        IsOver = true;
+        Simulation.OpenScripts.RemoveAllOf(node.Id);
+    }
 
     /// <summary>
     /// Runs code of this process, and reports its exceptions to the run. Does nothing after a

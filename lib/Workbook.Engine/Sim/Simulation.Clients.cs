@@ -11,6 +11,8 @@ public sealed partial class Simulation
     /// <summary>The operations requested so far, with their answers.</summary>
     public IReadOnlyList<ClientRequest> Requests => _requests;
 
+    internal OpenScripts OpenScripts { get; } = new();
+
     /// <summary>Called when a node has crashed.</summary>
     internal Action<NodeId>? Crashed { get; set; }
 

@@ -49,6 +49,15 @@ public sealed partial class Simulation
         return Failure;
     }
 
+    /// <summary>Whether a cluster will add its final checks when the present script ends.</summary>
+    internal bool IsJudgedAtEnd { get; set; }
+
+    /// <summary>Checks the state that the script's last moves have left, without an event.</summary>
+    internal void CheckInvariantsAtEnd()
+    {
+        if (Schedule.Until is null && !IsAbandoned) _properties.Check();
+    }
+
     /// <summary>
     /// Calls the function after every event. It returns a violation to end the run, or null while
     /// all is well.

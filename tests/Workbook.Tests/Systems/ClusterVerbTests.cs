@@ -138,7 +138,7 @@ public sealed class ClusterVerbTests
     private static Type Find(string name) =>
         Library.PublicTypes.Single(type => type.Name == name && type.IsAssignableTo(typeof(ICluster)));
 
-    private static object Boot(string name)
+    internal static object Boot(string name)
     {
         if (name == nameof(SparkCluster))
         {

@@ -134,7 +134,7 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     protected override void Start()
     {
         ClientId = UniqueName;
-        if (_script is { } script) Spawn(() => script(this));
+        if (_script is { } script) Do(script);
     }
 
     /// <summary>

@@ -109,27 +109,51 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>
-    /// Ends a scenario: waits for the planned faults, heals the network, and restarts all servers.
-    /// Every client must get its answer. Then it reads all keys, to reveal lost writes.
+    /// Ends a scenario: waits for the planned faults, heals the network, and restarts all machines.
+    /// Every script must end. Then each client reads these keys, to reveal lost writes.
     /// </summary>
-    /// <param name="within">The longest wait for the next answer; 2 s by default.</param>
+    /// <param name="within">
+    /// The longest wait for the next answer; 2 s by default. Your own scripts get as long as with
+    /// <see cref="Cluster{TSelf}.Quiesce"/>.
+    /// </param>
     public TSelf Quiesce(IReadOnlyList<string> keys, TimeSpan? within = null)
     {
         var timeout = within ?? 2.Seconds();
-        if (!EndFaults(Servers)) return (TSelf)this;
-        AwaitAnswers(Property.Answered, DescribeUnanswered, timeout, CountAnswers);
+        if (!EndFaults(Servers.Concat(_clients))) return (TSelf)this;
+        AwaitAnswers(Property.Answered, DescribeUnanswered, timeout);
         if (DescribeUnanswered() is not null) return (TSelf)this;
 
-        foreach (var client in _clients)
+        ReadKeys(_clients, keys, timeout);
+        return JudgeRun();
+    }
+
+    /// <inheritdoc/>
+    public override TSelf Quiesce()
+    {
+        var earlierCount = _recorder.Count;
+        base.Quiesce();
+        if (Run.IsTruncated) return (TSelf)this;
+
+        // Scripts may have written keys that the listed operations don't read.
+        var unreadKeys = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var (index, operation) in History.Operations.Index())
         {
-            Do(client, async reader =>
-            {
-                foreach (var key in keys) await reader.Get(key);
-            });
+            if (operation.Function != "get") unreadKeys.Add(operation.Key!);
+            else if (index >= earlierCount) unreadKeys.Remove(operation.Key!);
         }
 
-        AwaitAnswers(Property.Answered, DescribeUnanswered, timeout, CountAnswers);
-        return (TSelf)this;
+        if (unreadKeys.Count > 0) ReadKeys(_clients.Take(1), unreadKeys, LivenessTimeout);
+        return JudgeRun();
+    }
+
+    private void ReadKeys(IEnumerable<NodeId> clients, IReadOnlyCollection<string> keys, TimeSpan timeout)
+    {
+        foreach (var client in clients)
+        {
+            foreach (var key in keys) Do(client, reader => reader.Get(key));
+        }
+
+        AwaitAnswers(Property.Answered, DescribeUnanswered, timeout);
     }
 
     /// <summary>
@@ -149,9 +173,6 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         bool HasRetried(NodeId name) =>
             Run[name].Process is StoreClient client && client.Attempts > client.RequestCount;
     }
-
-    /// <summary>The number of answers that the clients have had since they booted.</summary>
-    protected int CountAnswers() => _clients.Sum(name => (Run[name].Process as StoreClient)?.Answered ?? 0);
 
     /// <summary>Boots clients c1, c2…; a system does so when its servers are up.</summary>
     /// <param name="count">The number of clients, from 1 to 1,000.</param>

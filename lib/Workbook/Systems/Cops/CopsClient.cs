@@ -44,9 +44,6 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// <summary>Whether one of its operations is still running.</summary>
     public bool IsBusy => !_lastOperation.IsCompleted;
 
-    /// <summary>The number of operations that have ended.</summary>
-    internal int CompletedCount { get; private set; }
-
     /// <summary>
     /// The nearest dependencies of the client's next put. Versions that these already depend on are
     /// left out.
@@ -134,7 +131,6 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
         }
         finally
         {
-            CompletedCount++;
             completion.SetResult();
         }
     }

@@ -21,9 +21,6 @@ public sealed partial class FarmMachine
     private int _transactionCount;
     private int _runningCount;
 
-    /// <summary>The number of its own transactions that have committed.</summary>
-    internal int CommitCount { get; private set; }
-
     /// <summary>A commit that this machine has begun. A recovery may decide it instead.</summary>
     private sealed record StartedCommit(long Configuration, TaskCompletionSource<bool> RecoveryDecision);
 
@@ -53,7 +50,6 @@ public sealed partial class FarmMachine
         else historyEntry.Abort();
         Note(new OutcomeReported(name, isCommitted));
         _runningCount--;
-        if (isCommitted) CommitCount++;
         return isCommitted;
 
         static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);

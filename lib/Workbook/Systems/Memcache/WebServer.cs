@@ -52,9 +52,6 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     /// <summary>The number of user requests that are still running.</summary>
     public int OpenRequests { get; private set; }
 
-    /// <summary>The number of user requests that have ended.</summary>
-    internal int CompletedCount { get; private set; }
-
     /// <summary>The observer of this server's reads and writes.</summary>
     internal IWebServerObserver Observer { get; }
 
@@ -75,7 +72,6 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         var endRead = Observer.BeginRead(key);
         var row = await FetchRow(key);
         OpenRequests--;
-        CompletedCount++;
         endRead(row);
         return row.Value;
     }
@@ -104,7 +100,6 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         if (!_rules.DeleteRatherThanSet) await TryCallCache(new Replace(key, row));
         if (hasCacheAnswered) Observer.OnWritten(key, row);
         OpenRequests--;
-        CompletedCount++;
     }
 
     /// <summary>

@@ -87,9 +87,6 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     /// <summary>Whether one of this client's transactions is running.</summary>
     public bool IsBusy => _runningCount > 0;
 
-    /// <summary>The number of transactions that it has seen commit.</summary>
-    internal int CommitCount { get; private set; }
-
     private sealed class WoundedException : Exception;
 
     /// <summary>
@@ -160,7 +157,6 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         if (hasAllValues) historyEntry?.Commit();
         else historyEntry?.GiveUp();
 
-        if (hasAllValues) CommitCount++;
         return hasAllValues ? [.. keys.Select(key => values[key].Number)] : null;
     }
 
@@ -221,7 +217,6 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         else if (outcome.IsCommitted) historyEntry.Commit();
         else historyEntry.Abort();
 
-        if (outcome is { IsCommitted: true }) CommitCount++;
         return outcome?.IsCommitted;
 
         async Task<long> ReadWithLock(SpannerTransaction transaction, string key)

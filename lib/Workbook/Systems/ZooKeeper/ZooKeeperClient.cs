@@ -149,7 +149,7 @@ public sealed class ZooKeeperClient(
         _connectionNumbers = new ConnectionNumbers(Incarnation);
         ConnectToNext();
         KeepAlive();
-        if (script is not null) Spawn(() => script(this));
+        if (script is not null) Do(script);
     }
 
     /// <inheritdoc/>

@@ -135,14 +135,15 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     /// In the end a fresh write must succeed, too, and everybody reads again. Then all replicas and
     /// storage nodes must catch up with the writer.
     /// </summary>
+    /// <inheritdoc/>
     public override AuroraCluster Quiesce()
     {
         base.Quiesce();
         if (Run.IsTruncated) return this;
         Run.Ask(Run.Operations.First(operation => !operation.IsRead));
         base.Quiesce();
-        AwaitAnswers(CaughtUp, DescribeLaggard, LivenessTimeout, CountAnswers);
-        return this;
+        AwaitAnswers(CaughtUp, DescribeLaggard, LivenessTimeout);
+        return JudgeRun();
     }
 
     /// <summary>Adds the servers' side of the story to the explanation of a violation.</summary>

@@ -82,6 +82,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     /// Ends the faults, waits for the log's hourly merge, and checks that an honest log has kept
     /// its promises. If the browser was fooled, somebody must raise the alarm within five days.
     /// </summary>
+    /// <inheritdoc/>
     public override TransparencyCluster Quiesce()
     {
         base.Quiesce();

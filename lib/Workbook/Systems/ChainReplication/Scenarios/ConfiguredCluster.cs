@@ -54,13 +54,14 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <summary>
     /// Ends the faults. Then a new write must succeed, and a chain must take in all servers again.
     /// </summary>
+    /// <inheritdoc/>
     public override TSelf Quiesce()
     {
         base.Quiesce();
         CheckNewKeyIsWritable();
         if (_master is ChainMaster && !Run.IsTruncated)
             Run.Eventually(ChainInvariants.Repair, DescribeMissingServer, LivenessTimeout).RunToDeadlines();
-        return (TSelf)this;
+        return JudgeRun();
     }
 
     /// <summary>One line per server.</summary>

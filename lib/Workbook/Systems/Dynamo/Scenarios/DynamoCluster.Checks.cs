@@ -10,10 +10,11 @@ public sealed partial class DynamoCluster
     /// Repairs everything and waits. All clients must get their answers, all nodes must learn the
     /// same ring, and the replicas of each key must end with the same versions and every write.
     /// </summary>
+    /// <inheritdoc/>
     public override DynamoCluster Quiesce()
     {
         base.Quiesce();
-        return Run.IsTruncated ? this : AwaitConvergence();
+        return Run.IsTruncated ? this : AwaitConvergence().JudgeRun();
     }
 
     /// <summary>Waits for the nodes that are up to agree, and repairs nothing.</summary>
@@ -26,7 +27,7 @@ public sealed partial class DynamoCluster
         // A node compares keys with one peer per round. This lets it meet every peer twice.
         var repairRound = Options.CompareEvery + Options.HandOffEvery + Options.Timeout;
         var repairTimeout = 2 * _servers.Count * repairRound;
-        AwaitAnswers(DynamoProperties.Convergence, DescribeDisagreement, repairTimeout, () => Ledger.Entries.Count);
+        AwaitAnswers(DynamoProperties.Convergence, DescribeDisagreement, repairTimeout);
         return this;
     }
 

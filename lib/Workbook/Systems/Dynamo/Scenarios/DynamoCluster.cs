@@ -90,8 +90,7 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     public IReadOnlyList<NodeId> ReplicasOf(string key) => Ring.ReplicasOf(key, Options.N);
 
     /// <summary>Starts a script on a client. The script continues as the run advances.</summary>
-    public DynamoCluster Do(NodeId client, Func<DynamoClient, Task> script) =>
-        Invoke<DynamoClient>(client, process => process.Do(script));
+    public DynamoCluster Do(NodeId client, Func<DynamoClient, Task> script) => StartScript(client, script);
 
     /// <summary>Starts a script on a client, and runs until the script ends.</summary>
     /// <exception cref="TimeoutException">The script did not end in time.</exception>

@@ -296,6 +296,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     };
 
     /// <summary>Ends the faults, and checks that the honest nodes of each chain agree.</summary>
+    /// <inheritdoc/>
     public override EthereumCluster Quiesce()
     {
         base.Quiesce();
@@ -309,7 +310,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
         }
 
         Run.Eventually(Convergence, () => !ListSplitChains().Any(), LivenessTimeout).RunToDeadlines();
-        return this;
+        return JudgeRun();
 
         IEnumerable<IEnumerable<EthereumNode>> ListSplitChains() => LiveNodes.Select(node => this[node])
             .Where(node => !node.Tree.Head.IsForged)

@@ -142,8 +142,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// <summary>
     /// Starts a script on a web server. The script continues as the run advances.
     /// </summary>
-    public MemcacheCluster Do(NodeId webServer, Func<WebServer, Task> script) =>
-        Invoke<WebServer>(webServer, server => server.Do(script));
+    public MemcacheCluster Do(NodeId webServer, Func<WebServer, Task> script) => StartScript(webServer, script);
 
     /// <summary>Starts a script on a web server, and runs until the script ends.</summary>
     /// <exception cref="TimeoutException">The script did not end in time.</exception>
@@ -175,6 +174,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// Repairs the network and waits. In the end, no cache may have a stale value, and the database
     /// must have every acknowledged write.
     /// </summary>
+    /// <inheritdoc/>
     public override MemcacheCluster Quiesce()
     {
         if (!EndFaults(Run.Nodes.Select(node => node.Id))) return this;
@@ -183,7 +183,8 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
         RunFor(2 * _gutterFor).AwaitAgreement();
 
         // The base class adds final reads. Scripts do their own, and leave Run.Requests empty.
-        return Run.Requests.Count > 0 ? base.Quiesce().AwaitAgreement() : this;
+        if (Run.Requests.Count > 0) base.Quiesce().AwaitAgreement();
+        return JudgeRun();
     }
 
     /// <inheritdoc/>
@@ -246,12 +247,10 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     private MemcacheCluster AwaitAgreement()
     {
         var timeout = 3.Seconds() + (4 * _lag);
-        if (!Run.IsTruncated) AwaitAnswers(Convergence, DescribeDisagreement, timeout, CountCompleted);
+        if (!Run.IsTruncated) AwaitAnswers(Convergence, DescribeDisagreement, timeout);
         Run.Judge(FindDatabaseViolation());
         return this;
     }
-
-    private int CountCompleted() => WebServers.Sum(name => Run.Process<WebServer>(name).CompletedCount);
 
     private Violation? FindDatabaseViolation() => _answers.FindViolation(Run[West].Process as Database, Follower);
 

@@ -83,13 +83,14 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     /// <summary>
     /// Ends the faults. Then a new write must succeed, and all servers must come to the same data.
     /// </summary>
+    /// <inheritdoc/>
     public override MultiPaxosCluster Quiesce()
     {
         base.Quiesce();
         CheckNewKeyIsWritable();
         if (!Run.IsTruncated)
-            AwaitAnswers(PaxosProperties.Convergence, DescribeLaggingServer, LivenessTimeout, CountAnswers);
-        return this;
+            AwaitAnswers(PaxosProperties.Convergence, DescribeLaggingServer, LivenessTimeout);
+        return JudgeRun();
     }
 
     /// <summary>One line per server: its role, and each key's value.</summary>

@@ -102,11 +102,12 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     }
 
     /// <summary>Ends the faults. Then every proposer must learn the chosen value.</summary>
+    /// <inheritdoc/>
     public override PaxosCluster Quiesce()
     {
         base.Quiesce();
         _defersFinalChecks = false;
-        return this;
+        return JudgeRun();
     }
 
     /// <summary>One line per machine, and the chosen value.</summary>

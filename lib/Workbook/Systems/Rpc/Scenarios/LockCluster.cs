@@ -59,13 +59,14 @@ internal sealed class LockCluster : Cluster<LockCluster>
     }
 
     /// <summary>Every client must get the lock, and in the end it must be free.</summary>
+    /// <inheritdoc/>
     public override LockCluster Quiesce()
     {
         base.Quiesce();
         if (Run.IsTruncated) return this;
 
         Run.Eventually(Property.Answered, DescribeUnfinishedWork, LivenessTimeout).RunToDeadlines();
-        return this;
+        return JudgeRun();
 
         string? DescribeUnfinishedWork()
         {

@@ -119,6 +119,7 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     /// Heals all faults, and waits for the answers. Then the customers without a ticket try again,
     /// to reveal a sale that the servers have forgotten.
     /// </summary>
+    /// <inheritdoc/>
     public override SeatCluster Quiesce()
     {
         base.Quiesce();

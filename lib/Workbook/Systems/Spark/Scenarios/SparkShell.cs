@@ -55,6 +55,7 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// Heals all faults, and asks each question again. A job may fail while there are faults, but
     /// not now.
     /// </summary>
+    /// <inheritdoc/>
     public override SparkShell Quiesce()
     {
         base.Quiesce();
@@ -63,7 +64,7 @@ public sealed class SparkShell : Cluster<SparkShell>
         var finalAnswers = Run.Requests.TakeLast(Run.Operations.Count).Select(request => request.Answer);
         var failure = finalAnswers.FirstOrDefault(answer => answer is not null && _failures.Contains(answer));
         if (failure is not null) Run.Judge(new Violation(SparkProperties.Finishes, failure) { IsLiveness = true });
-        return this;
+        return JudgeRun();
     }
 
     /// <summary>The questions and their answers.</summary>
