@@ -91,6 +91,75 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
             $"The condition is still false after {Words.Time(timeout)}: end a fault, or raise atMost.");
     }
 
+    /// <summary>
+    /// Runs until a machine sends a message of this type, and stops before it arrives. A message
+    /// that the last move has just sent counts, too. A second call waits for a later one.
+    /// </summary>
+    /// <example><c>bank.RunUntilSent&lt;Prepared&gt;().Crash("A1")</c></example>
+    /// <param name="matches">A condition on the message's data; none by default.</param>
+    /// <param name="from">The sender; any machine by default.</param>
+    /// <param name="to">The receiver; any machine by default.</param>
+    /// <param name="atMost">The limit in virtual time; 10 s by default in most systems.</param>
+    /// <exception cref="ArgumentException">There is no such node.</exception>
+    /// <exception cref="TimeoutException">No such message was sent in time.</exception>
+    public TSelf RunUntilSent<T>(
+        Func<T, bool>? matches = null, NodeId? from = null, NodeId? to = null, TimeSpan? atMost = null)
+        where T : Message
+    {
+        var sender = from is null ? null : BootedRun[from.Value];
+        var receiver = to is null ? null : BootedRun[to.Value];
+        var timeout = atMost ?? LivenessTimeout;
+        if (!BootedRun.RunUntil(() => Run.JustSent.Exists(IsWanted), timeout))
+            throw new TimeoutException(
+                $"No such {typeof(T).Name} was sent in {Words.Time(timeout)}: start the request with Do, which does "
+                + "not wait for the answer. SpaceTime(all: true) shows the messages so far.");
+
+        Run.JustSent.RemoveAll(IsWanted);
+        return Self;
+
+        bool IsWanted(Delivery delivery) => delivery.Message is T message
+            && (sender is null || delivery.From == sender)
+            && (receiver is null || delivery.To == receiver)
+            && (matches is null || matches(message));
+    }
+
+    /// <summary>Makes a move, and returns the virtual time that it took.</summary>
+    /// <param name="move">A move that waits, such as <c>() => store.Put("x", "1")</c>.</param>
+    /// <exception cref="ArgumentException">The move starts a request, and does not wait.</exception>
+    public TimeSpan Time(Action move)
+    {
+        var start = Run.Now;
+        var openCount = CountOpenWork();
+        Simulation.RequireSynchronous(move).Invoke();
+        if (Run.Now == start && CountOpenWork() > openCount)
+            throw new ArgumentException("This move only starts its work: use DoAndWait, or end it with RunUntil.");
+        return Run.Now - start;
+    }
+
+    /// <summary>
+    /// Sets the title of this run's pictures. If <see cref="Play"/> finds a broken property, its
+    /// picture says that instead.
+    /// </summary>
+    /// <exception cref="ArgumentException">The title is empty.</exception>
+    public TSelf SetTitle(string title)
+    {
+        Run.View = Run.View with { Title = Figure.RequireText(title, "a title") };
+        return Self;
+    }
+
+    /// <summary>
+    /// Marks this moment with a number in <see cref="SpaceTime"/>, and lists the note below the
+    /// diagram. It does not change the run.
+    /// </summary>
+    /// <param name="node">The machine on whose line the number stands.</param>
+    /// <param name="sentence">For example, <c>$"c2 reads {value}."</c></param>
+    /// <exception cref="ArgumentException">There is no such node, or no sentence.</exception>
+    public TSelf Note(NodeId node, string sentence)
+    {
+        Run.ScriptNotes.Add((BootedRun[node].Id, Run.Now, Figure.RequireText(sentence, "a sentence")));
+        return Self;
+    }
+
     /// <summary>Makes pictures of this run start here; earlier events are not drawn.</summary>
     /// <param name="nodes">The nodes that pictures show; all by default.</param>
     public TSelf DrawFromNow(params NodeId[] nodes)

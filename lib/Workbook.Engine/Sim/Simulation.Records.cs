@@ -10,6 +10,12 @@ public sealed partial class Simulation
     /// <summary>The lines that the nodes print; null where they go to the console.</summary>
     internal PrintedLines? PrintedLines { get; set; }
 
+    /// <summary>The notes that the script has made for its diagram.</summary>
+    internal List<(NodeId Node, Instant At, string Text)> ScriptNotes { get; } = [];
+
+    /// <summary>The messages sent at this instant, by the last event or by the script since.</summary>
+    internal List<Delivery> JustSent { get; } = [];
+
     internal bool HasWatches => _watches.Count > 0;
 
     internal void Plan(Instant time, SimEvent simEvent) => _queue.Add(time, simEvent);

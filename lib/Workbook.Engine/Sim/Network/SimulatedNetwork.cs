@@ -124,6 +124,7 @@ public sealed partial class SimulatedNetwork
         delivery.MessageId = Sent;
         delivery.NumberOnLink = number;
         Sending?.Invoke(delivery);
+        _simulation.JustSent.Add(delivery);
         _simulation.Record(TraceKind.Sent, delivery);
 
         if (delivery.From == delivery.To)

@@ -1,0 +1,75 @@
+using Workbook.Clusters;
+using Workbook.KeyValue;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Tests.Clusters;
+
+/// <summary>The verbs with which a script waits for a message, times a move, and tells it.</summary>
+public sealed class MoveTests
+{
+    private readonly KeyValueCluster _store = new KeyValueCluster().Put("x", "0").RunFor(1.Seconds());
+
+    [Fact]
+    public void A_wait_for_a_message_ignores_earlier_ones_and_ends_before_it_arrives()
+    {
+        var start = _store.Run.Trace.Total;
+
+        _store.Do("c1", client => client.Put("x", "1")).RunUntilSent<KeyValueReply>(to: "c1");
+
+        var record = Assert.Single(_store.Run.Trace.Since(start), record => record.Message is KeyValueReply);
+        Assert.Equal((TraceKind.Sent, _store.Run.Now), (record.Kind, record.Time));
+    }
+
+    [Fact]
+    public void A_message_that_the_last_move_has_sent_counts_once()
+    {
+        _store.Isolate("c1").Do("c1", client => client.Put("x", "1"));
+
+        Assert.Equal(TimeSpan.Zero, _store.Time(() => _store.RunUntilSent<Put>()));
+        Assert.NotEqual(TimeSpan.Zero, _store.Time(() => _store.RunUntilSent<Put>()));
+    }
+
+    [Fact]
+    public void A_wait_for_a_message_needs_no_trace()
+    {
+        Assert.Equal(FindVote(TraceLimit.Unlimited), FindVote(TraceLimit.Off));
+
+        static Instant FindVote(TraceLimit trace) =>
+            new RaftCluster(seed: Schedule.FromSeed(1) with { Trace = trace }).RunUntilSent<RequestVote>().Run.Now;
+    }
+
+    [Fact]
+    public void A_wait_for_a_message_that_never_comes_throws()
+    {
+        _store.Isolate("c1").Do("c1", client => client.Put("x", "1"));
+
+        Assert.Throws<TimeoutException>(() => _store.RunUntilSent<Put>(put => put.Key == "y"));
+        Assert.Throws<TimeoutException>(() => _store.RunUntilSent<Put>(from: "s1"));
+        Assert.Throws<TimeoutException>(() => _store.RunUntilSent<Put>(to: "c1"));
+        Assert.Throws<ArgumentException>(() => _store.RunUntilSent<Put>(from: "typo"));
+    }
+
+    [Fact]
+    public void Only_a_move_that_waits_can_be_timed()
+    {
+        Assert.Equal(3.Seconds(), _store.Time(() => _store.RunFor(3.Seconds())));
+        Assert.Throws<ArgumentException>(() => _store.Time(() => _store.Do("c1", client => client.Get("x"))));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_diagram_has_its_title_and_all_notes_in_order(bool isCropped)
+    {
+        if (isCropped) _store.Note("c1", "Setup.").RunFor(1.Seconds()).DrawFromNow("s1", "s2");
+
+        var diagram = _store.Play(store => store.SetTitle("Mine")
+            .Note("c1", "Before.").Put("x", "1").RunFor(1.Seconds()).Note("c2", "After.")).SpaceTime();
+
+        Assert.Equal("Mine", diagram.Title);
+        Assert.Contains("c2", diagram.Nodes);
+        Assert.Contains("><li>Before.</li><li>After.</li></ol>", diagram.ToMimeBundle().Html);
+        Assert.DoesNotContain("Setup.", diagram.ToText());
+    }
+}
