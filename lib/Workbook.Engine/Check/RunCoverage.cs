@@ -88,7 +88,7 @@ internal readonly record struct RunCoverage(
             Faults = TriedFaults.Of(run),
             PlannedFaults = run.Faults.Count,
             StartedFaults = run.Faults.Count(fault => fault is not ActionTrigger && fault.At <= run.Now.SinceStart),
-            UndecidedRuns = scenario.SometimesReached.Contains(ScenarioRun.CheckerGaveUp) ? 1 : 0,
+            UndecidedRuns = scenario.IsUndecided ? 1 : 0,
         };
     }
 

@@ -28,7 +28,7 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     }
 
     /// <summary>
-    /// Starts a script that is endless on purpose. <see cref="Cluster{TSelf}.Quiesce"/> does not
+    /// Starts a script that need not ever end. <see cref="Cluster{TSelf}.Quiesce"/> does not
     /// wait for it, so it must pause long enough for the system to come to rest.
     /// </summary>
     public void DoInBackground(Func<TSelf, Task> script) => Spawn(() => script((TSelf)this));

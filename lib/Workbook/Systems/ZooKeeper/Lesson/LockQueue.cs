@@ -61,7 +61,7 @@ internal sealed class LockQueue(ZooKeeperCluster cluster)
     public async Task<string> LockOrUnlock(ZooKeeperClient client)
     {
         if (!_busyClients.Add(client)) return "";
-        client.Do(ToggleLock);
+        client.DoInBackground(ToggleLock);
         while (_busyClients.Contains(client) && Holders.Count == 0) await client.Sleep(50.Milliseconds());
         return "";
     }
