@@ -133,26 +133,15 @@ public sealed class RaftMembershipTests
         Assert.True(answer);
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public void A_wiped_server_rejoins_despite_a_late_reply_from_its_earlier_membership(bool isToSnapshot)
+    [Fact]
+    public void An_empty_server_joins_only_under_a_new_name()
     {
-        var cluster = RaftCluster.Scripted(3, snapshotEvery: isToSnapshot ? 1 : 0);
-        var network = cluster.Run.Network;
-        var disk = cluster.Run["s3"].Disk;
-        cluster.Partition("s3").StartElection("s1").RunUntilLeader().Start("a").RunFor(1.Seconds());
-        network.Hold(held =>
-            held is { From.Name: "s3", Message: InstallSnapshotReply or AppendEntriesReply { Success: true } });
-        cluster.Heal().RunFor(1.Seconds());
+        var cluster = new RaftCluster(3).StartElection("s1").Start("a");
         cluster.Invoke("s1", leader => leader.ChangeServers(["s1", "s2"])).RunFor(1.Seconds()).Crash("s3");
-        foreach (var file in disk.Files()) disk.Delete(file);
-        disk.Flush();
-        cluster.Invoke("s1", leader => leader.ChangeServers(cluster.Servers)).RunFor(1.Seconds());
-        Assert.Contains(network.Held, held => held.Message is InstallSnapshotReply == isToSnapshot);
 
-        network.ReleaseAll();
-        cluster.RunFor(1.Seconds()).Restart("s3").RunFor(1.Seconds());
+        Assert.Throws<ArgumentException>(() => cluster.Add("s3"));
+        cluster.Add("s4").Invoke("s1", leader => leader.ChangeServers(["s1", "s2", "s4"])).RunFor(1.Seconds());
 
-        Assert.Equal("s1 s2 s3", cluster["s3"].Configuration.ToString());
-        Assert.Equal(cluster["s1"].CommitIndex, cluster["s3"].CommitIndex);
+        Assert.Equal("s1 s2 s4", cluster["s4"].Configuration.ToString());
     }
 }

@@ -28,12 +28,6 @@ public sealed class Follower(NodeId id)
     /// </summary>
     public long AnsweredRound { get; internal set; }
 
-    /// <summary>
-    /// The broadcast with which this leader began to add the server; 0 if it was a member already.
-    /// Replies to earlier rounds are from an earlier membership, whose log may have been wiped.
-    /// </summary>
-    internal long FirstRound { get; init; }
-
     /// <summary>The time of its latest reply, or else the time when this record was made.</summary>
     internal Instant HeardAt { get; set; }
 

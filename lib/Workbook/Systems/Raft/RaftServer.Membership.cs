@@ -35,7 +35,8 @@ public sealed partial class RaftServer
     /// </summary>
     /// <remarks>
     /// While newcomers are still copying the log, a second call replaces the first, because a
-    /// newcomer may never answer.
+    /// newcomer may never answer. A machine that has lost its disk needs a new name. Under its old
+    /// name, it could give a majority to a server that still believes in the old group.
     /// </remarks>
     /// <returns>False when this server does not lead, or the group is changing already.</returns>
     public bool ChangeServers(IEnumerable<NodeId> servers)
@@ -44,7 +45,7 @@ public sealed partial class RaftServer
         if (target.Length == 0) throw new ArgumentException("A group needs at least one server.");
         if (Role != Role.Leader || Configuration.IsJoint || !IsConfigurationCommitted()) return false;
         _requestedGroup = target;
-        UpdateFollowers(firstRound: _round + 1);
+        UpdateFollowers();
         BroadcastAppendEntries();
         PromoteNewServers();
         return true;
@@ -169,14 +170,14 @@ public sealed partial class RaftServer
     }
 
     /// <summary>Keeps one <see cref="Follower"/> per other member and per newcomer.</summary>
-    private void UpdateFollowers(long firstRound = 0)
+    private void UpdateFollowers()
     {
         NodeId[] others = [.. Configuration.Servers.Union(_requestedGroup ?? []).Where(server => server != Self)];
         foreach (var server in _followers.Keys.Except(others).ToList()) _followers.Remove(server);
         foreach (var server in others)
         {
             if (FollowerOf(server) is not null) continue;
-            _followers[server] = new(server) { NextIndex = Log.LastIndex + 1, HeardAt = Now, FirstRound = firstRound };
+            _followers[server] = new(server) { NextIndex = Log.LastIndex + 1, HeardAt = Now };
         }
     }
 }
