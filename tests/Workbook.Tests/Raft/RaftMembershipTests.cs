@@ -144,4 +144,32 @@ public sealed class RaftMembershipTests
 
         Assert.Equal("s1 s2 s4", cluster["s4"].Configuration.ToString());
     }
+
+    [Theory]
+    [InlineData(10, 0, "s1 s2 s3 s4")]
+    [InlineData(200, 0, "s1 s2 s3 s4")]
+    [InlineData(30, 3, "s1 s2 s3 s4")]
+    [InlineData(30, 0, "s1 s4 s5")]
+    public void A_distant_newcomer_joins_a_busy_group(int delayMs, int snapshotEvery, string group)
+    {
+        var cluster = new RaftCluster(3, service: _ => new CommandList(snapshotEvery)).StartElection("s1").Start("a");
+        foreach (var name in new[] { "s4", "s5" }) cluster.Add(name).Slow("s1", name, delayMs.Milliseconds());
+
+        Assert.True(cluster["s1"].ChangeServers(RaftConfiguration.Parse(group).Servers));
+        for (var number = 0; number < 300; number++) cluster.Start($"c{number}").RunFor(10.Milliseconds());
+
+        Assert.Equal(group, cluster["s4"].Configuration.ToString());
+    }
+
+    [Fact]
+    public void A_newcomer_that_boots_late_copies_all_that_it_has_missed_before_it_votes()
+    {
+        var cluster = new RaftCluster(3, options: new() { MaxEntries = 1 }).StartElection("s1").RunUntilLeader();
+        cluster.Add("s4").Crash("s4").Invoke("s1", leader => leader.ChangeServers(cluster.Servers));
+        for (var number = 0; number < 50; number++) cluster.Start($"c{number}").RunFor(10.Milliseconds());
+
+        cluster.Restart("s4").RunUntil(() => cluster["s1"].Configuration.Contains("s4"));
+
+        Assert.Equal(cluster["s1"].CommitIndex, cluster["s4"].Log.LastIndex);
+    }
 }

@@ -28,6 +28,12 @@ public sealed class Follower(NodeId id)
     /// </summary>
     public long AnsweredRound { get; internal set; }
 
+    /// <summary>
+    /// The leader's last index when this server first answered; null until then. A newcomer has
+    /// caught up once it has the log up to here.
+    /// </summary>
+    internal long? CatchUpIndex { get; set; }
+
     /// <summary>The time of its latest reply, or else the time when this record was made.</summary>
     internal Instant HeardAt { get; set; }
 

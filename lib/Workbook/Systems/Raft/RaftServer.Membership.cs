@@ -97,9 +97,9 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// Newcomers may vote once they have all committed entries. Until then they only copy the log
-    /// (§6). When all are ready, and the leader has committed an entry of its own term, it logs the
-    /// requested change. That includes a change that only removes servers.
+    /// Newcomers may vote once they have caught up. Until then they only copy the log (§6). When
+    /// all are ready, and the leader has committed an entry of its own term, it logs the requested
+    /// change. That includes a change that only removes servers.
     /// </summary>
     private void PromoteNewServers()
     {
@@ -113,8 +113,16 @@ public sealed partial class RaftServer
         AppendAsLeader(new LogEntry(CurrentTerm, nextConfiguration.ToString(), EntryKind.Configuration));
     }
 
-    private bool IsReadyToVote(NodeId server) =>
-        server == Self || Configuration.Contains(server) || MatchIndexOf(server) >= CommitIndex;
+    /// <summary>
+    /// In a busy group, a distant newcomer never reaches the commit index, which keeps moving. So a
+    /// fixed index is enough, like one round in the dissertation (§4.2.1).
+    /// </summary>
+    private bool IsReadyToVote(NodeId server)
+    {
+        if (server == Self || Configuration.Contains(server)) return true;
+        var newcomer = _followers[server];
+        return newcomer.MatchIndex >= CommitIndex || newcomer.MatchIndex >= newcomer.CatchUpIndex;
+    }
 
     private bool IsSingleStep(NodeId[] target)
     {

@@ -128,6 +128,7 @@ public sealed partial class RaftServer
     private void RecordReply(Follower follower, long round)
     {
         follower.HeardAt = Now;
+        follower.CatchUpIndex ??= Log.LastIndex;
         if (round <= follower.AnsweredRound) return;
         follower.AnsweredRound = round;
 
