@@ -27,6 +27,9 @@ public sealed partial class RaftServer
     /// </summary>
     private bool _hasHandedOver;
 
+    /// <summary>Whether this leader is handing over, or has logged its own removal.</summary>
+    internal bool IsResigning => _transferTarget is not null || !Configuration.Target.Contains(Self);
+
     /// <summary>
     /// Starts a change to another set of servers, and returns at once. Newcomers first copy the
     /// log, without a vote. Then a single server joins or leaves in one step (dissertation §4.1);
@@ -158,7 +161,7 @@ public sealed partial class RaftServer
     /// may still be needed as leader, until that change is committed (dissertation §4.2.2).
     /// A newcomer that knows no group yet has an empty configuration, and must wait.
     /// </summary>
-    private bool CanStartElection() =>
+    internal bool CanStartElection() =>
         Configuration.Contains(Self) || (Configuration.Servers.Count > 0 && !IsConfigurationCommitted());
 
     private bool IsConfigurationCommitted()

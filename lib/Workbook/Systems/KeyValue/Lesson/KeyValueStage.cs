@@ -136,7 +136,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     {
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new KeyValueCluster(servers: 3, clients: 2, schedule, Timing, rules, network);
-        cluster.Raft.StartElection("s1").RunUntilLeader();
+        cluster.Raft.StartElection("s1").TryRunUntilLeader();
         cluster.Put(AppendedLetters.Key, AppendedLetters.FirstLetter).Get(AppendedLetters.Key, "c2");
         _bars = new(cluster.Clients, _letters);
         _picture = new(cluster, _bars, rules.DuplicateTable);

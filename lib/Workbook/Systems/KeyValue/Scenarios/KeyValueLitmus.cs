@@ -45,7 +45,8 @@ internal sealed class KeyValueLitmus : LitmusSystem
         };
         var store = new KeyValueCluster(
             servers: 3, clients: question.Test.Programs.Count, schedule, options, trace: schedule.Trace);
-        store.Raft.StartElection("s1").RunUntilLeader().RunFor(ReplicationTime);
+        store.Raft.StartElection("s1").TryRunUntilLeader();
+        store.RunFor(ReplicationTime);
 
         // This drift leaves a quarter of the true speed.
         if (HasSlowClock(question)) store.Run["s1"].Clock.SetDrift(-0.75);

@@ -66,7 +66,7 @@ internal sealed class CapWorld
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         Store = new KeyValueCluster(servers: 3, clients: 2, schedule, Timing, rules, network);
         Player.Join(Run);
-        Store.Raft.StartElection(Witness).RunUntilLeader();
+        Store.Raft.StartElection(Witness).TryRunUntilLeader();
         Store.Put("x", "0").Get("x", Reader);
 
         // The setup may take less time when a rule is off. Waiting until a fixed time lets the

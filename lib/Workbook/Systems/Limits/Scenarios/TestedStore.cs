@@ -70,7 +70,7 @@ internal sealed class TestedStore
             ElectionTimeoutMax = 800.Milliseconds(),
         };
         var store = new KeyValueCluster(servers: 3, clients: 2, schedule, new() { Reads = reads, Raft = timing });
-        store.Raft.StartElection("s1").RunUntilLeader();
+        store.Raft.StartElection("s1").TryRunUntilLeader();
         return new(name, store.Run, store.Servers, ReadKey, WriteKey);
 
         static async Task<string?> ReadKey(Process client, string key)

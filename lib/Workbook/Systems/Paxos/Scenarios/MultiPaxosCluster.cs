@@ -52,7 +52,10 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers { get; }
 
-    /// <summary>The running leader with the highest number; null while there is none.</summary>
+    /// <summary>
+    /// The server that believes it leads, with the highest number; null while there is none. It may
+    /// be cut off or paused: after a fault, <see cref="RunUntilLeader"/> waits for its successor.
+    /// </summary>
     public MultiPaxosServer? Leader =>
         RunningServers.Where(server => server.IsLeader).MaxBy(server => server.ProposalNumber);
 
@@ -67,15 +70,28 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     /// <summary>The server of that name, which must be up.</summary>
     public MultiPaxosServer this[NodeId server] => Run.Process<MultiPaxosServer>(server);
 
-    /// <summary>Runs until a server leads, or until the time is up (10 s by default).</summary>
+    /// <summary>
+    /// Runs until a majority follows a leader, which is then <see cref="Leader"/>. A server that is
+    /// down, paused or cut off from the leader doesn't count.
+    /// </summary>
+    /// <param name="atMost">The limit in virtual time; 10 s by default.</param>
+    /// <exception cref="TimeoutException">No leader had a majority in time.</exception>
     public MultiPaxosCluster RunUntilLeader(TimeSpan? atMost = null)
     {
-        Run.RunUntil(() => Leader is not null, atMost ?? 10.Seconds());
-        return this;
+        var timeout = atMost ?? 10.Seconds();
+        if (Run.RunUntil(HasEstablishedLeader, timeout)) return this;
+        throw new TimeoutException(
+            $"No leader has a majority after {Words.Time(timeout)}: are most servers up, "
+            + $"and can they reach each other? {SlowNetworkAdvice}");
     }
 
-    /// <summary>Lets a server start phase 1 now, as if its timeout had run out.</summary>
-    public MultiPaxosCluster Campaign(NodeId server) => Invoke<MultiPaxosServer>(server, process => process.Campaign());
+    /// <summary>
+    /// Lets a server start phase 1 now, as if its timeout had run out. A paused server starts when
+    /// it resumes.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The server is down.</exception>
+    public MultiPaxosCluster Campaign(NodeId server) =>
+        Invoke<MultiPaxosServer>(this[server].Self, process => process.Campaign());
 
     /// <summary>Draws the servers' logs, slot by slot.</summary>
     public StripDiagram DrawLogs() => PaxosDiagrams.DrawLogs(this);
@@ -111,6 +127,15 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
                 PaxosProperties.SameState,
                 $"{server.Self} has {DescribeData(server)}, but {other.Self} has {DescribeData(other)}.");
         return played.WithViolation(differences.FirstOrDefault());
+    }
+
+    /// <summary>A higher promise within the leader's reach will soon depose it.</summary>
+    private bool HasEstablishedLeader()
+    {
+        if (Leader is not { } leader) return false;
+        var reachableServers = RunningServers.Where(server => Run.CanTalk(leader.Self, server.Self)).ToList();
+        if (reachableServers.Any(server => server.PromisedNumber > leader.ProposalNumber)) return false;
+        return reachableServers.Count(server => server.PromisedNumber == leader.ProposalNumber) > Servers.Count / 2;
     }
 
     private string DescribeServer(NodeId name)

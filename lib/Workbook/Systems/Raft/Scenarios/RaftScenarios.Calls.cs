@@ -71,7 +71,8 @@ public static partial class RaftScenarios
     public static ScenarioRun ReadAtOldLeader(Schedule schedule, RaftRules? rules = null) =>
         new RaftCluster(servers: 3, schedule, WithoutCheckQuorum(rules)).Play(cluster =>
         {
-            cluster.StartElection("s1").RunUntilLeader().RunFor(100.Milliseconds());
+            cluster.StartElection("s1").TryRunUntilLeader();
+            cluster.RunFor(100.Milliseconds());
             cluster.Partition("s1").RunFor(1.Seconds());
             CheckRead(cluster, "s1", ReadMode.ReadIndex);
             CheckRead(cluster, "s1", ReadMode.Lease);

@@ -22,7 +22,7 @@ public static partial class RaftScenarios
         {
             for (var round = 0; round < 12; round++)
             {
-                cluster.RunUntilLeader();
+                cluster.TryRunUntilLeader();
                 if (cluster.Run.IsTruncated) return;
                 if (cluster.Leader is not { } leader) continue;
                 leader.ChangeServers(PickServers(cluster, random, count: 3));

@@ -84,7 +84,7 @@ public static partial class RaftScenarios
                 // Each new leader accepts a command, and crashes after a few messages.
                 cluster.Run.RunUntil(() => cluster.Leader is not null, 2.Seconds());
                 if (cluster.Leader is not { } leader) continue;
-                cluster.Start($"c{round}");
+                cluster.TryStart(leader.Self, $"c{round}");
                 cluster.RunFor(random.Chance(0.3)
                     ? random.Next(20.Milliseconds(), 150.Milliseconds())
                     : random.Next(TimeSpan.Zero, 4.Milliseconds()));
@@ -275,9 +275,10 @@ public static partial class RaftScenarios
         {
             for (var round = 0; round < 40; round++)
             {
-                cluster.RunUntilLeader();
-                if (cluster.Leader is null) continue;
-                cluster.Start($"c{round}").RunFor(random.Next(1.Milliseconds(), 8.Milliseconds()));
+                cluster.TryRunUntilLeader();
+                if (cluster.Leader is not { } leader) continue;
+                cluster.TryStart(leader.Self, $"c{round}");
+                cluster.RunFor(random.Next(1.Milliseconds(), 8.Milliseconds()));
                 if (random.Chance(0.2))
                 {
                     foreach (var server in cluster.Servers) cluster.Crash(server);
@@ -331,13 +332,13 @@ public static partial class RaftScenarios
         {
             for (var round = 0; round < 12; round++)
             {
-                cluster.RunUntilLeader();
+                cluster.TryRunUntilLeader();
                 if (cluster.Leader is not { } leader) continue;
                 var follower = cluster.Servers.Where(server => server != leader.Self).ElementAt(random.Next(2));
                 cluster.Partition(follower);
                 for (var command = 0; command < 6; command++)
                 {
-                    if (cluster.Leader is not null) cluster.Start($"c{round}.{command}");
+                    if (cluster.Leader is { } latestLeader) cluster.TryStart(latestLeader.Self, $"c{round}.{command}");
                     cluster.RunFor(random.Next(2.Milliseconds(), 20.Milliseconds()));
                 }
 
