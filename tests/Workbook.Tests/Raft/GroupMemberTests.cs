@@ -19,7 +19,7 @@ public sealed class GroupMemberTests
         Links(false, "tc1");
         bank.RunFor(1.Seconds()).Heal().RunFor(1.Seconds());
 
-        Assert.Equal((11, 9), (bank.BalanceOf("x"), bank.BalanceOf("y")));
+        Assert.Equal((11, 9), (bank.StoredBalanceOf("x"), bank.StoredBalanceOf("y")));
 
         void Links(bool isCut, params NodeId[] ends)
         {
@@ -52,7 +52,7 @@ public sealed class GroupMemberTests
         bank.RunFor(1.Seconds());
 
         // The leader in between would have answered “abort” to any server that asked.
-        Assert.Equal((11, 9), (bank.BalanceOf("x"), bank.BalanceOf("y")));
+        Assert.Equal((11, 9), (bank.StoredBalanceOf("x"), bank.StoredBalanceOf("y")));
     }
 
     [Fact]

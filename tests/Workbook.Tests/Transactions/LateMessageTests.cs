@@ -88,7 +88,7 @@ public sealed class LateMessageTests
 
         bank.Transact("t", TransactionStories.Transfer).RunFor(20 * delay.Milliseconds());
 
-        Assert.Equal((11, 9), (bank.BalanceOf("x"), bank.BalanceOf("y")));
+        Assert.Equal((11, 9), (bank.StoredBalanceOf("x"), bank.StoredBalanceOf("y")));
     });
 
     private static (TransactionCluster Bank, NodeId Leader) OnRaft()

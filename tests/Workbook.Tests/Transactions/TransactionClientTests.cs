@@ -13,7 +13,7 @@ public sealed class TransactionClientTests
     {
         var bank = new TransactionCluster().Do("c1", client => client.Run(t => t.Add("y", 1)));
         bank.RunFor(6.Milliseconds()).Crash("c1").Restart("c1").Transact("b", t => t.Add("x", 1));
-        Assert.Equal(11, bank.RunFor(5.Milliseconds()).BalanceOf("x"));
+        Assert.Equal(11, bank.RunFor(5.Milliseconds()).StoredBalanceOf("x"));
     }
 
     [Theory]
@@ -24,7 +24,7 @@ public sealed class TransactionClientTests
     {
         var bank = new TransactionCluster(network: new() { Delay = Delay.Constant(delay.Milliseconds()) });
         bank.RunFor(100.Milliseconds()).Transact("t", TransactionStories.Transfer).RunFor(1.Seconds());
-        Assert.Equal((11, 9), (bank.BalanceOf("x"), bank.BalanceOf("y")));
+        Assert.Equal((11, 9), (bank.StoredBalanceOf("x"), bank.StoredBalanceOf("y")));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class TransactionClientTests
         var bank = new TransactionCluster().Crash("B");
         var refused = Assert.Throws<TimeoutException>(() => bank.Transact("t", TransactionStories.Transfer));
         Assert.Contains("aborted", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(10, bank.BalanceOf("x"));
+        Assert.Equal(10, bank.StoredBalanceOf("x"));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class TransactionClientTests
             await t.Add("x", 1);
             await t.Add("q", 1);
         })).Message, StringComparison.Ordinal);
-        Assert.Equal(10, bank.Transact("next", t => t.Get("x")).BalanceOf("x"));
+        Assert.Equal(10, bank.Transact("next", t => t.Get("x")).StoredBalanceOf("x"));
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class TransactionClientTests
     {
         var bank = new TransactionCluster().Do("c1", client => client.Run(TransactionStories.Transfer));
         bank.Do("c1", client => client.Run(TransactionStories.Transfer)).RunFor(1.Seconds());
-        Assert.Equal((12, 8), (bank.BalanceOf("x"), bank.BalanceOf("y")));
+        Assert.Equal((12, 8), (bank.StoredBalanceOf("x"), bank.StoredBalanceOf("y")));
     }
 
     [Fact]

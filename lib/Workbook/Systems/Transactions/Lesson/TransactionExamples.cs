@@ -124,6 +124,6 @@ public static class TransactionExamples
         var restartTime = crashTime + 20.Milliseconds();
         bank.Run.Plan([new CrashFault(crashTime, machine), new RestartFault(restartTime, machine)]);
         bank.Do("c1", async client => await client.RunOnce(Transfer)).RunFor(500.Milliseconds());
-        return $"{bank.BalanceOf("x")} and {bank.BalanceOf("y")}";
+        return $"{bank.StoredBalanceOf("x")} and {bank.StoredBalanceOf("y")}";
     }
 }

@@ -53,8 +53,8 @@ public static class TransactionStories
         var hasBGivenUp = bank.Run.RunUntil(() => bank.PromiseCount == 0, 50.Milliseconds());
         if (!hasBGivenUp) bank.Heal().RunFor(20.Milliseconds());
 
-        var x = bank.BalanceOf("x");
-        var y = bank.BalanceOf("y");
+        var x = bank.StoredBalanceOf("x");
+        var y = bank.StoredBalanceOf("y");
         if (x + y != 2 * TransactionCluster.InitialValue)
             bank.Run.Judge(TransactionProperties.Atomicity, $"x = {x} and y = {y}: the bank has invented a dollar.");
     });
