@@ -17,9 +17,29 @@ public sealed class ShardMoveTests
     [Fact]
     public void A_group_that_has_not_joined_gets_no_shard()
     {
-        var store = new ShardedKeyValueCluster(groups: 3).Join(1).Put("x", "1").Move(0, 2);
+        var store = new ShardedKeyValueCluster(groups: 3).Join(1).Put("x", "1");
+        Assert.Throws<InvalidOperationException>(() => store.Move(0, 2));
         Assert.Equal(1, store.LatestConfiguration.Shards[0]);
         Assert.Equal("1", store.Join(3).RunFor(1.Seconds()).Get("x"));
+    }
+
+    [Fact]
+    public void A_change_that_a_mover_refuses_is_reported()
+    {
+        var store = new DrivenCluster(groups: 2, replicas: 1).RunMover("m1", mover => mover.Leave(2));
+
+        Assert.Throws<InvalidOperationException>(() => store.RunMover("m1", mover => mover.Move(0, 2)));
+        Assert.Throws<InvalidOperationException>(() => store.RunMover("m1", mover => mover.Leave(1)));
+    }
+
+    [Fact]
+    public void A_move_stays_pending_while_its_group_or_the_controller_is_down()
+    {
+        var store = new ShardedKeyValueCluster(groups: 2, replicas: 1).Join(1).CrashGroup(2).Join(2);
+
+        Assert.NotNull(store.RunFor(1.Seconds()).DescribePendingMove());
+        Assert.NotNull(store.Crash("s1").RestartGroup(2).RunFor(1.Seconds()).DescribePendingMove());
+        Assert.Null(store.Restart("s1").RunFor(2.Seconds()).DescribePendingMove());
     }
 
     [Fact]

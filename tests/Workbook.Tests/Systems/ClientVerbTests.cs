@@ -3,7 +3,10 @@ using Workbook.Dynamo;
 using Workbook.Frangipani;
 using Workbook.Memcache;
 using Workbook.Paxos;
+using Workbook.ShardedKeyValue;
 using Workbook.Sim;
+using Workbook.Spanner;
+using Workbook.Transactions;
 using Workbook.ZooKeeper;
 
 namespace Workbook.Tests.Systems;
@@ -38,5 +41,20 @@ public sealed class ClientVerbTests
 
         Assert.NotEqual(paxos.Leader!.Self, paxos.Crash(paxos.Leader).RunUntilLeader().Leader!.Self);
         Assert.NotEqual(keeper.Leader!.Self, keeper.Crash(keeper.Leader).RunUntilLeader().Leader!.Self);
+    }
+
+    [Fact]
+    public void A_client_that_is_down_is_not_waited_for()
+    {
+        Action[] calls =
+        [
+            () => new SpannerCluster().Crash("c1").Transact(SpannerStories.Transfer("x", "y", 1)),
+            () => new SpannerCluster().Crash("c1").ReadSnapshot(["x"]),
+            () => new TransactionCluster().Crash("c1").Transact("transfer", TransactionStories.Transfer),
+            () => new ShardedKeyValueCluster().Crash("admin").Join(1),
+            () => new DrivenCluster().Crash("m1").RunMover("m1", mover => mover.Move(0, 2)),
+        ];
+
+        Assert.All(calls, call => Assert.Throws<InvalidOperationException>(call));
     }
 }

@@ -96,7 +96,10 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     private IEnumerable<(NodeId From, NodeId To)> SeaLinks =>
         West.SelectMany(west => East.SelectMany(east => new[] { (west, east), (east, west) }));
 
-    /// <summary>Lets Alice or Bob ask for the seat, and does not wait for the answer.</summary>
+    /// <summary>
+    /// Lets Alice or Bob ask for the seat, and does not wait for the answer. A customer whose
+    /// machine is down does nothing.
+    /// </summary>
     /// <exception cref="ArgumentException">There is no such customer.</exception>
     public SeatCluster Buy(NodeId customer) => Ask(customer, BuyOperation);
 

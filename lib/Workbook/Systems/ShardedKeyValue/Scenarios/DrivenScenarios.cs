@@ -46,7 +46,7 @@ public static class DrivenScenarios
             network.Hold(held => held is { From.Name: "m1", Message: DeleteShard });
             store.StartMover("m1", mover => mover.Move(ShardOfX, group: 2));
             store.Run.RunUntil(() => network.Held.Count > 0, 5.Seconds());
-            store.RunMover("m2", mover => mover.Move(ShardOfX, group: 1));
+            store.TryRunMover("m2", mover => mover.Move(ShardOfX, group: 1));
 
             // This value alone reaches the log's limit of 4,000 bytes, and so causes a snapshot.
             store.CompareAndSet(Key, "1 old", $"2 {new string('x', 4000)}");
