@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Cops;
 using Workbook.Dynamo;
 using Workbook.Frangipani;
@@ -56,5 +57,14 @@ public sealed class ClientVerbTests
         ];
 
         Assert.All(calls, call => Assert.Throws<InvalidOperationException>(call));
+    }
+
+    [Fact]
+    public void The_history_of_a_znode_includes_its_deletion()
+    {
+        var keeper = new ZooKeeperCluster().Create("/x", "1").Delete("/x");
+
+        Assert.Null(keeper.GetData("/x"));
+        Assert.Equal(Verdict.Yes, keeper.History.IsLinearizable().Verdict);
     }
 }
