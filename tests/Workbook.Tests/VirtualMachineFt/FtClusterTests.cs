@@ -153,4 +153,43 @@ public sealed class FtClusterTests
         Assert.Throws<InvalidOperationException>(() => gone.Primary);
         Assert.Throws<TimeoutException>(() => gone.AddBackup());
     }
+
+    [Fact]
+    public void A_replaced_computer_is_not_the_primary_even_if_it_does_not_know()
+    {
+        Assert.Equal("s2", new FtCluster().Isolate("s1").RunFor(2.Seconds()).Primary.Name);
+        Assert.Equal("s2", new FtCluster().Pause("s1").RunFor(2.Seconds()).Primary.Name);
+    }
+
+    [Theory]
+    [InlineData("s1")]
+    [InlineData("s2")]
+    public void An_added_backup_can_take_over_after_any_fault(string victim)
+    {
+        FtCluster[] pairs =
+        [
+            new FtCluster().Crash(victim),
+            new FtCluster().Isolate(victim).RunFor(2.Seconds()).Heal(),
+            new FtCluster().Pause(victim).RunFor(2.Seconds()).Resume(victim),
+            new FtCluster(servers: 3).Isolate(victim),
+            new FtCluster(servers: 3).Pause(victim),
+        ];
+
+        Assert.All(pairs, pair =>
+        {
+            Assert.NotEqual(victim, pair.AddBackup().Primary.Name);
+            Assert.Equal(11, pair.Crash(pair.Primary).Request());
+        });
+        Assert.Throws<TimeoutException>(() => new FtCluster().Isolate(victim).AddBackup());
+    }
+
+    [Fact]
+    public void A_request_never_returns_the_answer_to_an_earlier_one()
+    {
+        var pair = new FtCluster();
+
+        Assert.Equal(11, pair.Request());
+        Assert.Throws<TimeoutException>(() => pair.Pause("c1").Request());
+        Assert.Equal(13, pair.Resume("c1").Request());
+    }
 }
