@@ -151,9 +151,36 @@ public sealed class SundrLieTests
     public void A_reader_does_not_wait_for_a_writer_who_has_stopped()
     {
         var files = new SundrCluster(users: "A B").Write("A", "f", "1").RunFor(1.Seconds());
-        files.Show(new SundrState(), "A").Write("A", "f", "2").RunFor(1.Seconds());
+        files.Show(new SundrState(), "A").AttemptWrite("A", "f", "2").RunFor(1.Seconds());
         files.Show(files.Server.StateFor("B").With(files.Server.Declarations[("A", 2)].Certificate), "B");
 
         Assert.Equal("B refuses: A has not signed its write.", files.Read("B", "A/f"));
+    }
+
+    [Fact]
+    public void A_write_that_its_user_refuses_is_reported()
+    {
+        var files = new SundrCluster().Write("A", "f", "1").RunFor(1.Seconds()).Show(new SundrState(), "A");
+
+        Assert.Throws<InvalidOperationException>(() => files.Write("A", "f", "2"));
+        Assert.NotNull(files.User("A").DetectedLie);
+    }
+
+    [Fact]
+    public void Users_find_a_fork_without_the_server()
+    {
+        var files = new SundrCluster().Fork("B").Write("A", "f", "1").Write("B", "f", "1");
+
+        files.Crash("server").RunFor(1.Seconds());
+
+        Assert.Contains("forked", files.CompareOutOfBand("A", "B"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Users_without_vectors_do_not_conclude_that_all_is_well()
+    {
+        var files = new SundrCluster(SundrDesign.StrawMan).Fork("B").Write("A", "f", "1").Write("B", "f", "1");
+
+        Assert.Throws<InvalidOperationException>(() => files.CompareOutOfBand("A", "B"));
     }
 }

@@ -11,6 +11,9 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
     private VersionStructure? _lastStructure;
     private Task _signingTask = Task.CompletedTask;
 
+    /// <summary>The newest vector that the user has signed. The server may not have it.</summary>
+    public VersionVector LastSignedVector => _lastStructure?.Vector ?? VersionVector.None;
+
     /// <summary>Finishes an interrupted operation, because others may wait for it.</summary>
     protected override void Start()
     {

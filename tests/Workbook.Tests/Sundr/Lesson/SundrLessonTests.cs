@@ -48,4 +48,13 @@ public sealed class SundrLessonTests
         Assert.False(SundrExercises.CheckHistory("|-Wx1-|  |-Rx1-|").IsRight);
         Assert.False(SundrExercises.CheckLie(files => files.Write("W", "f", "1").Read("R", "W/f")).IsRight);
     }
+
+    [Fact]
+    public void An_attack_that_ends_in_a_refused_write_gets_a_result()
+    {
+        var result = SundrExercises.CheckLie(files =>
+            files.Write("W", "f", "1").Write("W", "f", "2").Show(new SundrState(), "W").Write("W", "f", "3"));
+
+        Assert.False(result.IsRight);
+    }
 }

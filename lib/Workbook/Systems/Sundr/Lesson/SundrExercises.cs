@@ -49,7 +49,7 @@ public static class SundrExercises
     {
         var weakerRules = SundrRules.All with { NamePendingOperations = false };
         var clusterWithoutRule = new SundrCluster(users: "W R", rules: weakerRules);
-        attack(clusterWithoutRule);
+        PlayAttack(clusterWithoutRule);
         foreach (var user in clusterWithoutRule.Users)
         {
             var client = clusterWithoutRule.User(user);
@@ -65,10 +65,25 @@ public static class SundrExercises
         }
 
         var clusterWithRule = new SundrCluster(users: "W R");
-        attack(clusterWithRule);
+        PlayAttack(clusterWithRule);
         if (clusterWithRule.User("R").DetectedLie is { } detectedLie)
             return ExerciseResult.Right($"With the rule on, R detects the lie: {detectedLie}.");
         return ExerciseResult.NotYet("It works with the rule as well? Then you have found more than we have: tell us.");
+
+        void PlayAttack(SundrCluster files)
+        {
+            try
+            {
+                attack(files);
+            }
+            catch (InvalidOperationException) when (IsLieDetected(files))
+            {
+                // A user has refused to write. That ends the attack, and the result names the lie.
+            }
+        }
+
+        static bool IsLieDetected(SundrCluster files) =>
+            files.Run.All<SundrClient>().Any(user => user.DetectedLie is not null);
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ public static partial class SundrScenarios
         new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
         {
             string[] paths = [.. Enumerable.Range(1, 12).Select(number => $"A/{number}")];
-            foreach (var path in paths) files.Write("A", path, $"the text of {path}");
+            foreach (var path in paths) files.AttemptWrite("A", path, $"the text of {path}");
             foreach (var path in paths) files.Read("B", path);
         });
 
@@ -26,7 +26,7 @@ public static partial class SundrScenarios
         // The seed picks one of the three designs.
         new SundrCluster((SundrDesign)(schedule.Seed % 3), seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("A", "login.c", "old").RunFor(10.Milliseconds());
+            files.AttemptWrite("A", "login.c", "old").RunFor(10.Milliseconds());
             var oldState = files.Server.StateFor("C");
             AllowRemoteLogins(files);
             files.Show(oldState, "C").AddReadStep("C", "A/login.c");
@@ -50,7 +50,7 @@ public static partial class SundrScenarios
     public static ScenarioRun ForgedDirectory(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B", groups: "g: A B", seed: schedule, rules: rules).Play(files =>
         {
-            files.MarkServerAsLiar().Write("B", "g/f", "real").AddStep("B writes the group's file f.");
+            files.MarkServerAsLiar().AttemptWrite("B", "g/f", "real").AddStep("B writes the group's file f.");
             files.Invoke<BlockStore>(SundrConfig.BlockStore, store => store.SubstituteBlock("g/f A", original: "g/f B"))
                 .DoAndWait("A", user => Task.WhenAll(user.Write("g/h", "new"), user.Read("A/f")))
                 .AddStep("A writes another file of the group, and gets a forged directory.");
@@ -70,7 +70,7 @@ public static partial class SundrScenarios
     public static ScenarioRun SwappedWrites(Schedule schedule, SundrRules? rules = null) =>
         PlayDetectableLie(schedule, rules, "two pending writes in the wrong order", files =>
         {
-            files.Write("A", "g/f", "old").Crash("A").Write("B", "g/f", "new");
+            files.AttemptWrite("A", "g/f", "old").Crash("A").AttemptWrite("B", "g/f", "new");
             var state = files.Server.StateFor("C");
             files.Restart("A");
             return state with { Pending = state.Pending.Reverse() };
@@ -81,9 +81,9 @@ public static partial class SundrScenarios
     public static ScenarioRun DroppedDirectory(Schedule schedule, SundrRules? rules = null) =>
         PlayDetectableLie(schedule, rules, "a list without the group's directory", files =>
         {
-            files.Write("A", "g/f", "new").RunFor(1.Seconds());
+            files.AttemptWrite("A", "g/f", "new").RunFor(1.Seconds());
             var state = files.Server.StateFor("C");
-            files.Write("B", "g/h", "new");
+            files.AttemptWrite("B", "g/h", "new");
             var certificate = files.Server.Declarations[("B", 1)].Certificate;
             var stateWithoutDirectory = state with { Latest = state.Latest.Remove("g") };
             return stateWithoutDirectory.With(certificate);
@@ -99,7 +99,7 @@ public static partial class SundrScenarios
         {
             files.CutOneWay(SundrConfig.Server, "R");
             files.Do("R", user => user.Read("W/f")).AddStep("R announces a read. The server's answer is lost.")
-                .Write("W", "f", "new").AddStep("W writes, and counts R's read.")
+                .AttemptWrite("W", "f", "new").AddStep("W writes, and counts R's read.")
                 .Heal().RunFor(2.Seconds()).AddStep("R asks again, and signs.")
                 .AddReadStep("W", "W/f");
         });

@@ -21,7 +21,7 @@ public static partial class SundrScenarios
     public static ScenarioRun Release(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(SundrDesign.StrawMan, "A B C", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("A", "login.c", "old");
+            files.AttemptWrite("A", "login.c", "old");
             AllowRemoteLogins(files);
             files.LeaveOut("A", from: "C").AddStep("The server drops A's change from C's log, but keeps B's change.")
                 .AddReadStep("C", "B/net.c", "A/login.c");
@@ -34,7 +34,7 @@ public static partial class SundrScenarios
     public static ScenarioRun MixedRelease(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(SundrDesign.StrawMan, seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("A", "login.c", "old");
+            files.AttemptWrite("A", "login.c", "old");
             var oldState = files.Server.StateFor("C");
             AllowRemoteLogins(files);
             files.Show(oldState, "C").AddStep("The server shows C the log as it was before both changes.")
@@ -76,9 +76,9 @@ public static partial class SundrScenarios
     public static ScenarioRun OtherWorld(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("W", "f", "new").AddStep("W creates the file f.").CutOneWay(SundrConfig.Server, "R");
+            files.AttemptWrite("W", "f", "new").AddStep("W creates the file f.").CutOneWay(SundrConfig.Server, "R");
             files.Do("R", user => user.Read("W/f")).AddStep("R announces a read of f. The server's answer is lost.")
-                .Write("W", "g", "new").AddStep("W writes another file, and counts R's announced read as R-1.");
+                .AttemptWrite("W", "g", "new").AddStep("W writes another file, and counts R's announced read as R-1.");
             var writerState = files.Server.StateFor("W");
             files.Show(new SundrState(), "R").Heal().RunFor(2.Seconds())
                 .AddStep("R asks again, and the server hides W's work. R finds no f, and signs R-1.");
@@ -102,7 +102,7 @@ public static partial class SundrScenarios
                 Block { Text: "back door" } => "The store answers with different contents.",
                 _ => null,
             });
-            files.MarkServerAsLiar().Write("A", "login.c", "password");
+            files.MarkServerAsLiar().AttemptWrite("A", "login.c", "password");
             files.Invoke<BlockStore>(
                 SundrConfig.BlockStore, store => store.SubstituteBlock("back door", original: "password"));
             files.Read("B", "A/login.c");
@@ -116,9 +116,9 @@ public static partial class SundrScenarios
         new SundrCluster(users: "A B M", groups: "g: A B", intruder: "M", seed: schedule, rules: rules).Play(files =>
         {
             files.MarkServerAsLiar()
-                .Write("A", "g/plan", "real").AddStep("A writes g/plan. Only A and B belong to the group g.")
+                .AttemptWrite("A", "g/plan", "real").AddStep("A writes g/plan. Only A and B belong to the group g.")
                 .AddReadStep("B", "g/plan")
-                .Write("M", "g/plan", "fake").AddStep("M overwrites the plan, and signs with its own valid key.")
+                .AttemptWrite("M", "g/plan", "fake").AddStep("M overwrites the plan, and signs with its own valid key.")
                 .AddReadStep("B", "g/plan");
         });
 
@@ -127,9 +127,9 @@ public static partial class SundrScenarios
     public static ScenarioRun PowerFailure(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("A", "f", "old").Write("B", "f", "old").RunFor(30.Milliseconds())
+            files.AttemptWrite("A", "f", "old").AttemptWrite("B", "f", "old").RunFor(30.Milliseconds())
                 .AddStep("A and B each write a file. Their vectors reach the server's disk.");
-            files.Write("A", "f", "new").Read("B", "A/f");
+            files.AttemptWrite("A", "f", "new").Read("B", "A/f");
             files.RunFor(3.Milliseconds())
                 .AddFrame("A writes again, and B reads that. The server has answered both.", files.DrawViews())
                 .Crash(SundrConfig.Server)
@@ -202,7 +202,7 @@ public static partial class SundrScenarios
         Schedule schedule, SundrRules? rules, string lie, Func<SundrServer, SundrState> inventState) =>
         new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("W", "f", "new").RunFor(10.Milliseconds()).Show(new SundrState(), "R")
+            files.AttemptWrite("W", "f", "new").RunFor(10.Milliseconds()).Show(new SundrState(), "R")
                 .AddStep("W creates the file f. The server hides this from R.")
                 .AddReadStep("R", "W/f");
             files.Show(inventState(files.Server), "R").AddStep($"The server {lie}.").AddReadStep("R", "W/f");
@@ -217,9 +217,10 @@ public static partial class SundrScenarios
 
     private static void AllowRemoteLogins(SundrCluster files)
     {
-        files.Write("A", "login.c", "new").AddStep("A writes a new login.c, which asks for a password.")
+        files.AttemptWrite("A", "login.c", "new").AddStep("A writes a new login.c, which asks for a password.")
             .Read("B", "A/login.c");
-        files.Write("B", "net.c", "new").AddStep("B sees that, and writes a new net.c, which allows remote logins.");
+        files.AttemptWrite("B", "net.c", "new")
+            .AddStep("B sees that, and writes a new net.c, which allows remote logins.");
     }
 
     /// <summary>Waits for the last signature to arrive, and adds a frame to the story.</summary>
