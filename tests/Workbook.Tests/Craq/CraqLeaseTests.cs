@@ -22,15 +22,15 @@ public sealed class CraqLeaseTests
     /// <summary>The lease ends at most 30 ms after the partition begins.</summary>
     [Theory]
     [InlineData(100, "1")]
-    [InlineData(130, "no answer")]
-    public void A_server_outlasts_its_lease_only_by_the_allowed_age(int milliseconds, string answer)
+    [InlineData(130, null)]
+    public void A_server_outlasts_its_lease_only_by_the_allowed_age(int milliseconds, string? answer)
     {
         var boundedStaleness = new Consistency(Versions: 1, Age: 100.Milliseconds());
         var craq = new CraqCluster().Put("x", "1");
 
         craq.Partition("s2", "c2").RunFor(milliseconds.Milliseconds());
 
-        Assert.Equal(answer, craq.GetAt("x", "s2", boundedStaleness, "c2"));
+        Assert.Equal(answer, craq.TryGetAt("x", "s2", boundedStaleness, "c2"));
     }
 
     /// <summary>The new head gives the lost update's number to another update.</summary>
@@ -49,7 +49,7 @@ public sealed class CraqLeaseTests
             network.ReleaseAll();
         }));
 
-        Assert.Equal("no answer", craq.GetAt("x", "s1", client: "c2"));
+        Assert.Null(craq.TryGetAt("x", "s1", client: "c2"));
         Assert.Equal("0B", craq.Get("x", "c3"));
     }
 

@@ -31,7 +31,7 @@ public static partial class BitcoinScenarios
             "the difficulty followed the power", () => cluster["p1"].Chain.Tip.Header.Bits != CompactTarget.Easiest);
         return cluster.Play(_ =>
         {
-            cluster.RunUntilBlocks(30);
+            cluster.TryRunUntilBlocks(30);
             var attacker = cluster.GetAttacker<TimeWarper>();
             var honestChain = cluster["p1"].Chain;
             attacker.StartAttack();
@@ -53,7 +53,7 @@ public static partial class BitcoinScenarios
                 cluster.AddFrame("Those easy blocks took much less work.", workChart);
             }
 
-            cluster.RunUntilBlocks(70);
+            cluster.TryRunUntilBlocks(70);
             var switchToLessWork = cluster.HonestPeers.SelectMany(peer => peer.ChainSwitches)
                 .FirstOrDefault(change => change.To.ChainWork < change.From.ChainWork);
             var reaction = switchToLessWork is null ? "keep their chain" : "switch branches";
@@ -81,7 +81,7 @@ public static partial class BitcoinScenarios
             MeasureBlocks(from: 0, to: 20, "The network aims for a block every 600 seconds.");
             cluster.MultiplyHashRate(8);
             MeasureBlocks(from: 20, to: 40, "The miners buy eight times as much hardware.");
-            cluster.RunUntilBlocks(80);
+            cluster.TryRunUntilBlocks(80);
             var isHarder = chain.Tip.Header.Bits != CompactTarget.Easiest;
             MeasureBlocks(from: 40, to: 80, isHarder ? "The difficulty rises." : "The difficulty stays the same.");
             MeasureBlocks(from: 80, to: 120, "The miners find forty more blocks.");
@@ -94,7 +94,7 @@ public static partial class BitcoinScenarios
 
             void MeasureBlocks(int from, int to, string sentence)
             {
-                cluster.RunUntilBlocks(to);
+                cluster.TryRunUntilBlocks(to);
                 var blockCount = to - from;
                 var startBlock = chain[chain.Height - blockCount];
                 double seconds = chain.Tip.Header.Time - startBlock.Header.Time;
@@ -126,7 +126,7 @@ public static partial class BitcoinScenarios
                     AddFrame(cluster, "One branch wins, and the work in the other branch is lost.", "p1", "p5");
             }
 
-            cluster.RunUntilBlocks(60);
+            cluster.TryRunUntilBlocks(60);
             var staleShare = cluster.GetStaleShare("p1");
             var blockCount = cluster.FoundBlocks.Count;
             var chart = ChainStrips.DrawBars(
@@ -179,7 +179,7 @@ public static partial class BitcoinScenarios
                         minerName);
             }
 
-            cluster.RunUntilBlocks(150);
+            cluster.TryRunUntilBlocks(150);
             var chainShare = cluster.GetShareOfChain(minerName, "p1");
             var foundShare =
                 cluster.FoundBlocks.Count(block => block.Miner == minerName) / (double)cluster.FoundBlocks.Count;

@@ -78,7 +78,7 @@ public static partial class BitcoinScenarios
             BitcoinTransaction[] payments = [toFirst, toSecond];
             doPoolsConflict = payments.All(IsInSomePool);
 
-            cluster.RunUntilBlocks(1, "p3");
+            cluster.TryRunUntilBlocks(1, "p3");
             var minedCount = payments.Count(payment => cluster["p3"].Chain.CountConfirmations(payment.Txid) > 0);
             AddFrame(cluster, $"p3 accepts a block that contains {minedCount} of the 2 payments.", "p3", "p6");
 
@@ -120,7 +120,7 @@ public static partial class BitcoinScenarios
         return cluster.Play(_ =>
         {
             // The attack starts right after a new block, so that both branches begin level.
-            cluster.RunUntilBlocks(1, BitcoinCluster.AttackerName);
+            cluster.TryRunUntilBlocks(1, BitcoinCluster.AttackerName);
             var seller = cluster["p1"];
             cluster.GetAttacker<DoubleSpender>()
                 .StartAttack(BitcoinCluster.ScriptOf("p1"), 30.Bitcoins(), () => seller.Wallet.Accepted.Count > 0);
@@ -140,7 +140,7 @@ public static partial class BitcoinScenarios
                 AddFrame(cluster, "The attacker publishes its longer branch. p1 switches.", shownPeers);
             }
 
-            cluster.RunUntilBlocks(maxBlocks);
+            cluster.TryRunUntilBlocks(maxBlocks);
             AddFrame(cluster, "The miners keep extending the longest branch.", shownPeers);
 
             cluster.Run.Judge(PaymentFinality, FindUndonePayment(cluster));

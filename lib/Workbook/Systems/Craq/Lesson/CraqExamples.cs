@@ -26,7 +26,7 @@ public static class CraqExamples
             ("s2", level => ReadAt("s2", level.Level)),
             ("s3", level => ReadAt("s3", level.Level)));
 
-        string ReadAt(NodeId server, Consistency level) => craq.GetAt("x", server, level, "c2");
+        string ReadAt(NodeId server, Consistency level) => craq.TryGetAt("x", server, level, "c2") ?? "no answer";
     }
 
     /// <summary>
@@ -53,6 +53,6 @@ public static class CraqExamples
                 .Partition("s2", "c2")
                 .RunFor(200.Milliseconds())
                 .Put("x", "new")
-                .GetAt("x", "s2", level, "c2");
+                .TryGetAt("x", "s2", level, "c2") ?? "no answer";
     }
 }

@@ -177,11 +177,16 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
 
     /// <summary>Hands a transaction to a node, as any wallet does.</summary>
     /// <exception cref="EthereumException">The node refuses the transaction.</exception>
+    /// <exception cref="InvalidOperationException">The node is down or paused.</exception>
     public EthereumCluster Submit(Transaction transaction, NodeId? node = null)
     {
         ArgumentNullException.ThrowIfNull(transaction);
+        var name = node ?? _nodes[0];
+        if (!Run[name].IsUp) throw new InvalidOperationException($"{name} is down: restart it first.");
+        if (Run[name].IsPaused) throw new InvalidOperationException($"{name} is paused: resume it first.");
+
         string? refusal = null;
-        Invoke<EthereumNode>(node ?? _nodes[0], receiver => refusal = receiver.Submit(transaction));
+        Invoke<EthereumNode>(name, receiver => refusal = receiver.Submit(transaction));
         return refusal is null ? this : throw new EthereumException($"The node does not take it: {refusal}.");
     }
 
@@ -190,16 +195,20 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     /// </summary>
     public Receipt? ReceiptOf(Transaction transaction) => ReceiptOf(transaction.Hash, _nodes[0]);
 
-    /// <summary>Runs until all nodes have this many more blocks.</summary>
+    /// <summary>
+    /// Runs until every node that is up has this many more blocks than the longest chain has now.
+    /// </summary>
+    /// <exception cref="TimeoutException">A node did not get the blocks in time.</exception>
     public EthereumCluster RunForBlocks(int count)
     {
-        var height = FirstNode.Height + (ulong)count;
+        if (count < 0) throw new ArgumentOutOfRangeException(nameof(count), count, "Wait for 0 blocks or more.");
+        var heights = LiveNodes.Select(node => this[node].Height).DefaultIfEmpty();
+        var finalHeight = heights.Max() + (ulong)count;
 
         // Mining is random, so the timeout is far longer than the expected time.
         var timeout = Interval * (20 * (count + 5));
-        var isReached = Run.RunUntil(() => LiveNodes.All(node => this[node].Height >= height), timeout);
-        if (!isReached) throw new TimeoutException("The blocks do not come: is a node down, or the network cut?");
-        return this;
+        if (Run.RunUntil(() => heights.All(height => height >= finalHeight), timeout)) return this;
+        throw new TimeoutException("The blocks do not come: is a node down or paused, or the network cut?");
     }
 
     /// <summary>The nodes, grouped by their height and state root.</summary>
@@ -256,7 +265,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
         var isMined = Run.RunUntil(() => LiveNodes.All(node => ReceiptOf(hash, node) is not null), MaxWait);
         if (isMined) return ReceiptOf(hash, _nodes[0])!;
         throw new TimeoutException(
-            "The transaction is in no block after 20 minutes: is a node down, or the network cut?");
+            "The transaction is not in every node's chain after 20 minutes: is a node paused, or the network cut?");
     }
 
     private Receipt? ReceiptOf(UInt256 hash, NodeId node) => this[node].Tree.ReceiptOf(hash);

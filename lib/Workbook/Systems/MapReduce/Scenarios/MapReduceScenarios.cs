@@ -249,7 +249,7 @@ public static partial class MapReduceScenarios
     {
         var result = cluster.Play(_ =>
         {
-            cluster.RunToEnd(cluster.Run.ScaleTimeout(Deadline));
+            cluster.Run.RunUntil(() => !cluster.IsRunning, cluster.Run.ScaleTimeout(Deadline));
             cluster.Run.Judge(cluster.IsDone ? checkOutput() : JudgeUnfinishedJob(cluster));
         });
         if (result.Violation is null || !cluster.Run.Trace.IsOn) return result;

@@ -124,8 +124,8 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// <summary>The master database, which accepts the writes.</summary>
     public Database Database => Run.Process<Database>(West);
 
-    /// <summary>Whether all databases and caches know of every change.</summary>
-    public bool IsQuiet => Database.IsQuiet && (!HasEastRegion || Run.Process<Database>(East).IsQuiet);
+    /// <summary>Whether all databases are up, and they and the caches know every change.</summary>
+    public bool IsQuiet => Run[West].IsUp && Database.IsQuiet && (!HasEastRegion || Follower is { IsQuiet: true });
 
     /// <summary>Picks the reads that may miss their own write, because of a known race.</summary>
     internal Func<StaleValue, bool> MayMissOwnWrite { get; set; } = _ => false;

@@ -25,6 +25,9 @@ internal sealed class ClusterEngine : IEngine
         _contextStart = cluster.Run.Now;
     }
 
+    private bool IsDriverPausedForGood =>
+        _cluster.Run[SparkMachines.Driver].IsPaused && _cluster.Run.FaultsEnd <= _cluster.Run.Now;
+
     public int CountCachedPartitions(Rdd rdd) => _cacheTracker.CountPartitions(rdd);
 
     public void Forget(Rdd rdd)
@@ -48,7 +51,14 @@ internal sealed class ClusterEngine : IEngine
         {
             bool ShouldStop() => clusterJob.IsOver || cancel.IsCancellationRequested || !IsUp(driver);
             var hasStopped = false;
-            while (!hasStopped) hasStopped = _cluster.Run.RunUntil(ShouldStop, 1.Hours());
+            while (!hasStopped)
+            {
+                hasStopped = _cluster.Run.RunUntil(ShouldStop, 1.Hours());
+
+                // A job may take any time. The driver ends a hopeless one, but not while paused.
+                if (!hasStopped && IsDriverPausedForGood)
+                    throw new TimeoutException("The driver is paused: resume it, and call the action again.");
+            }
 
             cancel.ThrowIfCancellationRequested();
             if (!clusterJob.IsOver) throw CreateDriverCrashError(job);

@@ -1,0 +1,89 @@
+using Workbook.Bitcoin;
+using Workbook.Blockstack;
+using Workbook.Craq;
+using Workbook.Ethereum;
+using Workbook.MapReduce.Cluster;
+using Workbook.Sim;
+using Workbook.Spark;
+using Workbook.Spark.Cluster;
+
+namespace Workbook.Tests.Systems;
+
+/// <summary>A verb that waits judges the present state, and throws if its time runs out.</summary>
+public sealed class WaitingVerbTests
+{
+    [Fact]
+    public void A_wait_for_blocks_times_out_if_nobody_mines()
+    {
+        var names = new BlockstackCluster(peers: 2).Pause("p1").Pause("p2");
+
+        Assert.Throws<TimeoutException>(() => names.RunBlocks(1));
+        Assert.Throws<TimeoutException>(() => names.Bitcoin.RunUntilBlocks(1));
+    }
+
+    [Fact]
+    public void A_wait_for_blocks_outlasts_a_reboot_of_its_peer()
+    {
+        var bitcoin = new BitcoinCluster(options: new() { Peers = 2 });
+        var names = new BlockstackCluster(peers: 2);
+        foreach (var run in new[] { bitcoin.Run, names.Run })
+        {
+            run.At(1.Seconds(), () => run.Crash("p1"));
+            run.At(2.Seconds(), () => run.Restart("p1"));
+        }
+
+        Assert.Equal(bitcoin["p1"].Chain.Height + 3, bitcoin.RunUntilBlocks(3)["p1"].Chain.Height);
+        Assert.True(names["p1"].Chain.Height + 3 <= names.RunBlocks(3)["p1"].Chain.Height);
+    }
+
+    [Fact]
+    public void Old_blocks_that_a_node_catches_up_on_do_not_count_as_new()
+    {
+        var world = new EthereumCluster(nodes: 3).Crash("n1").RunForBlocks(8);
+        var height = world["n2"].Height;
+
+        world.Restart("n1").RunForBlocks(5);
+
+        Assert.All(world.Nodes, node => Assert.True(world[node].Height >= height + 5));
+    }
+
+    [Fact]
+    public void A_wait_for_blocks_times_out_if_the_last_node_crashes()
+    {
+        var world = new EthereumCluster(nodes: 1);
+        world.Run.At(1.Seconds(), () => world.Crash("n1"));
+
+        Assert.Throws<TimeoutException>(() => world.RunForBlocks(5));
+    }
+
+    [Fact]
+    public void A_read_at_a_silent_server_gives_no_value()
+    {
+        var craq = new CraqCluster().Put("x", "1").Isolate("s2");
+
+        Assert.Throws<TimeoutException>(() => craq.GetAt("x", "s2"));
+        Assert.Null(craq.TryGetAt("x", "s2"));
+    }
+
+    [Fact]
+    public void A_job_without_workers_times_out_and_can_go_on()
+    {
+        var cluster = new MapReduceCluster().Crash("w1").Crash("w2").Crash("w3");
+
+        Assert.Throws<TimeoutException>(() => cluster.RunToEnd());
+        Assert.Null(cluster.Restart("w1").RunToEnd().FindDifference());
+    }
+
+    [Fact]
+    public void An_action_on_a_paused_driver_times_out_and_can_be_repeated()
+    {
+        var cluster = new SparkCluster(workers: 2);
+        var numbers = new SparkContext(cluster).Range(0, 10);
+
+        cluster.Pause("driver");
+        Assert.Throws<TimeoutException>(() => numbers.Count());
+
+        cluster.Resume("driver");
+        Assert.Equal(10, numbers.Count());
+    }
+}
