@@ -104,8 +104,10 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     public AuroraDatabase this[NodeId database] => Run.Process<AuroraDatabase>(database);
 
     /// <summary>Stops both storage nodes of a zone: A, B or C.</summary>
+    /// <exception cref="ArgumentException">There is no such zone.</exception>
     public AuroraCluster CrashZone(string zone)
     {
+        if (zone is not ("A" or "B" or "C")) throw new ArgumentException($"There is no zone {zone}: name A, B or C.");
         foreach (var node in Storage.Where(node => node.Name.StartsWith(zone, StringComparison.Ordinal))) Crash(node);
         return this;
     }

@@ -173,13 +173,13 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// </summary>
     private TSelf Add(NodeId server, Configuration? initial)
     {
-        _servers.Add(server);
         Run.Add(server, () =>
         {
             var process = _createServer!(initial);
             initial = null;
             return process;
         });
+        _servers.Add(server);
         return (TSelf)this;
     }
 }

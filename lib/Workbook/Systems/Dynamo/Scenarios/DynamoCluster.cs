@@ -305,7 +305,9 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     private NodeId ChooseReceiver(NodeId? via)
     {
         var node = CheckNodeExists(via ?? _servers[0]);
-        if (Run[node].IsUp) return node;
-        throw new ArgumentException($"{node} is down and can't take the order: name another node with “via”.");
+        if (Run[node] is { IsUp: true, IsPaused: false }) return node;
+
+        var state = Run[node].IsUp ? "paused" : "down";
+        throw new ArgumentException($"{node} is {state} and can't take the order: name another node with “via”.");
     }
 }

@@ -64,7 +64,7 @@ public static class FarmScenarios
     public static ScenarioRun CrashDuringTruncation(Schedule schedule, FarmRules? rules = null) =>
         new FarmCluster(regions: 2, clients: 2, schedule, rules).Play(farm =>
         {
-            farm.Transact("C1", async transaction =>
+            farm.TryTransact("C1", async transaction =>
             {
                 await transaction.Write("x", 1);
                 await transaction.Write("y", 1);
@@ -73,7 +73,7 @@ public static class FarmScenarios
                 .Crash("C1")
                 .Crash("P2")
                 .RunFor(40.Milliseconds());
-            farm.Transact("C2", async transaction =>
+            farm.TryTransact("C2", async transaction =>
             {
                 await transaction.Read("x");
                 await transaction.Read("y");
@@ -108,7 +108,7 @@ public static class FarmScenarios
                 .Do("C2", client => client.Run(transaction => transaction.Read("x")))
                 .RunFor(random.Next(5.Microseconds(), 15.Microseconds()));
             farm.Crash("C1").Crash(lostServer).RunFor(40.Milliseconds());
-            if (!farm["C2"].IsWorking) farm.Transact("C2", transaction => transaction.Read("x"));
+            if (!farm["C2"].IsWorking) farm.TryTransact("C2", transaction => transaction.Read("x"));
         });
     }
 
@@ -160,7 +160,7 @@ public static class FarmScenarios
 
             var x = 0L;
             var y = 0L;
-            farm.Transact("C2", async transaction =>
+            farm.TryTransact("C2", async transaction =>
             {
                 x = await transaction.Read("x");
                 y = await transaction.Read("y");

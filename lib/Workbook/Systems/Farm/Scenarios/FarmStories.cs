@@ -38,7 +38,7 @@ public static class FarmStories
     {
         farm.DrawFromNow("B1", "C1", "P1", "C2");
         farm["P1"].OccupyCpu(30.Microseconds());
-        farm.RunFor(16.Microseconds()).Transact("C2", transaction => transaction.Read("x"));
+        farm.RunFor(16.Microseconds()).TryTransact("C2", transaction => transaction.Read("x"));
 
         var reaction = rules is { RereadLocked: false } ? "ignores the lock" : "reads again";
         farm.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
@@ -57,7 +57,7 @@ public static class FarmStories
     {
         farm.RunFor(4.Microseconds()).CutOneWay("C1", "P1");
         farm.RunFor(10.Microseconds()).Crash("C1").Crash("B1").RunFor(40.Milliseconds());
-        farm.Transact("C2", transaction => transaction.Read("x"));
+        farm.TryTransact("C2", transaction => transaction.Read("x"));
 
         farm.Explain(record => (record.Kind, record.Message) switch
         {

@@ -74,8 +74,8 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
         var text = random.Pick(["", "a", "bc"]);
         return random.Pick<Action>(
         [
-            () => fs.Create(path, client),
-            () => fs.Remove(path, client),
+            () => fs.TryCreate(path, client),
+            () => fs.TryRemove(path, client),
             () => fs.Move(path, directory, client),
             () => fs.TryWrite(path, text, client),
             () => fs.Read(path, client),
