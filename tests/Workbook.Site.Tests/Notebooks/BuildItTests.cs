@@ -88,9 +88,6 @@ public sealed partial class BuildItTests
             edits.Select(edit => $"{edit.Title}: [{edit.Answer}]"),
             edits.Zip(run.Cells.Skip(4), (edit, cell) => $"{edit.Title}: {cell.Text()}"));
 
-        static string Judge(string protocol, string check) =>
-            $"{protocol}\n{check[..check.LastIndexOf(".Play(", StringComparison.Ordinal)]}.NameVerdict()";
-
         // A stage plays a failing run only if its check fails, and a passing one only if it passes.
         static string ReadSchedule(CellRun cell) => new HtmlParser()
             .ParseDocument(cell.Outputs.OfType<DisplayOutput>().Single().Data["text/html"])
@@ -113,6 +110,25 @@ public sealed partial class BuildItTests
         Assert.Contains(complaint, run.Cells[2].Text().Split('\n')[0]);
     }
 
+    /// <summary>Each edit is a list of old and new texts, in turn.</summary>
+    [Theory]
+    [InlineData("10-chain-replication", "Stuck", "history.ForEach", "if (Self != chain.Last()) history.ForEach")]
+    [InlineData("21-ethereum", "Unsafe", "\"thief\" => Steal(caller, ether),", "")]
+    [InlineData("07-linearizability", "Unsafe",
+        "bool isLeader;", "bool isLeader; Task<bool> round;",
+        "if (!await ConfirmTerm()) return;   // the key line",
+        "if (round is null || round.IsCompleted) round = ConfirmTerm(); if (!await round) return;")]
+    public async Task A_check_refuses_a_solution_that_misses_a_demand_of_its_task(
+        string lecture, string verdict, params string[] edit)
+    {
+        var built = new BuildIt(lecture);
+        var solution = edit.Chunk(2).Aggregate(built.Protocol, (code, texts) => code.Replace(texts[0], texts[1]));
+
+        var run = await Sketch.RunAsync(BuildIt.Folder, built.Setup + Verdict, Judge(solution, built.Check));
+
+        Assert.Equal($"[{verdict}]", run.Cells[1].Text());
+    }
+
     [Theory]
     [InlineData("02-rpc-and-threads")]
     [InlineData("03-gfs")]
@@ -127,6 +143,9 @@ public sealed partial class BuildItTests
         Assert.Equal(CellOutcome.Succeeded, run.Cells[2].Outcome);
         Assert.Contains("A loop turned 250,000 times", run.Cells[2].Text());
     }
+
+    private static string Judge(string protocol, string check) =>
+        $"{protocol}\n{check[..check.LastIndexOf(".Play(", StringComparison.Ordinal)]}.NameVerdict()";
 
     [GeneratedRegex(@"(?<=Explore\.\w+\()[\d_]+")]
     private static partial Regex SeedCount();
