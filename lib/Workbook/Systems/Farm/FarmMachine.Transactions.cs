@@ -27,8 +27,11 @@ public sealed partial class FarmMachine
     /// <summary>Whether one of this machine's transactions is running.</summary>
     public bool IsWorking => _runningCount > 0;
 
-    /// <summary>Runs a transaction once.</summary>
+    /// <summary>
+    /// Runs a transaction once. Several transactions may run at once.
+    /// </summary>
     /// <returns>Whether it committed. A conflict makes it abort.</returns>
+    /// <exception cref="InvalidOperationException">The code did not await a call.</exception>
     public async Task<bool> Run(Func<FarmTransaction, Task> code)
     {
         _runningCount++;
@@ -39,8 +42,18 @@ public sealed partial class FarmMachine
         var bootSuffix = Incarnation > 1 ? $"@{FormatNumber(Incarnation)}" : "";
         var name = $"{Self}.{FormatNumber(_transactionCount)}{bootSuffix}";
         var historyEntry = _history.Begin(_history.UnusedClientName(Self.Name), name);
-        var transaction = new FarmTransaction(name, ReadWhenUnlocked);
-        await code(transaction);
+        var transaction = new FarmTransaction(name, _configuration.RegionOf, ReadWhenUnlocked);
+        try
+        {
+            await transaction.Calls.RunCode(() => code(transaction));
+        }
+        catch
+        {
+            historyEntry.Abort();
+            _runningCount--;
+            throw;
+        }
+
         foreach (var (key, read) in transaction.ReadSet)
             historyEntry.Read(key, FormatNumber(read.Value), read.Writer ?? TransactionOperation.Initially);
         foreach (var (key, value) in transaction.Writes) historyEntry.Write(key, FormatNumber(value));

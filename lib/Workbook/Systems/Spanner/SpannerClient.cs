@@ -1,5 +1,6 @@
 using System.Globalization;
 using Workbook.Check;
+using Workbook.Clusters;
 using Workbook.Raft;
 using Workbook.Sim;
 
@@ -7,6 +8,8 @@ namespace Workbook.Spanner;
 
 /// <summary>
 /// A running read-write transaction. The client buffers its writes until its code has ended.
+/// Overlapping reads run one at a time, in order. The code must await every read, and a call after
+/// its end is refused.
 /// </summary>
 public sealed class SpannerTransaction
 {
@@ -22,6 +25,8 @@ public sealed class SpannerTransaction
     }
 
     internal Ticket Ticket { get; }
+
+    internal TransactionCalls Calls { get; } = new();
 
     internal Dictionary<string, long> Reads { get; } = [];
 
@@ -39,20 +44,27 @@ public sealed class SpannerTransaction
     /// <summary>
     /// Reads a record, and locks it until the end. It does not see what this transaction writes.
     /// </summary>
-    public async Task<long> Get(string key)
+    public Task<long> Get(string key)
     {
-        if (!Reads.ContainsKey(key)) Reads[key] = await _readRecord(this, key);
-        return Reads[key];
+        CheckKey(key);
+        return Calls.RunInTurn(async () =>
+        {
+            if (!Reads.ContainsKey(key)) Reads[key] = await _readRecord(this, key);
+            return Reads[key];
+        });
     }
 
     /// <summary>Buffers a new value for a record.</summary>
     /// <exception cref="ArgumentException">There is no such record.</exception>
     public void Put(string key, long number)
     {
-        // The lookup throws if there is no such record.
-        _groupOf(key);
+        CheckKey(key);
+        Calls.ThrowIfEnded();
         Writes[key] = number;
     }
+
+    /// <summary>The lookup throws if there is no such record.</summary>
+    private void CheckKey(string key) => _groupOf(key);
 }
 
 /// <summary>Runs transactions, and reads the past.</summary>
@@ -91,9 +103,10 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
     /// <summary>
     /// Runs a read-write transaction. Its code may run several times, because older transactions
-    /// can abort it.
+    /// can abort it. Several transactions may run at once.
     /// </summary>
     /// <returns>Whether it committed, or null if the outcome is unknown.</returns>
+    /// <exception cref="InvalidOperationException">The code did not await a call.</exception>
     public async Task<bool?> Run(Func<SpannerTransaction, Task> code)
     {
         _runningCount++;
@@ -194,7 +207,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         var hasCodeFinished = false;
         try
         {
-            await code(transaction);
+            await transaction.Calls.RunCode(() => code(transaction));
             hasCodeFinished = true;
         }
         catch (WoundedException)

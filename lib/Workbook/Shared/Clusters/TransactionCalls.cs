@@ -1,0 +1,56 @@
+namespace Workbook.Clusters;
+
+/// <summary>
+/// The calls that a transaction's code makes. They run one at a time, in the order in which the
+/// code makes them. If one fails, so do all later ones, and the transaction must not commit.
+/// </summary>
+internal sealed class TransactionCalls
+{
+    private Task _lastCall = Task.CompletedTask;
+    private bool _hasEnded;
+
+    /// <summary>Runs the code, and throws unless all its calls have succeeded.</summary>
+    public async Task RunCode(Func<Task> code)
+    {
+        try
+        {
+            await code();
+            if (!_lastCall.IsCompleted)
+                throw new InvalidOperationException(
+                    "The transaction is aborted, because its code ended before one of its calls: await every call.");
+
+            // The code may have caught a call's exception, or never looked at it.
+            await _lastCall;
+        }
+        finally
+        {
+            _hasEnded = true;
+
+            // An open call may still take a lock, which the abort must release.
+            // WhenAny waits without throwing.
+            await Task.WhenAny(_lastCall);
+        }
+    }
+
+    /// <summary>Starts a call once the earlier ones have ended.</summary>
+    public Task<T> RunInTurn<T>(Func<Task<T>> call)
+    {
+        ThrowIfEnded();
+        var result = RunAfter(_lastCall, call);
+        _lastCall = result;
+        return result;
+    }
+
+    public void ThrowIfEnded()
+    {
+        if (_hasEnded)
+            throw new InvalidOperationException(
+                "This transaction has ended: make the call inside its code, or run a new transaction.");
+    }
+
+    private static async Task<T> RunAfter<T>(Task previousCall, Func<Task<T>> call)
+    {
+        await previousCall;
+        return await call();
+    }
+}
