@@ -82,6 +82,121 @@ public sealed class RecipeFaultTests
     });
 
     [Fact]
+    public void An_item_is_either_taken_or_withdrawn() => Assert.All(Moments, moment =>
+    {
+        var (taken, isWithdrawn) = RaceWithTaker(moment, (client, path) => client.Delete(path));
+
+        Assert.Equal(isWithdrawn ? "1" : "0", taken);
+    });
+
+    [Fact]
+    public void A_taker_gets_the_last_text_of_an_item() => Assert.All(Moments, moment =>
+    {
+        var (taken, isChanged) = RaceWithTaker(moment, (client, path) => client.SetData(path, "new"));
+
+        Assert.Equal(isChanged ? "new" : "0", taken);
+    });
+
+    [Fact]
+    public void An_item_that_cannot_be_deleted_is_not_handed_out()
+    {
+        var zk = CreateCluster(seed: 1).Create("/root/item", "a").Create("/root/item/child");
+
+        zk.DoAndWait("c1", client => Assert.ThrowsAsync<InvalidOperationException>(() => client.Dequeue("/root")));
+        Assert.Equal("a", zk.Delete("/root/item/child").DoAndWait("c2", client => client.Dequeue("/root")));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Two_scripts_of_one_client_never_share_a_lock(bool hasQueue) => Assert.All(Moments, seed =>
+    {
+        var holders = 0;
+        RunWithLostReplies(CreateCluster(seed), client => Task.WhenAll(HoldLock(client), HoldLock(client)));
+
+        async Task HoldLock(ZooKeeperClient client)
+        {
+            var path = await client.Lock("/root", new() { WatchOnlyPredecessor = hasQueue });
+            holders++;
+            await client.Sleep(50.Milliseconds());
+            Assert.Equal(1, holders);
+            holders--;
+            await client.Leave(path!);
+        }
+    });
+
+    [Fact]
+    public void A_reader_waits_for_a_plain_lock_and_nobody_waits_for_other_znodes()
+    {
+        var zk = CreateCluster(seed: 1).Create("/root/settings");
+        var path = zk.DoAndWait("c1", client => client.Lock("/root"));
+        string? readPath = null;
+
+        zk.Do("c2", async client => readPath = await client.ReadLock("/root")).RunFor(1.Seconds());
+        Assert.Null(readPath);
+        zk.Do("c1", client => client.Leave(path!)).RunFor(1.Seconds());
+        Assert.NotNull(readPath);
+    }
+
+    [Fact]
+    public void Recipes_give_up_without_a_parent() => CreateCluster(seed: 1).DoAndWait("c1", async client =>
+    {
+        await client.Create("/ephemeral", "", CreateFlags.Ephemeral);
+        Assert.Null(await client.Lock("/ephemeral"));
+        Assert.Null(await client.Lock("/missing"));
+        Assert.Null(await client.Dequeue("/missing"));
+        Assert.Null(await client.ReadConfiguration("/missing", "a"));
+        Assert.Null(await client.Rendezvous("/missing/address"));
+        Assert.False(await client.EnterBarrier("/missing", 1));
+        Assert.False(await client.LeaveBarrier("/missing"));
+    });
+
+    [Fact]
+    public void A_rendezvous_waits_for_its_znode()
+    {
+        var zk = CreateCluster(seed: 1);
+        string? address = null;
+
+        zk.Do("c2", async client => address = await client.Rendezvous("/root/address")).RunFor(1.Seconds());
+        zk.Create("/root/address").RunFor(1.Seconds()).SetData("/root/address", "here").RunFor(1.Seconds());
+
+        Assert.Equal("here", address);
+    }
+
+    [Fact]
+    public void A_server_that_is_behind_hides_no_counter_and_opens_no_barrier()
+    {
+        var zk = CreateCluster(seed: 1);
+        zk.Do("c1", client => client.EnterBarrier("/root", 1)).RunFor(1.Seconds());
+        zk.Run.Network.Hold(held => held.From == "s1" && held.To == "s3");
+        zk.Create("/sum", "0").DoAndWait("c1", client => client.LeaveBarrier("/root"));
+        var hasEntered = false;
+
+        zk.Do("c2", async client => hasEntered = await client.EnterBarrier("/root", 2));
+        zk.Do("c2", client => client.Add("/sum")).RunFor(5.Milliseconds());
+        zk.Run.Network.ReleaseAll();
+        zk.RunFor(1.Seconds());
+
+        Assert.False(hasEntered);
+        Assert.Equal("1", zk.GetData("/sum"));
+    }
+
+    [Fact]
+    public void A_new_session_does_not_open_the_barrier_of_the_old_one()
+    {
+        var zk = CreateCluster(seed: 1).Create("/address");
+        bool? hasEntered = null;
+        zk.Do("c1", async client =>
+        {
+            await client.Rendezvous("/address");
+            client.BeginSession();
+        });
+        zk.Do("c1", async client => hasEntered = await client.EnterBarrier("/root", 2));
+
+        zk.RunFor(1.Seconds()).Isolate("c1").RunFor(2.Seconds()).Heal().RunFor(1.Seconds());
+
+        Assert.False(hasEntered);
+    }
+
+    [Fact]
     public void No_waiting_recipe_takes_the_end_of_its_session_for_success() => Assert.All(Moments, moment =>
     {
         var zk = CreateCluster(moment).Create("/empty").Create("/barrier").Create("/full").Create("/a", "1");
@@ -117,6 +232,19 @@ public sealed class RecipeFaultTests
         var zk = CreateCluster(seed);
         foreach (var item in Items) zk.DoAndWait("c1", client => client.Enqueue("/root", item));
         return zk;
+    }
+
+    /// <summary>c1 takes the oldest item, and c2 writes to it some milliseconds later.</summary>
+    private static (string? Taken, bool IsWritten) RaceWithTaker(
+        int moment, Func<ZooKeeperClient, string, Task<ZooKeeperReply>> write)
+    {
+        var zk = CreateQueue(seed: 1);
+        var oldest = zk.Server("s1").Tree.ChildrenOf("/root").MinBy(Recipes.SequenceOf);
+        string? taken = null;
+        zk.Do("c1", async client => taken = await client.Dequeue("/root")).RunFor(moment.Milliseconds());
+        var reply = zk.DoAndWait("c2", client => write(client, $"/root/{oldest}"));
+        zk.RunFor(100.Milliseconds());
+        return (taken, reply.IsOk);
     }
 
     /// <summary>Runs a script on every client, while the clients keep changing servers.</summary>

@@ -4,8 +4,9 @@ namespace Workbook.ZooKeeper;
 
 /// <summary>
 /// The recipes that clients build on ZooKeeper (§2.4, lecture 9). A recipe gives up and returns
-/// null, false or 0 when its session ends, because everything that it held is then gone. It also gives up
-/// if the parent znode is missing. No recipe blindly repeats a write that may have succeeded.
+/// null, false or 0 when its session ends, because everything that it held is then gone. It also
+/// gives up if the parent znode is missing, or can't have children. No recipe blindly repeats a
+/// write that may have succeeded.
 /// </summary>
 public static class Recipes
 {
@@ -14,7 +15,8 @@ public static class Recipes
 
     /// <summary>
     /// The lecture's election, and the paper's simple lock: one creates the znode, all others watch
-    /// it and try again when it is gone.
+    /// it and try again when it is gone. The winner is a session, so its further calls return the
+    /// same epoch.
     /// </summary>
     /// <returns>The zxid of the znode's creation: no two winners have the same, and later ones have
     /// greater ones, so it serves as an epoch.</returns>
@@ -23,7 +25,7 @@ public static class Recipes
 
     /// <summary>
     /// Waits for a lock. Each client's sequential znode is its place in the queue, and it watches
-    /// the znode before its own (§2.4).
+    /// the znode before its own (§2.4). Two calls on one client exclude each other, too.
     /// </summary>
     /// <param name="client">The client that wants the lock.</param>
     /// <param name="root">The lock's znode, which must exist.</param>
@@ -44,7 +46,7 @@ public static class Recipes
     /// Waits until no writer is ahead of this client. Readers do not wait for each other.
     /// </summary>
     public static Task<string?> ReadLock(this ZooKeeperClient client, string root) =>
-        WaitInQueue(client, root, "read", blocks: name => name.Contains("write", StringComparison.Ordinal));
+        WaitInQueue(client, root, "read", blocks: name => !name.Contains("read-", StringComparison.Ordinal));
 
     /// <summary>Waits until no client is ahead of this one.</summary>
     public static Task<string?> WriteLock(this ZooKeeperClient client, string root) =>
@@ -53,23 +55,27 @@ public static class Recipes
     /// <summary>Gives a lock back, or leaves the line.</summary>
     public static async Task Leave(this ZooKeeperClient client, string lockPath)
     {
+        var zxidAtStart = client.LastZxidSeen;
         while (true)
         {
             var deleteReply = await client.Delete(lockPath);
             if (deleteReply.Error != ErrorCode.ConnectionLoss) return;
 
             // The delete may have succeeded, and the next holder may have a znode of the same name.
-            if (!await client.OwnsLock(lockPath)) return;
+            // That holder may even be another script of this session.
+            if (!await client.OwnsLock(lockPath, createdUpTo: zxidAtStart)) return;
         }
     }
 
     /// <summary>Whether this client's session owns a lock's znode.</summary>
-    internal static async Task<bool> OwnsLock(this ZooKeeperClient client, string lockPath)
+    /// <param name="createdUpTo">A znode that was created after this zxid does not count.</param>
+    internal static async Task<bool> OwnsLock(
+        this ZooKeeperClient client, string lockPath, long createdUpTo = long.MaxValue)
     {
         // Without the sync, a server may show a lock that has a new holder by now.
         await Retry(() => client.Sync(lockPath));
         var reply = await Retry(() => client.GetData(lockPath));
-        return reply.Stat?.Owner == client.Session;
+        return reply.Stat is { } stat && stat.Owner == client.Session && stat.Czxid <= createdUpTo;
     }
 
     /// <summary>Puts something at the end of a queue.</summary>
@@ -80,8 +86,10 @@ public static class Recipes
     /// <summary>
     /// Takes the oldest item of a queue, and waits while the queue is empty. Takers hold a lock,
     /// because after a lost reply, a client could not tell its own delete from another's. An item
-    /// is lost if the session ends just after its delete.
+    /// is lost if the session ends just after its delete. An item that another client deletes is
+    /// skipped, unless the reply to the taker's own delete is lost.
     /// </summary>
+    /// <exception cref="InvalidOperationException">The item's znode has children.</exception>
     public static async Task<string?> Dequeue(this ZooKeeperClient client, string queue)
     {
         if (await WaitInQueue(client, queue, "taker", blocks: IsTaker) is not { } lockPath) return null;
@@ -92,14 +100,20 @@ public static class Recipes
             if (listing.Children is null) return null;
             if (listing.Children.Where(name => !IsTaker(name)).MinBy(SequenceOf) is not { } oldest)
             {
-                await watch.Event;
+                if (!await WaitForChange(watch)) return null;
                 continue;
             }
 
-            var item = await Retry(() => client.GetData($"{queue}/{oldest}"));
-            var deleteReply = await Retry(() => client.Delete($"{queue}/{oldest}"));
+            // The lock stops only takers. Any other client may still delete or change the item.
+            var path = $"{queue}/{oldest}";
+            var item = await Retry(() => client.GetData(path));
+            var outcome = item.Stat is { } stat ? await DeleteWithRetry(client, path, stat.Version) : item.Error;
+            if (outcome is ErrorCode.NoNode or ErrorCode.BadVersion) continue;
+
             await client.Leave(lockPath);
-            return deleteReply.Error == ErrorCode.SessionExpired ? null : item.Data;
+            if (outcome == ErrorCode.NotEmpty)
+                throw new InvalidOperationException($"The item {path} has children: delete them before you take it.");
+            return outcome == ErrorCode.Ok ? item.Data : null;
         }
 
         static bool IsTaker(string name) => name.Contains("-taker-", StringComparison.Ordinal);
@@ -118,14 +132,18 @@ public static class Recipes
     /// <returns>
     /// The outcome, and the number of attempts. After a connection loss, the amount was added at most once.
     /// </returns>
+    /// <exception cref="FormatException">The znode holds no whole number.</exception>
     public static async Task<(ErrorCode Outcome, int Attempts)> Add(
         this ZooKeeperClient client, string path, long amount = 1, bool isVersioned = true)
     {
         for (var attempts = 1; ; attempts++)
         {
-            var readReply = await Retry(() => client.GetData(path));
+            var readReply = await ReadExpectedZnode(client, path);
             if (readReply.Stat is null) return (readReply.Error, attempts);
-            var sum = long.Parse(readReply.Data!, CultureInfo.InvariantCulture) + amount;
+            if (!long.TryParse(readReply.Data, CultureInfo.InvariantCulture, out var number))
+                throw new FormatException($"{path} holds “{readReply.Data}”: set it to a whole number, such as 0.");
+
+            var sum = checked(number + amount);
             var version = isVersioned ? readReply.Stat.Version : RequestProcessor.AnyVersion;
             var writeReply = await client.SetData(path, sum.ToString(CultureInfo.InvariantCulture), version);
             if (writeReply.Error != ErrorCode.BadVersion) return (writeReply.Error, attempts);
@@ -134,11 +152,11 @@ public static class Recipes
 
     /// <summary>
     /// Writes a configuration of several znodes without waiting for replies. It deletes
-    /// <c>ready</c> first, and creates it again last (§2.3).
+    /// <c>ready</c> first, and creates it again last (§2.3). Only one client may publish at a time.
     /// </summary>
     /// <param name="client">The client that writes.</param>
     /// <param name="root">The parent of the parts and of <c>ready</c>.</param>
-    /// <param name="parts">The name and the new data of each part.</param>
+    /// <param name="parts">The name and the new data of each part. Its znode must exist.</param>
     /// <returns>Whether all parts and <c>ready</c> were written.</returns>
     public static async Task<bool> Publish(
         this ZooKeeperClient client, string root, IEnumerable<(string Name, string Data)> parts)
@@ -161,7 +179,7 @@ public static class Recipes
     /// </summary>
     /// <param name="client">The client that reads.</param>
     /// <param name="root">The parent of the parts and of <c>ready</c>.</param>
-    /// <param name="parts">The names of the parts.</param>
+    /// <param name="parts">The names of the parts. A missing part reads as empty text.</param>
     public static async Task<IReadOnlyList<string>?> ReadConfiguration(
         this ZooKeeperClient client, string root, params IReadOnlyList<string> parts)
     {
@@ -171,7 +189,8 @@ public static class Recipes
             var readyReply = await Retry(() => client.Exists($"{root}/ready", watch));
             if (!readyReply.IsOk)
             {
-                await watch.Event;
+                if (readyReply.Error != ErrorCode.NoNode || !await HasZnode(client, root)) return null;
+                if (!await WaitForChange(watch)) return null;
                 continue;
             }
 
@@ -191,7 +210,7 @@ public static class Recipes
 
     /// <summary>
     /// Joins a group with an ephemeral znode. Other clients see it among the group's children until
-    /// its session ends.
+    /// its session ends. A session that joins again keeps its first address.
     /// </summary>
     /// <returns>The zxid of its znode's creation.</returns>
     public static Task<long> Join(this ZooKeeperClient client, string group, string address) =>
@@ -199,7 +218,7 @@ public static class Recipes
 
     /// <summary>
     /// Waits until another client writes data into a znode, such as an address that was not known
-    /// at the start (§2.4, rendezvous).
+    /// at the start (§2.4, rendezvous). The znode need not exist yet.
     /// </summary>
     public static async Task<string?> Rendezvous(this ZooKeeperClient client, string path)
     {
@@ -207,14 +226,22 @@ public static class Recipes
         {
             var watch = new Watch();
             var reply = await Retry(() => client.GetData(path, watch));
+            if (reply.Error == ErrorCode.NoNode)
+            {
+                if (!await WaitForCreation(client, path)) return null;
+                continue;
+            }
+
             if (reply.Data != "") return reply.Data;
-            await watch.Event;
+            if (!await WaitForChange(watch)) return null;
         }
     }
 
     /// <summary>
     /// Waits until <paramref name="count"/> clients have entered the barrier, so that they begin
-    /// together (§2.4, double barrier).
+    /// together (§2.4, double barrier). A client counts once, however often it calls. The barrier
+    /// then stays open until <see cref="LeaveBarrier"/> closes it. If the sessions of all clients
+    /// inside end, nobody closes it, and later clients pass alone: use a new znode then.
     /// </summary>
     /// <returns>False if the client has given up, and must not begin.</returns>
     public static async Task<bool> EnterBarrier(this ZooKeeperClient client, string barrier, int count)
@@ -224,8 +251,12 @@ public static class Recipes
         if (await client.Join(barrier, "") == 0) return false;
 
         var listing = await Retry(() => client.GetChildren(barrier));
-        if (listing.Children?.Count >= count) await Retry(() => client.Create($"{barrier}/ready"));
-        if (!readyReply.IsOk) await watch.Event;
+        if (listing.Children is null) return false;
+
+        // A server that was behind may have shown the last round's "ready".
+        if (readyReply.IsOk && !listing.Children.Contains("ready")) return await client.EnterBarrier(barrier, count);
+        if (listing.Children.Count >= count) await Retry(() => client.Create($"{barrier}/ready"));
+        if (!readyReply.IsOk && !await WaitForChange(watch)) return false;
         return client.State != SessionState.Expired;
     }
 
@@ -236,7 +267,9 @@ public static class Recipes
     /// <returns>False if the session has ended, so others may still be inside.</returns>
     public static async Task<bool> LeaveBarrier(this ZooKeeperClient client, string barrier)
     {
-        await Retry(() => client.Delete($"{barrier}/{client.Self}"));
+        var outcome = await DeleteWithRetry(client, $"{barrier}/{client.Self}");
+        if (outcome == ErrorCode.SessionExpired) return false;
+        if (outcome == ErrorCode.NoNode && !await HasZnode(client, barrier)) return false;
         while (true)
         {
             var watch = new Watch();
@@ -244,9 +277,9 @@ public static class Recipes
             if (!readyReply.IsOk) return readyReply.Error == ErrorCode.NoNode;
 
             var listing = await Retry(() => client.GetChildren(barrier, watch));
-            var names = listing.Children ?? [];
-            if (names.Any(name => name != "ready")) await watch.Event;
-            else await Retry(() => client.Delete($"{barrier}/ready"));
+            if (listing.Children is not { } names) return listing.Error == ErrorCode.NoNode;
+            if (names.All(name => name == "ready")) await Retry(() => client.Delete($"{barrier}/ready"));
+            else if (!await WaitForChange(watch)) return false;
         }
     }
 
@@ -267,7 +300,7 @@ public static class Recipes
             // The znode may be ours, if only the reply was lost. One from our earlier session does
             // not count.
             if (existsReply.Stat is { } stat && stat.Owner == client.Session) return stat.Czxid;
-            if (existsReply.IsOk) await watch.Event;
+            if (existsReply.IsOk && !await WaitForChange(watch)) return 0;
         }
 
         return 0;
@@ -276,8 +309,17 @@ public static class Recipes
     /// <summary>The simple lock: each release wakes all waiters (the herd effect).</summary>
     private static async Task<string?> LockWithHerd(ZooKeeperClient client, string path)
     {
-        var epoch = await client.WinElection(path);
-        return epoch > 0 ? path : null;
+        while (true)
+        {
+            var epoch = await client.WinElection(path);
+            if (epoch == 0) return null;
+            if (client.TakenLockEpochs.Add(epoch)) return path;
+
+            // The session owns the znode, but another of its scripts holds the lock.
+            var watch = new Watch();
+            var existsReply = await Retry(() => client.Exists(path, watch));
+            if (existsReply.Stat?.Czxid == epoch && !await WaitForChange(watch)) return null;
+        }
     }
 
     /// <summary>
@@ -296,6 +338,7 @@ public static class Recipes
         var marker = isMarked ? CreateMarker(client) : "";
         var createReply =
             await client.Create($"{root}/{marker}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential);
+        if (createReply.Error is ErrorCode.BadArguments or ErrorCode.NoChildrenForEphemerals) return null;
         var ownName = createReply.Path?[(root.Length + 1)..];
 
         // Without a name, the create may still have succeeded, with only its reply lost. The
@@ -305,7 +348,7 @@ public static class Recipes
         {
             var listing = await Retry(() => client.GetChildren(root));
             if (listing.Children is null) return null;
-            var queue = listing.Children.OrderBy(SequenceOf).ToList();
+            var queue = listing.Children.Where(name => SequenceOf(name) >= 0).OrderBy(SequenceOf).ToList();
             if (isMarked) ownName ??= queue.Find(name => name.StartsWith(marker, StringComparison.Ordinal));
             if (ownName is null) return await WaitInQueue(client, root, kind, blocks, rules, isMarked);
             if (!queue.Contains(ownName)) return null;
@@ -316,10 +359,61 @@ public static class Recipes
             var watch = new Watch();
             var existsReply = await Retry(() => client.Exists($"{root}/{predecessor}", watch));
             if (!existsReply.IsOk) continue;
-            var notification = await watch.Event;
-            if (notification.Kind == EventKind.SessionExpired) return null;
+            if (!await WaitForChange(watch)) return null;
             if (rules is { LookAgainAfterEvent: false }) return $"{root}/{ownName}";
         }
+    }
+
+    /// <summary>
+    /// Returns false if the session ends first. The client's state can't tell that, because another
+    /// script may have begun a new session already.
+    /// </summary>
+    private static async Task<bool> WaitForChange(Watch watch)
+    {
+        var notification = await watch.Event;
+        return notification.Kind != EventKind.SessionExpired;
+    }
+
+    /// <summary>
+    /// Waits until a znode exists. Returns false if its parent is missing, or the session ends.
+    /// </summary>
+    private static async Task<bool> WaitForCreation(ZooKeeperClient client, string path)
+    {
+        var watch = new Watch();
+        var reply = await Retry(() => client.Exists(path, watch));
+        if (reply.Error != ErrorCode.NoNode) return reply.IsOk;
+
+        var parent = path[..path.LastIndexOf('/')];
+        return await HasZnode(client, parent) && await WaitForChange(watch);
+    }
+
+    /// <summary>Whether a znode exists. The empty path is the root, which always does.</summary>
+    private static async Task<bool> HasZnode(ZooKeeperClient client, string path) =>
+        path == "" || (await ReadExpectedZnode(client, path)).IsOk;
+
+    /// <summary>
+    /// Reads a znode. If it seems missing, the server must catch up and look again.
+    /// </summary>
+    private static async Task<ZooKeeperReply> ReadExpectedZnode(ZooKeeperClient client, string path)
+    {
+        var reply = await Retry(() => client.GetData(path));
+        if (reply.Error != ErrorCode.NoNode) return reply;
+
+        await Retry(() => client.Sync(path));
+        return await Retry(() => client.GetData(path));
+    }
+
+    /// <summary>
+    /// Deletes a znode. If it is gone after a lost reply, that counts as success.
+    /// </summary>
+    private static async Task<ErrorCode> DeleteWithRetry(
+        ZooKeeperClient client, string path, int version = RequestProcessor.AnyVersion)
+    {
+        var reply = await client.Delete(path, version);
+        if (reply.Error != ErrorCode.ConnectionLoss) return reply.Error;
+
+        reply = await Retry(() => client.Delete(path, version));
+        return reply.Error == ErrorCode.NoNode ? ErrorCode.Ok : reply.Error;
     }
 
     /// <summary>A random prefix by which a client recognizes its own znode.</summary>

@@ -90,6 +90,9 @@ public sealed class ZooKeeperClient(
     /// <summary>Hears of its requests and replies; null if nobody watches.</summary>
     internal IZooKeeperObserver? Observer { get; init; }
 
+    /// <summary>The epochs of the simple locks that this client's scripts have taken.</summary>
+    internal HashSet<long> TakenLockEpochs { get; } = [];
+
     /// <summary>Creates a znode; the reply has its path.</summary>
     public Task<ZooKeeperReply> Create(string path, string data = "", CreateFlags flags = CreateFlags.None) =>
         SubmitRequest(new Create(TakeNextXid(), path, data, flags));
