@@ -121,6 +121,23 @@ public sealed class SundrLieTests
         Assert.EndsWith("without being a member.", files.Read("A", path));
     }
 
+    [Theory, InlineData("A"), InlineData("B")]
+    public void An_intruder_who_breaks_no_rule_excuses_no_false_alarm_and_no_stale_read(string reader)
+    {
+        Assert.NotNull(FindBrokenProperty(intruder: null));
+        Assert.Equal(FindBrokenProperty(intruder: null), FindBrokenProperty(intruder: "M"));
+
+        string? FindBrokenProperty(string? intruder) =>
+            new SundrCluster(users: "A B M", intruder: intruder).Play(files =>
+            {
+                files.Write("M", "f", "mine").Write("A", "f", "new").Read("M", "A/f");
+
+                // The cluster misses this lie, so it looks like a bug of an honest server.
+                files.RunFor(1.Seconds()).Server.Show(new SundrState(), [reader]);
+                files.Read(reader, "A/f");
+            }).Property;
+    }
+
     [Fact]
     public void A_user_who_has_stopped_frees_the_lock_after_a_crash()
     {
