@@ -55,6 +55,17 @@ public sealed class CheckpointTests
     public void A_checkpoint_needs_its_proof_of_work() =>
         Assert.Throws<BitcoinException>(() => new LightClient(ChainRules.Main, Checkpoint with { Nonce = 0 }, 1));
 
+    [Fact]
+    public void A_checkpoint_may_have_the_easiest_target_but_no_easier_one()
+    {
+        var easyHeader = ChainRules.Small.FirstBlock.Header;
+
+        var fault = Assert.Throws<BitcoinException>(() => new LightClient(ChainRules.Main, easyHeader, 2016));
+
+        Assert.Equal(BitcoinError.WrongTarget, fault.Error);
+        Assert.Equal(2016, new LightClient(ChainRules.Small, easyHeader, 2016).Height);
+    }
+
     [Fact, Slow]
     public void Every_real_header_works_as_a_checkpoint()
     {

@@ -38,6 +38,9 @@ public sealed class BlockTree
         if (rules.ProofOfWork && !checkpoint.HasProofOfWork)
             throw CreateFault(
                 BitcoinError.ProofOfWork, checkpoint, "has no proof of work, so it can't be a checkpoint");
+        if (checkpoint.Bits.Target > rules.EasiestTarget.Target)
+            throw CreateFault(BitcoinError.WrongTarget, checkpoint,
+                $"has the bits {checkpoint.Bits}, which are too easy for this network: take one of its own headers");
 
         FirstBlock = InsertBlock(checkpoint, parent: null, height);
         BestTip = FirstBlock;

@@ -19,7 +19,9 @@ public sealed class LightClient : IDisplay
     /// <param name="rules">The network's constants.</param>
     /// <param name="checkpoint">The trusted header. Work is counted from here.</param>
     /// <param name="height">The header's height, which decides where the target may change.</param>
-    /// <exception cref="BitcoinException">The header has no proof of work.</exception>
+    /// <exception cref="BitcoinException">
+    /// The header has no proof of work, or its target is easier than the network allows.
+    /// </exception>
     public LightClient(ChainRules rules, BitcoinHeader checkpoint, int height) => Tree = new(rules, checkpoint, height);
 
     /// <summary>All headers.</summary>
