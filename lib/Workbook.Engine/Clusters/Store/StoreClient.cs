@@ -26,9 +26,9 @@ public sealed record StoreClientOptions
 }
 
 /// <summary>
-/// A client of a key/value store. It makes one request at a time, and
-/// numbers its requests so that servers can detect duplicates. It retries until it gets an answer,
-/// and records its history. A system derives from it and implements one attempt.
+/// A client of a key/value store. It makes one request at a time, and numbers its requests so that
+/// servers can detect duplicates. It retries until it gets an answer, and records its history. A
+/// system derives from it and implements one attempt. Overlapping calls wait for their turn.
 /// </summary>
 /// <param name="options">The retry settings.</param>
 public abstract class StoreClient(StoreClientOptions? options = null) : ScriptedProcess<StoreClient>

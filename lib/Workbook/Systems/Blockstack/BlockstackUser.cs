@@ -63,6 +63,8 @@ internal sealed record UserSettings(NodeId Server, IReadOnlyList<NodeId> Atlas, 
 /// The program on a user's own machine, which is the only place that has the keys (§4.3, lecture
 /// 20). It writes to the user's lockers, and verifies the files that it reads from other users'
 /// lockers. A locker is a folder at a storage provider, and only one key may write to it.
+/// Overlapping calls run side by side. A save or a read fails if one with a newer version of the
+/// file overtakes it.
 /// </summary>
 public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
 {

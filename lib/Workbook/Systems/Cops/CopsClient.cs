@@ -5,7 +5,7 @@ namespace Workbook.Cops;
 
 /// <summary>
 /// One user's session (§4.3). It remembers the versions that it has seen, so that each put can name
-/// its dependencies. It runs one operation at a time.
+/// its dependencies. Overlapping calls run one at a time, in order.
 /// </summary>
 public sealed class CopsClient : ScriptedProcess<CopsClient>
 {

@@ -5,7 +5,9 @@ namespace Workbook.Dynamo;
 
 /// <summary>
 /// An application that uses Dynamo (§4.1). A get may return several versions. The application
-/// merges them, and its next put replaces them all.
+/// merges them, and its next put replaces them all. Overlapping calls run side by side, so
+/// overlapping puts of one key become siblings. All scripts on a client share what it has read and
+/// written, so give each user a separate client.
 /// </summary>
 public sealed class DynamoClient : ScriptedProcess<DynamoClient>
 {

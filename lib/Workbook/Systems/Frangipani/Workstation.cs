@@ -4,8 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Frangipani;
 
 /// <summary>
-/// A workstation runs the whole file system (§2). It reads and changes files in its cache,
-/// under locks, and writes them to the shared disk when another workstation needs them.
+/// A workstation runs the whole file system (§2). It reads and changes files in its cache, under
+/// locks, and writes them to the shared disk when another workstation needs them. Overlapping calls
+/// run side by side, and may take effect in any order.
 /// </summary>
 /// <param name="options">The timeouts and intervals.</param>
 public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options) : ScriptedProcess<Workstation>

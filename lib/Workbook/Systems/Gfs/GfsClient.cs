@@ -6,7 +6,8 @@ namespace Workbook.Gfs;
 /// <summary>
 /// The GFS library that every application links in (§2.4): it asks the master where chunks are,
 /// caches the answer for a while, and talks to the servers directly. Its methods return the
-/// requested result, or a <see cref="Refused"/> with the reason.
+/// requested result, or a <see cref="Refused"/> with the reason. Overlapping calls run side by
+/// side, and may take effect in any order.
 /// </summary>
 /// <param name="options">Sizes and times.</param>
 public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options) : ScriptedProcess<GfsClient>

@@ -27,7 +27,7 @@ internal interface IWebServerObserver
 
 /// <summary>
 /// A web server with the client library (§2, §3.1). It asks its cluster's cache first, and the
-/// database after a miss.
+/// database after a miss. Overlapping calls run side by side, and may take effect in any order.
 /// </summary>
 public sealed class WebServer : ScriptedProcess<WebServer>
 {

@@ -3,7 +3,10 @@ using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>A client of the controller, which adds and removes groups.</summary>
+/// <summary>
+/// A client of the controller, which adds and removes groups. Overlapping calls run one at a time,
+/// in order.
+/// </summary>
 public sealed class Administrator : GroupClient<Administrator>
 {
     private Task _lastRequest = Task.CompletedTask;

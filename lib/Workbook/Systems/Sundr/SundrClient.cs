@@ -46,7 +46,8 @@ internal sealed record SundrConfig(
 
 /// <summary>
 /// A user's client program. A path begins with the file's owner: <c>A/login.c</c>, which A may
-/// shorten to <c>login.c</c>. A client that catches the server lying stops for good.
+/// shorten to <c>login.c</c>. A client that catches the server lying stops for good. Overlapping
+/// calls run one at a time, in order.
 /// </summary>
 public abstract class SundrClient : ScriptedProcess<SundrClient>
 {
