@@ -17,7 +17,7 @@ public sealed class RecipeFaultTests
         List<string?> taken = [];
         zk.Do("c1", async client =>
         {
-            while (taken.Count < Items.Length) taken.Add(await client.Dequeue("/root"));
+            while (taken.Count < Items.Length) taken.Add(await client.Dequeue("/app"));
         });
 
         zk.RunFor(moment.Milliseconds()).Crash(zk.Leader!.Self).RunFor(2.Seconds());
@@ -31,7 +31,7 @@ public sealed class RecipeFaultTests
         List<string?> taken = [];
 
         RunWithLostReplies(CreateQueue(seed), async client =>
-            taken.AddRange(await Task.WhenAll(client.Dequeue("/root"), client.Dequeue("/root"))));
+            taken.AddRange(await Task.WhenAll(client.Dequeue("/app"), client.Dequeue("/app"))));
 
         Assert.Equal(Items, taken.Order());
     });
@@ -44,7 +44,7 @@ public sealed class RecipeFaultTests
         var holders = 0;
         RunWithLostReplies(CreateCluster(seed), async client =>
         {
-            var path = await client.Lock("/root", new() { WatchOnlyPredecessor = hasQueue });
+            var path = await client.Lock("/app", new() { WatchOnlyPredecessor = hasQueue });
             holders++;
             await client.Sleep(80.Milliseconds());
             Assert.Equal(1, holders);
@@ -74,11 +74,11 @@ public sealed class RecipeFaultTests
         {
             Assert.NotNull(await client.Rendezvous("/sum"));
             if ((await client.Add("/sum")).Outcome == ErrorCode.Ok) additions++;
-            if ((await client.Enqueue("/root", "item")).IsOk) items++;
+            if ((await client.Enqueue("/app", "item")).IsOk) items++;
         });
 
         Assert.InRange(int.Parse(zk.GetData("/sum", sync: true)!), additions, 3);
-        Assert.InRange(zk.Server(zk.Leader!.Self).Tree.ChildrenOf("/root").Count, items, 3);
+        Assert.InRange(zk.Server(zk.Leader!.Self).Tree.ChildrenOf("/app").Count, items, 3);
     });
 
     [Fact]
@@ -100,10 +100,10 @@ public sealed class RecipeFaultTests
     [Fact]
     public void An_item_that_cannot_be_deleted_is_not_handed_out()
     {
-        var zk = CreateCluster(seed: 1).Create("/root/item", "a").Create("/root/item/child");
+        var zk = CreateCluster(seed: 1).Create("/app/item", "a").Create("/app/item/child");
 
-        zk.DoAndWait("c1", client => Assert.ThrowsAsync<InvalidOperationException>(() => client.Dequeue("/root")));
-        Assert.Equal("a", zk.Delete("/root/item/child").DoAndWait("c2", client => client.Dequeue("/root")));
+        zk.DoAndWait("c1", client => Assert.ThrowsAsync<InvalidOperationException>(() => client.Dequeue("/app")));
+        Assert.Equal("a", zk.Delete("/app/item/child").DoAndWait("c2", client => client.Dequeue("/app")));
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -114,7 +114,7 @@ public sealed class RecipeFaultTests
 
         async Task HoldLock(ZooKeeperClient client)
         {
-            var path = await client.Lock("/root", new() { WatchOnlyPredecessor = hasQueue });
+            var path = await client.Lock("/app", new() { WatchOnlyPredecessor = hasQueue });
             holders++;
             await client.Sleep(50.Milliseconds());
             Assert.Equal(1, holders);
@@ -126,11 +126,11 @@ public sealed class RecipeFaultTests
     [Fact]
     public void A_reader_waits_for_a_plain_lock_and_nobody_waits_for_other_znodes()
     {
-        var zk = CreateCluster(seed: 1).Create("/root/settings");
-        var path = zk.DoAndWait("c1", client => client.Lock("/root"));
+        var zk = CreateCluster(seed: 1).Create("/app/settings");
+        var path = zk.DoAndWait("c1", client => client.Lock("/app"));
         string? readPath = null;
 
-        zk.Do("c2", async client => readPath = await client.ReadLock("/root")).RunFor(1.Seconds());
+        zk.Do("c2", async client => readPath = await client.ReadLock("/app")).RunFor(1.Seconds());
         Assert.Null(readPath);
         zk.Do("c1", client => client.Leave(path!)).RunFor(1.Seconds());
         Assert.NotNull(readPath);
@@ -155,8 +155,8 @@ public sealed class RecipeFaultTests
         var zk = CreateCluster(seed: 1);
         string? address = null;
 
-        zk.Do("c2", async client => address = await client.Rendezvous("/root/address")).RunFor(1.Seconds());
-        zk.Create("/root/address").RunFor(1.Seconds()).SetData("/root/address", "here").RunFor(1.Seconds());
+        zk.Do("c2", async client => address = await client.Rendezvous("/app/address")).RunFor(1.Seconds());
+        zk.Create("/app/address").RunFor(1.Seconds()).SetData("/app/address", "here").RunFor(1.Seconds());
 
         Assert.Equal("here", address);
     }
@@ -165,12 +165,12 @@ public sealed class RecipeFaultTests
     public void A_server_that_is_behind_hides_no_counter_and_opens_no_barrier()
     {
         var zk = CreateCluster(seed: 1);
-        zk.Do("c1", client => client.EnterBarrier("/root", 1)).RunFor(1.Seconds());
+        zk.Do("c1", client => client.EnterBarrier("/app", 1)).RunFor(1.Seconds());
         zk.Run.Network.Hold(held => held.From == "s1" && held.To == "s3");
-        zk.Create("/sum", "0").DoAndWait("c1", client => client.LeaveBarrier("/root"));
+        zk.Create("/sum", "0").DoAndWait("c1", client => client.LeaveBarrier("/app"));
         var hasEntered = false;
 
-        zk.Do("c2", async client => hasEntered = await client.EnterBarrier("/root", 2));
+        zk.Do("c2", async client => hasEntered = await client.EnterBarrier("/app", 2));
         zk.Do("c2", client => client.Add("/sum")).RunFor(5.Milliseconds());
         zk.Run.Network.ReleaseAll();
         zk.RunFor(1.Seconds());
@@ -189,7 +189,7 @@ public sealed class RecipeFaultTests
             await client.Rendezvous("/address");
             client.BeginSession();
         });
-        zk.Do("c1", async client => hasEntered = await client.EnterBarrier("/root", 2));
+        zk.Do("c1", async client => hasEntered = await client.EnterBarrier("/app", 2));
 
         zk.RunFor(1.Seconds()).Isolate("c1").RunFor(2.Seconds()).Heal().RunFor(1.Seconds());
 
@@ -203,12 +203,12 @@ public sealed class RecipeFaultTests
         zk.Create("/ready").DoAndWait("c2", async client =>
         {
             await client.Sync();
-            await Task.WhenAll(client.WriteLock("/root"), client.WinElection("/boss"), client.EnterBarrier("/full", 1));
+            await Task.WhenAll(client.WriteLock("/app"), client.WinElection("/boss"), client.EnterBarrier("/full", 1));
         });
         Func<ZooKeeperClient, Task<bool>>[] recipes =
         [
-            async client => await client.Lock("/root") is not null,
-            async client => await client.ReadLock("/root") is not null,
+            async client => await client.Lock("/app") is not null,
+            async client => await client.ReadLock("/app") is not null,
             async client => await client.WinElection("/boss") > 0,
             async client => await client.Dequeue("/empty") is not null,
             async client => await client.Rendezvous("/empty") is not null,
@@ -225,12 +225,12 @@ public sealed class RecipeFaultTests
     });
 
     private static ZooKeeperCluster CreateCluster(int seed) =>
-        new ZooKeeperCluster(servers: 3, clients: 3, (ulong)seed).Create("/root");
+        new ZooKeeperCluster(servers: 3, clients: 3, (ulong)seed).Create("/app");
 
     private static ZooKeeperCluster CreateQueue(int seed)
     {
         var zk = CreateCluster(seed);
-        foreach (var item in Items) zk.DoAndWait("c1", client => client.Enqueue("/root", item));
+        foreach (var item in Items) zk.DoAndWait("c1", client => client.Enqueue("/app", item));
         return zk;
     }
 
@@ -239,10 +239,10 @@ public sealed class RecipeFaultTests
         int moment, Func<ZooKeeperClient, string, Task<ZooKeeperReply>> write)
     {
         var zk = CreateQueue(seed: 1);
-        var oldest = zk.Server("s1").Tree.ChildrenOf("/root").MinBy(Recipes.SequenceOf);
+        var oldest = zk.Server("s1").Tree.ChildrenOf("/app").MinBy(Recipes.SequenceOf);
         string? taken = null;
-        zk.Do("c1", async client => taken = await client.Dequeue("/root")).RunFor(moment.Milliseconds());
-        var reply = zk.DoAndWait("c2", client => write(client, $"/root/{oldest}"));
+        zk.Do("c1", async client => taken = await client.Dequeue("/app")).RunFor(moment.Milliseconds());
+        var reply = zk.DoAndWait("c2", client => write(client, $"/app/{oldest}"));
         zk.RunFor(100.Milliseconds());
         return (taken, reply.IsOk);
     }
