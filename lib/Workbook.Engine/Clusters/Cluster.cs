@@ -284,7 +284,8 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     }
 
     /// <summary>
-    /// Starts a script on a node. The script is lost if a random fault has crashed that node.
+    /// Starts a script on a node, and does not wait: the script goes on as time passes. It is lost
+    /// if a random fault has crashed that node.
     /// </summary>
     /// <exception cref="InvalidOperationException">The caller has crashed the node.</exception>
     protected TSelf StartScript<T>(NodeId node, Func<T, Task> script) where T : ScriptedProcess<T>

@@ -90,6 +90,7 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
     public IReadOnlyList<NodeId> ReplicasOf(string key) => Ring.ReplicasOf(key, Options.N);
 
     /// <summary>Starts a script on a client. The script continues as the run advances.</summary>
+    /// <exception cref="InvalidOperationException">You have crashed its machine.</exception>
     public DynamoCluster Do(NodeId client, Func<DynamoClient, Task> script) => StartScript(client, script);
 
     /// <summary>Starts a script on a client, and runs until the script ends.</summary>

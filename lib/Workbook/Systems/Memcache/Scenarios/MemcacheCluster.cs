@@ -142,6 +142,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// <summary>
     /// Starts a script on a web server. The script continues as the run advances.
     /// </summary>
+    /// <exception cref="InvalidOperationException">You have crashed its machine.</exception>
     public MemcacheCluster Do(NodeId webServer, Func<WebServer, Task> script) => StartScript(webServer, script);
 
     /// <summary>Starts a script on a web server, and runs until the script ends.</summary>
