@@ -162,21 +162,22 @@ public sealed class RecipeFaultTests
     }
 
     [Fact]
-    public void A_server_that_is_behind_hides_no_counter_and_opens_no_barrier()
+    public void A_server_that_is_behind_hides_no_parent_and_opens_no_barrier()
     {
         var zk = CreateCluster(seed: 1);
         zk.Do("c1", client => client.EnterBarrier("/app", 1)).RunFor(1.Seconds());
         zk.Run.Network.Hold(held => held.From == "s1" && held.To == "s3");
-        zk.Create("/sum", "0").DoAndWait("c1", client => client.LeaveBarrier("/app"));
+        zk.Create("/new").Create("/new/address", "here").DoAndWait("c1", client => client.LeaveBarrier("/app"));
         var hasEntered = false;
+        string? address = null;
 
         zk.Do("c2", async client => hasEntered = await client.EnterBarrier("/app", 2));
-        zk.Do("c2", client => client.Add("/sum")).RunFor(5.Milliseconds());
+        zk.Do("c2", async client => address = await client.Rendezvous("/new/address")).RunFor(5.Milliseconds());
         zk.Run.Network.ReleaseAll();
         zk.RunFor(1.Seconds());
 
         Assert.False(hasEntered);
-        Assert.Equal("1", zk.GetData("/sum"));
+        Assert.Equal("here", address);
     }
 
     [Fact]

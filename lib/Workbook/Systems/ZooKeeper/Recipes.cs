@@ -121,7 +121,8 @@ public static class Recipes
 
     /// <summary>
     /// Adds to a number. If the version shows that another client wrote in between, it reads again
-    /// and retries (lecture 9).
+    /// and retries (lecture 9). Like any read, it may miss a znode that another client has just
+    /// created, unless you sync first.
     /// </summary>
     /// <param name="client">The client that adds.</param>
     /// <param name="path">The znode.</param>
@@ -138,7 +139,7 @@ public static class Recipes
     {
         for (var attempts = 1; ; attempts++)
         {
-            var readReply = await ReadExpectedZnode(client, path);
+            var readReply = await Retry(() => client.GetData(path));
             if (readReply.Stat is null) return (readReply.Error, attempts);
             if (!long.TryParse(readReply.Data, CultureInfo.InvariantCulture, out var number))
                 throw new FormatException($"{path} holds “{readReply.Data}”: set it to a whole number, such as 0.");
@@ -388,19 +389,14 @@ public static class Recipes
     }
 
     /// <summary>Whether a znode exists. The empty path is the root, which always does.</summary>
-    private static async Task<bool> HasZnode(ZooKeeperClient client, string path) =>
-        path == "" || (await ReadExpectedZnode(client, path)).IsOk;
-
-    /// <summary>
-    /// Reads a znode. If it seems missing, the server must catch up and look again.
-    /// </summary>
-    private static async Task<ZooKeeperReply> ReadExpectedZnode(ZooKeeperClient client, string path)
+    private static async Task<bool> HasZnode(ZooKeeperClient client, string path)
     {
-        var reply = await Retry(() => client.GetData(path));
-        if (reply.Error != ErrorCode.NoNode) return reply;
+        if (path == "") return true;
 
+        // Without the sync, a server that is behind may miss a new znode.
         await Retry(() => client.Sync(path));
-        return await Retry(() => client.GetData(path));
+        var reply = await Retry(() => client.Exists(path));
+        return reply.IsOk;
     }
 
     /// <summary>
