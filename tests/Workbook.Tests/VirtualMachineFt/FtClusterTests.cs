@@ -8,6 +8,14 @@ namespace Workbook.Tests.VirtualMachineFt;
 public sealed class FtClusterTests
 {
     [Fact]
+    public void A_second_request_of_a_waiting_client_is_refused()
+    {
+        var pair = new FtCluster().Invoke<FtClient>("c1", client => client.StartRequest());
+
+        Assert.Throws<SimulationException>(() => pair.Invoke<FtClient>("c1", client => client.StartRequest()));
+    }
+
+    [Fact]
     public void The_next_computer_goes_on_where_the_last_one_died_and_the_one_after_it_too()
     {
         var pair = new FtCluster(Programs.Counter, seed: 7);

@@ -41,15 +41,16 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     public int DuplicateAnswers { get; private set; }
 
     /// <summary>
-    /// Sends a request, and resends it until it is answered. The call does nothing while an earlier
-    /// request is still open.
+    /// Sends a request, and resends it until it is answered.
     /// </summary>
     /// <param name="data">
     /// The words that follow the client's number and the request's number; at most 6.
     /// </param>
+    /// <exception cref="InvalidOperationException">An earlier request is still open.</exception>
     public void StartRequest(params IReadOnlyList<int> data)
     {
-        if (IsWaiting) return;
+        if (IsWaiting)
+            throw new InvalidOperationException($"{Self} has a request open: call Request, which waits for its turn.");
 
         // Programs remember the number of a client's last request. Numbers keep growing after a
         // reboot, or the next request would look like a duplicate.

@@ -11,7 +11,10 @@ namespace Workbook.VirtualMachineFt;
 /// <param name="Data">The request's further words.</param>
 public sealed record PlannedPacket(TimeSpan At, NodeId Client, params IReadOnlyList<int> Data) : PlannedFault(At)
 {
-    internal override void Apply(Simulation run) => run.Invoke<FtClient>(Client, client => client.StartRequest(Data));
+    internal override void Apply(Simulation run) => run.Invoke<FtClient>(Client, client =>
+    {
+        if (!client.IsWaiting) client.StartRequest(Data);
+    });
 
     /// <summary><c>0.005s c1 asks</c></summary>
     public override string ToString() => FormatLine($"{Client} asks");
