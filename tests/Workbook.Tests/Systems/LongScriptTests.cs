@@ -196,6 +196,21 @@ public sealed class LongScriptTests
         Assert.Equal(Property.StrictSerializability.Name, Assert.Throws<SimulationException>(farm.Quiesce).Property);
     }
 
+    [Fact]
+    public void Clients_follow_their_group_to_new_servers()
+    {
+        var store = new KeyValueCluster(servers: 3).Put("x", "1");
+        var zoo = new ZooKeeperCluster(servers: 3).Create("/x", "1");
+        foreach (var raft in new[] { store.Raft, zoo.Raft })
+        {
+            raft.Add("s4").Add("s5").Add("s6");
+            raft.Invoke(raft.Leader, leader => leader.ChangeServers(["s4", "s5", "s6"])).RunFor(3.Seconds());
+        }
+
+        Assert.Equal("12", store.Append("x", "2").Quiesce().Get("x"));
+        Assert.Equal("1", zoo.Quiesce().GetData("/x", sync: true));
+    }
+
     private static Task Hang(object _) => new TaskCompletionSource().Task;
 
     private static Task<bool?> AddOne(TransactionClient client) => client.Run(transaction => transaction.Add("x", 1));
