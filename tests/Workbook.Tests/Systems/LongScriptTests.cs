@@ -1,3 +1,4 @@
+using Workbook.Aurora;
 using Workbook.ChainReplication;
 using Workbook.Check;
 using Workbook.Clusters;
@@ -209,6 +210,13 @@ public sealed class LongScriptTests
 
         Assert.Equal("12", store.Append("x", "2").Quiesce().Get("x"));
         Assert.Equal("1", zoo.Quiesce().GetData("/x", sync: true));
+    }
+
+    [Fact]
+    public void The_last_write_of_Quiesce_spares_the_data_of_the_script()
+    {
+        Assert.Equal("mine", new AuroraCluster().Put("x", "mine").Quiesce().Quiesce().Get("x"));
+        Assert.Equal("mine", new GfsCluster().Write("/log", 0, "mine").Quiesce().Quiesce().Read("/log", 0, 100));
     }
 
     private static Task Hang(object _) => new TaskCompletionSource().Task;

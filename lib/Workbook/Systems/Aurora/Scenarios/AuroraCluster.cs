@@ -135,14 +135,16 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
 
     /// <summary>
     /// In the end a fresh write must succeed, too, and everybody reads again. Then all replicas and
-    /// storage nodes must catch up with the writer.
+    /// storage nodes must catch up with the writer. That write goes to a key of its own, unless the
+    /// run has written with <c>Ask</c>.
     /// </summary>
     /// <inheritdoc/>
     public override AuroraCluster Quiesce()
     {
         base.Quiesce();
         if (Run.IsTruncated) return this;
-        Run.Ask(Run.Operations.First(operation => !operation.IsRead));
+        if (Run.Requests.All(request => request.Operation.IsRead)) CheckNewKeyIsWritable();
+        else Run.Ask(Run.Operations.First(operation => !operation.IsRead));
         base.Quiesce();
         AwaitAnswers(CaughtUp, DescribeLaggard, LivenessTimeout);
         return JudgeRun();

@@ -23,7 +23,7 @@ public static class GfsRaces
         var lastByte = disk.Read("chunk-1")!.Length - 1;
         disk.FlipBit("chunk-1", bit: 8 * lastByte);
         gfs.Append(LogPath, "b");
-        gfs.Quiesce();
+        gfs.QuiesceWithAppend("/log");
     });
 
     /// <summary>s1 loses power in a write, so a block lacks its last byte.</summary>
@@ -39,7 +39,7 @@ public static class GfsRaces
         disk.Write("chunk-1", disk.Read("chunk-1").AsSpan()[..^1]);
         disk.Flush();
         gfs.Run.Network.Hold(null);
-        gfs.Quiesce();
+        gfs.QuiesceWithAppend("/log");
     });
 
     /// <summary>
@@ -56,7 +56,7 @@ public static class GfsRaces
         gfs.Crash(primary).Restart(primary);
         gfs.Run.Call(GfsCluster.Master, primary, grant);
         gfs.Append(LogPath, "b");
-        gfs.Quiesce();
+        gfs.QuiesceWithAppend("/log");
     });
 
     /// <summary>
@@ -84,7 +84,7 @@ public static class GfsRaces
         gfs.Run.Network.Hold(held => held.Message is Done);
         gfs.Do("c1", client => client.Append(LogPath, "a")).RunFor(0.3 * ShortLeases.HeartbeatInterval);
         gfs.Run.Network.ReleaseAll();
-        gfs.Quiesce();
+        gfs.QuiesceWithAppend("/log");
     });
 
     /// <summary>
@@ -101,7 +101,7 @@ public static class GfsRaces
         gfs.Delete(LogPath).Append(LogPath, "b");
         gfs.Crash(GfsCluster.Master).Restart(GfsCluster.Master).RunFor(2.Seconds());
         network.ReleaseAll();
-        gfs.RunFor(2 * ShortLeases.Lease).Quiesce();
+        gfs.RunFor(2 * ShortLeases.Lease).QuiesceWithAppend("/log");
     });
 
     /// <summary>
@@ -171,7 +171,8 @@ public static class GfsRaces
     public static ScenarioRun ImpossibleRequests(Schedule schedule) => PlayStory(schedule, ShortLeases, gfs =>
     {
         gfs.Do("c1", client => client.Write(LogPath, 3L * ShortLeases.ChunkSize, [1]));
-        gfs.Do("c2", client => client.Append("/two\tcolumns", "a")).RunFor(100.Milliseconds()).Quiesce();
+        gfs.Do("c2", client => client.Append("/two\tcolumns", "a")).RunFor(100.Milliseconds());
+        gfs.QuiesceWithAppend("/log");
     });
 
     private static ScenarioRun PlayStory(Schedule schedule, GfsOptions options, Action<GfsCluster> story) =>

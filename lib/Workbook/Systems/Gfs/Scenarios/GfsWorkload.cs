@@ -9,7 +9,7 @@ namespace Workbook.Gfs;
 /// </summary>
 internal sealed class GfsWorkload(GfsCluster gfs)
 {
-    private const string LogPath = "/log";
+    public const string LogPath = "/log";
     private const string CopyPath = "/copy";
     private const string DataPath = "/data";
     private const int TurnCount = 300;
@@ -26,8 +26,8 @@ internal sealed class GfsWorkload(GfsCluster gfs)
     private int _regionCount;
 
     /// <summary>Appends once more, and reads the file from each server.</summary>
-    public ClientOperation LastCheck =>
-        CreateOperation(gfs.Clients[0], "append, and read every replica", AppendAndReadEveryReplica);
+    public ClientOperation CreateLastCheck(string path) => CreateOperation(
+        gfs.Clients[0], "append, and read every replica", client => AppendAndReadEveryReplica(client, path));
 
     /// <summary>The operations of every cluster.</summary>
     public static IEnumerable<ClientOperation> ListBasicOperations(NodeId name) =>
@@ -130,14 +130,14 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         return DescribeReply(replies[^1]);
     }
 
-    private async Task<string> AppendAndReadEveryReplica(GfsClient client)
+    private async Task<string> AppendAndReadEveryReplica(GfsClient client, string path)
     {
-        var refusal = await client.Append(LogPath) as Refused;
+        var refusal = await client.Append(path) as Refused;
         foreach (var server in gfs.Servers)
         {
             client.Nearest = server;
             if (refusal is not null) continue;
-            var result = await client.ReadRecords(LogPath);
+            var result = await client.ReadRecords(path);
             refusal = result.Why;
         }
 
