@@ -125,13 +125,16 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
 
     /// <summary>Makes a move, and returns the virtual time that it took.</summary>
     /// <param name="move">A move that waits, such as <c>() => store.Put("x", "1")</c>.</param>
-    /// <exception cref="ArgumentException">The move starts a request, and does not wait.</exception>
+    /// <exception cref="ArgumentException">It starts work, but lets no time pass.</exception>
     public TimeSpan Time(Action move)
     {
         var start = Run.Now;
         var openCount = CountOpenWork();
+        var sentCount = Run.Network.Sent;
         Simulation.RequireSynchronous(move).Invoke();
-        if (Run.Now == start && CountOpenWork() > openCount)
+
+        var hasStartedWork = CountOpenWork() > openCount || Run.Network.Sent > sentCount;
+        if (Run.Now == start && hasStartedWork)
             throw new ArgumentException("This move only starts its work: use DoAndWait, or end it with RunUntil.");
         return Run.Now - start;
     }
@@ -408,19 +411,20 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
         var scripts = Run.OpenScripts;
         if (!scripts.HasUserCode) return;
 
-        var start = Run.Now;
         var lastEvent = Run.Events + MaxScriptEvents;
         var limit = ScriptTimeoutFactor * Run.ScaleTimeout(LivenessTimeout);
         Run.RunUntil(() => !scripts.HasUserCode || Run.Events >= lastEvent, limit);
         if (!scripts.HasUserCode || Run.IsTruncated || Run.IsAbandoned) return;
 
-        var message = $"{scripts.Describe()}, although Quiesce has waited {Words.Time(Run.Now - start)}. "
+        var isTooBusy = Run.Events >= lastEvent;
+        var wait = isTooBusy ? $"{Words.Number(MaxScriptEvents)} events" : Words.Time(limit);
+        var message = $"{scripts.Describe()}, although Quiesce has waited for {wait}. "
             + "If a script is neither stuck nor endless, give it more time with RunFor first.";
         Run.Judge(new Violation(Property.Answered, message)
         {
             Headline = "A script does not end",
             IsLiveness = true,
-            IsInconclusive = Run.Events >= lastEvent,
+            IsInconclusive = isTooBusy,
         });
     }
 

@@ -55,6 +55,9 @@ public sealed class MoveTests
     {
         Assert.Equal(3.Seconds(), _store.Time(() => _store.RunFor(3.Seconds())));
         Assert.Throws<ArgumentException>(() => _store.Time(() => _store.Do("c1", client => client.Get("x"))));
+
+        var raft = new RaftCluster().RunUntilLeader().RunFor(1.Seconds());
+        Assert.Throws<ArgumentException>(() => raft.Time(() => raft.Start("x")));
     }
 
     [Theory]

@@ -45,7 +45,7 @@ internal sealed class TransactionCalls
     {
         if (_hasEnded)
             throw new InvalidOperationException(
-                "This transaction has ended: make the call inside its code, or run a new transaction.");
+                "This transaction has ended: await every call inside its code, or run a new transaction.");
     }
 
     private static async Task<T> RunAfter<T>(Task previousCall, Func<Task<T>> call)
