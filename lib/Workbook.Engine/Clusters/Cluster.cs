@@ -405,7 +405,9 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
 
     private int CountOpenWork() => Run.OpenScripts.Count + Run.Requests.Count(request => request.IsOpen);
 
-    /// <summary>Nobody can tell a long script from an endless one, so the wait is generous.</summary>
+    /// <summary>
+    /// Nobody can tell a long script from an endless one, so the wait is generous.
+    /// </summary>
     private void AwaitUserScripts()
     {
         var scripts = Run.OpenScripts;

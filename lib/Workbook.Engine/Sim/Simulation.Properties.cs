@@ -52,7 +52,9 @@ public sealed partial class Simulation
     /// <summary>Whether a cluster will add its final checks when the present script ends.</summary>
     internal bool IsJudgedAtEnd { get; set; }
 
-    /// <summary>Checks the state that the script's last moves have left, without an event.</summary>
+    /// <summary>
+    /// Checks the state that the script's last moves have left, without an event.
+    /// </summary>
     internal void CheckInvariantsAtEnd()
     {
         if (Schedule.Until is null && !IsAbandoned) _properties.Check();

@@ -13,7 +13,9 @@ public sealed partial class Simulation
     /// <summary>The notes that the script has made for its diagram.</summary>
     internal List<(NodeId Node, Instant At, string Text)> ScriptNotes { get; } = [];
 
-    /// <summary>The messages sent at this instant, by the last event or by the script since.</summary>
+    /// <summary>
+    /// The messages sent at this instant, by the last event or by the script since.
+    /// </summary>
     internal List<Delivery> JustSent { get; } = [];
 
     internal bool HasWatches => _watches.Count > 0;

@@ -5,7 +5,9 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Clusters;
 
-/// <summary>The verbs with which a script waits for a message, times a move, and tells it.</summary>
+/// <summary>
+/// The verbs with which a script waits for a message, times a move, and tells it.
+/// </summary>
 public sealed class MoveTests
 {
     private readonly KeyValueCluster _store = new KeyValueCluster().Put("x", "0").RunFor(1.Seconds());

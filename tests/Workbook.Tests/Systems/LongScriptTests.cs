@@ -15,7 +15,9 @@ using Workbook.ZooKeeper;
 
 namespace Workbook.Tests.Systems;
 
-/// <summary>The end of a scenario waits for every script, and passes only what it has judged.</summary>
+/// <summary>
+/// The end of a scenario waits for every script, and passes only what it has judged.
+/// </summary>
 public sealed class LongScriptTests
 {
     private static readonly TimeSpan Length = 4.Seconds();
