@@ -198,13 +198,17 @@ public static class ZooKeeperScenarios
     }
 
     /// <summary>A client whose session is over begins another one.</summary>
-    internal static async Task StayInSession(ZooKeeperClient client)
+    internal static Task StayInSession(ZooKeeperClient client)
     {
-        while (true)
+        client.DoInBackground(async _ =>
         {
-            await client.Sleep(100.Milliseconds());
-            client.BeginSession();
-        }
+            while (true)
+            {
+                await client.Sleep(100.Milliseconds());
+                client.BeginSession();
+            }
+        });
+        return Task.CompletedTask;
     }
 
     /// <summary>
