@@ -141,7 +141,7 @@ internal sealed class TraceWords
     }
 
     /// <summary>The node names on each side of a partition, without the largest side.</summary>
-    private static List<string[]> ListSmallerSides(NetworkPartitioned partition, Simulation run)
+    public static List<string[]> ListSmallerSides(NetworkPartitioned partition, Simulation run)
     {
         var nodes = run.Nodes.Select(node => node.Id).ToList();
         List<string[]> sides = [];
@@ -154,7 +154,7 @@ internal sealed class TraceWords
         return [.. sides.OrderBy(side => side.Length).SkipLast(1)];
     }
 
-    private static string DescribeNodes(IReadOnlyList<string> nodes, string state)
+    public static string DescribeNodes(IReadOnlyList<string> nodes, string state)
     {
         var verb = nodes.Count == 1 ? "is" : "are";
         return $"{Words.List(nodes)} {verb} {state}";

@@ -7,6 +7,9 @@ public sealed partial class Simulation
 
     internal FaultMeter FaultMeter { get; }
 
+    /// <summary>The faults and repairs so far. A run without a trace keeps them, too.</summary>
+    internal List<(Instant At, NodeId Node, FaultEvent Fault)> FaultLog { get; } = [];
+
     /// <summary>The lines that the nodes print; null where they go to the console.</summary>
     internal PrintedLines? PrintedLines { get; set; }
 
@@ -98,17 +101,18 @@ public sealed partial class Simulation
     internal void RecordFault(NodeId node, FaultEvent fault)
     {
         FaultMeter.Observe(node, fault);
+        FaultLog.Add((Now, node, fault));
         Record(TraceKind.Fault, node, fault);
     }
 
-    internal void RecordFault(NodeId node, string description, bool isRepair = false) =>
-        RecordFault(node, new OtherFault(description, isRepair));
+    internal void RecordFault(NodeId node, string description, bool isRepair = false, string? key = null) =>
+        RecordFault(node, new OtherFault(description, isRepair) { Key = key });
 
     /// <summary>Records the share of all messages, from 0 to 1, that now have this fate.</summary>
     internal void RecordFaultRate(double share, string fate)
     {
         var text = FormattableString.Invariant($"{share * 100:0.#} % of all messages {fate}");
-        RecordFault(node: default, text, isRepair: share == 0);
+        RecordFault(node: default, text, isRepair: share == 0, key: fate);
     }
 
     internal void Record(TraceKind kind, NodeId node, TraceEvent traceEvent)

@@ -99,6 +99,9 @@ internal sealed record OtherFault(string Text, bool IsRepair) : FaultEvent
     public override string Text { get; } = Text;
 
     public override bool IsRepair { get; } = IsRepair;
+
+    /// <summary>A lasting fault holds until its node's next event with the same key.</summary>
+    public string? Key { get; init; }
 }
 
 /// <summary>Shrinking took a message out of the run.</summary>

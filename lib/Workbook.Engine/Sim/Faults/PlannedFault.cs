@@ -146,11 +146,11 @@ public sealed record FailingDiskFault(TimeSpan At, TimeSpan Length, NodeId Node)
         var disk = run[Node].Disk;
         disk.ActiveFailures++;
         run.FaultMeter.Add(FaultEffect.BadDisk);
-        run.RecordFault(Node, "the disk fails");
+        run.RecordFault(Node, "the disk fails", key: "disk failure");
         return () =>
         {
             disk.ActiveFailures--;
-            if (!disk.IsFailing) run.RecordFault(Node, "the disk works again", isRepair: true);
+            if (!disk.IsFailing) run.RecordFault(Node, "the disk works again", isRepair: true, key: "disk failure");
         };
     }
 

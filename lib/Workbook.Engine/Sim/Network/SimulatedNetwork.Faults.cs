@@ -178,7 +178,7 @@ public sealed partial class SimulatedNetwork
     internal Action BeginSlowdown(double factor) => BeginFault(_delayFactors, factor, () =>
     {
         var text = FormattableString.Invariant($"messages take {DelayFactor:0.###} times as long");
-        _simulation.RecordFault(node: default, text, isRepair: _delayFactors.Count == 0);
+        _simulation.RecordFault(node: default, text, isRepair: _delayFactors.Count == 0, key: "slowdown");
     });
 
     internal Action BeginLoss(double share) => BeginFault(_burstLossRates, share, RecordLossRate);

@@ -5,6 +5,7 @@ using Plotly.NET.LayoutObjects;
 using Workbook.Data;
 using Workbook.Draw;
 using Workbook.Notebooks;
+using Workbook.Sim;
 using GenericChart = Plotly.NET.GenericChart;
 
 // This class has no namespace, because C# prefers the global namespace to any `using`. So our Show
@@ -154,12 +155,24 @@ public static class ChartExtensions
         });
     }
 
+    /// <summary>Shades and names the times at which a run has had faults.</summary>
+    /// <param name="chart">A chart whose horizontal axis is the time since the run's start.</param>
+    /// <param name="run">The run, such as <c>cluster.Run</c>. It needs no trace.</param>
+    /// <param name="unit">The axis's unit. It is <c>1.Seconds()</c> for TimeSpans.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The unit is not above 0.</exception>
+    public static GenericChart WithFaults(this GenericChart chart, Simulation run, TimeSpan unit)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(unit, TimeSpan.Zero);
+        return FaultBands.Draw(chart, run, unit);
+    }
+
     /// <summary>Shades a range of the horizontal axis, and names it at the top.</summary>
     public static GenericChart WithBand(this GenericChart chart, double from, double to, string text)
     {
         // With yref = "paper", y runs from 0 at the plot's bottom to 1 at its top.
         var band = new
         {
+            name = text,
             x0 = from,
             x1 = to,
             yref = "paper",
@@ -170,7 +183,7 @@ public static class ChartExtensions
             line = new { width = 0 },
         };
         var label = new { text, x = (from + to) / 2, yref = "paper", y = 1, showarrow = false };
-        return chart.WithShape(band).WithAnnotation(label);
+        return chart.WithShapes([band]).WithAnnotation(label);
     }
 
     /// <summary>Points at (x, y) from above, with an arrow and a few words.</summary>
@@ -186,8 +199,12 @@ public static class ChartExtensions
     internal static GenericChart WithAnnotation(this GenericChart chart, object attributes) =>
         Plotly.NET.Chart.withAnnotation(SetAttributes(new Annotation(), attributes), Append: true).Invoke(chart);
 
-    private static GenericChart WithShape(this GenericChart chart, object attributes) =>
-        Plotly.NET.Chart.withShape(SetAttributes(new Shape(), attributes), Append: true).Invoke(chart);
+    internal static GenericChart WithShapes(this GenericChart chart, IEnumerable<object> shapes)
+    {
+        List<Shape> converted = [];
+        foreach (var attributes in shapes) converted.Add(SetAttributes(new Shape(), attributes));
+        return converted.Count == 0 ? chart : Plotly.NET.Chart.withShapes(converted, Append: true).Invoke(chart);
+    }
 
     /// <summary>
     /// Copies an anonymous object's properties to a DynamicObj. T has no constraint that says so,

@@ -25,10 +25,16 @@ internal static class ForeignChartAlt
         if (traces.Count > MaxSeries) series.Add($"and {traces.Count - MaxSeries} more");
         if (series.Count > 0) parts.Add($"Data: {string.Join("; ", series)}");
 
+        var shapes = (layout?["shapes"] as JsonArray ?? []).OfType<JsonObject>();
+        var bands = shapes.Where(shape => shape["name"] is not null).Select(DescribeBand).ToList();
+        if (bands.Count > 0) parts.Add($"Shaded: {Words.List(bands)}");
+
         var sentences = parts.Where(part => part.Length > 0).Select(FigureAlt.EndSentence);
         var text = string.Join(' ', sentences).Replace("<br>", " ");
         return Regex.Replace(text, StyleTagPattern, "");
     }
+
+    private static string DescribeBand(JsonObject shape) => $"{shape["name"]} ({shape["x0"]} to {shape["x1"]})";
 
     private static string DescribeKinds(List<JsonObject> traces)
     {
