@@ -178,9 +178,14 @@ public sealed partial record Table : IDisplay
     private static bool IsNumber(object value) =>
         value is sbyte or byte or short or ushort or int or uint or long or ulong or float or double or decimal;
 
-    /// <summary>Enough decimals for three significant digits, at most four.</summary>
+    /// <summary>
+    /// Enough decimals for three significant digits, at most four. A <c>decimal</c> keeps all of
+    /// its own, because it may be money.
+    /// </summary>
     private static int ChooseDecimals(object? value)
     {
+        if (value is decimal exact) return exact.Scale;
+
         var magnitude = Math.Abs(Convert.ToDouble(value, CultureInfo.InvariantCulture));
         if (!double.IsFinite(magnitude) || double.IsInteger(magnitude)) return 0;
 

@@ -24,6 +24,32 @@ public sealed class ChartAxisTests
         Assert.Null(chart["layout"]!["xaxis"]!["ticksuffix"]);
     }
 
+    [Theory]
+    [InlineData(30, 30)]
+    [InlineData(1000, 100)]
+    public void A_ranking_has_room_for_each_name_and_admits_what_it_leaves_out(int rows, int bars)
+    {
+        var chart = Json(Chart.Ranking(Enumerable.Range(0, rows).Select(row => ($"word {row}", row))));
+
+        Assert.Equal(bars, chart["data"]![0]!["y"]!.AsArray().Count);
+        Assert.Equal(1, (int)chart["layout"]!["yaxis"]!["dtick"]!);
+        Assert.True((int)chart["layout"]!["height"]! > 20 * bars);
+        Assert.Equal(rows > bars, chart["layout"]!["annotations"] is not null);
+    }
+
+    [Fact]
+    public void Money_and_small_shares_keep_their_digits()
+    {
+        Assert.Equal("1,234.50", $"{Json(Chart.Ranking([("a", 1234.50m)]))["data"]![0]!["text"]![0]}");
+        Assert.Equal("0.0012", $"{Json(Chart.Ranking([("a", 0.0012)]))["data"]![0]!["text"]![0]}");
+        Assert.Contains("123.49", Table.Of("Sums", [123.49m], ("sum", sum => sum)).ToText());
+    }
+
+    [Fact]
+    public void An_empty_chart_says_so() => Assert.All(
+        [Chart.Ranking<string, int>([]), Chart.Graph([], []), Chart.Line(Array.Empty<(int, int)>())],
+        chart => Assert.Contains("no data", ForeignChart.Of(chart)!.Plain));
+
     [Fact]
     public void Horizontal_bars_and_histograms_have_the_unit_below() => Assert.All(
         [Chart.Bar([Wait], [new DateOnly(2024, 3, 1)]), Chart.Histogram<TimeSpan?>([Wait, null])],

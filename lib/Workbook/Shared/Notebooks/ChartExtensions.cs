@@ -70,15 +70,30 @@ public static class ChartExtensions
             return Column(values, keys, Name);
         }
 
-        /// <summary>A ranking: horizontal bars from the top down, each with its value.</summary>
+        /// <summary>
+        /// A ranking: horizontal bars from the top down, each with its name and value. It draws the
+        /// first 100, and says so if there are more.
+        /// </summary>
         public static GenericChart Ranking<TKey, TValue>(IEnumerable<(TKey Key, TValue Value)> keysValues)
         {
-            var (keys, values) = Unzip(keysValues.Reverse());
+            const int MaxBars = 100;
+            const int BarHeight = 21;
+            const int UsualHeight = 450;
+            var rows = keysValues.ToList();
+            var (keys, values) = Unzip(rows.Take(MaxBars).Reverse());
+            var labels = Array.ConvertAll(values, FormatValue);
 
-            // The template prints each value with thousands separators and at most two decimals.
-            return Bar(values, keys.Select(NameOf))
-                .WithTraceStyle(new { texttemplate = "%{x:,.2~f}", textposition = "outside", cliponaxis = false })
-                .WithLayoutStyle(new { margin = new { l = 56, r = 44, t = 52, b = 64 } });
+            var margin = new { l = 56, r = 64, t = 52, b = 64 };
+            var height = Math.Max(UsualHeight, margin.t + margin.b + BarHeight * keys.Length);
+            var chart = Bar(values, keys.Select(NameOf))
+                .WithTraceStyle(new { text = labels, textposition = "outside", cliponaxis = false })
+                .WithLayoutStyle(new { margin, height })
+                .WithAxis("yaxis", new { type = "category", dtick = 1 });
+            if (rows.Count <= MaxBars) return chart;
+
+            var text = $"The first {MaxBars} of {Words.Number(rows.Count)}";
+            return chart.WithAnnotation(
+                new { text, xref = "paper", x = 1, yref = "paper", y = 1, yanchor = "bottom", showarrow = false });
         }
 
         /// <summary>A graph of the ten largest nodes, with their values as areas.</summary>
@@ -245,6 +260,14 @@ public static class ChartExtensions
         var numbers = Array.ConvertAll(keys, key => Convert.ToDecimal(key, CultureInfo.InvariantCulture));
         return numbers.Zip(numbers.Skip(1), (number, next) => next - number).Distinct().ToList() is [> 0];
     }
+
+    /// <summary>A decimal keeps its digits, because it may be money.</summary>
+    private static string FormatValue<T>(T value) => ToCoordinate(value) switch
+    {
+        decimal exact => exact.ToString($"N{exact.Scale}", CultureInfo.InvariantCulture),
+        null or string or char or DateTime => $"{value}",
+        var number => Words.Number(number.ToDouble(CultureInfo.InvariantCulture)),
+    };
 
     private static string NameOf<T>(T key) => RecordType.FormatScalar(key);
 

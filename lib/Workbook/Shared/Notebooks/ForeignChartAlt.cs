@@ -38,7 +38,7 @@ internal static class ForeignChartAlt
 
     private static string DescribeKinds(List<JsonObject> traces)
     {
-        if (traces.Count == 0) return "No data";
+        if (traces.TrueForAll(trace => trace["x"] is JsonArray { Count: 0 })) return "The chart has no data";
 
         var kinds = string.Join(" and ", traces.Select(KindOf).Distinct());
         return traces.Count == 1 ? kinds : $"{kinds} with {traces.Count} series";

@@ -56,6 +56,8 @@ internal static class GraphChart
             margin = new { l = 20, r = 20, t = 48, b = 40 },
         });
 
+        if (sizes.Count == 0) return chart;
+
         var caption = sizes.Count > MaxNodes ? $"The largest {MaxNodes} of {sizes.Count:N0}<br>" : "";
         return chart.WithAnnotation(new
         {
