@@ -76,10 +76,10 @@ internal sealed class TextFormat(
 
     public Exception CreateNulBytesError(string file) => CreateError(
         $"The file {file} contains NUL bytes, so it is binary data, or UTF-16 without a byte order mark: "
-        + $"{SuggestEncoding("utf-16")}.");
+        + $"{SuggestEncoding("\"utf-16\"")}.");
 
     public Exception CreateNotUtf8Error(string place) =>
-        CreateError($"{place} is not UTF-8: {SuggestEncoding("windows-1252")}.");
+        CreateError($"{place} is not UTF-8: {SuggestEncoding("\"windows-1252\" (Western) or \"gbk\" (Chinese)")}.");
 
     public static string DescribeReadError(string file, Exception error) => error switch
     {
@@ -198,7 +198,7 @@ internal sealed class TextFormat(
 
     private string SuggestEncoding(string example)
     {
-        var alternative = option is null ? "" : $", or name its encoding, as in {option} \"{example}\"";
+        var alternative = option is null ? "" : $", or name its encoding, as in {option} {example}";
         return $"save the file as UTF-8 text{alternative}";
     }
 }

@@ -55,7 +55,7 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
 
     /// <summary>
     /// Crashes the leader in each trial, and measures the time without a leader (§9.3, Figure 16).
-    /// Each trial has its own seed.
+    /// Each trial has its own seed. As in the paper, the heartbeat is half the shortest timeout.
     /// </summary>
     /// <param name="min">The shortest timeout, above 0.</param>
     /// <param name="max">The longest timeout.</param>
