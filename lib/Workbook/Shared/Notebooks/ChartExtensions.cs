@@ -96,6 +96,20 @@ public static class ChartExtensions
                 new { text, xref = "paper", x = 1, yref = "paper", y = 1, yanchor = "bottom", showarrow = false });
         }
 
+        /// <summary>A star with a short label at each point, for the events on a line.</summary>
+        public static GenericChart Marks<TX, TY>(IEnumerable<(TX X, TY Y, string Label)> points, string? Name = null)
+        {
+            var marks = points.ToList();
+            return Point(marks.Select(mark => mark.X), marks.Select(mark => mark.Y), Name).WithTraceStyle(new
+            {
+                mode = "markers+text",
+                text = marks.Select(mark => mark.Label).ToArray(),
+                textposition = "top left",
+                cliponaxis = false,
+                marker = new { symbol = "star", size = 15, color = "gold", line = new { width = 1, color = "black" } },
+            });
+        }
+
         /// <summary>A graph of the ten largest nodes, with their values as areas.</summary>
         /// <param name="links">The arrows. One is left out unless both its ends are drawn.</param>
         /// <param name="sizes">The nodes, each with a value above 0.</param>

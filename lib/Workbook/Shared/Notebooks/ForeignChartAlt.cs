@@ -92,6 +92,8 @@ internal static class ForeignChartAlt
 
         var x = ReadNumbers(trace["x"]);
         var y = ReadNumbers(trace["y"]);
+        if (!IsLine(trace) && x.Any(double.IsFinite) && trace["text"] is JsonArray names)
+            return Words.List(names.Zip(x, (name, place) => $"{name} at {Words.Number(place)}"));
         if (x.Any(double.IsFinite) && y.Any(double.IsFinite))
             return IsLine(trace) ? FigureAlt.DescribeLine(x, y) : FigureAlt.DescribeScatter(x, y);
 
