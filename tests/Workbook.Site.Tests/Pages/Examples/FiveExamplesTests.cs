@@ -61,7 +61,7 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
         const string claims = """
             long Gain(NodeId server, int from, int to) => At(server, to) - At(server, from);
             long At(NodeId server, int ms) =>
-                split.Samples.Single(row => row.Server == server && row.Ms == ms).Committed;
+                split.Samples.Single(row => row.Server == server && row.Ms == ms).Committed.Value;
             var library = PageRank.Run(edges).Ranks.ToDictionary();
             string.Join(" ",
                 Gain("s1", 420, 1400) > 40,
@@ -87,11 +87,101 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
     }
 
     [Fact]
+    public async Task A_Raft_plot_follows_any_size_and_scenario()
+    {
+        const string scenario = """
+            var mine = new Experiment();
+            mine.WriteUntil(810);
+            mine.Raft.Crash("s1").RunFor(700.Milliseconds()).Restart("s1");
+            mine.WriteUntil(2000);
+            Console.Write(Plotly.NET.GenericChart.toJson(PlotCommits(mine)));
+            """;
+        var code = ReadCode("raft-experiment", "raft-crash", "raft-crash-plot").Replace("servers: 5", "servers: 3");
+
+        var chart = JsonNode.Parse(await RunCodeAsync(code, scenario))!;
+
+        var band = Assert.Single(chart["layout"]!["shapes"]!.AsArray())!;
+        Assert.Equal((810, 1510), ((double)band["x0"]!, (double)band["x1"]!));
+        var traces = chart["data"]!.AsArray();
+        Assert.Equal(["s1", "s2", "s3"], traces.SkipLast(1).Select(trace => $"{trace!["name"]}"));
+        Assert.All(
+            traces[0]!["x"]!.AsArray().Zip(traces[0]!["y"]!.AsArray()),
+            point => Assert.Equal((double)point.First! is > 810 and < 1510, point.Second is null));
+        Assert.InRange((double)traces[^1]!["x"]![1]!, 810, 1510);
+    }
+
+    [Fact]
+    public async Task The_short_checker_refuses_what_it_cannot_judge()
+    {
+        const string cases = """
+            Operation write = new("A", "write", 0, 1) { Key = "x", Argument = "1" };
+            Operation read = new("B", "read", 2, 3) { Key = "x", Result = "0" };
+            Operation[][] histories =
+            [
+                [write, read],
+                [write, read with { Key = "y" }],
+                [write with { Outcome = Outcome.Unknown }, read],
+                [write with { Function = "cas", Expected = "5" }, read],
+                [.. Enumerable.Range(0, 30).Select(client => write with { Client = $"c{client}" }), read],
+            ];
+            Console.Write(string.Join(" ", histories.Select(calls => Judge(new(calls)).Contains("No verdict"))));
+            """;
+
+        Assert.Equal("False True True True True", await RunCodeAsync(ReadCode("checker"), cases));
+    }
+
+    [Fact]
+    public async Task Ten_times_the_work_allocates_at_most_fifteen_times_the_bytes()
+    {
+        using var folder = new TemporaryFolder();
+        foreach (var size in (int[])[1, 10])
+            folder.Write($"{size}.txt", string.Concat(Enumerable.Repeat("call me some whale\n", 20_000 * size)));
+        var measure = $$"""
+            void Rank(int size)
+            {
+                {{ReadCode("pagerank-loop").Replace("round <= rounds", "round <= rounds * size")}}
+            }
+            long Allocate(Action<int> work, int size)
+            {
+                var before = GC.GetTotalAllocatedBytes(precise: true);
+                work(size);
+                return GC.GetTotalAllocatedBytes(precise: true) - before;
+            }
+            Action<int>[] works =
+            [
+                size => job.Run(Path.Combine(@"{{folder.Path}}", $"{size}.txt")).Pairs().Count(),
+                size => new Experiment().WriteUntil(4000 * size),
+                Rank,
+            ];
+            foreach (var work in works) work(1);
+            var ratios = works.Select(work => (double)Allocate(work, 10) / Allocate(work, 1)).ToList();
+            """;
+
+        var ratios = await RunCodeAsync(
+            ReadCode("word-count-job"), ReadCode("raft-experiment", "pagerank-web"), measure,
+            "Console.Write(System.Text.Json.JsonSerializer.Serialize(ratios));");
+
+        Assert.All(JsonNode.Parse(ratios)!.AsArray(), ratio => Assert.InRange((double)ratio!, 1.5, 15));
+    }
+
+    [Fact]
     public async Task Only_the_guilty_read_is_marked_as_wrong()
     {
         await using var open = await site.OpenExampleAsync("examples.html", 1366, 650);
 
         await Expect(open.Page.Locator("#cell-history-plot .wb-tl-wrong:visible .wb-tl-label")).ToHaveTextAsync("Rx1");
+    }
+
+    private static string ReadCode(params string[] ids) => string.Join(
+        '\n', NotebookFile.Read(NotebookPath).Cells.Where(cell => ids.Contains(cell.Id)).Select(cell => cell.Source));
+
+    /// <summary>Runs cells after the notebook's setup, and returns what the last one prints.</summary>
+    private static async Task<string> RunCodeAsync(params string[] sources)
+    {
+        string[] allSources = [ReadCode("library"), ReadCode("usings", "chart-using"), .. sources];
+        var cells = allSources.Select((source, index) => Samples.Code($"cell-{index}", source));
+        var run = await RunAsync(NotebookFile.Read(NotebookPath) with { Cells = [.. cells] });
+        return run.Cells[^1].Text();
     }
 
     private static async Task<NotebookRun> RunAsync(Notebook notebook)
