@@ -47,7 +47,7 @@ public sealed class FaultBandTests
     }
 
     [Fact]
-    public void A_band_that_is_too_narrow_for_its_words_is_in_the_legend()
+    public void If_a_band_is_too_narrow_for_its_words_all_faults_are_listed()
     {
         _raft.Crash("s1").RunFor(10.Milliseconds()).Restart("s1").Crash("s2").RunFor(Second);
 
@@ -55,10 +55,26 @@ public sealed class FaultBandTests
 
         var layout = JsonNode.Parse(Plotly.NET.GenericChart.toJson(chart))!["layout"]!;
         var bands = layout["shapes"]!.AsArray()
-            .Select(band => ((double)band!["x0"]!, (double)band["x1"]!, (bool)band["showlegend"]!));
-        Assert.Equal([(1000, 1010, true), (1010, 2010, false)], bands);
-        Assert.Equal("s2 is down", $"{Assert.Single(layout["annotations"]!.AsArray())!["text"]}");
+            .Select(band => ((double)band!["x0"]!, (double)band["x1"]!));
+        Assert.Equal([(1000, 1010), (1010, 2010)], bands);
+        Assert.Matches("s1.*s2", $"{Assert.Single(layout["annotations"]!.AsArray())!["text"]}");
         Assert.Contains("s1 is down", ForeignChart.Of(chart)!.Plain);
+    }
+
+    [Fact]
+    public void Only_lines_that_run_together_share_an_entry_in_the_legend()
+    {
+        var points = Enumerable.Range(0, 100).SelectMany(x => new (string, double, double?)[]
+        {
+            ("a", x, x), ("stalls", x, Math.Min(x, 50)), ("b", x, x - 1), ("gap", x, x == 9 ? null : x),
+        });
+
+        var traces = JsonNode.Parse(Plotly.NET.GenericChart.toJson(Chart.Lines(points)))!["data"]!.AsArray();
+
+        Assert.Equal(4, traces.Count);
+        Assert.Equal(
+            ["a and b", "stalls", "gap"],
+            traces.Where(trace => (bool)trace!["showlegend"]!).Select(trace => $"{trace!["name"]}"));
     }
 
     private IEnumerable<(int From, int To, string Text)> ListPeriods() =>

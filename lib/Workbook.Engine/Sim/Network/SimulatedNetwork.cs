@@ -55,7 +55,8 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>
     /// The delays and fault rates of the network. They may be changed during a run. Planned faults
-    /// come on top of them, and don't show here.
+    /// come on top of them, and don't show here. No picture marks such a change: for a fault, call
+    /// <see cref="Simulation.SetLoss"/>.
     /// </summary>
     public NetworkOptions Options { get; set; }
 

@@ -26,9 +26,24 @@ public static class ChartExtensions
     extension(Chart)
     {
         /// <summary>A line through the points (x, y), with its name in the legend.</summary>
-        public static GenericChart Line<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? Name = null) =>
-            Chart.Line<IConvertible, IConvertible, string>(ToCoordinates(x), ToCoordinates(y))
+        public static GenericChart Line<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? Name = null)
+        {
+            // A line through a single point would be invisible.
+            var places = ToCoordinates(x);
+            return Chart.Line<IConvertible, IConvertible, string>(places, ToCoordinates(y), ShowMarkers: places is [_])
                 .WithNameAndUnits<TX, TY>(Name);
+        }
+
+        /// <summary>
+        /// One line per name, with a gap wherever Y is null. Lines that run together share a color,
+        /// and one entry in the legend.
+        /// </summary>
+        public static GenericChart Lines(IEnumerable<(string Name, double X, double? Y)> points)
+        {
+            var lines = points.GroupBy(point => point.Name).Select(line => new LineBundles.Series(
+                line.Key, [.. line.Select(point => point.X)], [.. line.Select(point => point.Y)]));
+            return LineBundles.Draw([.. lines]);
+        }
 
         /// <summary>A dot at each point (x, y), with their name in the legend.</summary>
         public static GenericChart Point<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? Name = null) =>
@@ -96,17 +111,22 @@ public static class ChartExtensions
                 new { text, xref = "paper", x = 1, yref = "paper", y = 1, yanchor = "bottom", showarrow = false });
         }
 
-        /// <summary>A star with a short label at each point, for the events on a line.</summary>
+        /// <summary>
+        /// A star with a short label at each point, for the events on a line. More than eight stars
+        /// are small, and show their labels only when the reader points at them.
+        /// </summary>
         public static GenericChart Marks<TX, TY>(IEnumerable<(TX X, TY Y, string Label)> points, string? Name = null)
         {
+            const int MaxLabels = 8;
             var marks = points.ToList();
+            var (mode, size) = marks.Count <= MaxLabels ? ("markers+text", 15) : ("markers", 7);
             return Point(marks.Select(mark => mark.X), marks.Select(mark => mark.Y), Name).WithTraceStyle(new
             {
-                mode = "markers+text",
+                mode,
                 text = marks.Select(mark => mark.Label).ToArray(),
-                textposition = "top left",
+                textposition = "top center",
                 cliponaxis = false,
-                marker = new { symbol = "star", size = 15, color = "gold", line = new { width = 1, color = "black" } },
+                marker = new { symbol = "star", size, color = "gold", line = new { width = 1, color = "black" } },
             });
         }
 
@@ -279,6 +299,7 @@ public static class ChartExtensions
     private static string FormatValue<T>(T value) => ToCoordinate(value) switch
     {
         decimal exact => exact.ToString($"N{exact.Scale}", CultureInfo.InvariantCulture),
+        double large when Math.Abs(large) >= 1 => large.ToString("#,0.##", CultureInfo.InvariantCulture),
         null or string or char or DateTime => $"{value}",
         var number => Words.Number(number.ToDouble(CultureInfo.InvariantCulture)),
     };

@@ -6,44 +6,58 @@ using GenericChart = Plotly.NET.GenericChart;
 namespace Workbook.Notebooks;
 
 /// <summary>
-/// Shades a chart with a run's faults. A band that has room for its words is gray. Any other band
-/// gets a color, and an entry in the legend.
+/// Shades a chart with a run's faults. Their words stand above the plot, where no line can cross
+/// them: over their bands if all of them fit, and otherwise as a list.
 /// </summary>
 internal static class FaultBands
 {
     /// <summary>This many letters fit across a plot on a phone.</summary>
     private const int LettersPerPlot = 42;
     private const int MaxLabelLines = 2;
-    private const int MaxLegendEntries = 6;
+    private const int MaxListedPeriods = 6;
 
-    /// <summary>As the last two digits of a color, this makes it one fifth opaque.</summary>
-    private const string FillAlpha = "33";
+    // These lengths are in pixels.
+    private const int LineHeight = 17;
+    private const int TitleHeight = 48;
+    private const int HeightBelowLabels = 380;
 
     public static GenericChart Draw(GenericChart chart, Simulation run, TimeSpan unit)
     {
-        List<object> bands = [];
-        List<string> legend = [];
-        foreach (var period in FaultPeriod.ListAll(run))
+        var periods = FaultPeriod.ListAll(run);
+        if (periods.Count == 0) return chart;
+
+        var labels = periods.Select(period => FitLabel(period, run.Now.SinceStart)).ToList();
+        var lineCount = MaxLabelLines;
+        if (labels.Contains(null))
         {
-            var (from, to) = (period.From / unit, period.To / unit);
-            if (FitLabel(period, run.Now.SinceStart) is { } label)
+            var lines = ListPeriods(periods, unit).ToList();
+            lineCount = lines.Count;
+            chart = chart.WithAnnotation(CreateLabel(string.Join("<br>", lines), x: 0, xref: "paper", align: "left"));
+        }
+        else
+        {
+            foreach (var (period, label) in periods.Zip(labels))
             {
-                bands.Add(CreateBand(from, to, period.Text, "#808080", isInLegend: false));
-                chart = chart.WithAnnotation(CreateLabel(label, (from + to) / 2));
-                continue;
+                var middle = (period.From + period.To) / 2 / unit;
+                chart = chart.WithAnnotation(CreateLabel(label!, middle, xref: "x", align: "center"));
             }
-
-            var name = string.Join("<br>", Words.Wrap(period.Text, LettersPerPlot));
-            if (!legend.Contains(name) && legend.Count >= MaxLegendEntries - 1) name = "other faults";
-            var isNew = !legend.Contains(name);
-            if (isNew) legend.Add(name);
-
-            // The lines take their colors from the palette's other end.
-            var color = Palette.Color(MaxLegendEntries - 1 - legend.IndexOf(name));
-            bands.Add(CreateBand(from, to, name, color, isInLegend: isNew));
         }
 
-        return chart.WithShapes(bands).WithLayoutStyle(new { margin = new { l = 56, r = 16, t = 76, b = 72 } });
+        var margin = new { l = 56, r = 16, t = TitleHeight + LineHeight * lineCount, b = 72 };
+        return chart.WithShapes(periods.Select(period => CreateBand(period, unit)))
+            .WithLayoutStyle(new { margin, height = margin.t + HeightBelowLabels });
+    }
+
+    private static IEnumerable<string> ListPeriods(IReadOnlyList<FaultPeriod> periods, TimeSpan unit)
+    {
+        foreach (var period in periods.Take(MaxListedPeriods))
+        {
+            var start = Words.Number(period.From / unit);
+            var time = period.From == period.To ? $"At {start}" : $"{start} to {Words.Number(period.To / unit)}";
+            foreach (var line in Words.Wrap($"<b>{time}:</b> {period.Text}", LettersPerPlot)) yield return line;
+        }
+
+        if (periods.Count > MaxListedPeriods) yield return $"and {periods.Count - MaxListedPeriods} more";
     }
 
     /// <summary>The period's text in lines as wide as its band; null if it does not fit.</summary>
@@ -58,21 +72,19 @@ internal static class FaultBands
     }
 
     /// <summary>With yref = "paper", y runs from 0 at the plot's bottom to 1 at its top.</summary>
-    private static object CreateBand(double from, double to, string name, string color, bool isInLegend) => new
+    private static object CreateBand(FaultPeriod period, TimeSpan unit) => new
     {
-        name,
-        showlegend = isInLegend,
-        x0 = from,
-        x1 = to,
+        name = period.Text,
+        x0 = period.From / unit,
+        x1 = period.To / unit,
         yref = "paper",
         y0 = 0,
         y1 = 1,
         layer = "below",
-        fillcolor = color + FillAlpha,
-        line = new { width = 1, color, dash = "dot" },
+        fillcolor = "rgba(128,128,128,0.16)",
+        line = new { width = 1, color = "gray", dash = "dot" },
     };
 
-    /// <summary>The label stands above the plot, where no line can cross it.</summary>
-    private static object CreateLabel(string text, double x) =>
-        new { text, x, yref = "paper", y = 1, yanchor = "bottom", showarrow = false };
+    private static object CreateLabel(string text, double x, string xref, string align) =>
+        new { text, x, xref, xanchor = align, align, yref = "paper", y = 1, yanchor = "bottom", showarrow = false };
 }

@@ -78,7 +78,8 @@ internal static class ForeignChartAlt
             _ => null,
         };
 
-        var name = trace["name"]?.ToString();
+        // In a bundle of lines, "name" is the legend's entry, and "meta" is the line's own name.
+        var name = (trace["meta"] as JsonValue ?? trace["name"])?.ToString();
         if (name is null) return numbers;
         return numbers is null ? name : $"{name}: {numbers}";
     }

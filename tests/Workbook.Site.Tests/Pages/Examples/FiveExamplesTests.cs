@@ -59,8 +59,8 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
     public async Task Each_edit_that_the_text_suggests_has_the_effect_that_it_describes()
     {
         const string claims = """
-            long Gain(NodeId server, int from, int to) => At(server, to) - At(server, from);
-            long At(NodeId server, int ms) =>
+            double Gain(NodeId server, int from, int to) => At(server, to) - At(server, from);
+            double At(NodeId server, int ms) =>
                 split.Samples.Single(row => row.Server == server && row.Ms == ms).Committed.Value;
             var library = PageRank.Run(edges).Ranks.ToDictionary();
             string.Join(" ",
@@ -103,7 +103,7 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
         var band = Assert.Single(chart["layout"]!["shapes"]!.AsArray())!;
         Assert.Equal((810, 1510), ((double)band["x0"]!, (double)band["x1"]!));
         var traces = chart["data"]!.AsArray();
-        Assert.Equal(["s1", "s2", "s3"], traces.SkipLast(1).Select(trace => $"{trace!["name"]}"));
+        Assert.Equal(["s1", "s2", "s3"], traces.SkipLast(1).Select(trace => $"{trace!["meta"]}"));
         Assert.All(
             traces[0]!["x"]!.AsArray().Zip(traces[0]!["y"]!.AsArray()),
             point => Assert.Equal((double)point.First! is > 810 and < 1510, point.Second is null));
