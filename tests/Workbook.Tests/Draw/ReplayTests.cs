@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Workbook.Draw;
@@ -76,6 +77,28 @@ public sealed class ReplayTests
                 ("b", "a", "Lost", 0, 2, "cut off"),
             ],
             decoder.Messages());
+    }
+
+    [Fact]
+    public void A_dictionary_is_shown_and_compared_like_the_list_of_its_entries()
+    {
+        var entries = ImmutableSortedDictionary<string, string>.Empty.Add("y", "2").Add("x", "1");
+        var view = new ReplayDictionary(entries);
+
+        Assert.Equal(Draw(ReplayView.List("x=1", "y=2")), Draw(view));
+        Assert.Equal(view, new ReplayDictionary(entries.Remove("y").Add("y", "2")));
+        Assert.NotEqual(view, new ReplayDictionary(entries.Remove("y").Add("z", "2")));
+        Assert.NotEqual(view, new ReplayDictionary(entries.SetItem("y", "3")));
+
+        static string Draw(ReplayView data)
+        {
+            var step = new ReplayStep(TimeSpan.Zero, "begins", Node: null, ReplayKind.Start)
+            {
+                Changes = [new ReplayChange("a", "data", data)],
+            };
+            var replay = new Replay("t", ["a"], [step]);
+            return replay.ToJson() + replay.ToText();
+        }
     }
 
     [Fact]

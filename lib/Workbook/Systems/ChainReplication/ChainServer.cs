@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -15,7 +16,10 @@ namespace Workbook.ChainReplication;
 public class ChainServer(NodeId master, Configuration? initial, ChainRules rules, ChainOptions options)
     : ConfiguredServer(master, initial, options)
 {
-    private readonly SortedDictionary<string, string> _objects = new(StringComparer.Ordinal);
+    /// <summary>This is immutable, so a replay can keep each state without a copy.</summary>
+    private ImmutableSortedDictionary<string, string> _objects =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
     private readonly SortedDictionary<string, StateChange> _lastUpdateByClient = new(StringComparer.Ordinal);
 
     /// <summary>Every update that a later server may still lack, oldest first.</summary>
@@ -114,7 +118,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     /// </param>
     protected virtual void Receive(Get query, Caller client, bool isPassedOn)
     {
-        if (AnswersQueries) Reply(client, query.Apply(_objects.GetValueOrDefault(query.Key)).Reply);
+        if (AnswersQueries) Reply(client, query.Apply(Objects.GetValueOrDefault(query.Key)).Reply);
         else if (Configuration?.Tail == Self) _waitingQueries.Add((query, client));
         else if (!isPassedOn && Configuration is { } chain) Send(chain.Tail, new Forwarded(query, client));
     }
@@ -150,7 +154,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     /// Computes the result of an update at the head. Returns null if the client has to retry.
     /// </summary>
     protected virtual (string? Value, KeyValueReply Reply)? ComputeOutcome(KeyValueRequest update) =>
-        update.Apply(_objects.GetValueOrDefault(update.Key));
+        update.Apply(Objects.GetValueOrDefault(update.Key));
 
     private void Receive(StateChange change, NodeId from)
     {
@@ -194,7 +198,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     /// <summary>Stores the key's new value.</summary>
     protected virtual void Store(StateChange change)
     {
-        if (change.Value is { } value) _objects[change.Key] = value;
+        if (change.Value is { } value) _objects = _objects.SetItem(change.Key, value);
     }
 
     private void SendToSuccessor(StateChange change)
@@ -356,7 +360,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     private void Receive(Copy copy)
     {
         DropData();
-        foreach (var (key, value) in copy.Objects) _objects[key] = value;
+        _objects = _objects.SetItems(copy.Objects);
         foreach (var (client, request) in copy.Requests) _lastUpdateByClient[client] = request;
         LastSequence = CopiedUpTo = LastAcknowledged = copy.Sequence;
         PrepareToJoin(copy.Next);
@@ -365,7 +369,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     /// <inheritdoc/>
     protected override void DropData()
     {
-        _objects.Clear();
+        _objects = _objects.Clear();
         _lastUpdateByClient.Clear();
         _sent.Clear();
         _hist.Clear();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Workbook.Clusters;
 using Workbook.Draw;
 using Workbook.Sim;
@@ -43,7 +44,10 @@ internal static class ChainDiagrams
         if (process is ChainMaster master) yield return ("chain", $"{master.Configuration}");
         if (process is not ChainServer server) yield break;
         yield return ("chain", server.Configuration is { } chain ? $"{chain}" : "none");
-        yield return ("objects", ReplayView.List(server.Objects.Select(entry => $"{entry.Key}={entry.Value}")));
+
+        // The server's dictionary already has this type, so nothing is copied.
+        var objects = server.Objects.ToImmutableSortedDictionary(StringComparer.Ordinal);
+        yield return ("objects", new ReplayDictionary(objects));
         yield return ("last update", server.LastSequence);
         yield return ("sent", ReplayView.List(server.Sent.Select(change => $"{change.Sequence}")));
         yield return ("copied up to", server.CopiedUpTo);
