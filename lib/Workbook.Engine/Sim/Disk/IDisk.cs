@@ -50,4 +50,12 @@ public static class DiskExtensions
         disk.Flush();
         disk.Rename($"next-{file}", file);
     }
+
+    /// <summary>
+    /// A file's bytes, which are valid until it changes. A simulated disk does not copy them.
+    /// </summary>
+    internal static ReadOnlySpan<byte> ReadSpan(this IDisk disk, string file) =>
+        disk is SimulatedDisk simulated && simulated.Contents.TryGetValue(file, out var bytes)
+            ? bytes.Span
+            : disk.Read(file);
 }

@@ -104,7 +104,7 @@ internal sealed class ChunkFile
     {
         var firstBlock = Math.Min(offset, Length) / _blockSize;
         var end = offset + bytes.Length;
-        var file = _disk.Read(_name)!;
+        var file = _disk.ReadSpan(_name);
 
         // Check all old blocks first. AddBlock updates the index at once, so a write that gave up
         // halfway would leave the index pointing at blocks that never reached the disk.
@@ -139,7 +139,7 @@ internal sealed class ChunkFile
     {
         var availableLength = Math.Min(length, Length - offset);
         var bytes = new byte[Math.Max(0, availableLength)];
-        var file = _disk.Read(_name)!;
+        var file = _disk.ReadSpan(_name);
         if (bytes.Length == 0) return bytes;
 
         var end = offset + bytes.Length;
@@ -217,7 +217,8 @@ internal sealed class ChunkFile
         _disk.Flush();
     }
 
-    private static ReadOnlySpan<byte> BytesOf(byte[] file, Block block) => file.AsSpan(block.Position, block.Length);
+    private static ReadOnlySpan<byte> BytesOf(ReadOnlySpan<byte> file, Block block) =>
+        file.Slice(block.Position, block.Length);
 
     private bool IsIntact(ReadOnlySpan<byte> bytes, Block block) =>
         !_verifiesChecksums || ChecksumOf(bytes) == block.Checksum;

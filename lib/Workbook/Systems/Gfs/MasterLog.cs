@@ -21,6 +21,7 @@ internal sealed class MasterLog
     private readonly IDisk _disk;
     private readonly SortedDictionary<string, GfsFile> _files = new(StringComparer.Ordinal);
     private readonly SortedDictionary<long, (long Version, long Promised)> _versions = [];
+    private readonly Dictionary<long, int> _referenceCounts = [];
 
     /// <summary>
     /// Why each order of a client was refused; the empty text if it was executed.
@@ -66,7 +67,7 @@ internal sealed class MasterLog
     /// <summary>
     /// The number of references to a chunk. It is more than one after a snapshot.
     /// </summary>
-    public int CountReferences(long handle) => _files.Values.Sum(file => file.Chunks.Count(chunk => chunk == handle));
+    public int CountReferences(long handle) => _referenceCounts.GetValueOrDefault(handle);
 
     /// <summary>Makes a file, or changes it.</summary>
     public void SetFile(string path, GfsFile file) => Write(FormatLine(path, file));
@@ -107,14 +108,14 @@ internal sealed class MasterLog
         {
             case ["file", var path, var handles, var deletedAt, ..]:
                 var chunks = handles.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(ParseNumber);
-                _files[path] = new GfsFile([.. chunks], ParseTime(deletedAt));
+                StoreFile(path, new GfsFile([.. chunks], ParseTime(deletedAt)));
                 break;
             case ["rename", var path, var newPath, var deletedAt, ..]:
-                _files.Remove(path, out var file);
-                _files[newPath] = file! with { DeletedAt = ParseTime(deletedAt) };
+                var file = TakeFile(path);
+                StoreFile(newPath, file! with { DeletedAt = ParseTime(deletedAt) });
                 break;
             case ["remove", var path, ..]:
-                _files.Remove(path);
+                TakeFile(path);
                 break;
             case ["order", var client, var number, var refusal, ..]:
                 _refusalByOrder[new DataId(client, ParseNumber(number))] = refusal;
@@ -125,6 +126,21 @@ internal sealed class MasterLog
                 _versions[handle] = (Version: ParseNumber(fields[2]), Promised: ParseNumber(fields[3]));
                 break;
         }
+    }
+
+    private void StoreFile(string path, GfsFile file)
+    {
+        TakeFile(path);
+        _files[path] = file;
+        foreach (var handle in file.Chunks) _referenceCounts[handle] = CountReferences(handle) + 1;
+    }
+
+    /// <summary>Removes a file and its references. Returns null if there is no such file.</summary>
+    private GfsFile? TakeFile(string path)
+    {
+        if (!_files.Remove(path, out var file)) return null;
+        foreach (var handle in file.Chunks) _referenceCounts[handle]--;
+        return file;
     }
 
     private static string FormatLine(string path, GfsFile file) =>
