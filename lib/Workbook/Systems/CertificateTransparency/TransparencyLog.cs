@@ -79,6 +79,7 @@ public sealed class TransparencyLog(LogAttack attack) : Process
     private readonly List<LogEntry> _pendingEntries = [];
     private readonly List<LogEntry> _entries = [];
     private readonly List<LogEntry> _browserEntries = [];
+    private readonly Dictionary<List<LogEntry>, HashTree> _treeByEntries = [];
     private TreeHead? _headBeforeForgery;
     private bool _hasTwoTrees;
     private bool _isHonest;
@@ -144,14 +145,14 @@ public sealed class TransparencyLog(LogAttack attack) : Process
                 break;
             case GetConsistency request when request.First >= 1 && request.First <= request.Second:
                 var proof = request.Second <= entries.Count
-                    ? TreeOf(entries).ProveConsistency(request.First, request.Second)
+                    ? UpdateTree(entries).ProveConsistency(request.First, request.Second)
                     : null;
                 from.Reply(new GetConsistencyReply(proof));
                 break;
             case GetProofByHash request:
                 var index = entries.FindIndex(entry => HashTree.HashLeaf(entry.ToBytes()) == request.Leaf);
                 var isIncluded = index >= 0 && index < request.Count && request.Count <= entries.Count;
-                var path = isIncluded ? TreeOf(entries).ProveInclusion(index, request.Count) : null;
+                var path = isIncluded ? UpdateTree(entries).ProveInclusion(index, request.Count) : null;
                 from.Reply(new GetProofByHashReply(index, path));
                 break;
             case GetEntries request:
@@ -182,7 +183,7 @@ public sealed class TransparencyLog(LogAttack attack) : Process
 
     private TreeHead SignTreeHead(NodeId client, List<LogEntry> entries)
     {
-        var head = new TreeHead(entries.Count, TreeOf(entries).Root, Now.SinceStart);
+        var head = new TreeHead(entries.Count, UpdateTree(entries).Root, Now.SinceStart);
         if (_headBeforeForgery is null) return head;
 
         var isForOwner = client == "owner";
@@ -196,6 +197,22 @@ public sealed class TransparencyLog(LogAttack attack) : Process
             LogAttack.Postdated => head with { Signed = now + Year },
             _ => head,
         };
+    }
+
+    /// <summary>Adds a list's new entries to its tree, and returns that tree.</summary>
+    private HashTree UpdateTree(List<LogEntry> entries)
+    {
+        var tree = _treeByEntries.GetValueOrDefault(entries) ?? new HashTree();
+        _treeByEntries[entries] = tree;
+        foreach (var entry in entries.Skip((int)tree.Count)) tree.Add(entry.ToBytes());
+        return tree;
+    }
+
+    /// <summary>A tree can only grow, so a log that removes an entry needs a new one.</summary>
+    private void RemoveEntries(List<LogEntry> entries, Predicate<LogEntry> matches)
+    {
+        var removedCount = entries.RemoveAll(matches);
+        if (removedCount > 0) _treeByEntries.Remove(entries);
     }
 
     private void MergePeriodically()
@@ -229,8 +246,8 @@ public sealed class TransparencyLog(LogAttack attack) : Process
 
     private void RemoveForgery(bool forEverybody)
     {
-        _entries.RemoveAll(IsForged);
-        if (forEverybody) _browserEntries.RemoveAll(IsForged);
+        RemoveEntries(_entries, IsForged);
+        if (forEverybody) RemoveEntries(_browserEntries, IsForged);
         _hasTwoTrees = !forEverybody;
         _isHonest = false;
     }
@@ -238,7 +255,7 @@ public sealed class TransparencyLog(LogAttack attack) : Process
     private void AppendPendingEntries(TimeSpan now)
     {
         if (attack == LogAttack.TakenOut)
-            _entries.RemoveAll(entry => IsForged(entry) && now - entry.Promised > ForgeryLifetime);
+            RemoveEntries(_entries, entry => IsForged(entry) && now - entry.Promised > ForgeryLifetime);
         if (_pendingEntries.Exists(IsForged))
             _headBeforeForgery = new TreeHead(_entries.Count, TreeOf(_entries).Root, now);
 

@@ -9,6 +9,8 @@ namespace Workbook.CertificateTransparency;
 /// <param name="attack">Decides which certificate the thief submits to the log, if any.</param>
 internal sealed class ThiefServer(LogAttack attack) : Party
 {
+    private Promise? _lastPromise;
+
     private Journal<Promise> Promises => new(Disk);
 
     /// <summary>Gets the forged certificate, with a log's promise.</summary>
@@ -20,15 +22,18 @@ internal sealed class ThiefServer(LogAttack attack) : Party
         var certificate = new Certificate(name, TransparencyLog.Thief);
         var promise = await CallUntilAnswered<Promise>(LogWatcher.Log, new AddChain(certificate));
         Promises.Append([promise]);
+        _lastPromise = promise;
         return "signed, and the log promises to take it in";
     }
+
+    protected override void Start() => _lastPromise = Promises.Read().LastOrDefault();
 
     protected override void Receive(Message message, Sender from)
     {
         if (message is not Hello hello) return;
 
         var forgery = new Certificate(hello.Name, TransparencyLog.Thief);
-        from.Reply(new ServerHello(forgery, Promises.Read().LastOrDefault()));
+        from.Reply(new ServerHello(forgery, _lastPromise));
     }
 }
 
