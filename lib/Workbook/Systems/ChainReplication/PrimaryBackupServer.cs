@@ -159,8 +159,8 @@ public sealed class PrimaryBackupServer(
     private bool IsCommitted(string key)
     {
         if (!rules.HideUncommitted) return true;
-        var lastUpdateOfKey = _history.FindLastIndex(change => change.Key == key) + 1;
-        return lastUpdateOfKey <= Committed;
+        var uncommittedUpdates = _history.Skip((int)Committed);
+        return uncommittedUpdates.All(change => change.Key != key);
     }
 
     /// <summary>

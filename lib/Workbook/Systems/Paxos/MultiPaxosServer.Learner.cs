@@ -33,7 +33,12 @@ public sealed partial class MultiPaxosServer
 
     private void OnCatchUp(CatchUp catchUp, NodeId from)
     {
-        var missedProposals = _chosenBySlot.Values.Where(chosen => chosen.Slot >= catchUp.From);
+        List<SlotProposal> missedProposals = [];
+        for (var slot = catchUp.From; slot <= _highestChosenSlot; slot++)
+        {
+            if (_chosenBySlot.TryGetValue(slot, out var chosen)) missedProposals.Add(chosen);
+        }
+
         Send(from, new SlotsChosen([.. missedProposals]));
     }
 

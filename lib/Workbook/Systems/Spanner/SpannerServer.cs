@@ -48,6 +48,9 @@ internal sealed partial class SpannerServer(
             record => record.Key, record => new List<TimestampedValue> { new(record.Value, TimeSpan.Zero) }),
         StringComparer.Ordinal);
 
+    /// <summary>Most reads want a record's newest version, and this spares them a search.</summary>
+    private readonly Dictionary<string, TimestampedValue> _newestByKey = [];
+
     private readonly SortedDictionary<string, Prepare> _preparesByTransaction = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Decided> _outcomes = [];
     private readonly HashSet<Caller> _waitingReaders = [];
@@ -168,6 +171,7 @@ internal sealed partial class SpannerServer(
         {
             var value = new TimestampedValue(number, decision.At, decision.Name);
             Assert(_isRuleOff || value.At > _versions[key][^1].At);
+            if (value.At > VersionAt(key, TimeSpan.MaxValue).At) _newestByKey[key] = value;
             _versions[key].Add(value);
             observer.OnStored(Self, key, value);
         }
@@ -177,8 +181,13 @@ internal sealed partial class SpannerServer(
     /// The newest version up to that time. The initial version, which has no writer, always counts,
     /// because a slow clock can give a time before 0.
     /// </summary>
-    private TimestampedValue VersionAt(string key, TimeSpan time) =>
-        _versions[key].Where(version => version.Writer is null || version.At <= time).MaxBy(version => version.At)!;
+    private TimestampedValue VersionAt(string key, TimeSpan time)
+    {
+        if (_newestByKey.TryGetValue(key, out var newest) && newest.At <= time) return newest;
+
+        var candidates = _versions[key].Where(version => version.Writer is null || version.At <= time);
+        return candidates.MaxBy(version => version.At)!;
+    }
 
     /// <summary>Commit wait (§4.1.2): waits until that time has certainly passed.</summary>
     private async Task WaitUntilPast(TimeSpan time)

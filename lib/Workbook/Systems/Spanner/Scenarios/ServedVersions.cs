@@ -11,8 +11,11 @@ internal sealed record MissedWrite(string Key, TimeSpan ReadAt, string? Writer);
 /// </summary>
 internal sealed class ServedVersions(Simulation run, long initialValue) : IVersionObserver
 {
-    private readonly Dictionary<string, List<(TimeSpan At, TimeSpan Version)>> _readsByKey = [];
+    private readonly Dictionary<string, List<ServedRead>> _readsByKey = [];
     private readonly HashSet<(string Key, TimestampedValue Value)> _storedVersions = [];
+
+    /// <param name="HighestAt">The highest timestamp of the record's reads up to this one.</param>
+    private sealed record ServedRead(TimeSpan At, TimeSpan Version, TimeSpan HighestAt);
 
     public IEnumerable<TimeSpan> Timestamps => _storedVersions.Select(version => version.Value.At);
 
@@ -25,7 +28,9 @@ internal sealed class ServedVersions(Simulation run, long initialValue) : IVersi
     public void OnServed(string key, TimeSpan at, TimestampedValue value)
     {
         if (!_readsByKey.ContainsKey(key)) _readsByKey[key] = [];
-        _readsByKey[key].Add((at, value.At));
+        var reads = _readsByKey[key];
+        var highestAt = reads is [.., var last] && last.HighestAt > at ? last.HighestAt : at;
+        reads.Add(new(at, value.At, highestAt));
     }
 
     /// <summary>
@@ -63,8 +68,9 @@ internal sealed class ServedVersions(Simulation run, long initialValue) : IVersi
     private void CheckEarlierReads(string key, TimestampedValue value)
     {
         if (FirstViolation is not null || !_readsByKey.TryGetValue(key, out var reads)) return;
-        var staleRead = reads.Find(read => read.Version < value.At && value.At <= read.At);
-        if (staleRead == default) return;
+        var olderCount = reads.FindLastIndex(read => read.HighestAt < value.At) + 1;
+        var staleRead = reads.Skip(olderCount).FirstOrDefault(read => read.Version < value.At && value.At <= read.At);
+        if (staleRead is null) return;
         MissedWrite = new MissedWrite(key, staleRead.At, value.Writer);
         var sentence = $"A client has already read {key} as of {FormatTime(staleRead.At)}, "
             + $"and did not get this version from {FormatTime(value.At)}.";
