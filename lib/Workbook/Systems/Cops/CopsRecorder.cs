@@ -31,19 +31,24 @@ internal sealed class CopsRecorder
     /// <summary>The history; null if a read may have seen either of two unanswered puts.</summary>
     public CausalHistory? ToHistory()
     {
-        var putsByValue = _steps.Where(step => step.Operation.IsPut).ToLookup(put => put.Operation.Values[0]);
+        var puts = _steps.FindAll(step => step.Operation.IsPut);
+        var putsByValue = puts.ToLookup(put => put.Operation.Values[0]);
+        var putsByVersion = puts.ToLookup(put => (put.Operation.Values[0], put.Versions[0]));
+        var numberByPut = putsByValue.SelectMany(equalPuts => equalPuts.Index())
+            .ToDictionary(put => put.Item, put => put.Index + 1);
+
         List<CausalOperation> operations = [];
         foreach (var step in _steps)
         {
             List<(string, string?)> values = [];
             foreach (var ((key, value), version) in step.Operation.Values.Zip(step.Versions))
             {
-                var puts = putsByValue[(key, value)].ToList();
-                var sources = step.Operation.IsPut ? [step] : puts.FindAll(put => put.Versions[0] == version);
-                if (sources.Count == 0) sources = puts.FindAll(put => put.Versions[0] is null);
-                if (puts.Count > 1 && sources.Count != 1) return null;
+                var isRepeated = putsByValue[(key, value)].Count() > 1;
+                List<Step> sources = step.Operation.IsPut ? [step] : [.. putsByVersion[((key, value), version)]];
+                if (sources.Count == 0) sources = [.. putsByVersion[((key, value), null)]];
+                if (isRepeated && sources.Count != 1) return null;
 
-                var number = puts.Count > 1 ? puts.IndexOf(sources[0]) + 1 : 1;
+                var number = isRepeated ? numberByPut[sources[0]] : 1;
                 values.Add((key, number == 1 ? value : $"{value} (put {number})"));
             }
 

@@ -81,8 +81,7 @@ public sealed partial class DynamoCluster
             if (replicas.Find(replica => replica[key] != first[key]) is { } other)
                 return $"{first.Self} and {other.Self} still have different versions of {key}";
 
-            var missingPuts = Ledger.FindMissingPuts(first[key].Versions);
-            if (missingPuts.FirstOrDefault(entry => entry.Put.Key == key) is { } missing)
+            if (Ledger.FindMissingPuts(first[key].Versions, key).FirstOrDefault() is { } missing)
                 return $"No replica of {key} has got {missing.Client}'s write";
         }
 

@@ -12,6 +12,7 @@ internal sealed class PutLedger
 {
     private readonly List<Entry> _entries = [];
     private readonly Dictionary<string, Entry> _entriesByName = [];
+    private readonly Dictionary<string, List<Entry>> _entriesByKey = [];
     private readonly SortedDictionary<string, BigInteger> _addsByItem = new(StringComparer.Ordinal);
     private BigInteger _plainPuts;
     private readonly CounterLedger _counters = new();
@@ -64,8 +65,9 @@ internal sealed class PutLedger
     private Violation? CheckStored(AmountAdded added)
     {
         if (added.Amount == 0) return null;
-        var stored = _entries.Where(entry => entry.IsAcknowledged).Select(entry => (entry.Put.Key, entry.Put.Value));
-        if (stored.Contains((added.Key, $"{added.Result}"))) return null;
+        var value = $"{added.Result}";
+        var storedPut = EntriesOf(added.Key).FindLast(entry => entry.IsAcknowledged && entry.Put.Value == value);
+        if (storedPut is not null) return null;
         return new(DynamoProperties.Counter, $"{added.Writer} confirms {added.Amount}, but has not stored it.");
     }
 
@@ -87,7 +89,11 @@ internal sealed class PutLedger
         var entry = new Entry(client, put, change, seen, ownBit, past | ownBit, canceledAdds);
         _entriesByName[put.Name] = entry;
         _entries.Add(entry);
+        _entriesByKey.TryAdd(put.Key, []);
+        _entriesByKey[put.Key].Add(entry);
     }
+
+    private List<Entry> EntriesOf(string key) => _entriesByKey.GetValueOrDefault(key) ?? [];
 
     /// <summary>
     /// An item belongs in the cart if, and only if, it has an add that no remove has seen.
@@ -110,10 +116,12 @@ internal sealed class PutLedger
     /// <summary>
     /// The acknowledged puts that are neither these versions nor their ancestors.
     /// </summary>
-    public IEnumerable<Entry> FindMissingPuts(IEnumerable<DataVersion> versions)
+    /// <param name="key">The key whose puts count; all keys by default.</param>
+    public IEnumerable<Entry> FindMissingPuts(IEnumerable<DataVersion> versions, string? key = null)
     {
         var (past, _) = MergeHistories(versions);
-        return _entries.Where(entry => entry.IsAcknowledged && (entry.OwnBit & past).IsZero);
+        var entries = key is null ? _entries : EntriesOf(key);
+        return entries.Where(entry => entry.IsAcknowledged && (entry.OwnBit & past).IsZero);
     }
 
     /// <summary>Whether a version's writer knew of the other, or both are the same put.</summary>
