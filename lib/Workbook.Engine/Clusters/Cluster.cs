@@ -403,7 +403,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
         AwaitProgress(property, () => describeMissing() ?? Run.OpenScripts.Describe(), CountOpenWork, timeout);
     }
 
-    private int CountOpenWork() => Run.OpenScripts.Count + Run.Requests.Count(request => request.IsOpen);
+    private int CountOpenWork() => Run.OpenScripts.Count + Run.OpenRequests.Count;
 
     /// <summary>
     /// Nobody can tell a long script from an endless one, so the wait is generous.

@@ -55,6 +55,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     {
         IsOver = true;
         Simulation.OpenScripts.RemoveAllOf(node.Id);
+        Simulation.OpenRequests.RemoveAll(request => !request.IsOpen);
     }
 
     /// <summary>

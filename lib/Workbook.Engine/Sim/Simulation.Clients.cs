@@ -11,6 +11,9 @@ public sealed partial class Simulation
     /// <summary>The operations requested so far, with their answers.</summary>
     public IReadOnlyList<ClientRequest> Requests => _requests;
 
+    /// <summary>The requests whose clients are still waiting, oldest first.</summary>
+    internal List<ClientRequest> OpenRequests { get; } = [];
+
     internal OpenScripts OpenScripts { get; } = new();
 
     /// <summary>Called when a node has crashed.</summary>
@@ -34,7 +37,12 @@ public sealed partial class Simulation
         var host = this[operation.Client].Host;
         var request = new ClientRequest(operation, host);
         _requests.Add(request);
-        host?.Spawn(async () => request.Answer = await operation.Do(host.Process!));
+        if (request.IsOpen) OpenRequests.Add(request);
+        host?.Spawn(async () =>
+        {
+            request.Answer = await operation.Do(host.Process!);
+            if (!request.IsOpen) OpenRequests.Remove(request);
+        });
         ThrowIfFailed();
         return request;
     }
@@ -63,7 +71,7 @@ public sealed partial class Simulation
     /// <summary>Describes the first unanswered request; null if there is none.</summary>
     public string? DescribeUnanswered()
     {
-        var operation = _requests.Find(request => request.IsOpen)?.Operation;
+        var operation = OpenRequests.FirstOrDefault()?.Operation;
         return operation is null ? null : $"{operation.Client} has no answer to “{operation.Name}”";
     }
 }
