@@ -108,11 +108,14 @@ def rank_pages(pairs):
     ranks = links.mapValues(lambda _: 1.0)
     dangling, _ = measure_round(links, ranks, ranks)
     change = 1
+    rounds = 0
     while change >= 1e-8:
         before = ranks
         ranks = run_round(links, before, dangling / pages).cache()
         dangling, change = measure_round(links, before, ranks)
         before.unpersist()
+        rounds += 1
+        print(f"round {rounds}: the largest change is {change:.1e}", flush=True)
     return ranks
 
 

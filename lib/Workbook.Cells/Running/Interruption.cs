@@ -34,6 +34,9 @@ public static class Interruption
     [ThreadStatic]
     private static CancellationToken _threadToken;
 
+    /// <summary>The interrupt of the cell that started the caller.</summary>
+    internal static CancellationToken Token => _threadToken;
+
     /// <summary>Throws when the cell that started the caller has been interrupted.</summary>
     /// <returns>Always true, so that an expression can call it.</returns>
     public static bool Check()

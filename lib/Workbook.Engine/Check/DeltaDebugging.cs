@@ -22,6 +22,7 @@ internal static class DeltaDebugging
             var start = 0;
             while (start < items.Count)
             {
+                LongWork.ThrowIfInterrupted();
                 if (shouldStop()) return;
                 var group = items.GetRange(start, Math.Min(groupSize, items.Count - start));
                 if (tryRemove(group)) items.RemoveRange(start, group.Count);

@@ -89,10 +89,13 @@ public static partial class Explore
 
         var stopwatch = Stopwatch.StartNew();
         var orders = new OrderSearch(scenario, bounds ?? new Bounds(), runs);
+        var orderCount = 0;
+        using var progress = LongWork.ShowProgress(() => $"{orderCount:N0} orders tried");
         while (orders.TryTakeBatch(OrderBatchSize, out var prefixes))
         {
             var results = orders.Tally.Failures.PlayAll(prefixes.Count, index => orders.PlayOrder(prefixes[index]));
             foreach (var result in results) orders.Add(result);
+            orderCount += results.Count;
         }
 
         var exploration = orders.Tally.ToExploration(stopwatch.Elapsed, schedule => PlayScenario(scenario, schedule));
@@ -102,7 +105,7 @@ public static partial class Explore
             IsComplete = orders.IsComplete,
             TruncatedRuns = orders.TruncatedRuns,
             ReplayFirstRun = () => PlayOrder(Schedule.Choices([], bounds) with { Trace = TraceLimit.Unlimited }),
-            LazyCounterexample = new(ReplayShortestFailure),
+            LazyCounterexample = LongWork.Defer(ReplayShortestFailure),
         };
 
         ScenarioRun PlayOrder(Schedule order) => PlayScenario(scenario, order) with { Rerun = PlayOrder };
@@ -135,7 +138,7 @@ public static partial class Explore
         var reproCode = FormatReproCode(expression, schedule);
         var exploration = ExploreSchedules(count: 1, _ => schedule, play, kind: "runs", expression);
         if (exploration.Violations is not [var finding]) return exploration;
-        return exploration with { LazyCounterexample = new(ReplayFailure) };
+        return exploration with { LazyCounterexample = LongWork.Defer<ShrunkRun?>(ReplayFailure) };
 
         ShrunkRun ReplayFailure() => new(finding.Seed, ReplayWithTrace(play, finding), reproCode);
     }
@@ -181,7 +184,7 @@ public static partial class Explore
         {
             Kind = kind,
             SlownessNote = slownessNote,
-            LazyCounterexample = new(() => FindCounterexample(tally, scenario, expression)),
+            LazyCounterexample = LongWork.Defer(() => FindCounterexample(tally, scenario, expression)),
             ReplayFirstRun = () => PlayScenario(scenario, runs[0].Schedule with { Trace = TraceLimit.Unlimited }),
         };
     }
@@ -195,6 +198,7 @@ public static partial class Explore
         Finding[] candidates = [.. tally.ListSmallestFailures(MaxCandidates)];
         if (candidates.Length == 0) return null;
 
+        using var progress = LongWork.ShowProgress(() => "shrinking a counterexample");
         var replays = Measure(candidates.Length, index => PlayScenario(scenario, candidates[index].Schedule));
         foreach (var (candidate, replay) in candidates.Zip(replays))
         {
@@ -278,6 +282,8 @@ public static partial class Explore
             return;
         }
 
+        var doneCount = 0;
+        using var progress = LongWork.ShowProgress(() => $"{doneCount:N0} of {count:N0} runs");
         var failures = new ConcurrentDictionary<int, Exception>();
         // Without a limit, the loop takes every pool thread, and the program's other work waits.
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
@@ -291,7 +297,9 @@ public static partial class Explore
                 if (hasEarlierFailure) return;
                 try
                 {
+                    LongWork.ThrowIfInterrupted();
                     action(number);
+                    Interlocked.Increment(ref doneCount);
                 }
                 catch (Exception exception)
                 {

@@ -150,7 +150,7 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
                 _withoutRule = without,
             };
         }
-        catch (ScenarioException)
+        catch (ScenarioException failure) when (!failure.IsCancellation)
         {
             // A changed scenario may need a message that the old schedule drops. If the scenario
             // itself is wrong, the search throws again.

@@ -103,7 +103,7 @@ internal sealed class Tally
         {
             Coverage = _coverage,
             Failures = Failures,
-            UnknownReason = new(() => FindUnknownReason(scenario)),
+            UnknownReason = LongWork.Defer(() => FindUnknownReason(scenario)),
             NeverReached = [.. _sometimesProperties.Where(name => !_reachedCountByName.ContainsKey(name))],
         };
     }

@@ -24,7 +24,9 @@ internal static class SolutionOutput
         // Errors stay in sight, and so does text that may be the question above an input box.
         var isPrinted = type == "stream" && $"{content["name"]}" == "stdout" && !ReadsInput(code);
         var isResult = isPrinted || content.ContainsKey("data");
-        if (!isResult || !IsSolution(code)) return (type, content);
+        var isProgress = $"{content["transient"]?["display_id"]}"
+            .StartsWith(KernelOutput.ProgressIdPrefix, StringComparison.Ordinal);
+        if (!isResult || isProgress || !IsSolution(code)) return (type, content);
         if (isPrinted)
         {
             var printed = new JsonObject { [PlainMimeType] = $"{content["text"]}" };

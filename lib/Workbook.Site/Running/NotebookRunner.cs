@@ -46,6 +46,6 @@ public sealed class EngineException(string message, Exception? inner = null)
 /// <param name="Cell">The cell.</param>
 /// <param name="Run">Its result; null until it has ended.</param>
 /// <param name="Note">
-/// The thing that it waits for, such as a package restore; otherwise null.
+/// The thing that it waits for, such as a package restore or a job's "round 12"; otherwise null.
 /// </param>
 public sealed record CellProgress(int Index, int Count, Cell Cell, CellRun? Run, string? Note);

@@ -36,8 +36,8 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
         ReportProgress(index, run: null, note: null);
     }
 
-    /// <summary>Tells what the cell that runs is waiting for.</summary>
-    internal void ReportWaiting(string note) => ReportProgress(_current, run: null, note);
+    /// <summary>Tells what the cell that runs is waiting for; null ends the wait.</summary>
+    internal void ReportWaiting(string? note) => ReportProgress(_current, run: null, note);
 
     /// <summary>
     /// A cell's background work has not caught an exception. A program would have crashed, so the

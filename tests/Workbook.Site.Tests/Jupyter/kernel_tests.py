@@ -181,6 +181,22 @@ class Kernel(jupyter_kernel_test.KernelTests):
             self.assertIn("still there", self.failure('Console.Write("stop me");' + endless))
         self.assertEqual("7", self.value("kept"))
 
+    def test_the_progress_of_a_long_call_is_one_line_that_is_erased_at_the_end(self):
+        lines = []
+
+        def take(message):
+            if message["msg_type"] in ("display_data", "update_display_data"):
+                lines.append(message["content"])
+                if len(lines) == 2:
+                    self.km.interrupt_kernel()
+
+        self.run_cell('#r "Workbook.dll"')
+        code = "// Solution\nWorkbook.Check.Explore.Measure(10_000_000, _ => Task.Delay(10).Wait(-1));"
+        self.kc.execute_interactive(code, timeout=TIMEOUT, output_hook=take)
+        self.assertEqual(1, len({line["transient"]["display_id"] for line in lines}))
+        self.assertIn("runs", lines[0]["data"]["text/plain"])
+        self.assertEqual({"text/plain": ""}, lines[-1]["data"])
+
     def test_an_interrupted_cell_does_not_go_on_when_it_wakes_up(self):
         self.run_cell("TaskCompletionSource gate = new(), left = new(); var steps = 0;")
         self.failure('try { Console.Write("stop me"); await gate.Task; steps++; } finally { left.SetResult(); }')

@@ -175,6 +175,7 @@ internal sealed class CausalCheck
     /// <summary>Adds a step and its past to the vector clock of its successor.</summary>
     private void MergeClock(int step, int successor)
     {
+        LongWork.ThrowIfInterrupted();
         var source = ClockOf(step);
         var target = ClockOf(successor);
         for (var session = 0; session < target.Length; session++)
@@ -190,6 +191,7 @@ internal sealed class CausalCheck
     /// </summary>
     private IEnumerable<int> FindLastPuts(int step, string key)
     {
+        LongWork.ThrowIfInterrupted();
         for (var session = 0; session < _sessions.Count; session++)
         {
             if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var putIndexes)) continue;

@@ -97,6 +97,7 @@ internal sealed class ForkSearch
     /// <param name="forksLeft">The number of forks still allowed.</param>
     private ForkTree? Solve(int clientMask, int[] progress, string?[] values, int forksLeft)
     {
+        LongWork.ThrowIfInterrupted();
         // The tree doesn't name the extra clients that stand for unanswered writes.
         var realClients = ClientsIn(clientMask).Where(client => !_stepsByClient[client][0].IsOptional);
         string[] names = [.. realClients.Select(client => _clients[client])];

@@ -56,6 +56,7 @@ internal static class EdnEvents
         edn.SkipCharacter();
         while (edn.HasNextItem('}', startLine))
         {
+            LongWork.ThrowIfInterrupted();
             if (edn.Peek() == '{')
                 throw new HistoryFormatException(
                     edn.Line, $"an event begins here, but that of line {startLine} has no '}}' yet.");

@@ -41,6 +41,7 @@ internal sealed class JsonObjectReader
     /// </exception>
     public bool TryReadObject(List<(string Name, Datum Value)> members)
     {
+        LongWork.ThrowIfInterrupted();
         members.Clear();
         try
         {

@@ -191,6 +191,7 @@ internal static class Texts
         var start = 0;
         while (start < text.Length)
         {
+            LongWork.ThrowIfInterrupted();
             var end = text.IndexOf('\n', start);
             if (end < 0) end = text.Length;
             number++;

@@ -57,6 +57,7 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
         _verdicts = new PartitionVerdict?[_partitions.Count];
 
         var clock = new SearchClock(limits.Time);
+        using var progress = LongWork.ShowProgress(clock.DescribeProgress);
         var operationCount = _partitions.Sum(partition => (long)partition.Count);
         clock.SearchPartitions(_partitions.Count, operationCount, limits.Workers, SearchPartition);
         return CombineVerdicts();
@@ -65,7 +66,7 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
         {
             var workerLimits = limits with { Memory = limits.Memory / workers };
             var verdict = PartitionVerdict.Of(
-                _partitions[index], model, workerLimits, shouldStop: () => clock.IsOver || clock.CanSkip(index));
+                _partitions[index], model, workerLimits, shouldStop: () => clock.HasEnded() || clock.CanSkip(index));
             _verdicts[index] = verdict;
             if (verdict.End == SearchEnd.NoOrder) clock.SkipAfter(index);
         }

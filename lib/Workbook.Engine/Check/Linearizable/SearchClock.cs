@@ -17,10 +17,15 @@ internal sealed class SearchClock(TimeSpan limit)
     private volatile int _lastNeededPartition = int.MaxValue;
 
     /// <summary>Whether the time is over.</summary>
-    public bool IsOver => Stopwatch.GetElapsedTime(_start) >= limit;
+    /// <exception cref="OperationCanceledException">The cell was interrupted.</exception>
+    public bool HasEnded()
+    {
+        LongWork.ThrowIfInterrupted();
+        return Stopwatch.GetElapsedTime(_start) >= limit;
+    }
 
-    /// <summary><see cref="IsOver"/> as a method, to pass as a delegate.</summary>
-    public bool HasEnded() => IsOver;
+    /// <summary>A search can't know how much work is left, so it shows its time.</summary>
+    public string DescribeProgress() => $"searching for an order, {Stopwatch.GetElapsedTime(_start).TotalSeconds:N0} s";
 
     /// <summary>Whether an earlier partition has already decided the verdict.</summary>
     public bool CanSkip(int partition) => partition > _lastNeededPartition;

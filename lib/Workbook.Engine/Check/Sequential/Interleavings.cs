@@ -88,7 +88,7 @@ internal sealed class Interleavings
             if (visit.AnsweredCalls == answeredCalls) return SearchEnd.Found;
             if (_steps >= limits.Steps) return SearchEnd.OutOfSteps;
             if (visited.Count > maxConfigurations) return SearchEnd.OutOfMemory;
-            if (clock.IsOver) return SearchEnd.Stopped;
+            if (clock.HasEnded()) return SearchEnd.Stopped;
 
             // We try answered calls before unanswered ones, and earlier calls before later ones.
             // The stack reverses the order, so we sort the other way round.

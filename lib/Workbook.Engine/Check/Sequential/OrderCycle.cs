@@ -59,6 +59,7 @@ internal sealed class OrderCycle
 
         while (true)
         {
+            LongWork.ThrowIfInterrupted();
             if (FindSimplestCycle() is { } cycle)
                 return $"{string.Join(' ', ListSentences(cycle))} Together these form a cycle, so no order exists.";
 

@@ -87,6 +87,7 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
         try
         {
             var clock = new SearchClock(limits.Time);
+            using var progress = LongWork.ShowProgress(clock.DescribeProgress);
             if (TryLinearize(clock) is { } order) return new(Verdict.Yes, history) { Order = order };
             var search = new Interleavings(_operations, model);
             return search.Run(limits, clock) switch

@@ -148,6 +148,7 @@ internal sealed class PrecedenceGraph(int transactions)
 
         void ContinueVisit(int node, int nextEdge)
         {
+            LongWork.ThrowIfInterrupted();
             var edges = EdgesFrom(node);
             for (var index = nextEdge; index < edges.Length; index++)
             {

@@ -143,6 +143,7 @@ internal sealed partial class ReadsFrom
 
     private void CheckTransaction(int transaction)
     {
+        LongWork.ThrowIfInterrupted();
         foreach (var operation in _transactions[transaction].Operations)
         {
             var key = _keyByName[operation.Key];

@@ -61,6 +61,7 @@ internal sealed partial class SerialOrderSearch
     public SearchEnd Find()
     {
         var clock = new SearchClock(_limits.Time);
+        using var progress = LongWork.ShowProgress(clock.DescribeProgress);
         while (_nextTransaction < _graph.TransactionCount)
         {
             if (HasRun(_nextTransaction))
@@ -72,7 +73,7 @@ internal sealed partial class SerialOrderSearch
             var deadlock = TryToRun(_nextTransaction);
             if (deadlock is null) continue;
             if (_steps >= _limits.Steps) return SearchEnd.OutOfSteps;
-            if (clock.IsOver) return SearchEnd.Stopped;
+            if (clock.HasEnded()) return SearchEnd.Stopped;
             if (!ResolveDeadlock(deadlock)) return SearchEnd.NoOrder;
         }
 

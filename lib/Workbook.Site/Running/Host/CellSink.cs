@@ -11,7 +11,8 @@ namespace Workbook.Site.Running.Host;
 /// <param name="cell">The cell's <see cref="RunCell.Id"/>.</param>
 /// <param name="allSinks">The sinks of all cells.</param>
 /// <param name="input">The cell's input.</param>
-internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : ICellSink
+/// <param name="progress">The progress of the cell's long calls.</param>
+internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input, WorkProgress progress) : ICellSink
 {
     // A crash loses buffered text, so text is buffered only when a cell prints a lot.
     private const int UnbufferedBytes = 16 << 10;
@@ -36,6 +37,8 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
     public bool WithPlainText => allSinks.Settings.WithPlainText;
 
     internal CellInput Input => input;
+
+    internal WorkProgress Progress => progress;
 
     public string? WhyNoInput => input.WhyNoInput;
 
@@ -62,6 +65,7 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : 
 
     public void Flush()
     {
+        progress.ReportIfDue();
         lock (_lock)
         {
             FlushLocked();

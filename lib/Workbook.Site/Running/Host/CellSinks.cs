@@ -38,7 +38,8 @@ internal sealed class CellSinks
     /// <summary>Makes the sink of a cell that is about to run.</summary>
     internal CellSink Add(RunCell cell, CancellationToken interrupt)
     {
-        var sink = new CellSink(cell.Id, this, new CellInput(cell.MayAsk, interrupt));
+        var progress = new WorkProgress(text => Send(new ProgressChanged(text) { Cell = cell.Id }));
+        var sink = new CellSink(cell.Id, this, new CellInput(cell.MayAsk, interrupt), progress);
         _sinksByCellId[cell.Id] = sink;
         return sink;
     }

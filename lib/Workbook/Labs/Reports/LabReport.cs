@@ -47,6 +47,8 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         foreach (var test in tests)
         {
             ShowProgress(title, tests, outcomes);
+            var testNumber = outcomes.Count + 1;
+            using var progress = LongWork.ShowProgress(() => $"test {testNumber} of {tests.Count}");
             var seenKinds = outcomes.Select(outcome => outcome.FailureKind).OfType<string>().ToHashSet();
             outcomes.Add(LabOutcome.Of(
                 test, seeds, figure3,

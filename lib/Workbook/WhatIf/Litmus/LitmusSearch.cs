@@ -33,7 +33,8 @@ internal sealed class LitmusSearch
     {
         Question = question;
         Model = question.System.ModelFor(question);
-        _plans = new(() => new RandomPlans(question, question.System.Boot(question, CreateUntracedSchedule(seed: 0))));
+        _plans = LongWork.Defer(
+            () => new RandomPlans(question, question.System.Boot(question, CreateUntracedSchedule(seed: 0))));
 
         List<LitmusOutcome> outcomes = [];
         foreach (var outcome in Model.ListCandidateOutcomes(question.Test))

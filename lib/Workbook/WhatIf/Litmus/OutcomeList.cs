@@ -138,6 +138,7 @@ public sealed class OutcomeList : IDisplay
     {
         if (runs < 0) throw new ArgumentException($"A search cannot make {runs} runs: give 0 or more.");
         var list = new OutcomeList(this);
+        using var progress = LongWork.ShowProgress(() => $"{list.Runs:N0} runs");
         while (!list.IsSettled && HasBudgetLeft()) list.AddRun(_search.Play(list.Runs));
         return list;
 

@@ -77,7 +77,7 @@ internal sealed class LoadedMutant
         {
             return ScenarioRun.Of(failure);
         }
-        catch (Exception)
+        catch (Exception) when (!LongWork.Interrupt.IsCancellationRequested)
         {
             // A script expects the original's behavior, and an edit can spoil it in any way.
             return null;

@@ -153,7 +153,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, string system, int? muta
         void KeepIfWorse(Judgment harm, string sentence, ScenarioRun? failingRun = null)
         {
             if (!IsWorse(harm, failingRun)) return;
-            Lazy<ScenarioRun>? smallest = failingRun is null ? null : new(() => Shrink(scenario, failingRun));
+            var smallest = failingRun is null ? null : LongWork.Defer(() => Shrink(scenario, failingRun));
             _worstFinding = new(harm, sentence, scenario, schedule, failingRun?.Run.Events ?? long.MaxValue, smallest);
         }
     }

@@ -57,7 +57,7 @@ public sealed record ScriptOutcome(string Text, Judgment? Kind = null, ScenarioR
         {
             return Judge(ScenarioRun.Of(failure));
         }
-        catch (Exception error)
+        catch (Exception error) when (!LongWork.Interrupt.IsCancellationRequested)
         {
             return FromFailure(Judgment.Inconclusive, $"The script can't be followed. {error.Message}");
         }

@@ -37,6 +37,7 @@ internal sealed class MiningRun(
     /// end.</exception>
     public MiningRun RunToEnd()
     {
+        using var progress = LongWork.ShowProgress(() => $"{Hashes:N0} hashes");
         var batchCount = (options.Range.Count + BatchSize - 1) / BatchSize;
         var threads = (int)Math.Min(options.Threads ?? Environment.ProcessorCount, batchCount);
         if (threads == 1) SearchBatches();
@@ -60,6 +61,9 @@ internal sealed class MiningRun(
             var winningNonce = NonceSearch.FindFirst(hasher, target, batch, options.Path);
             if (winningNonce is { } nonce) KeepSmallestNonce(nonce);
             Interlocked.Add(ref _hashes, batch.CountAttempts(winningNonce));
+
+            // An easy search always ends, so that an interrupt can't break a simulated miner.
+            if (winningNonce is null) LongWork.ThrowIfInterrupted();
         }
     }
 

@@ -46,7 +46,6 @@ internal sealed class RealRun
             RunPhase(TaskKind.Map, _splitsByMap.Count, (map, cancel) => tasks.RunMap(map, _splitsByMap[map], cancel));
             RunPhase(
                 TaskKind.Reduce, _reducers, (reduce, cancel) => tasks.RunReduce(reduce, _splitsByMap.Count, cancel));
-            _options.Cancel.ThrowIfCancellationRequested();
             folder.Publish();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -70,7 +69,12 @@ internal sealed class RealRun
     private void RunPhase(TaskKind kind, int count, Func<int, CancellationToken, TaskCounters> runTask)
     {
         var lastClaimedTask = -1;
-        AllCores.Run(Math.Min(_workers, count), RunWorker, _options.Cancel);
+        using var progress = LongWork.ShowProgress(() => kind == TaskKind.Map
+            ? $"{_progress.MapsDone:N0} of {count:N0} map tasks"
+            : $"{_progress.ReducesDone:N0} of {count:N0} reduce tasks");
+        using var cancel = LongWork.LinkInterrupt(_options.Cancel);
+        AllCores.Run(Math.Min(_workers, count), RunWorker, cancel.Token);
+        cancel.Token.ThrowIfCancellationRequested();
 
         void RunWorker(int worker, CancellationToken stop)
         {

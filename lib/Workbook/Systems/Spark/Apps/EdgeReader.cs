@@ -34,6 +34,7 @@ internal sealed class EdgeReader(EdgeOptions options)
     public static EdgeList Read(IReadOnlyList<(string File, IEnumerable<string> Lines)> files, EdgeOptions options)
     {
         var reader = new EdgeReader(options);
+        using var progress = LongWork.ShowProgress(() => $"{reader._links.Count:N0} links read");
         foreach (var (file, lines) in files) reader.AddFile(file, lines);
         var otherFiles = files.Count > 1 ? $" (with {Words.Count(files.Count - 1, "other file")})" : "";
         return reader.BuildEdgeList(files[0].File + otherFiles);
@@ -172,6 +173,7 @@ internal sealed class EdgeReader(EdgeOptions options)
         using var line = lines.GetEnumerator();
         for (var lineNumber = 1; line.MoveNext(); lineNumber++)
         {
+            LongWork.ThrowIfInterrupted();
             if (string.IsNullOrWhiteSpace(line.Current)) continue;
             if (IsComment(line.Current))
             {

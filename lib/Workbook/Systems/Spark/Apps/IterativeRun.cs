@@ -31,6 +31,8 @@ internal sealed class IterationLog(SparkContext context)
 
     public IReadOnlyList<IterationReport> Iterations => _iterations;
 
+    public string DescribeProgress() => $"round {_iterations.Count + 1}";
+
     public void EndRound(int number)
     {
         var jobs = context.Jobs;

@@ -35,6 +35,7 @@ public static class LogisticRegression
             throw new SparkException($"Logistic regression cannot run {iterations} rounds: ask for 1 or more.");
 
         var costs = new IterationLog(points.Context);
+        using var progress = LongWork.ShowProgress(costs.DescribeProgress);
         if (cache && points.StorageLevel == StorageLevel.None) points = points.Cache();
         var weights = start ?? DrawWeights(points.First().X.Length, seed);
         for (var round = 1; round <= iterations; round++)

@@ -103,6 +103,7 @@ public static class PageRank
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int iterations, PageRankRules rules, bool eachIteration)
     {
         var costs = new IterationLog(links.Context);
+        using var progress = LongWork.ShowProgress(costs.DescribeProgress);
         var ranks = links.MapValues(_ => 1.0);
         for (var round = 1; round <= iterations; round++)
         {
@@ -126,6 +127,7 @@ public static class PageRank
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int? iterations, PageRankRules rules)
     {
         var costs = new IterationLog(links.Context);
+        using var progress = LongWork.ShowProgress(costs.DescribeProgress);
         var pages = links.MapValues(targets => (Rank: 1.0, Change: 1.0, IsDangling: targets.IsEmpty));
         var totals = ComputeTotals();
         var lastRound = iterations ?? MaxRounds;

@@ -26,7 +26,11 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     {
         var start = _clock.Elapsed;
         var board = new JobBoard(job, _tracker, context.IsMaterialized);
-        var run = new JobRun(this, board, context.Options.Cancel);
+        using var cancel = LongWork.LinkInterrupt(context.Options.Cancel);
+        var run = new JobRun(this, board, cancel.Token);
+        // The total is unknown, because a job skips the tasks whose results are cached.
+        using var progress = LongWork.ShowProgress(
+            () => $"job {job.Number} ({job.Action}), tasks done: {run.Tasks.Count:N0}");
         try
         {
             var maxThreads = context.Options.Threads ?? Environment.ProcessorCount;

@@ -93,7 +93,10 @@ public static class RealSpark
             using var spark = Process.Start(startInfo)!;
             var output = spark.StandardOutput.ReadToEndAsync();
             var log = spark.StandardError.ReadToEndAsync();
+            using var progress = LongWork.ShowProgress(() => "waiting for spark-submit");
+            using var killOnInterrupt = LongWork.Interrupt.Register(() => spark.Kill(entireProcessTree: true));
             spark.WaitForExit();
+            LongWork.ThrowIfInterrupted();
             if (spark.ExitCode == 0) return output.Result.Trim().Split('\n')[^1];
 
             // Python's errors are in the output. Java's are in the log, among many other lines.

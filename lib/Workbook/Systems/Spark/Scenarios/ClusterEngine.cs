@@ -43,8 +43,9 @@ internal sealed class ClusterEngine : IEngine
 
     public (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job)
     {
-        var cancel = _context.Options.Cancel;
-        var clusterJob = BeginJob(job);
+        using var stop = LongWork.LinkInterrupt(_context.Options.Cancel);
+        var cancel = stop.Token;
+        var clusterJob = BeginJob(job, cancel);
         var driver = _driver;
         var start = _cluster.Run.Now;
         try
@@ -76,7 +77,7 @@ internal sealed class ClusterEngine : IEngine
     /// </summary>
     public async Task<(IReadOnlyList<object?> Results, JobReport Report)> RunInSimulation(SparkJob job)
     {
-        var clusterJob = BeginJob(job);
+        var clusterJob = BeginJob(job, _context.Options.Cancel);
         var start = _cluster.Run.Now;
         try
         {
@@ -102,11 +103,11 @@ internal sealed class ClusterEngine : IEngine
 
     private bool IsUp(SparkDriver driver) => _cluster.Run[SparkMachines.Driver].Process == driver;
 
-    private ClusterJob BeginJob(SparkJob job)
+    private ClusterJob BeginJob(SparkJob job, CancellationToken cancel)
     {
         if (!IsUp(_driver)) throw CreateDriverCrashError(job);
         var board = new JobBoard(job, _outputTracker, _context.IsMaterialized);
-        var clusterJob = new ClusterJob(board, _cluster.Options.MaxAttempts, _context.Options.Cancel);
+        var clusterJob = new ClusterJob(board, _cluster.Options.MaxAttempts, cancel);
         _cluster.ScheduleJobCrashes(job.Number);
         _driver.BeginJob(clusterJob);
         return clusterJob;
