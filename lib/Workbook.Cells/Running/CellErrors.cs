@@ -11,6 +11,9 @@ namespace Workbook.Cells;
 /// </summary>
 internal static partial class CellErrors
 {
+    internal const string MemoryAdvice = "To allow more, use `workbook run` or `render` with --memory.";
+    internal const string OutOfMemoryMessage = $"The cell ran out of memory. {MemoryAdvice}";
+
     private const int MaxFrames = 20;
     private const int MaxCauses = 10;
     private const int MaxTextLength = 100_000;
@@ -20,13 +23,8 @@ internal static partial class CellErrors
     {
         while (IsWrapper(exception) && exception.InnerException is { } inner) exception = inner;
 
-        if (exception is OutOfMemoryException)
-        {
-            return new ErrorOutput(
-                NameOf(exception),
-                "The cell exceeded the notebook's memory limit.",
-                string.Join('\n', DescribeFrames(exception)));
-        }
+        // A wrapper would blame the record or the node that happened to need the last bytes.
+        if (exception.GetBaseException() is OutOfMemoryException) return ExplainShortMemory(exception);
 
         var trace = DescribeFrames(exception).ToList();
         var cause = exception.InnerException;
@@ -64,6 +62,15 @@ internal static partial class CellErrors
         return $"{error.Name}: {message}{place}";
     }
 
+    private static ErrorOutput ExplainShortMemory(Exception exception)
+    {
+        var isInJob = new StackTrace(exception).GetFrames().Any(frame =>
+            frame.GetMethod()?.DeclaringType?.Namespace?.Split('.') is ["Workbook", "Spark" or "MapReduce", ..]);
+        var message = OutOfMemoryMessage;
+        if (isInJob) message += " If the data outgrows this machine, use the real Apache Spark, as lecture 15 shows.";
+        return new ErrorOutput(nameof(OutOfMemoryException), message, string.Join('\n', DescribeFrames(exception)));
+    }
+
     private static bool IsWrapper(Exception exception) =>
         exception is TargetInvocationException or AggregateException { InnerExceptions.Count: 1 };
 
@@ -96,8 +103,25 @@ internal static partial class CellErrors
         var frames = new StackTrace(exception, fNeedFileInfo: true).GetFrames();
         var lastCellFrame = Array.FindLastIndex(frames, IsCell);
         var count = lastCellFrame < 0 ? frames.Length : lastCellFrame + 1;
-        return frames.Take(count).Where(IsUserCode).Select(DescribeFrame).Take(MaxFrames);
+        var shownFrames = frames.Take(count).Where(IsUserCode);
+        if (IsAboutInput(exception)) shownFrames = shownFrames.Where(frame => !IsInLibrary(frame.GetMethod()));
+        return shownFrames.Select(DescribeFrame).Take(MaxFrames);
     }
+
+    /// <summary>
+    /// Whether the reader's input is the likely cause. The library's frames help only with a bug of
+    /// the library, and an exception that it throws on purpose says what to do.
+    /// </summary>
+    private static bool IsAboutInput(Exception exception) => exception switch
+    {
+        NullReferenceException or IndexOutOfRangeException or InvalidCastException or ArithmeticException => false,
+        ArgumentException or FormatException or InvalidDataException or OutOfMemoryException => true,
+        IOException or UnauthorizedAccessException => true,
+        _ => IsInLibrary(exception.TargetSite),
+    };
+
+    private static bool IsInLibrary(MethodBase? method) =>
+        method?.Module.Assembly.GetName().Name is "Workbook" or "Workbook.Engine" or "Workbook.Mutation";
 
     /// <summary>The compiler puts the notebook's folder before a cell's name.</summary>
     private static bool IsCell(StackFrame frame) =>

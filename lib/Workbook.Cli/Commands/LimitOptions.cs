@@ -8,7 +8,8 @@ namespace Workbook.Cli.Commands;
 /// <summary>
 /// The time and memory limits of a notebook, as options of the commands that run notebooks.
 /// </summary>
-internal sealed class LimitOptions
+/// <param name="limitsCells">Whether a cell has a time limit by default.</param>
+internal sealed class LimitOptions(bool limitsCells = true)
 {
     private const long MinMemoryBytes = 128 << 20;
     private const long MaxMemoryBytes = 1L << 40;
@@ -17,15 +18,15 @@ internal sealed class LimitOptions
 
     private readonly Option<TimeSpan> _cellTimeout = new("--timeout")
     {
-        Description =
-            $"How long one cell may take: 90, 90s, 1.5m. Default: {new RunOptions().CellTimeout.TotalSeconds:0}s.",
+        Description = "How long one cell may take: 90, 90s, 1.5m. Default: "
+            + (limitsCells ? $"{new RunOptions().CellTimeout.TotalSeconds:0}s." : "no limit."),
         HelpName = "TIME",
         CustomParser = ReadDuration,
     };
 
     private readonly Option<TimeSpan> _notebookTimeout = new("--notebook-timeout")
     {
-        Description = "How long a whole notebook may take. Default: only the limit per cell applies.",
+        Description = "How long a whole notebook may take. Default: no limit.",
         HelpName = "TIME",
         CustomParser = ReadDuration,
     };
@@ -52,7 +53,7 @@ internal sealed class LimitOptions
     /// </summary>
     public RunOptions Read(ParseResult arguments)
     {
-        var defaults = new RunOptions();
+        var defaults = limitsCells ? new RunOptions() : new RunOptions { CellTimeout = Timeout.InfiniteTimeSpan };
         var cellTimeout = GetIfGiven(arguments, _cellTimeout) ?? defaults.CellTimeout;
         return new()
         {

@@ -25,7 +25,7 @@ internal static class RunCommand
         {
             Description = "The notebook: an .ipynb or .dib file, or its name in the course, such as examples.",
         };
-        var limits = new LimitOptions();
+        var limits = new LimitOptions(limitsCells: false);
         var json = new Option<bool>("--json") { Description = "Print a report as JSON instead of text." };
         var ownMachine = new Option<bool>("--own-machine")
         {

@@ -32,7 +32,7 @@ internal static partial class ProcessDeath
         if (IsCrash(NativeOutput.StackOverflow))
             return new(StackOverflowError, $"The stack overflowed{DescribeRecursion(crashMessage, cells ?? [])}.", "");
         if (IsCrash(NativeOutput.OutOfMemory))
-            return new(OutOfMemoryError, "The cell exceeded the notebook's memory limit.", "");
+            return new(OutOfMemoryError, CellErrors.OutOfMemoryMessage, "");
         if (IsCrash(NativeOutput.FailFast))
         {
             var reason = QuoteFailFastReason(crashMessage);

@@ -53,15 +53,18 @@ internal sealed class RunLimits : IDisposable
         _cellCancellation?.Dispose();
         _cellCancellation = CancellationTokenSource.CreateLinkedTokenSource(Stop, _limitExceeded.Token);
         var notebookTimeLeft = _options.NotebookTimeout - Stopwatch.GetElapsedTime(_start);
-        _isCellTimeout = notebookTimeLeft is null || notebookTimeLeft > _options.CellTimeout;
+        var hasCellTimeout = _options.CellTimeout != Timeout.InfiniteTimeSpan;
+        _isCellTimeout = notebookTimeLeft is null || (hasCellTimeout && notebookTimeLeft > _options.CellTimeout);
         if (_isCellTimeout)
         {
-            _timeoutReason = $"it ran longer than {Durations.FormatSeconds(_options.CellTimeout)}";
+            _timeoutReason = $"it ran longer than {Durations.FormatSeconds(_options.CellTimeout)}"
+                + "; give a longer --timeout";
             _cellCancellation.CancelAfter(_options.CellTimeout);
         }
         else
         {
-            _timeoutReason = $"the notebook ran longer than {Durations.FormatSeconds(_options.NotebookTimeout!.Value)}";
+            _timeoutReason = $"the notebook ran longer than {Durations.FormatSeconds(_options.NotebookTimeout!.Value)}"
+                + "; give a longer --notebook-timeout";
             _cellCancellation.CancelAfter(notebookTimeLeft > TimeSpan.Zero ? notebookTimeLeft.Value : TimeSpan.Zero);
         }
 
@@ -112,6 +115,7 @@ internal sealed class RunLimits : IDisposable
     private ErrorOutput CreateMemoryError(string subject) =>
         new(
             "MemoryLimit",
-            $"The cell was stopped: {subject} held more than {ByteSize.Format(_options.MemoryLimitBytes)} of memory.",
+            $"The cell was stopped: {subject} held more than {ByteSize.Format(_options.MemoryLimitBytes)} of memory. "
+                + CellErrors.MemoryAdvice,
             "");
 }

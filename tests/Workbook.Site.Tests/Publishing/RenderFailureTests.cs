@@ -93,7 +93,8 @@ public sealed class RenderFailureTests : IDisposable
 
         Assert.Equal(1, exitCode);
         Assert.Contains(
-            "01-slow.ipynb, cell 1: The cell was stopped: the notebook ran longer than 1.5 s.\n",
+            "01-slow.ipynb, cell 1: The cell was stopped: the notebook ran longer than 1.5 s; "
+                + "give a longer --notebook-timeout.\n",
             errors,
             StringComparison.Ordinal);
         Assert.Contains("02-large.ipynb, cell 1: ", errors, StringComparison.Ordinal);

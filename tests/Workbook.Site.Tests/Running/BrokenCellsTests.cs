@@ -95,7 +95,8 @@ public sealed class BrokenCellsTests : IDisposable
         var run = await Sketch.RunAsync(_folder.Path, options, "while (true) System.Threading.Thread.Sleep(50);", "1");
 
         Assert.Equal([CellOutcome.Failed, CellOutcome.NotRun], run.Outcomes());
-        Assert.Equal("!TimeLimit: The cell was stopped: it ran longer than 1 s.!", run.Cells[0].Text());
+        Assert.Equal(
+            "!TimeLimit: The cell was stopped: it ran longer than 1 s; give a longer --timeout.!", run.Cells[0].Text());
     }
 
     [Fact]
@@ -109,8 +110,8 @@ public sealed class BrokenCellsTests : IDisposable
             "var later = \"too\"; gate.SetResult(\"overwritten\");",
             "$\"{word} {later}\"");
 
-        const string error =
-            "!TimeLimit: The cell was stopped: it ran longer than 20 s. Some of its code may have run after that.!";
+        const string error = "!TimeLimit: The cell was stopped: it ran longer than 20 s; give a longer --timeout. "
+            + "Some of its code may have run after that.!";
         Assert.Equal(["", error, "", "[kept too]"], run.Cells.Select(cell => cell.Text()));
     }
 
@@ -131,8 +132,38 @@ public sealed class BrokenCellsTests : IDisposable
 
         Assert.Equal([CellOutcome.Failed, CellOutcome.Succeeded], run.Outcomes());
         Assert.Equal(
-            "OutOfMemoryException: The cell exceeded the notebook's memory limit. (at Hoard in cell 1, line 5)",
+            $"OutOfMemoryException: {CellErrors.OutOfMemoryMessage} (at Hoard in cell 1, line 5)",
             run.Cells[0].Reason);
+    }
+
+    [Fact]
+    public async Task A_job_that_fills_the_memory_blames_no_record_and_points_to_real_Spark()
+    {
+        var run = await Sketch.RunAsync(_folder.Path, new RunOptions { MemoryLimitBytes = 256 << 20 }, """
+            #r "Workbook.dll"
+            using Workbook.Spark;
+            new SparkContext().Range(0, 100_000_000).Map(n => (n % 1000, n)).GroupByKey().Count()
+            """);
+
+        Assert.Matches("--memory.*Apache Spark", run.Cells[0].Error().Message);
+        Assert.DoesNotContain("record", run.Cells[0].Error().Message);
+    }
+
+    [Fact]
+    public async Task An_error_in_the_input_names_the_cells_line_and_no_frame_of_the_library()
+    {
+        var run = await Sketch.RunAsync(
+            _folder.Path,
+            "#r \"Workbook.dll\"",
+            """Workbook.Spark.Apps.EdgeList.Read("missing.txt")""",
+            """Workbook.Trials.HistoryFile.Check("missing.txt")""",
+            """Workbook.Check.History.Parse("Alice: |--")""",
+            """new Workbook.Raft.RaftCluster(3).Crash("s9")""",
+            "new Workbook.Spark.SparkContext().Range(0, 9).Map(n => 1 / n).Count()");
+
+        var traces = run.Cells.Skip(1).Select(cell => cell.Error().Trace).ToList();
+        Assert.All(traces, trace => Assert.Matches(@"^at cell \d, line 1", trace));
+        Assert.All(traces, trace => Assert.DoesNotContain("Workbook.", trace));
     }
 
     [Fact]
@@ -151,7 +182,9 @@ public sealed class BrokenCellsTests : IDisposable
             """, "1");
 
         Assert.Equal(Deadly, run.Outcomes());
-        Assert.Equal("The cell was stopped: its process held more than 300 MiB of memory.", run.Cells[1].Reason);
+        Assert.Equal(
+            $"The cell was stopped: its process held more than 300 MiB of memory. {CellErrors.MemoryAdvice}",
+            run.Cells[1].Reason);
         Assert.StartsWith("said before\n", run.Cells[1].Text());
     }
 

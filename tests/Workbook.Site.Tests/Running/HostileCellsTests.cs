@@ -123,7 +123,8 @@ public sealed class HostileCellsTests : IDisposable
             "1");
 
         Assert.Equal(
-            "The cell was stopped: its process and the programs that it started held more than 256 MiB of memory.",
+            "The cell was stopped: its process and the programs that it started held more than 256 MiB of memory. "
+                + CellErrors.MemoryAdvice,
             run.Cells[0].Reason);
         Assert.Equal(CellOutcome.NotRun, run.Cells[1].Outcome);
     }

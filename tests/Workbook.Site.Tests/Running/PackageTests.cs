@@ -132,7 +132,8 @@ public sealed class PackageTests : IDisposable
         var options = _options with { RestoreTimeout = TimeSpan.FromMilliseconds(1) };
 
         Assert.Equal(
-            "Acme.Slow could not be restored: it took longer than 0.001 s.", await ProblemAsync(options, "Acme.Slow"));
+            "Acme.Slow could not be restored: it took longer than 0.001 s; give a longer --timeout.",
+            await ProblemAsync(options, "Acme.Slow"));
     }
 
     [Fact]

@@ -81,6 +81,15 @@ public sealed class RunCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task The_notebooks_time_limit_holds_although_its_cells_have_none()
+    {
+        var (exitCode, output, _) = await RunAsync("run", Write("await Task.Delay(-1);"), "--notebook-timeout", "1");
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("--notebook-timeout", output);
+    }
+
+    [Fact]
     public async Task A_cell_that_fails_makes_the_exit_code_1()
     {
         var file = Write("throw new Exception(\"no\");", "1");

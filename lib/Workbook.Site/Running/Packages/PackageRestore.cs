@@ -93,7 +93,8 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
             var result = await restore.RunAsync(options.RestoreTimeout, stop);
             if (result is null)
                 return CreateFailure(
-                    project, $"it took longer than {Durations.FormatSeconds(options.RestoreTimeout)}.");
+                    project,
+                    $"it took longer than {Durations.FormatSeconds(options.RestoreTimeout)}; give a longer --timeout.");
             var output = result.StandardOutput + result.StandardError;
             if (project.FindProblem(result.ExitCode, output) is { } problem)
                 return CreateFailure(project, problem + ".") with { IsOffline = RestoreProject.IsOffline(output) };

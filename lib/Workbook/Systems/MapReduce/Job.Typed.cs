@@ -70,7 +70,7 @@ public sealed class Job<TKey, TValue, TResult> : Job
         {
             reducer = partition(key, reducers);
         }
-        catch (Exception error) when (error is not MapReduceException)
+        catch (Exception error) when (error is not (MapReduceException or OutOfMemoryException))
         {
             throw new MapReduceException(
                 $"The partition function failed on the key '{key}': {MapReduceException.DescribeError(error)}.", error);

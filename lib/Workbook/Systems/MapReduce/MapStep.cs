@@ -84,7 +84,7 @@ public sealed class MapStep<TKey, TValue>
         {
             return combine(a, b);
         }
-        catch (Exception error)
+        catch (Exception error) when (error is not OutOfMemoryException)
         {
             throw new MapReduceException(
                 $"The combine function failed on the values {a} and {b}: {MapReduceException.DescribeError(error)}.",

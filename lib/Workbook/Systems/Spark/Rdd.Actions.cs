@@ -124,7 +124,7 @@ public abstract partial class Rdd<T>
         {
             return merge();
         }
-        catch (Exception e) when (e is not SparkException)
+        catch (Exception e) when (e is not (SparkException or OutOfMemoryException))
         {
             var reason = SparkException.Describe(e);
             throw new SparkException(

@@ -66,7 +66,8 @@ internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> 
             {
                 job.Mapper(new Line(lines.File, lines.Offset, lines.Current), emit);
             }
-            catch (Exception error) when (error is not (MapReduceException or OperationCanceledException))
+            catch (Exception error)
+                when (error is not (MapReduceException or OperationCanceledException or OutOfMemoryException))
             {
                 throw MapReduceException.FromMapError(lines, error);
             }

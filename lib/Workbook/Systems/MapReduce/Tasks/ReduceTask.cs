@@ -53,7 +53,8 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
                 pairs?.Write(keyBytes, [copy], job.ResultCodec);
             });
         }
-        catch (Exception error) when (error is not MapReduceException and not OperationCanceledException)
+        catch (Exception error)
+            when (error is not (MapReduceException or OperationCanceledException or OutOfMemoryException))
         {
             var printedKey = new ArrayBufferWriter<byte>();
             job.KeyCodec.Print(key, printedKey);

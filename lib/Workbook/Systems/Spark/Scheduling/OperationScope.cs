@@ -139,11 +139,11 @@ internal sealed class OperationScope(
 
     /// <summary>
     /// Whether the program's function threw the exception. Spark's own errors and cancellations
-    /// need no explanation.
+    /// need no explanation, and short memory is not the fault of one record.
     /// </summary>
     public bool IsUserError(Exception exception) => exception switch
     {
-        SparkException or FetchFailedException => false,
+        SparkException or FetchFailedException or OutOfMemoryException => false,
         OperationCanceledException => !task.Cancel.IsCancellationRequested,
         _ => true,
     };
