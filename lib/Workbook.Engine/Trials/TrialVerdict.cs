@@ -94,7 +94,12 @@ public sealed class TrialVerdict : IDisplay
     }
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle()
+    public MimeBundle ToMimeBundle() => new(RenderHtml($"{Evidence}"), ToString());
+
+    /// <summary>The headline and its reason, without the counts of calls.</summary>
+    internal MimeBundle ToBriefMimeBundle() => new(RenderHtml(evidence: ""), $"{Headline}.\n{Reason}");
+
+    private string RenderHtml(string evidence)
     {
         var picture = Drawing();
         // The picture has the headline as its title.
@@ -102,8 +107,8 @@ public sealed class TrialVerdict : IDisplay
             ? picture.ToMimeBundle().Html
             : $"<p style=\"margin:4px 12px\"><b>{WebUtility.HtmlEncode(Headline)}</b></p>"
                 + MimeBundle.RenderCaption(Reason);
-        var evidence = $"Recorded on {Recording.Date:O}. {Evidence}".Split('\n').Select(MimeBundle.RenderCaption);
-        return new(mainHtml + string.Concat(evidence), ToString());
+        var captions = $"Recorded on {Recording.Date:O}. {evidence}".TrimEnd().Split('\n');
+        return mainHtml + string.Concat(captions.Select(MimeBundle.RenderCaption));
     }
 
     /// <summary>The verdict with its headline, the reason and the evidence, in lines.</summary>

@@ -29,10 +29,7 @@ internal sealed class StagePage
 
         // Scenarios have put their steps' texts into _lines. Without any, we use the run's
         // sentences.
-        if (_scenarios.Count > 0) return;
-
-        _lines.AddRange(FirstRun.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}"));
-        if (FirstRun.Stage.Violation is { } broken) _lines.Add($"{Words.Time(FirstRun.Now)}: {broken.Message}");
+        if (_scenarios.Count == 0) _lines.AddRange(NarrateRun());
     }
 
     public IReadOnlyList<StageRecording> Recordings { get; }
@@ -46,9 +43,20 @@ internal sealed class StagePage
     /// <summary>The player with the recordings, and words for where no script runs.</summary>
     public MimeBundle ToMimeBundle()
     {
-        var plainLines =
-            _lines.ConvertAll(line => _people.InsertNames(line).Replace("**", "", StringComparison.Ordinal));
-        return StageHtml.Of(FirstRun.Stage.Title, plainLines, ToJson(), WriteAtlasJson(), ChallengeKeys, _isSmall);
+        var plainLines = _lines.ConvertAll(ToPlainText);
+
+        // A caption is written by hand, and may not fit an edited script. The run's sentences do.
+        List<string> narration = _isSmall ? [.. NarrateRun().Select(ToPlainText)] : [];
+        var page = StageHtml.Of(FirstRun.Stage.Title, plainLines, ToJson(), WriteAtlasJson(), ChallengeKeys, _isSmall);
+        return page with { Plain = string.Join('\n', narration.Prepend(page.Plain)) };
+    }
+
+    private string ToPlainText(string line) => _people.InsertNames(line).Replace("**", "", StringComparison.Ordinal);
+
+    private IEnumerable<string> NarrateRun()
+    {
+        foreach (var line in FirstRun.Lines) yield return $"{Words.Time(line.At)}: {line.Text}";
+        if (FirstRun.Stage.Violation is { } broken) yield return $"{Words.Time(FirstRun.Now)}: {broken.Message}";
     }
 
     /// <summary>Hands over the data. The recordings are empty afterwards.</summary>

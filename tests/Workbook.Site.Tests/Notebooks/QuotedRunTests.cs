@@ -1,3 +1,6 @@
+using AngleSharp.Html.Parser;
+using Workbook.Cells;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Running;
 using Workbook.Tests.Conventions;
 using Xunit;
@@ -27,7 +30,8 @@ public sealed class QuotedRunTests
 
         Assert.All(Quotes.Where(quote => quote.Lecture == lecture).GroupBy(quote => quote.CodeCell), quotes =>
         {
-            var output = Assert.Single(run.Cells, cell => cell.CellId == quotes.Key).Text();
+            var quotedCell = Assert.Single(run.Cells, cell => cell.CellId == quotes.Key);
+            var output = string.Join('\n', ListDrawnEvents(quotedCell).Distinct().Prepend(quotedCell.Text()));
             var paragraphs =
                 from quote in quotes
                 let text = Assert.Single(notebook.Cells, cell => cell.Id == quote.TextCell).Source
@@ -41,6 +45,15 @@ public sealed class QuotedRunTests
                 advice: string.Join('\n', paragraphs));
         });
     }
+
+    /// <summary>A space-time diagram's plain text has no events, but its drawing does.</summary>
+    private static IEnumerable<string> ListDrawnEvents(CellRun cell) =>
+        from output in cell.Outputs.OfType<DisplayOutput>()
+        let page = new HtmlParser().ParseDocument(output.Data.GetValueOrDefault("text/html", ""))
+        from drawing in page.QuerySelectorAll("svg")
+        where drawing.OuterHtml.Contains("Space-time diagram of", StringComparison.Ordinal)
+        from label in drawing.QuerySelectorAll("title, text")
+        select label.TextContent;
 
     private sealed record Quote(string Lecture, string CodeCell, string TextCell, string Claim);
 }

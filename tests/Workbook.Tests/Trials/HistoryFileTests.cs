@@ -128,6 +128,17 @@ public sealed class HistoryFileTests : IDisposable
         Assert.Equal(Verdict.Yes, HistoryFile.Check(Repository.FullPath($"data/histories/{repaired}.txt")).Verdict);
     }
 
+    [Fact]
+    public void A_cell_shows_the_counts_of_calls_for_a_yes_and_two_sentences_for_a_no()
+    {
+        var no = HistoryFile.Check(Repository.FullPath("data/histories/redis-lost.txt")).ToMimeBundle();
+        var yes = HistoryFile.Check(Repository.FullPath("data/histories/redis-waits.txt")).ToMimeBundle();
+
+        Assert.Matches(@"^This history is not linearizable\.\n[^.]*pen[^.]*\.$", no.Plain);
+        Assert.DoesNotContain("got answers", no.Html);
+        Assert.Contains("got answers", yes.Html);
+    }
+
     /// <summary>Key 0 becomes 2 and then 3, before the last read.</summary>
     private static string Run(int lastRead, string logger = "") => string.Concat(new[]
     {

@@ -9,6 +9,16 @@ namespace Workbook.Tests.Transactions;
 public sealed class TransactionStageTests
 {
     [Fact]
+    public void A_captioned_stage_narrates_its_run_too()
+    {
+        const string script = "seed 1 until 0.02s; 1ms c1 transfer; 6.2ms c2 transfer back";
+
+        var text = new TransactionStage { Script = script, Caption = "Both wait." }.ToMimeBundle().Plain;
+
+        Assert.Matches(@"(?s)Both wait\..*\d ms: .*commit", text);
+    }
+
+    [Fact]
     public void A_promise_in_memory_makes_a_dollar_and_a_promise_on_disk_does_not() => Assert.Equal(
         [
             "holds: 10 | ? (A) ? (B) ?? | y = 10",
