@@ -12,13 +12,17 @@ namespace Workbook.Cli.Commands;
 internal sealed record ChartSeries(
     string Name, bool IsBars, string KeyAxis, string ValueAxis, IReadOnlyList<(string Key, double? Value)> Points)
 {
+    private const string Gap = "–";
     private const int HistogramBars = 10;
     private const int MaxHistogramBars = 1000;
 
     /// <summary>Reads plotly.js's JSON; null if neither bars nor a table can show it.</summary>
     internal static ChartSeries? Read(JsonNode trace)
     {
-        // The places of a graph's nodes mean nothing, and a Gantt chart's bars begin anywhere.
+        // The places of a graph's nodes mean nothing, so the graph brings a ranking of them.
+        if (trace["meta"] is JsonObject ranking && $"{ranking["type"]}" == "bar") return Read(ranking);
+
+        // A Gantt chart's bars begin anywhere.
         if (trace["hoverinfo"]?.ToString() == "text" || trace["base"] is not null) return null;
 
         var isHorizontal = trace["orientation"]?.ToString() == "h";
@@ -32,7 +36,9 @@ internal sealed record ChartSeries(
                 [.. keys.Select(FormatKey).Zip(values.Select(ReadNumber))],
             _ => [],
         };
-        if (points.TrueForAll(point => point.Value is null)) return null;
+        var isOneGap = trace[value] is JsonArray { Count: > 0 } all && all.All(item => $"{item}" is "" or "NaN");
+        if (points.Count == 0) return null;
+        if (!isOneGap && points.TrueForAll(point => point.Value is null)) return null;
 
         // plotly.js draws the first horizontal bar lowest.
         if (isHorizontal) points.Reverse();
@@ -47,15 +53,17 @@ internal sealed record ChartSeries(
     /// <summary>A value with enough digits to tell it from the series' other values.</summary>
     internal string Format(double? value)
     {
+        if (value is not { } number) return Gap;
+
         const int maxDigits = 15;
         var values = Points.Select(point => point.Value).OfType<double>().ToList();
         var spread = (values.Max() - values.Min()) / values.Max(Math.Abs);
         var digits = spread > 0 ? (int)Math.Clamp(3.5 - Math.Log10(spread), 3, maxDigits) : 6;
-        var isWhole = value % 1 == 0 || Math.Abs(value ?? 0) >= Math.Pow(10, digits - 1);
-        return value?.ToString(isWhole ? "N0" : $"G{digits}", CultureInfo.InvariantCulture) ?? "";
+        var isWhole = number % 1 == 0 || Math.Abs(number) >= Math.Pow(10, digits - 1);
+        return number.ToString(isWhole ? "N0" : $"G{digits}", CultureInfo.InvariantCulture);
     }
 
-    private static string FormatKey(JsonNode? key) => ReadNumber(key) switch
+    internal static string FormatKey(JsonNode? key) => ReadNumber(key) switch
     {
         null => $"{key}",
         { } number => number.ToString(double.IsInteger(number) ? "F0" : "G6", CultureInfo.InvariantCulture),

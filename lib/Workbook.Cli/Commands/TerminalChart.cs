@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AngleSharp.Html.Parser;
@@ -11,7 +12,8 @@ internal sealed class TerminalChart(JsonNode? layout)
 {
     private const int MaxBars = 40;
     private const int IdealRowCount = 10;
-    private const int MaxLinesPerTable = 4;
+    private const int MaxLinesPerTable = 5;
+    private const int MaxEventRows = 40;
 
     /// <summary>Draws plotly.js's JSON; null for a chart that only words can describe.</summary>
     internal static IRenderable? Draw(string json)
@@ -34,22 +36,33 @@ internal sealed class TerminalChart(JsonNode? layout)
     private IEnumerable<IRenderable> DrawParts(List<ChartSeries> series)
     {
         yield return new Text(ReadTitle(layout), Style.Parse("bold"));
-        var bars = series.FindAll(CanDrawBars);
+
+        // Bars join the table of a line with the same keys, so that the reader can compare them.
+        var groups = series.ToLookup(one => (one.ValueAxis, string.Join('\n', one.Points.Select(point => point.Key))));
+        var bars = groups.Where(group => group.All(CanDrawBars)).SelectMany(group => group).ToList();
         foreach (var one in bars)
         {
             yield return new Text(WriteCaption(one, ReadTitle(layout?[one.KeyAxis]), one.Name));
             yield return DrawBars(one, bars.SelectMany(other => other.Points).Max(point => point.Value) ?? 0);
         }
 
-        var linesByKeys = series.Except(bars)
-            .GroupBy(line => (line.ValueAxis, string.Join('\n', line.Points.Select(point => point.Key))));
-        foreach (var lines in linesByKeys.SelectMany(group => group.Chunk(MaxLinesPerTable)))
+        var tables = groups.Where(group => !group.All(CanDrawBars)).SelectMany(group => group.Chunk(MaxLinesPerTable));
+        foreach (var lines in tables)
         {
-            yield return new Text(WriteCaption(lines[0], keyTitle: "", name: ""));
-            yield return DrawTable(lines);
+            var rows = ChooseRows(lines);
+            var count = lines[0].Points.Count;
+            var selection = rows.Count < count ? $"{rows.Count} of {count} points" : "";
+            yield return new Text(WriteCaption(lines[0], keyTitle: "", selection));
+            yield return DrawTable(lines, rows);
         }
 
-        foreach (var band in DescribeBands()) yield return new Text(band);
+        foreach (var (start, end, name) in ListBands())
+        {
+            var place = start == end
+                ? $"At {ChartSeries.FormatKey(start)}"
+                : $"From {ChartSeries.FormatKey(start)} to {ChartSeries.FormatKey(end)}";
+            yield return new Text($"{place}: {name}");
+        }
     }
 
     private static bool CanDrawBars(ChartSeries series) =>
@@ -77,15 +90,15 @@ internal sealed class TerminalChart(JsonNode? layout)
         return chart;
     }
 
-    private Table DrawTable(ChartSeries[] lines)
+    private Table DrawTable(ChartSeries[] lines, SortedSet<int> rows)
     {
         var table = new Table().NoBorder();
         foreach (var header in lines.Select(line => ToPlainText(line.Name)).Prepend(ReadKeyTitle(lines[0])))
             table.AddColumn(new TableColumn(new Text(header)).RightAligned().PadRight(3));
-        foreach (var row in ChooseRows(lines))
+        foreach (var row in rows)
         {
             var values = lines.Select(line => line.Format(line.Points[row].Value));
-            table.AddRow(values.Prepend(lines[0].Points[row].Key).Select(text => new Text(text)));
+            table.AddRow(values.Prepend(ToPlainText(lines[0].Points[row].Key)).Select(text => new Text(text)));
         }
 
         return table;
@@ -99,12 +112,13 @@ internal sealed class TerminalChart(JsonNode? layout)
         return titles.FirstOrDefault(title => title.Length > 0, "");
     }
 
-    /// <summary>Rows at equal steps, and those with each line's lowest and highest point.</summary>
-    private static SortedSet<int> ChooseRows(ChartSeries[] lines)
+    /// <summary>Rows at equal steps, at events, and at each line's extremes.</summary>
+    private SortedSet<int> ChooseRows(ChartSeries[] lines)
     {
         var count = lines[0].Points.Count;
-        var step = Math.Max(1, count / IdealRowCount);
+        var step = lines.Any(CanDrawBars) ? 1 : Math.Max(1, count / IdealRowCount);
         SortedSet<int> rows = [0, .. Enumerable.Sequence(count - 1, 0, -step)];
+        rows.UnionWith(lines.SelectMany(FindEventRows).Distinct().Take(MaxEventRows));
         foreach (var values in lines.Select(line => line.Points.Select(point => point.Value).ToList()))
         {
             double?[] extremes = [values.Min(), values.Max()];
@@ -115,14 +129,33 @@ internal sealed class TerminalChart(JsonNode? layout)
         return rows;
     }
 
-    /// <summary>A shaded range has its name above its middle.</summary>
-    private IEnumerable<string> DescribeBands() =>
+    /// <summary>The rows on both sides of a gap's edge, and the first at a band's edge.</summary>
+    private IEnumerable<int> FindEventRows(ChartSeries line)
+    {
+        var edges = ListBands().SelectMany(band => new[] { band.Start, band.End }).ToList();
+        for (var row = 1; row < line.Points.Count; row++)
+        {
+            var previous = line.Points[row - 1];
+            var current = line.Points[row];
+            var isGapEdge = previous.Value.HasValue != current.Value.HasValue;
+            var isBandEdge = edges.Exists(edge => ParseKey(previous.Key) < edge && edge <= ParseKey(current.Key));
+            if (isGapEdge) yield return row - 1;
+            if (isGapEdge || isBandEdge) yield return row;
+        }
+
+        static double? ParseKey(string key) =>
+            double.TryParse(key, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+
+    /// <summary>The named ranges of the x axis. A mark at one moment has no width.</summary>
+    private IEnumerable<(double Start, double End, string Name)> ListBands() =>
         from shape in layout?["shapes"]?.AsArray() ?? []
         let start = ChartSeries.ReadNumber(shape?["x0"])
         let end = ChartSeries.ReadNumber(shape?["x1"])
-        from note in layout?["annotations"]?.AsArray() ?? []
-        where start < end && $"{shape?["yref"]}" == "paper" && ChartSeries.ReadNumber(note?["x"]) == (start + end) / 2
-        select $"From {start} to {end}: {ToPlainText($"{note?["text"]}")}";
+        let name = ToPlainText($"{shape?["name"]}")
+        where start <= end && name.Length > 0 && $"{shape?["xref"]}" != "paper"
+        orderby start
+        select (start.GetValueOrDefault(), end.GetValueOrDefault(), name);
 
     private static string ReadTitle(JsonNode? owner) => ToPlainText($"{owner?["title"]?["text"]}");
 

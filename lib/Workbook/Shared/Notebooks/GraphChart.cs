@@ -44,6 +44,14 @@ internal static class GraphChart
             hoverinfo = "text",
             cliponaxis = false,
             marker,
+            // A terminal prints these bars instead.
+            meta = new
+            {
+                type = "bar",
+                name = sizes.Count > MaxNodes ? $"the largest {MaxNodes} of {sizes.Count:N0}" : "",
+                x = valueByNode.Keys.Select(WebUtility.HtmlEncode).ToArray(),
+                y = valueByNode.Values.ToArray(),
+            },
         });
         foreach (var (from, to) in arrows.Where(link => link.From != link.To))
             chart = chart.WithAnnotation(CreateArrow(nodes[from], nodes[to], colorOf(from)));
