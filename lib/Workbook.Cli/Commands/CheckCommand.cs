@@ -85,7 +85,7 @@ internal static class CheckCommand
     {
         var command = new Command(Name,
             "Check whether a history is linearizable, sequentially consistent or causal, or whether its transactions "
-                + "are serializable or snapshot-isolated. Exit code: 0 yes, 1 no, 2 unknown, 3 bad input.")
+                + "are serializable or snapshot-isolated.")
         {
             HistoryPaths, ModelName, InitialState, Timeout, HtmlPath, CounterexamplePath,
         };

@@ -14,8 +14,7 @@ internal static class CleanCommand
                 + "The default is the course's notebooks in a clone, and this folder elsewhere. "
                 + "The course's examples.ipynb keeps its outputs unless you name it.",
         };
-        var command = new Command(
-            "clean", "Remove the saved outputs from notebooks. Exit code: 0 all are clean, 2 some are not.") { paths };
+        var command = new Command("clean", "Remove the saved outputs from notebooks.") { paths };
         command.SetAction(parsed =>
         {
             var givenPaths = parsed.GetValue(paths) ?? [];

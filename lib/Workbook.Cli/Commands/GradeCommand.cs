@@ -98,7 +98,7 @@ internal sealed class GradeCommand
     {
         var grade = new GradeCommand();
         var command = new Command("grade",
-            "Grade a lab: your own work, or a class. Exit code: 0 there are results, 2 there are none, 130 interrupted.")
+            "Grade a lab: your own work, or a class.")
         {
             grade._workPath,
         };

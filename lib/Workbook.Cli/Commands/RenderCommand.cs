@@ -53,10 +53,7 @@ internal static class RenderCommand
 
     public static Command Create()
     {
-        var command = new Command(
-            "render", "Run all notebooks and publish the course site. "
-            + "Exit code: 0 nothing failed, 1 a cell or a page failed, or --strict met a warning, "
-            + "2 the render could not start or write the site, 130 interrupted.")
+        var command = new Command("render", "Run all notebooks and publish the course site.")
         {
             CourseArgument.Folder, Output, Url, Only, NoCache, Strict, Jobs,
         };

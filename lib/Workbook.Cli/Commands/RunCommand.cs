@@ -23,7 +23,7 @@ internal static class RunCommand
     {
         var file = new Argument<string>("file")
         {
-            Description = "The notebook: an .ipynb or .dib file, or its name in the course, such as examples.",
+            Description = "The notebook: an .ipynb or .dib file, or a part of its name, such as spanner.",
         };
         var limits = new LimitOptions(limitsCells: false);
         var json = new Option<bool>("--json") { Description = "Print a report as JSON instead of text." };
@@ -33,8 +33,7 @@ internal static class RunCommand
         };
         var hints = new Option<bool>("--hints") { Description = "Print the hints of exercises that don't pass." };
         var solutions = new Option<bool>("--solutions") { Description = "Print answers and solutions' results." };
-        var command = new Command("run",
-            "Run a notebook here and print what its cells show. Exit code: 0 no cell failed, 1 some did, 2 there was nothing to run, 130 interrupted.")
+        var command = new Command("run", "Run a notebook here and print what its cells show.")
         {
             file, json, ownMachine, hints, solutions,
         };
@@ -120,10 +119,19 @@ internal static class RunCommand
         var notebooks = folders.Distinct().SelectMany(CourseFolder.ListPaths).Where(NotebookFile.IsNotebook).ToList();
         if (notebooks.Count == 0) return name;
 
-        var names = notebooks.Select(course.NameOf).Distinct().Order(StringComparer.Ordinal);
-        return notebooks.Find(file => course.NameOf(file) == name || course.LabelOf(file) == name)
-            ?? throw new NotebookException(
-                $"{name} does not exist; give a notebook's path, or one of these names: {string.Join(", ", names)}.");
+        if (notebooks.Find(file => course.NameOf(file) == name || course.LabelOf(file) == name) is { } exactMatch)
+            return exactMatch;
+
+        var matches = notebooks.Where(file => course.NameOf(file).Contains(name, StringComparison.OrdinalIgnoreCase))
+            .DistinctBy(course.NameOf).ToList();
+        if (matches is [var onlyMatch]) return onlyMatch;
+
+        throw new NotebookException(matches.Count == 0
+            ? $"{name} does not exist; give a notebook's path, or one of these names: {ListNames(notebooks)}."
+            : $"{name} fits several notebooks; give one of these names: {ListNames(matches)}.");
+
+        string ListNames(List<string> files) =>
+            string.Join(", ", files.Select(course.NameOf).Distinct().Order(StringComparer.Ordinal));
     }
 
     private static async Task<NotebookRun> RunWithTranscriptAsync(
@@ -144,33 +152,23 @@ internal static class RunCommand
             ShowsHints = shown.Hints,
             ShowsSolutions = shown.Solutions,
         };
-        var run = AnsiConsole.Profile.Capabilities.Interactive
-            ? await AnsiConsole.Status().StartAsync(RenderScreen.EscapeMarkup(notebook.Name), RunNotebookAsync)
-            : await RunNotebookAsync(statusLine: null);
+        using var line = new ProgressLine();
+        var run = await NotebookRunner.RunAsync(notebook, options, new Reporter(transcript, line), cancellationToken);
         transcript.PrintSummary(run);
         return run;
-
-        Task<NotebookRun> RunNotebookAsync(StatusContext? statusLine) =>
-            NotebookRunner.RunAsync(notebook, options, new Reporter(transcript, statusLine), cancellationToken);
     }
 
     /// <summary>
     /// Passes each report on at once. <see cref="Progress{T}"/> would post them to other threads,
     /// in any order.
     /// </summary>
-    private sealed class Reporter(RunTranscript transcript, StatusContext? statusLine) : IProgress<CellProgress>
+    private sealed class Reporter(RunTranscript transcript, ProgressLine line) : IProgress<CellProgress>
     {
         public void Report(CellProgress progress)
         {
-            if (progress.Run is { } run)
-            {
-                transcript.PrintCell(progress, run);
-                return;
-            }
-
-            var status = $"cell {progress.Index + 1} of {progress.Count}";
-            if (progress.Note is { } note) status += $": {note}";
-            statusLine?.Status(RenderScreen.EscapeMarkup(status));
+            line.Erase();
+            if (progress.Run is { } run) transcript.PrintCell(progress, run);
+            else if (progress.Note is { } note) line.Show($"cell {progress.Index + 1} of {progress.Count}: {note}");
         }
     }
 }

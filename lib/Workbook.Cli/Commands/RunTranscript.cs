@@ -23,21 +23,24 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
 
     private readonly Dictionary<int, IReadOnlyList<CellOutput>> _printedOutputsByCell = [];
     private readonly Queue<Cell> _unprintedCells = new(notebook.Cells);
+    private readonly List<(int Level, string Text)> _unprintedHeadings = [];
 
     /// <summary>A terminal can't fold, so hints are left out unless the reader asks.</summary>
     internal bool ShowsHints { get; init; }
 
     internal bool ShowsSolutions { get; init; }
 
-    private int TextWidth => Math.Max(20, console.Profile.Width - Indent.Length);
+    /// <summary>The last column stays free, because some terminals wrap a full line.</summary>
+    private int TextWidth => Math.Max(20, console.Profile.Width - Indent.Length - 1);
 
     internal void PrintCell(CellProgress progress, CellRun run)
     {
         _printedOutputsByCell[progress.Index] = run.Outputs;
-        PrintHeadingsUpToCode();
+        CollectHeadingsUpToCode();
         var source = progress.Cell.Source;
         if (run is { Outcome: CellOutcome.Succeeded, Outputs: [] } && SetupLines.IsOnlySetup(source)) return;
 
+        PrintHeadings();
         run = paths.HideInErrors(run);
         var (mark, color) = run.Outcome switch
         {
@@ -48,8 +51,9 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
         var sourceLines = source.Split('\n', StringSplitOptions.TrimEntries);
         var firstLine = sourceLines.Skip(SetupLines.Count(source)).FirstOrDefault(line => line != "", sourceLines[0]);
         if (IsHiddenSolution(progress.Cell)) firstLine = $"{CellTag.SolutionLine} (--solutions shows its result)";
-        var preview = RenderScreen.EscapeMarkup(Truncate(firstLine, MaxPreviewLength));
         var elapsed = FormatSeconds(run.Elapsed);
+        var room = TextWidth - $"{progress.Index + 1} {elapsed}".Length;
+        var preview = RenderScreen.EscapeMarkup(Truncate(firstLine, Math.Clamp(room, 1, MaxPreviewLength)));
         console.MarkupLine($"[{color}]{mark}[/] [bold]{progress.Index + 1}[/] [gray]{elapsed}  {preview}[/]");
 
         PrintOutputs(progress.Cell, run.Outputs);
@@ -185,14 +189,25 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
         }
     }
 
-    private void PrintHeadingsUpToCode()
+    /// <summary>Prose is not printed, so a section without code loses its heading, too.</summary>
+    private void CollectHeadingsUpToCode()
     {
         while (_unprintedCells.TryDequeue(out var cell) && cell.Kind != CellKind.Code)
         {
             if (cell.Kind != CellKind.Markdown) continue;
             foreach (var (level, text) in MarkdownText.ListHeadings(cell.Source))
-                console.MarkupLine($"\n[bold blue]{new string('#', level)} {RenderScreen.EscapeMarkup(text)}[/]");
+            {
+                _unprintedHeadings.RemoveAll(heading => heading.Level >= level);
+                _unprintedHeadings.Add((level, text));
+            }
         }
+    }
+
+    private void PrintHeadings()
+    {
+        foreach (var (level, text) in _unprintedHeadings)
+            console.MarkupLine($"\n[bold blue]{new string('#', level)} {RenderScreen.EscapeMarkup(text)}[/]");
+        _unprintedHeadings.Clear();
     }
 
     private void PrintIndented(string text, string? color)

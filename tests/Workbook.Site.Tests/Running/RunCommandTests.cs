@@ -90,6 +90,17 @@ public sealed class RunCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_part_of_a_name_finds_its_notebook_unless_it_fits_several()
+    {
+        _folder.Write("course.yml", "title: Mine");
+        _folder.Write("01-red-fox.ipynb", NotebookFile.Format(Sketch.Of(_folder.Path, "1")));
+        _folder.Write("02-red-hen.ipynb", NotebookFile.Format(Sketch.Of(_folder.Path, "2")));
+
+        Assert.Contains("01-red-fox: 1 cell, 0 failed", (await RunAsync("run", "Fox")).Output);
+        Assert.EndsWith(": 01-red-fox, 02-red-hen.\n", (await RunAsync("run", "red-")).Errors);
+    }
+
+    [Fact]
     public async Task A_cell_that_fails_makes_the_exit_code_1()
     {
         var file = Write("throw new Exception(\"no\");", "1");

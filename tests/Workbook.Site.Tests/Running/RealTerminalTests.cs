@@ -1,0 +1,76 @@
+using Workbook.Site.Notebooks;
+using Workbook.Site.Running;
+using Workbook.Site.Tests.Pages;
+using Xunit;
+
+namespace Workbook.Site.Tests.Running;
+
+/// <summary>The screen that <c>workbook run</c> leaves in a terminal emulator, tmux.</summary>
+[Slow]
+public sealed class RealTerminalTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(60)]
+    [InlineData(80)]
+    public async Task Progress_leaves_no_trace_and_no_line_wraps(int columns)
+    {
+        var folders = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator);
+        Assert.SkipUnless(folders.Any(folder => File.Exists(Path.Combine(folder, "tmux"))), "tmux is not installed.");
+        Cell[] cells =
+        [
+            Samples.Code("setup", "#r \"Workbook.dll\"\nusing Plotly.NET.CSharp;\nusing System.Threading;"),
+            Samples.Text("## Only prose\n\nWords.\n\n## Job"),
+            Samples.Code("job", """
+                Workbook.Check.Explore.Measure(1, _ => SpinWait.SpinUntil(() => System.IO.File.Exists("seen"), -1));
+                """),
+            Samples.Text("## Web"),
+            Samples.Code("graph", """
+                Chart.Graph([("a", "b")], [("a", 1.0), ("b", 3.0)], _ => "#336699").WithTitle("Ranks")
+                """),
+        ];
+        _folder.Write("mine.ipynb", NotebookFile.Format(new Notebook("mine.ipynb", cells)));
+        var program = Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll");
+        var command = $"'{DotNet.Path}' '{program}' run mine --timeout 5m; echo exited; sleep 600";
+
+        await RunTmuxAsync("new-session", "-d", "-x", $"{columns}", "-y", "40", command);
+        try
+        {
+            await WaitForScreenAsync("0 of 1");
+            _folder.Write("seen", "");
+            var screen = await WaitForScreenAsync("exited");
+
+            Assert.Matches(
+                @"^\n## Job\n✓ 2 .*…\n\n## Web\n✓ 3 .*…\n +Ranks\n +b +3 +█+\n +a +1 +█+\nmine: .*\nexited\n+$",
+                screen);
+        }
+        finally
+        {
+            await RunTmuxAsync("kill-server");
+        }
+    }
+
+    private async Task<string> WaitForScreenAsync(string text)
+    {
+        while (true)
+        {
+            var screen = await RunTmuxAsync("capture-pane", "-p");
+            if (screen.Contains(text, StringComparison.Ordinal)) return screen;
+            Assert.False(screen.Contains("exited", StringComparison.Ordinal), screen);
+            await Task.Delay(100);
+        }
+    }
+
+    /// <summary>The test has a server of its own, without the user's settings.</summary>
+    private async Task<string> RunTmuxAsync(params string[] arguments)
+    {
+        var (exitCode, output, errors) = await CommandLine.RunAsync(CliWrap.Cli.Wrap("tmux")
+            .WithArguments(["-u", "-S", "./socket", "-f", "/dev/null", .. arguments])
+            .WithWorkingDirectory(_folder.Path));
+        Assert.True(exitCode == 0, errors);
+        return output;
+    }
+}
