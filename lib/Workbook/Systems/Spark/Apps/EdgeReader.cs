@@ -136,13 +136,18 @@ internal sealed class EdgeReader(EdgeOptions options)
         if (_hasAttributes) text += " The attributes in braces are ignored.";
         if (_firstMultilineRow is { } line) text += $" Quotes join several lines into one row, first in line {line}.";
 
-        var sources = _links.Select(link => link.From);
-        var targets = _links.Select(link => link.To);
-        if (_links.Count > 2 && !sources.Intersect(targets).Any())
+        if (_links.Count > 2 && !HasPageInBothColumns())
             text += " The two columns have no page in common: if they are the wrong ones, pass columns:.";
         if (_saysUndirected && !options.Undirected)
             text += " The file calls its graph undirected: pass undirected: true to follow each link both ways.";
         return text;
+    }
+
+    private bool HasPageInBothColumns()
+    {
+        var isSource = new bool[_numberByPage.Count];
+        foreach (var (from, _) in _links) isSource[from] = true;
+        return _links.Exists(link => isSource[link.To]);
     }
 
     /// <summary>The layout of a file, or null if it has no rows.</summary>

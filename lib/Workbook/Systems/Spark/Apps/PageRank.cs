@@ -23,12 +23,20 @@ public static class PageRank
     private const int ShortProgramRounds = 10;
 
     /// <summary>Ranks the pages of a file: <c>PageRank.Run(EdgeList.Read(path))</c>.</summary>
+    /// <remarks>
+    /// The ranks stay in an array that all tasks read, which is much faster than the paper's join.
+    /// If you pass rules or a simulated cluster, the join runs instead, because they exist to show
+    /// its costs. The ranks are the same, apart from rounding.
+    /// </remarks>
     /// <inheritdoc cref="Run{TPage}"/>
     public static Ranking<string> Run(
         EdgeList links, int? iterations = null, PageRankRules? rules = null, SparkContext? spark = null)
     {
         ArgumentNullException.ThrowIfNull(links);
+        CheckIterations(iterations);
         spark ??= new SparkContext();
+        if (rules is null && spark.IsLocal) return RunBroadcastProgram(links, iterations, spark);
+
         var numberedLinks = new CollectionRdd<(int From, int To)>(spark, links.NumberedLinks, spark.Options.Partitions);
         var ranking = Run(numberedLinks, iterations, rules);
         var ranksByName = ranking.Result.Map(page => (links.Pages[page.Key], page.Value));
@@ -66,7 +74,7 @@ public static class PageRank
     {
         ArgumentNullException.ThrowIfNull(links);
         rules ??= PageRankRules.Default;
-        if (iterations < 0) throw new SparkException($"PageRank cannot run {iterations} rounds: ask for 0 or more.");
+        CheckIterations(iterations);
         if (rules.CheckpointEvery < 0)
             throw new SparkException(
                 $"CheckpointEvery cannot be {rules.CheckpointEvery}: 0 never writes a checkpoint.");
@@ -98,6 +106,11 @@ public static class PageRank
 
     /// <summary>A surfer follows a link 85% of the time, and else jumps to a random page.</summary>
     internal static double ComputeRank(double receivedRank) => 0.15 + (0.85 * receivedRank);
+
+    private static void CheckIterations(int? iterations)
+    {
+        if (iterations < 0) throw new SparkException($"PageRank cannot run {iterations} rounds: ask for 0 or more.");
+    }
 
     private static Ranking<TPage> RunShortProgram<TPage>(
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int iterations, PageRankRules rules, bool eachIteration)
@@ -154,10 +167,7 @@ public static class PageRank
             costs.EndRound(round);
         }
 
-        var rounds = Words.Count(costs.Iterations.Count, "round");
-        var description = totals.MaxChange < Tolerance
-            ? $"The ranks have settled after {rounds}, and their average is 1."
-            : $"The ranks are still moving after {rounds}: leave out the number of iterations to let them settle.";
+        var description = DescribeRanks(costs.Iterations.Count, totals.MaxChange);
         return new(pages.MapValues(page => page.Rank), costs.Iterations, description);
 
         (long PageCount, double DanglingRank, double MaxChange) ComputeTotals() => pages.Values().Aggregate(
@@ -170,6 +180,32 @@ public static class PageRank
                 left.PageCount + right.PageCount,
                 left.DanglingRank + right.DanglingRank,
                 Math.Max(left.MaxChange, right.MaxChange)));
+    }
+
+    /// <summary>Computes the ranks of the full program without its joins.</summary>
+    private static Ranking<string> RunBroadcastProgram(EdgeList links, int? iterations, SparkContext spark)
+    {
+        var costs = new IterationLog(spark);
+        var program = new BroadcastRanks(links, spark);
+        var maxChange = 1.0;
+        var lastRound = iterations ?? MaxRounds;
+        for (var round = 1; round <= lastRound; round++)
+        {
+            maxChange = program.RunRound();
+            costs.EndRound(round);
+            if (iterations is null && maxChange < Tolerance) break;
+        }
+
+        var ranks = spark.Parallelize(links.Pages.Zip(program.Ranks)).Named("ranks");
+        return new(ranks, costs.Iterations, $"{DescribeRanks(costs.Iterations.Count, maxChange)} {links.Description}");
+    }
+
+    private static string DescribeRanks(int roundCount, double maxChange)
+    {
+        var rounds = Words.Count(roundCount, "round");
+        return maxChange < Tolerance
+            ? $"The ranks have settled after {rounds}, and their average is 1."
+            : $"The ranks are still moving after {rounds}: leave out the number of iterations to let them settle.";
     }
 
     /// <summary>
