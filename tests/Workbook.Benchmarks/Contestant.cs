@@ -4,57 +4,67 @@ using System.Text.RegularExpressions;
 
 namespace Workbook.Benchmarks;
 
-/// <summary>One run of a contestant. Both times are in seconds.</summary>
+/// <summary>One run of a contestant.</summary>
 /// <param name="Name">The program's name and version, as it printed them.</param>
-/// <param name="Processor">The time on all cores together.</param>
-/// <param name="Wall">The time from its start to its end.</param>
+/// <param name="Seconds">The CPU time of its work, on all cores together.</param>
+/// <param name="Megabytes">The peak resident memory of its process.</param>
 /// <param name="Answer">The lines of its output, by their first word.</param>
-internal sealed record Timing(string Name, double Processor, double Wall, Dictionary<string, string> Answer);
+internal sealed record Measurement(string Name, double Seconds, double Megabytes, Dictionary<string, string> Answer);
 
 /// <summary>
-/// A program that gets the paths of an input and an output, and prints its name at the end.
+/// A program that reads an input and writes an output. It measures itself, so that its start-up
+/// doesn't count, and prints <c>cost: SECONDS BYTES NAME</c>.
 /// </summary>
-/// <param name="Command">The command, without those two paths.</param>
+/// <param name="CreateCommand">Makes the command from the paths of the input and output.</param>
 /// <param name="Setup">A shell script that succeeds if the program is ready to run.</param>
 /// <param name="Advice">Says how to get the program, if the script fails.</param>
-internal sealed partial record Contestant(string[] Command, string Setup = "true", string Advice = "")
+internal sealed partial record Contestant(
+    Func<string, string, string[]> CreateCommand, string Setup = "true", string Advice = "")
 {
-    /// <summary>The build's copy of the folder <c>peers</c>. npm installs into it.</summary>
+    /// <summary>The build's copy of the folder <c>peers</c>. The setups install into it.</summary>
     public static string Folder { get; } = Path.Combine(AppContext.BaseDirectory, "peers");
 
-    public static Contestant CSharp(string program) =>
-        new(["dotnet", typeof(Contestant).Assembly.Location, "compete", program]);
-
-    public static Contestant Node(string script) => new(
-        ["node", script],
+    public static Contestant DuckDb { get; } = new(
+        (input, output) => ["node", "duckdb.js", input, output],
         "npm install --no-audit --no-fund",
-        "DuckDB and ethereumjs are left out, because `npm install` failed: install Node.js 20 or later, "
-            + "and connect to the network.");
+        "DuckDB is left out, because `npm install` failed: install Node.js 20 or later, and connect to the network.");
 
-    public static Contestant Spark(string task) => new(
-        ["env", "SPARK_LOCAL_IP=127.0.0.1", "spark-submit", "spark.py", task],
-        "command -v spark-submit",
-        "Spark is left out, because spark-submit is not on the PATH: get it with "
-            + "`micromamba create -n spark -c conda-forge pyspark=4.1 openjdk=17`, and activate that environment.");
+    public static Contestant Igraph { get; } = new(
+        (input, output) => ["python3", "ranks.py", input, output],
+        "python3 -c 'import igraph'",
+        "igraph is left out: activate a Python environment, and run `pip install igraph` in it.");
+
+    public static Contestant Porcupine { get; } = new(
+        (input, output) => ["porcupine/porcupine.test", input, output],
+        """
+        test -f "$WORKBOOK_PORCUPINE/porcupine_test.go" && rm -rf porcupine &&
+        cp -R "$WORKBOOK_PORCUPINE/." porcupine && cp histories_test.go porcupine && cd porcupine && go test -c
+        """,
+        "Porcupine is left out: install Go 1.19 or later, and set WORKBOOK_PORCUPINE to the full path of a clone of "
+            + "github.com/anishathalye/porcupine.");
 
     public bool SetUp() => Shell(Setup).Code == 0;
 
-    /// <summary>Runs the program once. Its output must not exist yet.</summary>
+    /// <summary>Runs the program once.</summary>
     /// <exception cref="InvalidOperationException">The program failed.</exception>
-    public Timing Run(string input, string output)
+    public Measurement Run(string input, string output)
     {
-        // The shell's `times` prints two lines. The second has the user and system time of all that
-        // the shell has started, which .NET can't tell once a process has ended.
-        var clock = Stopwatch.StartNew();
-        var (code, printed, errors) = Shell("\"$@\" && times", [.. Command, input, output]);
-        var wall = clock.Elapsed.TotalSeconds;
-        if (code != 0 || printed.TrimEnd().Split('\n') is not [.., var name, _, var times])
-            throw new InvalidOperationException($"`{string.Join(' ', Command)}` failed:\n{printed}{errors}");
+        File.Delete(output);
+        var command = CreateCommand(input, output);
 
-        var processor = Duration().Matches(times).Sum(time => (60 * Number(time.Groups[1])) + Number(time.Groups[2]));
-        return new(name, processor, wall, Read(output));
+        // The `exit` makes the shell fork. Otherwise, Linux would count this process's memory in
+        // the program's peak.
+        var (code, printed, errors) = Shell("\"$@\"; exit", command);
+        var cost = CostLine().Match(printed);
+        if (code != 0 || !cost.Success)
+            throw new InvalidOperationException($"`{string.Join(' ', command)}` failed:\n{printed}{errors}");
 
-        static double Number(Group text) => double.Parse(text.Value.Replace(',', '.'), CultureInfo.InvariantCulture);
+        var answer = File.ReadLines(output)
+            .Select(line => line.Split(' ', 2))
+            .ToDictionary(words => words[0], words => words[1]);
+        return new(cost.Groups["name"].Value, ReadNumber("seconds"), ReadNumber("bytes") / 1e6, answer);
+
+        double ReadNumber(string group) => double.Parse(cost.Groups[group].Value, CultureInfo.InvariantCulture);
     }
 
     /// <summary>Runs a script in <see cref="Folder"/>, with arguments.</summary>
@@ -71,13 +81,6 @@ internal sealed partial record Contestant(string[] Command, string Setup = "true
         return (shell.ExitCode, printed.Result, errors.Result);
     }
 
-    /// <summary>Reads a file, or a folder of parts without Spark's hidden checksums.</summary>
-    private static Dictionary<string, string> Read(string output) =>
-        (File.Exists(output) ? [output] : Directory.GetFiles(output, "*", new EnumerationOptions()))
-            .SelectMany(File.ReadLines)
-            .Select(line => line.Split(' ', 2))
-            .ToDictionary(words => words[0], words => words[1]);
-
-    [GeneratedRegex(@"(\d+)m *([\d.,]+)s")]
-    private static partial Regex Duration();
+    [GeneratedRegex(@"cost: (?<seconds>[\d.]+) (?<bytes>\d+) (?<name>.+)")]
+    private static partial Regex CostLine();
 }

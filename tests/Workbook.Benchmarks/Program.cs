@@ -2,10 +2,10 @@ using Workbook.Benchmarks;
 
 switch (args)
 {
-    case ["table"]:
-        return SpeedTable.Run();
-    case ["compete", var name, var input, var output] when Contests.Programs.TryGetValue(name, out var program):
-        Console.WriteLine(program(input, output));
+    case ["table", .. var names]:
+        return SpeedTable.Run(names);
+    case ["mine", var miner, var input, var output]:
+        ChainMiner.Run(miner, input, output);
         return 0;
     case ["soak", .. var rest]:
         return Soak.Run(rest);

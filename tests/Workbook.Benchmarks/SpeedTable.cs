@@ -4,102 +4,100 @@ using System.Runtime.InteropServices;
 namespace Workbook.Benchmarks;
 
 /// <summary>
-/// Runs every contest, checks that all its programs give the same answer, and prints their times as
-/// a table in Markdown.
+/// Runs every contest, checks that all its programs give the same answer, and prints their time and
+/// memory as a table in Markdown.
 /// </summary>
 internal static class SpeedTable
 {
-    /// <summary>The relative difference that the order of a floating-point sum may cause.</summary>
-    private const double Rounding = 1e-12;
-
-    /// <summary>A program runs three times, unless its first run takes this long.</summary>
-    private const double EnoughSeconds = 10;
-
-    public static int Run()
+    /// <param name="names">Picks the tasks that contain one of these. None picks all.</param>
+    public static int Run(string[] names)
     {
-        if (OperatingSystem.IsWindows()) return Fail("The table needs a Unix shell: on Windows, use WSL.");
+        if (!OperatingSystem.IsLinux()) return Fail("The table needs Linux: use WSL or a container.");
 
-        var missing = Contests.All.SelectMany(contest => contest.Peers)
-            .DistinctBy(peer => peer.Setup)
-            .Where(peer => !peer.SetUp())
-            .ToList();
-        foreach (var peer in missing) Console.Error.WriteLine(peer.Advice);
-        var contests = Contests.All
-            .Select(contest => contest with
-            {
-                Peers = [.. contest.Peers.Where(peer => missing.All(other => other.Setup != peer.Setup))],
-            })
-            .Where(contest => contest.Peers.Length > 0);
-
-        var folder = Directory.CreateTempSubdirectory("workbook-speed-");
         try
         {
-            Print([.. contests.SelectMany(contest => Rows(contest, folder.FullName))]);
+            var contests = Contests.CreateAll()
+                .Where(contest => names.Length == 0 || names.Any(contest.Task.Contains))
+                .ToList();
+            if (contests.Count == 0) return Fail("No task has that name: pass a word of the table, such as PageRank.");
+
+            Examples.BuildWorkbook();
+            var peers = contests.Select(contest => contest.Peer).OfType<Contestant>().Distinct();
+            var missing = peers.Where(peer => !peer.SetUp()).ToList();
+            foreach (var peer in missing) Console.Error.WriteLine(peer.Advice);
+
+            PrintHeader();
+            foreach (var contest in contests)
+                RunContest(missing.Exists(peer => peer == contest.Peer) ? contest with { Peer = null } : contest);
             return 0;
         }
-        catch (InvalidOperationException error)
+        catch (Exception error) when (error is InvalidOperationException or IOException)
         {
             return Fail(error.Message);
+        }
+    }
+
+    private static void RunContest(Contest contest)
+    {
+        var folder = Directory.CreateTempSubdirectory("workbook-speed-");
+        var input = Path.Combine(folder.FullName, "input");
+        var output = Path.Combine(folder.FullName, "output");
+        try
+        {
+            contest.WriteInput(input);
+            var peer = contest.Peer is null ? null : Measure(contest.Peer);
+            foreach (var contestant in contest.Ours)
+            {
+                var ours = Measure(contestant);
+                if (peer is not null) CheckAnswers(ours, peer, contest.Tolerance);
+                Console.WriteLine($"| {contest.Task} | {ours.Name} | {FormatCosts(ours, peer)} |");
+            }
         }
         finally
         {
             folder.Delete(recursive: true);
         }
+
+        Measurement Measure(Contestant contestant) => Enumerable.Range(0, contest.Runs)
+            .Select(_ => contestant.Run(input, output))
+            .OrderBy(run => run.Seconds)
+            .ElementAt(contest.Runs / 2);
     }
 
-    private static IEnumerable<string> Rows(Contest contest, string folder)
-    {
-        Console.Error.WriteLine($"Measuring: {contest.Task}");
-        var input = Path.Combine(folder, "input");
-        contest.WriteInput(input);
-        var (ourRuns, peerRuns) = (Array.ConvertAll(contest.Ours, Median), Array.ConvertAll(contest.Peers, Median));
-        foreach (var run in ourRuns.Concat(peerRuns)) CheckAnswers(ourRuns[0], run);
-        return from peer in peerRuns
-               from ours in ourRuns
-               select $"| {contest.Task} | {ours.Name} | {peer.Name} | {ours.Processor:0.0} / {peer.Processor:0.0} "
-                   + $"| {Ratio(ours.Processor / peer.Processor)} | {ours.Wall:0.0} / {peer.Wall:0.0} |";
-
-        Timing Median(Contestant contestant)
-        {
-            var first = Once();
-            if (first.Wall > EnoughSeconds) return first;
-            return new[] { first, Once(), Once() }.OrderBy(run => run.Processor).ElementAt(1);
-
-            Timing Once() => contestant.Run(input, Path.Combine(folder, $"output-{Guid.NewGuid()}"));
-        }
-    }
-
-    private static void CheckAnswers(Timing first, Timing other)
+    private static void CheckAnswers(Measurement first, Measurement other, double tolerance)
     {
         if (first.Answer.Count == 0) throw new InvalidOperationException($"{first.Name} wrote no answer.");
         foreach (var key in first.Answer.Keys.Union(other.Answer.Keys))
         {
             var one = first.Answer.GetValueOrDefault(key, "nothing");
             var another = other.Answer.GetValueOrDefault(key, "nothing");
-            if (one == another || AreClose(one, another)) continue;
+            if (one == another || AreClose(one, another, tolerance)) continue;
             throw new InvalidOperationException($"For {key}, {first.Name} has {one}, but {other.Name} has {another}.");
         }
     }
 
-    private static bool AreClose(string one, string another) =>
+    private static bool AreClose(string one, string another, double tolerance) =>
         double.TryParse(one, CultureInfo.InvariantCulture, out var x)
         && double.TryParse(another, CultureInfo.InvariantCulture, out var y)
-        && Math.Abs(x - y) <= Rounding * Math.Abs(x);
+        && Math.Abs(x - y) <= tolerance * Math.Abs(x);
+
+    private static string FormatCosts(Measurement ours, Measurement? peer) => peer is null
+        ? $"none | {ours.Seconds:0.0} | | {ours.Megabytes:N0}"
+        : $"{peer.Name} | {ours.Seconds:0.0} / {peer.Seconds:0.0} | {Ratio(ours.Seconds / peer.Seconds)} "
+            + $"| {ours.Megabytes:N0} / {peer.Megabytes:N0}";
 
     private static string Ratio(double ratio) => ratio > 1 ? $"**{ratio:0.0}**" : $"{ratio:G2}";
 
-    private static void Print(List<string> rows)
+    private static void PrintHeader()
     {
-        var (_, model, _) = Contestant.Shell(
-            "sysctl -n machdep.cpu.brand_string || sed -n 's/^model name.*: //p' /proc/cpuinfo | head -n 1");
+        var (_, model, _) = Contestant.Shell("sed -n 's/^model name.*: //p' /proc/cpuinfo | head -n 1");
         var processor = $"{model.Trim()} {RuntimeInformation.OSArchitecture}".Trim();
         Console.WriteLine(
             $"Measured on {DateTime.Now:d MMMM yyyy}, with {Environment.ProcessorCount} cores ({processor}), "
             + $"{RuntimeInformation.OSDescription} and .NET {Environment.Version}.");
         Console.WriteLine();
-        Console.WriteLine("| Task | Ours | Peer | CPU seconds, ours / peer | Ratio | Wall seconds |");
+        Console.WriteLine("| Task | Ours | Peer | CPU seconds, ours / peer | Ratio | Peak MB, ours / peer |");
         Console.WriteLine("| --- | --- | --- | ---: | ---: | ---: |");
-        rows.ForEach(Console.WriteLine);
     }
 
     private static int Fail(string sentence)

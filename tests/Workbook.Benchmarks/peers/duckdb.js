@@ -4,6 +4,7 @@ import { DuckDBInstance, version } from "@duckdb/node-api";
 const [input, output] = process.argv.slice(2).map(path => `'${path.replaceAll("'", "''")}'`);
 const database = await DuckDBInstance.create(":memory:", { preserve_insertion_order: "false" });
 const connection = await database.connect();
+const start = process.cpuUsage();
 
 // The words are those of Prose.Words. The query first counts the pieces between spaces, so that
 // the regular expression runs only once per different piece.
@@ -18,4 +19,7 @@ await connection.run(String.raw`
       FROM counted)
     SELECT word, sum(times) FROM words GROUP BY word)
   TO ${output} (FORMAT csv, DELIMITER ' ', HEADER false)`);
-console.log("DuckDB", version().replace("v", ""));
+
+const { user, system } = process.cpuUsage(start);
+const peakBytes = 1024 * process.resourceUsage().maxRSS;
+console.log(`cost: ${(user + system) / 1e6} ${peakBytes} DuckDB ${version().replace("v", "")}`);
