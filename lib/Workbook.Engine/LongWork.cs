@@ -5,7 +5,7 @@ namespace Workbook;
 /// process supplies both functions (<c>Workbook.Site/Running/Host/HostSession.cs</c>). In any other
 /// program, nothing is shown and nothing is interrupted.
 /// </summary>
-internal static class LongWork
+public static class LongWork
 {
     private static readonly Func<CancellationToken>? GetInterrupt =
         AppContext.GetData("Workbook.GetInterrupt") as Func<CancellationToken>;
@@ -16,7 +16,8 @@ internal static class LongWork
     /// <summary>The calling cell's interrupt. Don't keep it: the next cell has another.</summary>
     public static CancellationToken Interrupt => GetInterrupt?.Invoke() ?? CancellationToken.None;
 
-    /// <summary>Call this only where an exception leaves the reader's objects usable.</summary>
+    /// <summary>Obeys Stop. Call it only where an exception leaves your objects usable.</summary>
+    /// <exception cref="OperationCanceledException">The cell was interrupted.</exception>
     public static void ThrowIfInterrupted() => Interrupt.ThrowIfCancellationRequested();
 
     /// <summary>A source that both the token and the cell's interrupt can cancel.</summary>

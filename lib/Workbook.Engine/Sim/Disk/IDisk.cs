@@ -53,8 +53,9 @@ public static class DiskExtensions
 
     /// <summary>
     /// A file's bytes, which are valid until it changes. A simulated disk does not copy them.
+    /// A missing file has no bytes.
     /// </summary>
-    internal static ReadOnlySpan<byte> ReadSpan(this IDisk disk, string file) =>
+    public static ReadOnlySpan<byte> ReadSpan(this IDisk disk, string file) =>
         disk is SimulatedDisk simulated && simulated.Contents.TryGetValue(file, out var bytes)
             ? bytes.Span
             : disk.Read(file);

@@ -47,7 +47,7 @@ internal static class ChainDiagrams
 
         // The server's dictionary already has this type, so nothing is copied.
         var objects = server.Objects.ToImmutableSortedDictionary(StringComparer.Ordinal);
-        yield return ("objects", new ReplayDictionary(objects));
+        yield return ("objects", ReplayView.Dictionary(objects));
         yield return ("last update", server.LastSequence);
         yield return ("sent", ReplayView.List(server.Sent.Select(change => $"{change.Sequence}")));
         yield return ("copied up to", server.CopiedUpTo);
