@@ -88,6 +88,7 @@ internal sealed class BroadcastRanks
 
         for (var page = 0; page < sourcesByPage.Length; page++)
         {
+            LongWork.ThrowIfInterrupted();
             sourcesByPage[page] = [.. sourcesByPage[page].Distinct()];
             Array.Sort(sourcesByPage[page]);
         }

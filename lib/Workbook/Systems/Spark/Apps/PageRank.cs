@@ -186,6 +186,7 @@ public static class PageRank
     private static Ranking<string> RunBroadcastProgram(EdgeList links, int? iterations, SparkContext spark)
     {
         var costs = new IterationLog(spark);
+        using var progress = LongWork.ShowProgress(costs.DescribeProgress);
         var program = new BroadcastRanks(links, spark);
         var maxChange = 1.0;
         var lastRound = iterations ?? MaxRounds;
