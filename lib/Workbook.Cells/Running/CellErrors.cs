@@ -26,6 +26,9 @@ internal static partial class CellErrors
         // A wrapper would blame the record or the node that happened to need the last bytes.
         if (exception.GetBaseException() is OutOfMemoryException) return ExplainShortMemory(exception);
 
+        if (IsEmptyCombine(exception))
+            return new ErrorOutput(NameOf(exception), "Chart.Combine got no charts: is your data empty?", "");
+
         var trace = DescribeFrames(exception).ToList();
         var cause = exception.InnerException;
         for (var depth = 0; cause != null && depth < MaxCauses; depth++)
@@ -70,6 +73,11 @@ internal static partial class CellErrors
         if (isInJob) message += " If the data outgrows this machine, use the real Apache Spark, as lecture 15 shows.";
         return new ErrorOutput(nameof(OutOfMemoryException), message, string.Join('\n', DescribeFrames(exception)));
     }
+
+    /// <summary>Plotly.NET leaves this error to F#, which speaks only of an input sequence.</summary>
+    private static bool IsEmptyCombine(Exception exception) =>
+        exception is ArgumentException { ParamName: "source", Source: "FSharp.Core" }
+        && new StackTrace(exception).GetFrames().Any(frame => frame.GetMethod()?.Name is "combine" or "Combine");
 
     private static bool IsWrapper(Exception exception) =>
         exception is TargetInvocationException or AggregateException { InnerExceptions.Count: 1 };

@@ -40,9 +40,15 @@ internal sealed record ChartSeries(
         if (points.Count == 0) return null;
         if (!isOneGap && points.TrueForAll(point => point.Value is null)) return null;
 
+        if (type == "scatter" && trace["text"] is JsonArray labels && labels.Count == points.Count)
+            points = [.. points.Zip(labels, (point, label) => ($"{label} at {point.Key}", point.Value))];
+
         // plotly.js draws the first horizontal bar lowest.
         if (isHorizontal) points.Reverse();
-        return new($"{trace["name"]}", type is "bar" or "histogram", NameAxis(key), NameAxis(value), points);
+
+        // In a bundle of lines, "name" is the legend's entry, and "meta" is the line's own name.
+        var name = trace["meta"] as JsonValue ?? trace["name"];
+        return new($"{name}", type is "bar" or "histogram", NameAxis(key), NameAxis(value), points);
 
         string NameAxis(string letter) => (trace[$"{letter}axis"]?.ToString() ?? letter).Insert(1, "axis");
     }

@@ -111,6 +111,16 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
     }
 
     [Fact]
+    public async Task A_combination_of_no_charts_is_explained()
+    {
+        var notebook = Sketch.Of(BuildIt.Folder, ReadCode("library"), ReadCode("chart-using"), "Chart.Combine([])");
+
+        var run = await NotebookRunner.RunAsync(notebook, new(), null, TestContext.Current.CancellationToken);
+
+        Assert.Contains("Chart.Combine", run.Cells[^1].Error().Message);
+    }
+
+    [Fact]
     public async Task The_short_checker_refuses_what_it_cannot_judge()
     {
         const string cases = """
