@@ -74,7 +74,9 @@ internal static partial class CellErrors
         return new ErrorOutput(nameof(OutOfMemoryException), message, string.Join('\n', DescribeFrames(exception)));
     }
 
-    /// <summary>Plotly.NET leaves this error to F#, which speaks only of an input sequence.</summary>
+    /// <summary>
+    /// Plotly.NET leaves this error to F#, which speaks only of an input sequence.
+    /// </summary>
     private static bool IsEmptyCombine(Exception exception) =>
         exception is ArgumentException { ParamName: "source", Source: "FSharp.Core" }
         && new StackTrace(exception).GetFrames().Any(frame => frame.GetMethod()?.Name is "combine" or "Combine");

@@ -43,7 +43,9 @@ public sealed record FaultPeriod(TimeSpan From, TimeSpan To, string Text)
         private readonly List<(NodeId From, NodeId To)> _cutLinks = [];
         private readonly List<(NodeId From, NodeId To)> _slowLinks = [];
 
-        /// <summary>Returns the words for an event that takes no time, and otherwise null.</summary>
+        /// <summary>
+        /// Returns the words for an event that takes no time, and otherwise null.
+        /// </summary>
         public string? Apply(Instant at, NodeId node, FaultEvent fault)
         {
             var text = node.Name is null ? fault.Text : $"{node}: {fault.Text}";

@@ -185,7 +185,9 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
     private static string ReadCode(params string[] ids) => string.Join(
         '\n', NotebookFile.Read(NotebookPath).Cells.Where(cell => ids.Contains(cell.Id)).Select(cell => cell.Source));
 
-    /// <summary>Runs cells after the notebook's setup, and returns what the last one prints.</summary>
+    /// <summary>
+    /// Runs cells after the notebook's setup, and returns what the last one prints.
+    /// </summary>
     private static async Task<string> RunCodeAsync(params string[] sources)
     {
         string[] allSources = [ReadCode("library"), ReadCode("usings", "chart-using"), .. sources];
