@@ -1,6 +1,5 @@
 using Workbook.Clusters;
 using Workbook.Farm;
-using Workbook.Sim;
 using Workbook.Spanner;
 using Workbook.Transactions;
 
