@@ -94,11 +94,11 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
             mine.WriteUntil(810);
             mine.Raft.Crash("s1").RunFor(700.Milliseconds()).Restart("s1");
             mine.WriteUntil(2000);
-            Console.Write(Plotly.NET.GenericChart.toJson(PlotCommits(mine)));
             """;
+        const string plot = "Console.Write(Plotly.NET.GenericChart.toJson(PlotCommits(mine)));";
         var code = ReadCode("raft-experiment", "raft-crash", "raft-crash-plot").Replace("servers: 5", "servers: 3");
 
-        var chart = JsonNode.Parse(await RunCodeAsync(code, scenario))!;
+        var chart = JsonNode.Parse(await RunCodeAsync(code, scenario, plot))!;
 
         var band = Assert.Single(chart["layout"]!["shapes"]!.AsArray())!;
         Assert.Equal((810, 1510), ((double)band["x0"]!, (double)band["x1"]!));
