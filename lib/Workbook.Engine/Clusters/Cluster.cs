@@ -304,23 +304,34 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     protected bool TryRunScript<T>(NodeId node, Func<T, Task> script, TimeSpan atMost) where T : ScriptedProcess<T>
     {
         var isOver = false;
+        var isWaiting = true;
         ExceptionDispatchInfo? failure = null;
-        Invoke<T>(node, process => process.Do(async self =>
+        try
+        {
+            Invoke<T>(node, process => process.DoWrapped(RunAndCatch, original: script));
+            var hasEnded = Run.RunUntil(() => isOver, atMost);
+            failure?.Throw();
+            return hasEnded;
+        }
+        finally
+        {
+            isWaiting = false;
+        }
+
+        // Once nobody waits for the script, its exception fails the run.
+        async Task RunAndCatch(T process)
         {
             try
             {
-                await script(self);
+                await script(process);
             }
-            catch (Exception exception) when (exception is not (SimulationException or ProcessCrashedException))
+            catch (Exception error) when (isWaiting && error is not (SimulationException or ProcessCrashedException))
             {
-                failure = ExceptionDispatchInfo.Capture(exception);
+                failure = ExceptionDispatchInfo.Capture(error);
             }
 
             isOver = true;
-        }));
-        var hasEnded = Run.RunUntil(() => isOver, atMost);
-        failure?.Throw();
-        return hasEnded;
+        }
     }
 
     /// <summary>Starts a script on a node that is up, and runs until the script ends.</summary>

@@ -16,10 +16,13 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     /// Starts a script alongside the process's other work. <see cref="Cluster{TSelf}.Quiesce"/>
     /// waits for its end, but not for a task that it fails to await. A crash ends it for good.
     /// </summary>
-    public void Do(Func<TSelf, Task> script)
+    public void Do(Func<TSelf, Task> script) => DoWrapped(script, original: script);
+
+    /// <summary>The original decides whether the script counts as the user's code.</summary>
+    internal void DoWrapped(Func<TSelf, Task> script, Delegate original)
     {
         var run = OwnHost is SimulatedHost { IsOver: false } host ? host.Node.Simulation : null;
-        var markEnded = run?.OpenScripts.Add(Self, script);
+        var markEnded = run?.OpenScripts.Add(Self, original);
         Spawn(async () =>
         {
             await script((TSelf)this);

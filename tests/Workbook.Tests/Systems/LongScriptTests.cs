@@ -221,6 +221,21 @@ public sealed class LongScriptTests
         Assert.Equal("mine", new GfsCluster().Write("/log", 0, "mine").Quiesce().Quiesce().Read("/log", 0, 100));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_script_that_outlives_DoAndWait_is_judged_like_any_other(bool throws)
+    {
+        var store = new KeyValueCluster(servers: 1);
+        Assert.Throws<TimeoutException>(() => store.DoAndWait("c1", async client =>
+        {
+            await client.Sleep(30.Seconds());
+            if (throws) throw new InvalidOperationException("late");
+        }));
+
+        Assert.Equal(throws, Finish(store).Message is not null);
+    }
+
     private static Task Hang(object _) => new TaskCompletionSource().Task;
 
     private static Task<bool?> AddOne(TransactionClient client) => client.Run(transaction => transaction.Add("x", 1));
