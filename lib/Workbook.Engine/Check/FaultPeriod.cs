@@ -39,7 +39,7 @@ public sealed record FaultPeriod(TimeSpan From, TimeSpan To, string Text)
     {
         private readonly OrderedDictionary<NodeId, (string State, Instant Since)> _stoppedNodes = [];
         private readonly OrderedDictionary<string, NetworkPartitioned> _partitions = [];
-        private readonly OrderedDictionary<(NodeId, string Key), string> _otherFaults = [];
+        private readonly OrderedDictionary<(NodeId Node, string Key), string> _otherFaults = [];
         private readonly List<(NodeId From, NodeId To)> _cutLinks = [];
         private readonly List<(NodeId From, NodeId To)> _slowLinks = [];
 
@@ -79,6 +79,10 @@ public sealed record FaultPeriod(TimeSpan From, TimeSpan To, string Text)
                 case NetworkHealed:
                     _partitions.Clear();
                     _cutLinks.Clear();
+                    break;
+                case NetworkMadeReliable:
+                    var ofNetwork = _otherFaults.Keys.Where(other => other.Node.Name is null).ToList();
+                    foreach (var other in ofNetwork) _otherFaults.Remove(other);
                     break;
                 case OtherFault { Key: { } key }:
                     if (fault.IsRepair) _otherFaults.Remove((node, key));

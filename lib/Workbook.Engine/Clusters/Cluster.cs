@@ -355,6 +355,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     {
         if (!WaitOutFaults()) return false;
         Run.Network.Options = new NetworkOptions { InOrder = Run.Network.Options.InOrder };
+        Run.FaultLog.Add((Run.Now, Node: default, new NetworkMadeReliable()));
         foreach (var node in nodes) Restart(node);
         return true;
     }
@@ -385,6 +386,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
         if (!WaitOutFaults()) return Self;
         Run.Network.Options =
             Run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, ReplyReordering = 0 };
+        Run.FaultLog.Add((Run.Now, Node: default, new NetworkMadeReliable()));
         foreach (var node in Run.Nodes) Restart(node.Id);
         AwaitAnswers(Property.Answered, Run.DescribeUnanswered, LivenessTimeout);
 

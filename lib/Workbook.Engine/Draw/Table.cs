@@ -180,11 +180,11 @@ public sealed partial record Table : IDisplay
 
     /// <summary>
     /// Enough decimals for three significant digits, at most four. A <c>decimal</c> keeps all of
-    /// its own, because it may be money.
+    /// its own, because it may be money, unless a division has made them endless.
     /// </summary>
     private static int ChooseDecimals(object? value)
     {
-        if (value is decimal exact) return exact.Scale;
+        if (value is decimal exact) return exact.Scale <= 18 ? exact.Scale : 4;
 
         var magnitude = Math.Abs(Convert.ToDouble(value, CultureInfo.InvariantCulture));
         if (!double.IsFinite(magnitude) || double.IsInteger(magnitude)) return 0;

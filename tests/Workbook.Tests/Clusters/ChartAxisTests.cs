@@ -43,6 +43,7 @@ public sealed class ChartAxisTests
         Assert.Equal("1,234.50", $"{Json(Chart.Ranking([("a", 1234.50m)]))["data"]![0]!["text"]![0]}");
         Assert.Equal("0.0012", $"{Json(Chart.Ranking([("a", 0.0012)]))["data"]![0]!["text"]![0]}");
         Assert.Contains("123.49", Table.Of("Sums", [123.49m], ("sum", sum => sum)).ToText());
+        Assert.DoesNotContain("33333", Table.Of("Means", [10m / 3], ("mean", mean => mean)).ToText());
     }
 
     [Fact]

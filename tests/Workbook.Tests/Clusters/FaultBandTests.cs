@@ -77,6 +77,22 @@ public sealed class FaultBandTests
             traces.Where(trace => (bool)trace!["showlegend"]!).Select(trace => $"{trace!["name"]}"));
     }
 
+    [Fact]
+    public void Short_lines_that_cross_stay_apart()
+    {
+        var chart = Chart.Lines([("up", 1, 0), ("up", 2, 9), ("down", 1, 9), ("down", 2, 0)]);
+
+        Assert.DoesNotContain("up and down", Plotly.NET.GenericChart.toJson(chart));
+    }
+
+    [Fact]
+    public void Quiesce_ends_the_band_of_lost_messages()
+    {
+        _raft.SetLoss(0.3).RunFor(Second).Quiesce().RunFor(5 * Second);
+
+        Assert.Equal(2, Assert.Single(ListPeriods()).To);
+    }
+
     private IEnumerable<(int From, int To, string Text)> ListPeriods() =>
         FaultPeriod.ListAll(_raft.Run).Select(period => (period.From.Seconds, period.To.Seconds, period.Text));
 }

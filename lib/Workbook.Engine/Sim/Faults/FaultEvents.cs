@@ -104,6 +104,14 @@ internal sealed record OtherFault(string Text, bool IsRepair) : FaultEvent
     public string? Key { get; init; }
 }
 
+/// <summary>A scenario has ended all loss, duplication and reordering of messages.</summary>
+internal sealed record NetworkMadeReliable : FaultEvent
+{
+    public override string Text => "the network is reliable";
+
+    public override bool IsRepair => true;
+}
+
 /// <summary>Shrinking took a message out of the run.</summary>
 internal sealed record MessageLeftOut : TraceEvent
 {

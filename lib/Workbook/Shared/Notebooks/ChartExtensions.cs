@@ -295,10 +295,10 @@ public static class ChartExtensions
         return numbers.Zip(numbers.Skip(1), (number, next) => next - number).Distinct().ToList() is [> 0];
     }
 
-    /// <summary>A decimal keeps its digits, because it may be money.</summary>
+    /// <summary>A decimal keeps its digits, unless a division has made them endless.</summary>
     private static string FormatValue<T>(T value) => ToCoordinate(value) switch
     {
-        decimal exact => exact.ToString($"N{exact.Scale}", CultureInfo.InvariantCulture),
+        decimal { Scale: <= 18 } exact => exact.ToString($"N{exact.Scale}", CultureInfo.InvariantCulture),
         double large when Math.Abs(large) >= 1 => large.ToString("#,0.##", CultureInfo.InvariantCulture),
         null or string or char or DateTime => $"{value}",
         var number => Words.Number(number.ToDouble(CultureInfo.InvariantCulture)),

@@ -10,10 +10,10 @@ namespace Workbook.Notebooks;
 /// </summary>
 internal static class LineBundles
 {
-    /// <summary>Lines run together within this share of the plot's height.</summary>
+    /// <summary>Lines run together within this share of the plot's height and width.</summary>
     private const double Tolerance = 0.03;
 
-    /// <summary>One line may also follow the other by this many points.</summary>
+    /// <summary>One line may follow the other by at most this many points.</summary>
     private const int MaxLag = 3;
 
     /// <summary>Later bundles are thinner, so that earlier ones show behind them.</summary>
@@ -55,7 +55,8 @@ internal static class LineBundles
         List<List<Series>> bundles = [];
         foreach (var series in lines)
         {
-            var bundle = bundles.Find(bundle => RunsBeside(series, bundle[0], distance));
+            var bundle = bundles.Find(
+                bundle => RunsBeside(series, bundle[0], distance) && RunsBeside(bundle[0], series, distance));
             if (bundle is null) bundles.Add([series]);
             else bundle.Add(series);
         }
@@ -66,11 +67,13 @@ internal static class LineBundles
     private static bool RunsBeside(Series series, Series other, double distance)
     {
         if (!series.X.SequenceEqual(other.X)) return false;
+
+        var lag = Math.Min(MaxLag, (int)(Tolerance * series.X.Length));
         foreach (var (index, y) in series.Y.Index())
         {
             if (y.HasValue != other.Y[index].HasValue) return false;
 
-            var neighbors = other.Y[Math.Max(0, index - MaxLag)..Math.Min(other.Y.Length, index + MaxLag + 1)];
+            var neighbors = other.Y[Math.Max(0, index - lag)..Math.Min(other.Y.Length, index + lag + 1)];
             if (y < neighbors.Min() - distance || y > neighbors.Max() + distance) return false;
         }
 
