@@ -54,9 +54,14 @@ public static class Interruption
     }
 
     /// <summary>
-    /// Whether <see cref="Check"/> threw the exception, which then is no real error.
+    /// Whether <see cref="Check"/> or the library has obeyed an interrupt, which is no real error.
     /// </summary>
-    internal static bool IsInterrupt(Exception thrown) => thrown.GetBaseException() is InterruptedException;
+    internal static bool IsInterrupt(Exception thrown) => thrown.GetBaseException() switch
+    {
+        InterruptedException => true,
+        OperationCanceledException => _threadToken.IsCancellationRequested,
+        _ => false,
+    };
 
     /// <summary>Makes the caller, and all tasks that it starts, obey an interrupt.</summary>
     internal static void SetToken(CancellationToken interrupt) => CellToken.Value = interrupt;

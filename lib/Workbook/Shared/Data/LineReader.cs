@@ -120,7 +120,6 @@ internal sealed class LineReader(Stream input, Split split, ErrorFactory createE
 
     private void FillBuffer()
     {
-        LongWork.ThrowIfInterrupted();
         PendingBytes.CopyTo(_buffer);
         _end -= _start;
         _start = 0;

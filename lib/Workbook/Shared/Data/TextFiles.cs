@@ -24,7 +24,13 @@ public static class TextFiles
     public static IEnumerable<string> ReadLines(string path, string? encoding = null)
     {
         var input = new TextInput(CreateError, encoding);
-        return Find(path).SelectMany(file => input.ReadLines(Split.ToEnd(file)));
+        return Find(path).SelectMany(file => input.ReadLines(Split.ToEnd(file))).Select(ObeyStop);
+
+        static string ObeyStop(string line)
+        {
+            LongWork.ThrowIfInterrupted();
+            return line;
+        }
     }
 
     internal static IOException CreateError(string sentence, Exception? cause) => new(sentence, cause);
