@@ -146,7 +146,7 @@ internal static partial class NotebookRules
     [GeneratedRegex("^(\\d\\d|extra|lab)-[a-z0-9]+(-[a-z0-9]+)*$|^examples$|^ask-your-own-question$")]
     private static partial Regex FileName();
 
-    [GeneratedRegex(@"(?<!\?|\brun|\bcalls)\.Invoke\((?!"")|(Chart\.\w+|AxisStyle)<")]
+    [GeneratedRegex(@"(?<!\?|\brun|\bcalls|\bRaft)\.Invoke\((?!"")|(Chart\.\w+|AxisStyle)<")]
     private static partial Regex ClumsyChart();
 
     [GeneratedRegex("^using Workbook\\.", RegexOptions.Multiline)]
