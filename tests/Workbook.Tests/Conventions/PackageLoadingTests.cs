@@ -34,10 +34,15 @@ public sealed class PackageLoadingTests
     {
         const BindingFlags All = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
             | BindingFlags.Static | BindingFlags.DeclaredOnly;
-        // Extension methods must name the package's types. No page reflects over them.
+        // Extensions and their charts must name the package's types. No page reflects over them.
+        Type[] charts =
+        [
+            typeof(Workbook.Notebooks.GraphChart), typeof(Workbook.Notebooks.FaultBands),
+            typeof(Workbook.Notebooks.LineBundles),
+        ];
         var types = typeof(PrivateKey).Assembly.GetTypes()
             .Where(type => !type.FullName!.StartsWith(nameof(ChartExtensions), StringComparison.Ordinal))
-            .Where(type => type != typeof(NBitcoinConversions) && type != typeof(Workbook.Notebooks.GraphChart));
+            .Where(type => type != typeof(NBitcoinConversions) && !charts.Contains(type));
         foreach (var member in types.SelectMany(type => type.GetMembers(All)))
         {
             // The text of a member names the types of its signature.
