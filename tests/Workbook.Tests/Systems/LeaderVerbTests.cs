@@ -28,6 +28,30 @@ public sealed class LeaderVerbTests
 
     public static MatrixTheoryData<string, string> Cases => new(Systems, Faults.Keys);
 
+    [Fact]
+    public void Quiesce_waits_until_all_of_a_Raft_group_have_the_leaders_log()
+    {
+        for (var seed = 1UL; seed <= 20; seed++)
+        {
+            var raft = new RaftCluster(servers: 5, seed).StartElection("s1").RunUntilLeader();
+            raft.Partition("s1", "s2").Start("lost").RunUntilLeader().Start("kept").Crash("s2");
+
+            raft.Quiesce();
+
+            Assert.All(raft.Up, server => Assert.Equal(raft.Leader!.Log.Entries, server.Log.Entries));
+            Assert.All(raft.Up, server => Assert.Equal(server.Log.LastIndex, server.CommitIndex));
+            Assert.Single(raft.Up, server => server.Role == Role.Leader);
+        }
+    }
+
+    [Fact]
+    public void Quiesce_does_not_pass_a_Raft_group_that_elects_nobody()
+    {
+        var raft = new RaftCluster(servers: 3, rules: new() { RandomizedTimeouts = false });
+
+        Assert.Equal("Progress", raft.Play(_ => raft.Quiesce()).Property);
+    }
+
     [Theory, MemberData(nameof(Cases))]
     public void The_wait_ends_with_the_successor_of_a_failed_leader(string system, string fault)
     {
