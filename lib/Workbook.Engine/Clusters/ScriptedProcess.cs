@@ -14,7 +14,8 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
 
     /// <summary>
     /// Starts a script alongside the process's other work. <see cref="Cluster{TSelf}.Quiesce"/>
-    /// waits for its end, but not for a task that it fails to await. A crash ends it for good.
+    /// waits for its end, but not for a task that it fails to await: such a task's exception is
+    /// lost, too. A crash ends the script for good.
     /// </summary>
     public void Do(Func<TSelf, Task> script) => DoWrapped(script, original: script);
 

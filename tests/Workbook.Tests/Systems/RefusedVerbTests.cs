@@ -5,6 +5,7 @@ using Workbook.Ethereum;
 using Workbook.Farm;
 using Workbook.Frangipani;
 using Workbook.Sim;
+using Workbook.Sundr;
 
 namespace Workbook.Tests.Systems;
 
@@ -59,6 +60,14 @@ public sealed class RefusedVerbTests
         }));
         Assert.True(farm.TryTransact("C1", FarmStories.Increment));
     }
+
+    [Fact]
+    public void A_forbidden_write_is_reported_even_if_nobody_awaits_it() =>
+        Assert.Throws<ArgumentException>(() => new SundrCluster().DoAndWait("B", user =>
+        {
+            _ = user.Write("A/f", "hacked");
+            return Task.CompletedTask;
+        }));
 
     [Fact]
     public void A_file_is_neither_created_nor_removed_twice()

@@ -149,17 +149,22 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
     /// Runs operations one at a time, even if several programs call at once, because each signature
     /// builds on the previous one.
     /// </summary>
-    private async Task<string?> EnqueueOperation(string path, string? text)
+    private Task<string?> EnqueueOperation(string path, string? text)
     {
+        // A task would hide the error from a caller that forgets to await it.
         if (FindPathError(path, isWrite: text is not null) is { } error) throw new ArgumentException(error);
+        return RunInTurn();
 
-        var previousOperation = _lastOperation;
-        var completion = new TaskCompletionSource();
-        _lastOperation = completion.Task;
-        await previousOperation;
-        var result = DetectedLie is null ? await RunAndRecord(ToFullPath(path), text) : null;
-        completion.SetResult();
-        return result;
+        async Task<string?> RunInTurn()
+        {
+            var previousOperation = _lastOperation;
+            var completion = new TaskCompletionSource();
+            _lastOperation = completion.Task;
+            await previousOperation;
+            var result = DetectedLie is null ? await RunAndRecord(ToFullPath(path), text) : null;
+            completion.SetResult();
+            return result;
+        }
     }
 
     private async Task<string?> RunAndRecord(string fullPath, string? text)
