@@ -70,6 +70,19 @@ public sealed class RefusedVerbTests
         }));
 
     [Fact]
+    public void A_block_that_is_no_directory_is_refused()
+    {
+        Func<Workstation, Task>[] scripts =
+        [
+            station => station.List(0), station => station.Create(0, "a"), station => station.Remove(3, "a"),
+            station => station.Read(0, "a"), station => station.Write(0, "a", "b"), station => station.Move(1, 0, "a"),
+        ];
+
+        Assert.All(scripts, script =>
+            Assert.Throws<ArgumentException>(() => new FrangipaniCluster().DoAndWait("ws1", script)));
+    }
+
+    [Fact]
     public void A_file_is_neither_created_nor_removed_twice()
     {
         var fs = new FrangipaniCluster().Create("photos/x");

@@ -63,9 +63,12 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     internal Action<int, string>? Observer { get; init; }
 
     /// <summary>The names in a directory.</summary>
+    /// <remarks>A directory is named by its block: 1 is photos, and 2 is trash.</remarks>
+    /// <exception cref="ArgumentException">There is no such directory.</exception>
     /// <exception cref="IOException">The workstation has lost its lease.</exception>
     public async Task<IReadOnlyList<string>> List(int directory)
     {
+        RequireDirectory(directory);
         var inode = await LockBlock(directory, LockMode.Read);
         StopUsingLock(directory);
         Note(new DirectoryListed(inode!));
@@ -77,6 +80,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Create(int directory, string name)
     {
+        RequireDirectory(directory);
         await LockBlock(directory, LockMode.Write);
 
         // Each lease has its own block numbers, so no other workstation can want this lock.
@@ -102,6 +106,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Remove(int directory, string name)
     {
+        RequireDirectory(directory);
         Observer?.Invoke(directory, name);
         var parent = (await LockBlock(directory, LockMode.Write))!;
         var exists = parent.Names!.ContainsKey(name);
@@ -120,6 +125,8 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Move(int from, int to, string name)
     {
+        RequireDirectory(from);
+        RequireDirectory(to);
         Observer?.Invoke(from, name);
         Observer?.Invoke(to, name);
 
@@ -300,6 +307,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <summary>Looks a file up and locks it. Returns null if there is no such file.</summary>
     private async Task<Inode?> OpenFile(int directory, string name, LockMode mode)
     {
+        RequireDirectory(directory);
         var parent = (await LockBlock(directory, LockMode.Read))!;
         StopUsingLock(directory);
         if (!parent.Names!.TryGetValue(name, out var file)) return null;
@@ -307,6 +315,13 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         StopUsingLock(file);
         Note(new FileMissing(name));
         throw new InvalidDataException($"{name} leads to no file.");
+    }
+
+    private static void RequireDirectory(int block)
+    {
+        if (block is Inode.Photos or Inode.Trash) return;
+        throw new ArgumentException(
+            $"Block {block} is no directory: use {Inode.Photos} for photos, or {Inode.Trash} for trash.");
     }
 
     /// <summary>Returns the directory's next version. A null file removes the name.</summary>
