@@ -218,14 +218,18 @@ internal sealed class CellPlan
         cell.Members.SelectMany(member => member switch
         {
             FieldDeclarationSyntax field =>
-                field.Declaration.Variables.Select(variable => variable.Identifier.ValueText),
+                field.Declaration.Variables.Select(variable => variable.Identifier.ValueText)
+                    .Concat(ListInlineVariables(field)),
             PropertyDeclarationSyntax property => [property.Identifier.ValueText],
             MethodDeclarationSyntax method => [method.Identifier.ValueText],
             BaseTypeDeclarationSyntax type => [type.Identifier.ValueText],
             DelegateDeclarationSyntax type => [type.Identifier.ValueText],
-            GlobalStatementSyntax statement =>
-                statement.DescendantNodes(node => node is not AnonymousFunctionExpressionSyntax)
-                    .OfType<SingleVariableDesignationSyntax>().Select(variable => variable.Identifier.ValueText),
+            GlobalStatementSyntax statement => ListInlineVariables(statement),
             _ => [],
         });
+
+    /// <summary>The variables of patterns, deconstructions and <c>out var</c>.</summary>
+    private static IEnumerable<string> ListInlineVariables(MemberDeclarationSyntax member) =>
+        member.DescendantNodes(node => node is not AnonymousFunctionExpressionSyntax)
+            .OfType<SingleVariableDesignationSyntax>().Select(variable => variable.Identifier.ValueText);
 }

@@ -64,6 +64,19 @@ public sealed class CellPlanTests
         Assert.Empty(new CellPlan([cell, cell]).For(1).Before);
     }
 
+    [Theory]
+    [InlineData("var ok = counts.TryGetValue(\"whale\", out var whales);")]
+    [InlineData("bool first = true, ok = counts[0] is int whales;")]
+    [InlineData("counts.TryGetValue(\"whale\", out var whales);")]
+    [InlineData("var (whales, ships) = (7, 1);")]
+    public void A_variable_that_an_expression_declares_needs_its_cell(string cell)
+    {
+        var plan = new CellPlan([cell, "whales * 6"]);
+
+        Assert.Equal([0], plan.For(1).Before);
+        Assert.Equal([0], plan.ListInputs(1));
+    }
+
     [Fact]
     public void A_cell_that_asks_for_a_package_can_not_run_in_a_page_and_neither_can_those_that_use_its_results() =>
         Assert.Equal(
