@@ -1,6 +1,7 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Workbook.Cells;
 
@@ -148,9 +149,23 @@ internal sealed class CellPlan
         return !neededCells.Append(number).Any(cell => AsksForPackage(_cells[cell]));
     }
 
-    /// <summary>Whether a cell neither declares nor imports anything for later cells.</summary>
-    internal bool HasOnlyStatements(int number) =>
-        !ListDeclaredNames(_cells[number]).Any() && !IsNeededByAll(_cells[number]);
+    /// <summary>
+    /// A cell of tests, without all that later cells don't need. Its lines keep their numbers. A
+    /// cell that shares a variable stays whole, because its statements may change that variable.
+    /// </summary>
+    internal string RemoveTests(int number)
+    {
+        var cell = _cells[number];
+        var laterNames = Enumerable.Range(0, _cells.Count).Skip(number + 1).SelectMany(ListUsedNames).ToHashSet();
+        var sharedMembers = cell.Members.Where(member => laterNames.Overlaps(ListDeclaredNames(member))).ToList();
+        if (!sharedMembers.TrueForAll(member => member is BaseTypeDeclarationSyntax)) return cell.ToFullString();
+
+        // A shared class may use the cell's other classes.
+        var changes = cell.Members
+            .Where(member => sharedMembers.Count == 0 || member is not BaseTypeDeclarationSyntax)
+            .Select(member => new TextChange(member.Span, new string('\n', member.ToString().Count('\n'))));
+        return cell.SyntaxTree.GetText().WithChanges(changes).ToString();
+    }
 
     private IEnumerable<string> ListUsedNames(int number) =>
         _usesByCell[number].Select(use => use.Identifier.ValueText);
@@ -215,18 +230,20 @@ internal sealed class CellPlan
     /// The names that later cells can use. A lambda's variables are not among them.
     /// </summary>
     private static IEnumerable<string> ListDeclaredNames(CompilationUnitSyntax cell) =>
-        cell.Members.SelectMany(member => member switch
-        {
-            FieldDeclarationSyntax field =>
-                field.Declaration.Variables.Select(variable => variable.Identifier.ValueText)
-                    .Concat(ListInlineVariables(field)),
-            PropertyDeclarationSyntax property => [property.Identifier.ValueText],
-            MethodDeclarationSyntax method => [method.Identifier.ValueText],
-            BaseTypeDeclarationSyntax type => [type.Identifier.ValueText],
-            DelegateDeclarationSyntax type => [type.Identifier.ValueText],
-            GlobalStatementSyntax statement => ListInlineVariables(statement),
-            _ => [],
-        });
+        cell.Members.SelectMany(ListDeclaredNames);
+
+    private static IEnumerable<string> ListDeclaredNames(MemberDeclarationSyntax member) => member switch
+    {
+        FieldDeclarationSyntax field =>
+            field.Declaration.Variables.Select(variable => variable.Identifier.ValueText)
+                .Concat(ListInlineVariables(field)),
+        PropertyDeclarationSyntax property => [property.Identifier.ValueText],
+        MethodDeclarationSyntax method => [method.Identifier.ValueText],
+        BaseTypeDeclarationSyntax type => [type.Identifier.ValueText],
+        DelegateDeclarationSyntax type => [type.Identifier.ValueText],
+        GlobalStatementSyntax statement => ListInlineVariables(statement),
+        _ => [],
+    };
 
     /// <summary>The variables of patterns, deconstructions and <c>out var</c>.</summary>
     private static IEnumerable<string> ListInlineVariables(MemberDeclarationSyntax member) =>

@@ -77,6 +77,17 @@ public sealed class CellPlanTests
         Assert.Equal([0], plan.ListInputs(1));
     }
 
+    [Theory]
+    [InlineData("new Bank()", "using System.IO;\n\n\n\n")]
+    [InlineData("new Thief()", "using System.IO;\nclass Thief : Bank { }\n\n\n")]
+    [InlineData("runs", "using System.IO;\nclass Thief : Bank { }\nvar runs = 500;\nCheck(runs,\n    new Thief())")]
+    public void A_check_keeps_only_what_a_later_cell_needs(string laterCell, string kept)
+    {
+        const string check = "using System.IO;\nclass Thief : Bank { }\nvar runs = 500;\nCheck(runs,\n    new Thief())";
+
+        Assert.Equal(kept, new CellPlan(["class Bank { }", check, laterCell]).RemoveTests(1));
+    }
+
     [Fact]
     public void A_cell_that_asks_for_a_package_can_not_run_in_a_page_and_neither_can_those_that_use_its_results() =>
         Assert.Equal(

@@ -12,7 +12,7 @@ namespace Workbook.Site.Pages;
 /// </param>
 /// <param name="Inputs">For each cell, the earlier cells on which its result depends.</param>
 /// <param name="ThrowingCells">The cells whose error the author expects.</param>
-/// <param name="TestCells">The cells that run a lab's tests.</param>
+/// <param name="TestCells">The cells that run a lab's tests, or a protocol's check.</param>
 internal sealed record PagePlan(
     bool RunsAllCells,
     IReadOnlyList<IReadOnlyList<int>> Inputs,
