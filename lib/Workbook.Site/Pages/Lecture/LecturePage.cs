@@ -222,8 +222,8 @@ public sealed record CodeCellBlock(
     /// <summary>The day its outputs were recorded; null when they are fresh.</summary>
     public DateOnly? RecordedOn { get; init; }
 
-    /// <summary>Whether it shows a picture that belongs above its code.</summary>
-    public bool IsPictureFirst { get; init; }
+    /// <summary>Whether a reader comes to it for its picture, and not for its code.</summary>
+    public bool IsIllustration { get; init; }
 
     /// <summary>Whether an exercise's text stands above it, so that it needs no label.</summary>
     public bool FollowsItsText { get; init; }
@@ -270,7 +270,7 @@ public sealed record DeeperBlock(string Heading, IReadOnlyList<PageBlock> Blocks
             [
                 (CountBlocks(block => block is TextBlock { Kind: CellTag.Exercise }), "exercise"),
                 (CountBlocks(block => block is PredictionBlock), "prediction"),
-                (CountBlocks(block => block is CodeCellBlock { IsPictureFirst: true }), "picture"),
+                (CountBlocks(block => block is CodeCellBlock { IsIllustration: true }), "picture"),
             ];
             var phrases = tallies.Where(tally => tally.Count > 0).Select(tally => Plural.Of(tally.Count, tally.Noun));
             return string.Join(" · ", phrases);

@@ -304,7 +304,7 @@ public static partial class LectureReader
             OpensFile = cell.HasTag(CellTag.OwnFile),
             IsInert = cell.WhyNotRun is not null || cell.Language is not null,
             IsInputRemoved = !hasFailed && (cell.HasTag(CellTag.RemoveInput, CellTag.RemoveCell) || isOnlySetup),
-            IsPictureFirst = !isAboutCode && blocks.Any(IsPicture),
+            IsIllustration = !isAboutCode && blocks.Any(IsPicture),
             IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.HasTag(CellTag.HideOutput)),
         };
     }

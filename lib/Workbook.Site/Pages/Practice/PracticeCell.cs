@@ -51,7 +51,7 @@ public sealed record PracticeCell(
         .. cells.Select(cell => cell.Block switch
         {
             CodeCellBlock code =>
-                code with { CanRun = false, IsInputFolded = code.IsInputFolded || code.IsPictureFirst },
+                code with { CanRun = false, IsInputFolded = code.IsInputFolded || code.IsIllustration },
             var other => other,
         }),
     ];

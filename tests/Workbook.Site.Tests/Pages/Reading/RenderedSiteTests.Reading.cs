@@ -39,19 +39,16 @@ public sealed partial class RenderedSiteTests
     [Theory]
     [InlineData(Media.Screen)]
     [InlineData(Media.Print)]
-    public async Task A_picture_comes_before_its_code_for_the_eye_and_for_the_tab_key(Media media)
+    public async Task Visible_code_stands_above_its_result(Media media)
     {
         await using var open = await VisitAsync("05-raft.html");
         await open.Page.EmulateMediaAsync(new() { Media = media });
         var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
 
         var (picture, code) = ((await cell.Output.BoundingBoxAsync())!, (await cell.Code.BoundingBoxAsync())!);
-        await cell.Output.EvaluateAsync("picture => { picture.tabIndex = -1; picture.focus(); }");
-        await open.Page.Keyboard.PressAsync("Tab");
 
-        Assert.True(picture.Y + picture.Height <= code.Y);
-        Assert.Equal(1, await open.Page.Locator($"#cell-{cell.Id} :focus").CountAsync());
-        Assert.Equal(0, await open.Page.Locator(".cell:not(.exercise, .solution *) > .input ~ .figure").CountAsync());
+        Assert.True(code.Y + code.Height <= picture.Y);
+        Assert.Equal(0, await open.Page.Locator(".cell > .output ~ div.input").CountAsync());
     }
 
     /// <summary>An exercise without a check needs the tag <c>open-ended</c>.</summary>
