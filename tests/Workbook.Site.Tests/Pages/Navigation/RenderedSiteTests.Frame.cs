@@ -19,6 +19,30 @@ public sealed partial class RenderedSiteTests
         Assert.InRange((await BoxAsync(open, ".stage-links")).Y, stage.Y + stage.Height - 1, 700);
     }
 
+    [Fact, CourseTest]
+    public async Task A_wide_window_keeps_the_contents_in_its_margin_except_beside_something_wide()
+    {
+        await using var open = await OpenRaftAsync(1366, 650);
+        var margin = open.Page.Locator(".margin-contents");
+        await Assertions.Expect(margin).ToBeHiddenAsync();
+
+        await ScrollToAsync("#what-you-now-know");
+        await Assertions.Expect(margin.Locator("[aria-current][href='#what-you-now-know']")).ToBeVisibleAsync();
+        await Assertions.Expect(margin.Locator("[aria-current]")).ToBeInViewportAsync();
+        var heading = await BoxAsync(open, "#what-you-now-know");
+        Assert.True(heading.X + heading.Width < (await BoxAsync(open, ".margin-contents")).X);
+
+        await ScrollToAsync(".protocol");
+        await Assertions.Expect(margin).ToBeHiddenAsync();
+
+        await open.Page.SetViewportSizeAsync(1024, 650);
+        await ScrollToAsync("#what-you-now-know");
+        await Assertions.Expect(margin).ToBeHiddenAsync();
+
+        Task ScrollToAsync(string selector) =>
+            open.Page.Locator(selector).EvaluateAsync("part => part.scrollIntoView({ behavior: 'instant' })");
+    }
+
     [Fact]
     public async Task On_a_phone_a_stage_reaches_both_edges()
     {
