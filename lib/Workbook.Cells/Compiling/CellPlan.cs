@@ -18,6 +18,7 @@ internal sealed class CellPlan
     private readonly List<CompilationUnitSyntax> _cells;
     private readonly List<HashSet<string>> _namesByCell;
     private readonly List<List<SimpleNameSyntax>> _usesByCell;
+    private List<string[]>? _outputsByCell;
 
     /// <param name="sources">The code of all cells, in order.</param>
     /// <param name="earlier">A plan whose unchanged cells need not be parsed again.</param>
@@ -91,9 +92,7 @@ internal sealed class CellPlan
     /// </summary>
     internal IReadOnlyList<int> ListInputs(int number)
     {
-        var typeNames = _cells.SelectMany(cell => cell.Members).OfType<BaseTypeDeclarationSyntax>()
-            .Where(type => !HasStaticState(type))
-            .Select(type => type.Identifier.ValueText).ToHashSet();
+        _outputsByCell ??= ListOutputsByCell();
         var names = ListUsedNames(number).ToHashSet();
         var inputs = new SortedSet<int>();
         int oldCount;
@@ -101,20 +100,11 @@ internal sealed class CellPlan
         {
             // A function from an early cell may read a variable that a later cell changes.
             oldCount = inputs.Count;
-            inputs.UnionWith(Enumerable.Range(0, number).Where(cell => names.Overlaps(ListOutputs(cell))));
+            inputs.UnionWith(Enumerable.Range(0, number).Where(cell => names.Overlaps(_outputsByCell[cell])));
             names.UnionWith(inputs.SelectMany(ListUsedNames));
         }
         while (inputs.Count > oldCount);
         return [.. inputs];
-
-        IEnumerable<string> ListOutputs(int cell) => _usesByCell[cell].Where(ChangedNames.MayChange)
-            .Select(use => use.Identifier.ValueText)
-            .Except(typeNames)
-            .Concat(ListDeclaredNames(_cells[cell]));
-
-        static bool HasStaticState(BaseTypeDeclarationSyntax type) => type.ChildNodes()
-            .OfType<MemberDeclarationSyntax>()
-            .Any(member => member is not MethodDeclarationSyntax && member.Modifiers.Any(SyntaxKind.StaticKeyword));
     }
 
     /// <summary>The earlier cells that declare what a cell uses, also through other cells.</summary>
@@ -165,6 +155,42 @@ internal sealed class CellPlan
             .Where(member => sharedMembers.Count == 0 || member is not BaseTypeDeclarationSyntax)
             .Select(member => new TextChange(member.Span, new string('\n', member.ToString().Count('\n'))));
         return cell.SyntaxTree.GetText().WithChanges(changes).ToString();
+    }
+
+    /// <summary>For each cell, the names that it declares or may change.</summary>
+    private List<string[]> ListOutputsByCell()
+    {
+        var statelessNames = ListStatelessNames();
+        return [.. _cells.Select((cell, number) => ListChangedNames(number).Concat(ListDeclaredNames(cell)).ToArray())];
+
+        IEnumerable<string> ListChangedNames(int number) => _usesByCell[number].Where(ChangedNames.MayChange)
+            .Select(use => use.Identifier.ValueText)
+            .Except(statelessNames);
+    }
+
+    /// <summary>The types and functions through which no cell can change shared data.</summary>
+    private HashSet<string> ListStatelessNames()
+    {
+        var members = _cells.SelectMany(cell => cell.Members).ToList();
+        var names = members.OfType<BaseTypeDeclarationSyntax>()
+            .Where(type => !HasStaticState(type))
+            .Select(type => type.Identifier.ValueText).ToHashSet();
+
+        var usesByMember = _usesByCell.SelectMany(uses => uses).ToLookup(
+            use => use.Ancestors().OfType<MemberDeclarationSyntax>().LastOrDefault(),
+            use => use.Identifier.ValueText);
+        var functions = members.OfType<MethodDeclarationSyntax>().GroupBy(method => method.Identifier.ValueText);
+        foreach (var overloads in functions)
+        {
+            var usedNames = overloads.SelectMany(method => usesByMember[method]);
+            if (usedNames.All(name => name == overloads.Key || names.Contains(name))) names.Add(overloads.Key);
+        }
+
+        return names;
+
+        static bool HasStaticState(BaseTypeDeclarationSyntax type) => type.ChildNodes()
+            .OfType<MemberDeclarationSyntax>()
+            .Any(member => member is not MethodDeclarationSyntax && member.Modifiers.Any(SyntaxKind.StaticKeyword));
     }
 
     private IEnumerable<string> ListUsedNames(int number) =>

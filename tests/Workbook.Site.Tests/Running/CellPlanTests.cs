@@ -88,6 +88,18 @@ public sealed class CellPlanTests
         Assert.Equal(kept, new CellPlan(["class Bank { }", check, laterCell]).RemoveTests(1));
     }
 
+    [Theory]
+    [InlineData("int Plot(int size) => size > 0 ? Plot(size - 1) : new Run().Size;", false)]
+    [InlineData("int Plot(int size) => calls++;", true)]
+    [InlineData("int Count() => calls++; int Plot(int size) => Count();", true)]
+    [InlineData("int Plot(int size) => 0; int Plot(long size) => calls++;", true)]
+    public void An_earlier_call_counts_only_if_the_function_uses_a_variable(string function, bool isInput)
+    {
+        var plan = new CellPlan([$"var calls = 0; class Run {{ }} {function}", "Plot(1)", "Plot(2)"]);
+
+        Assert.Equal(isInput ? [0, 1] : [0], plan.ListInputs(2));
+    }
+
     [Fact]
     public void A_cell_that_asks_for_a_package_can_not_run_in_a_page_and_neither_can_those_that_use_its_results() =>
         Assert.Equal(
