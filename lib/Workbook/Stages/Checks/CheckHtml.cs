@@ -17,7 +17,11 @@ internal static class CheckHtml
     {
         var (kind, headline, explanation, detail) = CheckSummary.Of(check, counterexample);
         var hasStage = stageHtml != "";
-        if (!hasStage) detail = $"{explanation} {detail}".TrimStart();
+
+        // A stage needs the room for its captions, so the small print follows it.
+        var smallPrint = WebUtility.HtmlEncode(hasStage ? detail : $"{explanation} {detail}".TrimStart());
+        var smallPrintInVerdict = hasStage ? "" : $"\n<small>{smallPrint}</small>";
+        var smallPrintBelowStage = hasStage ? $"<p class=\"wb-small-print\">{smallPrint}</p>" : "";
 
         var hasOnlyAttackFailed = counterexample is not null && check.Counterexample is null;
         var report = hasOnlyAttackFailed ? "" : check.ToMimeBundle().Html;
@@ -33,11 +37,13 @@ internal static class CheckHtml
         return $"""
             <div class="wb-check" data-passed="{passedAttribute}"
               data-schedule="{WebUtility.HtmlEncode(schedule)}">
+            <div class="wb-result">
             <div class="wb-verdict" data-kind="{kind}"><b>{Words.Capitalize(kind)}</b>
-            <span><strong>{WebUtility.HtmlEncode(headline)}</strong>
-            <small>{WebUtility.HtmlEncode(detail)}</small></span></div>
+            <span><strong>{WebUtility.HtmlEncode(headline)}</strong>{smallPrintInVerdict}</span></div>
             <style>{Style}</style>
             {stageHtml}
+            </div>
+            {smallPrintBelowStage}
             {fold}
             </div>
             """;

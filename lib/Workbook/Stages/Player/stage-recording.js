@@ -231,11 +231,15 @@ export class Recording {
   /** @param {Ticks} time */
   frameAt(time) { return this.frames[lastAtOrBefore(this.frames, time)][1]; }
 
-  // The sentence before the latest, and the latest. A check has its newest detail in place of the first.
+  // The sentence before the latest, and the latest. A check lists its sentences as captions. So it has
+  // its newest detail here, and its opening until the first caption comes.
   /** @param {Ticks} time */
   linesAt(time) {
     const index = lastAtOrBefore(this.lines, time);
-    if (this.ending) return [this.details[lastAtOrBefore(this.details, time)]?.[1] ?? "", this.lines[index][1]];
+    if (this.ending) {
+      const detail = this.details[lastAtOrBefore(this.details, time)]?.[1] ?? "";
+      return [detail, index === 0 ? this.lines[0][1] : ""];
+    }
     return [this.lines[index - 1]?.[1] ?? "", this.lines[index]?.[1] ?? ""];
   }
 

@@ -1,4 +1,5 @@
 import { tag } from "./markup.js";
+import { Captions } from "./stage-captions.js";
 import { Challenges } from "./stage-challenges.js";
 import { Controls } from "./stage-controls.js";
 import { Endings } from "./stage-endings.js";
@@ -73,6 +74,8 @@ export class Stage {
     this.controls = new Controls(this);
     this.challenges = new Challenges(this);
     this.endings = new Endings(this);
+    // Only a check's run has an ending.
+    this.captions = data.runs[0][1].ending ? new Captions(this) : null;
     this.assemble();
     this.publish();
     this.guide.resume();
@@ -82,8 +85,8 @@ export class Stage {
     for (const touch of touchEvents) root.addEventListener(touch, () => this.warmUp());
     root.addEventListener("keydown", event => this.controls.key(event));
     // A screen reader hears the sentences only while its user is at the stage.
-    root.addEventListener("focusin", () => { this.controls.sentence.ariaLive = "polite"; });
-    root.addEventListener("focusout", () => { this.controls.sentence.ariaLive = "off"; });
+    root.addEventListener("focusin", () => this.setAriaLive("polite"));
+    root.addEventListener("focusout", () => this.setAriaLive("off"));
     new IntersectionObserver(entries => {
       this.isSeen = entries.at(-1).isIntersecting;
       this.animate();
@@ -96,12 +99,22 @@ export class Stage {
     const { root, data, guide, picture, controls, challenges, endings } = this;
     root.classList.toggle("sg-toy", this.isToy);
     const talk = tag("div", { class: "sg-talk" }, controls.say, controls.offers);
+    if (this.captions) {
+      talk.prepend(this.captions.root);
+      // The keyboard must reach a box that scrolls.
+      talk.tabIndex = 0;
+    }
     const wordsColumn = tag("div", { class: "sg-words" },
       tag("p", { class: "sg-title" }, data.title), guide.progress, challenges.heading,
       talk, picture.controls.root, controls.rule, challenges.root);
     const board = tag("div", { class: "sg-board" }, endings.label, picture.score.root, picture.root);
     const pictureColumn = tag("div", { class: "sg-show" }, board, controls.bar);
     root.replaceChildren(tag("div", { class: "sg-frame" }, wordsColumn, pictureColumn), controls.more);
+  }
+
+  setAriaLive(politeness) {
+    this.controls.sentence.ariaLive = politeness;
+    if (this.captions) this.captions.root.ariaLive = politeness;
   }
 
   get invitation() { return adaptToPointer(this.people.inText(this.data.invitation)); }
@@ -177,7 +190,14 @@ export class Stage {
     if (this.guide.all.length) return this.guide.go(this.guide.latest ?? this.guide.all[0], 0);
     this.showRun(0);
     this.challenges.draw();
-    this.play(!this.isStill);
+    if (this.isStill || !this.captions) return this.play(!this.isStill);
+
+    // A check's story is in its captions, so it waits for them, unless the reader has begun.
+    const { turn } = this;
+    this.captions.onSeen = () => {
+      if (turn === this.turn && this.now === 0 && !this.notice) this.play(true);
+    };
+    this.play(false);
   }
 
   showRun(place) {
@@ -513,6 +533,7 @@ export class Stage {
     this.controls.say.classList.toggle("sg-outdated", keepsWords);
     if (!keepsWords) this.controls.draw(this.words());
     this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : this.guide.wanted));
+    this.captions?.draw();
     this.guide.settle();
     // The control under the keyboard may have gone, or be hidden now.
     if (hadFocus && !(this.hasFocus && document.activeElement.getClientRects().length))
