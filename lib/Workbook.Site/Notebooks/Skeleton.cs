@@ -7,7 +7,7 @@ namespace Workbook.Site.Notebooks;
 /// <summary>A protocol without the bodies of the methods that the reader is to write.</summary>
 internal static class Skeleton
 {
-    /// <summary>The page knows the reader's own version by this line (protocol.js).</summary>
+    /// <summary>The page knows the reader's own version by this line (protocol-text.js).</summary>
     private const string FirstLine = "// My own version. Keep this line, so that a pass counts as progress.\n";
 
     private static readonly CSharpParseOptions ParseOptions =

@@ -30,7 +30,7 @@ export type PackedFiles = Map<string, Uint8Array<ArrayBuffer>>;
 export type RunMessage =
   | [kind: "load", progress: DownloadProgress]
   | [kind: "begin", cell: number]
-  | [kind: "inputs", cells: Iterable<number>]
+  | [kind: "inputs", json: string]
   | [kind: "gap"]
   | [kind: "show", output: number, html: string]
   | [kind: "progress", html: string]
@@ -82,7 +82,6 @@ export interface BarState {
   cell: PageElement;
   runButton: HTMLElement;
   status: HTMLElement;
-  outdatedNote: HTMLElement;
   protocol: BarState | undefined;
   updateButtons(): void;
   published: Element[] | null;
@@ -91,8 +90,8 @@ export interface BarState {
   hasOldOutputs?: boolean;
   run?: CellRun;
 }
-/** The state of a cell that has begun to run. */
-export interface RunState extends BarState { run: CellRun, clock: number, meter: HTMLElement }
+/** The state of a cell that has begun to run. `first` has begun its chain, unless the reader started it. */
+export interface RunState extends BarState { run: CellRun, clock: number, meter: HTMLElement, first?: BarState }
 
 export interface Problem { line: number, words?: string, isDoubt?: boolean }
 export interface ProblemState {
@@ -109,6 +108,7 @@ export interface TextState {
   published: string;
   nodes: Node[];
   text: string;
+  switched: string | null;
   stored: string | null;
   timer: number;
   due: NewVersion[];
@@ -124,6 +124,8 @@ export interface CellTexts {
   text(cell: PageElement): string;
   published(cell: PageElement): string;
   isChanged(cell: PageElement): boolean;
+  isFromStorage(cell: PageElement): boolean;
+  switchTo(cell: PageElement, code: string | null): void;
   unfold(cell: PageElement): void;
   write(cell: PageElement, text?: string, why?: string): void;
   type(cell: PageElement, text: string): void;

@@ -43,7 +43,10 @@ internal sealed record CellOnPage(IPage Page, string Id)
 
     public ILocator Status => Page.Locator($"#cell-{Id} .run-status");
 
-    public ILocator OutdatedNote => Page.Locator($"#cell-{Id} .outdated-note");
+    /// <summary>The note on its result.</summary>
+    public ILocator Note => Page.Locator($"#cell-{Id} > .result-note");
+
+    public ILocator OutdatedNote => Page.Locator($"#cell-{Id}.outdated > .result-note");
 
     public ILocator Problems => Page.Locator($"#cell-{Id} .problems");
 
@@ -53,6 +56,24 @@ internal sealed record CellOnPage(IPage Page, string Id)
     /// <summary>Calls a function with the cell's element and a value.</summary>
     public Task CallAsync(string function, object? value = null) =>
         Page.Locator($"#cell-{Id}").EvaluateAsync(function, value);
+
+    /// <summary>Replaces the code, without the keyboard.</summary>
+    public Task SetCodeAsync(string code) => CallAsync("(cell, code) => cellText.write(cell, code)", code);
+
+    /// <summary>Replaces a text where it first stands, without the keyboard.</summary>
+    public Task ChangeAsync(string old, string text) => CallAsync("""
+        (cell, [old, text]) => {
+          if (!cellText.text(cell).includes(old)) throw new Error(`The cell has no ${old}`);
+          cellText.write(cell, cellText.text(cell).replace(old, text));
+        }
+        """, new[] { old, text });
+
+    /// <summary>Presses Run, and waits for the cell and for all that follow it.</summary>
+    public async Task RunToEndAsync()
+    {
+        await Run.ClickAsync();
+        await Assertions.Expect(Run).ToHaveTextAsync("Run", new() { Timeout = 240_000 });
+    }
 
     /// <summary>Starts to edit, and waits for the editor.</summary>
     public async Task EditAsync()

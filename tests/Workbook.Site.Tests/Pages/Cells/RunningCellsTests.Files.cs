@@ -24,8 +24,8 @@ public sealed partial class RunningCellsTests
         var cell = new CellOnPage(open.Page, id!["cell-".Length..]);
         await open.Page.EvaluateAsync($"location.hash = '{id}'");
 
-        await cell.Run.ClickAsync();
-        await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
+        await cell.RunToEndAsync();
+        await Expect(cell.Status).ToContainTextAsync("Ran in");
         Assert.Equal([pack], PacksOf(await FetchedAsync(open.Page)).Intersect(["book", "flights", pack]));
         await Expect(cell.Output).Not.ToContainTextAsync(NpmFile.SampleNotice);
 
@@ -60,7 +60,7 @@ public sealed partial class RunningCellsTests
         await using var open = await OpenAsync("01-mapreduce.html");
         var cell = open.Page.Locator(".cell:has([data-own-file])");
         await cell.EvaluateAsync(
-            "(cell, code) => { cellRuns.run = () => {}; cellText.write(cell, code); }", "var book = \"a;b\"; Mine();");
+            "(cell, code) => { cellRuns.runChain = () => {}; cellText.write(cell, code); }", "var book = \"a;b\"; Mine();");
 
         await cell.Locator("input[type=file]")
             .SetInputFilesAsync(new FilePayload { Name = "a\u2028b", MimeType = "text/plain", Buffer = [65] });
@@ -69,60 +69,24 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
-    public async Task An_edit_of_a_function_marks_the_results_that_use_it()
+    public async Task A_corrected_file_with_the_same_name_updates_the_results_that_use_it()
     {
         await using var open = await OpenAsync("examples.html");
+        var job = new CellOnPage(open.Page, "word-count-job");
+        var ranking = new CellOnPage(open.Page, "word-count-plot");
+        await ranking.SetCodeAsync("counts[0].Key");
 
-        // These two cells use the same class, but neither changes what the other reads.
-        await open.Page.Locator("#cell-raft-crash")
-            .EvaluateAsync("cell => cellText.write(cell, cellText.text(cell).replace('1200', '900'))");
-        await Expect(new CellOnPage(open.Page, "raft-split").OutdatedNote).ToBeEmptyAsync();
+        foreach (var word in (string[])["whale", "ship"])
+        {
+            await open.Page.SetInputFilesAsync($"#cell-{job.Id} input[type=file]",
+                new FilePayload { Name = "mine.txt", MimeType = "text/plain", Buffer = Encoding.UTF8.GetBytes(word) });
 
-        await open.Page.Locator("#cell-checker")
-            .EvaluateAsync("cell => cellText.write(cell, cellText.text(cell).replace('!left', 'left'))");
-
-        await Expect(new CellOnPage(open.Page, "history-fails").OutdatedNote)
-            .ToContainTextAsync("before your change");
-        await Expect(new CellOnPage(open.Page, "mining-plot").OutdatedNote).ToBeEmptyAsync();
-    }
-
-    [Fact]
-    public async Task A_result_has_its_note_exactly_while_a_cell_that_it_used_has_other_code()
-    {
-        const string Rename =
-            "cell => cellText.write(cell, cellText.text(cell).replaceAll('Judge', 'Check'))";
-        const string Comment = "cell => cellText.write(cell, `${cellText.text(cell)}\\n// more`)";
-        await using var open = await OpenAsync("examples.html");
-        var checker = new CellOnPage(open.Page, "checker");
-        var plot = new CellOnPage(open.Page, "history-fails");
-
-        await checker.CallAsync(Rename);
-        await Expect(plot.OutdatedNote).ToContainTextAsync("before your change");
-        await checker.Button("Restore").ClickAsync();
-        await Expect(plot.OutdatedNote).ToBeEmptyAsync();
-
-        // This result comes from the edited checker, so Restore is a change, too.
-        await checker.CallAsync(Comment);
-        await plot.Run.ClickAsync();
-        await Expect(plot.Status).ToContainTextAsync("Ran in", Soon);
-        await Expect(plot.OutdatedNote).ToBeEmptyAsync();
-        await checker.Button("Restore").ClickAsync();
-        await Expect(plot.OutdatedNote).ToContainTextAsync("before your change");
-
-        // This edit comes while the plot's cell runs.
-        await checker.CallAsync(
-            $"cell => addEventListener('workbook:began', () => ({Comment})(cell), {{ once: true }})");
-        await plot.Run.ClickAsync();
-        await Expect(plot.Run).ToHaveTextAsync("Run", new() { Timeout = Timeout.Timeout });
-        await Expect(plot.OutdatedNote).ToContainTextAsync("before your change");
-
-        await plot.Button("Restore").ClickAsync();
-        await Expect(plot.OutdatedNote).ToContainTextAsync("before your change");
-        Assert.Empty(open.Complaints);
+            await Expect(ranking.Output).ToHaveTextAsync(word, Timeout);
+        }
     }
 
     [Fact, CourseTest]
-    public async Task Each_of_the_five_plots_follows_an_edit_of_the_cell_that_computes()
+    public async Task Each_of_the_five_plots_follows_one_press_in_the_cell_that_computes()
     {
         await using var open = await OpenAsync("examples.html");
 
@@ -133,20 +97,20 @@ public sealed partial class RunningCellsTests
             ("pagerank", "pagerank-web", "(\"Shop\", \"Wiki\"), ", ""),
             ("mining", "miner", "odds = 256", "odds = 16")])
         {
-            var cell = new CellOnPage(open.Page, $"{example}-plot");
-            var published = await WordsAsync(cell);
-            await new CellOnPage(open.Page, source).CallAsync(
-                "(cell, edit) => cellText.write(cell, cellText.text(cell).replace(...edit))", new[] { old, edited });
+            var plot = new CellOnPage(open.Page, $"{example}-plot");
+            var cell = new CellOnPage(open.Page, source);
+            var published = await WordsAsync(plot);
+            await cell.ChangeAsync(old, edited);
 
-            await cell.Run.ClickAsync();
+            await cell.RunToEndAsync();
 
-            await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
-            Assert.NotEqual(published, await WordsAsync(cell));
+            await Expect(plot.Status).ToContainTextAsync("Ran in");
+            Assert.NotEqual(published, await WordsAsync(plot));
+            await Expect(open.Page.Locator(".outdated")).ToHaveCountAsync(0);
         }
 
         var count = new CellOnPage(open.Page, "word-count-job");
-        await open.Page.Locator($"#cell-{count.Id}")
-            .EvaluateAsync("(cell, code) => cellText.write(cell, code)", "TextFiles.Find(\"/books/mine.txt\")");
+        await count.SetCodeAsync("TextFiles.Find(\"/books/mine.txt\")");
         await count.Run.ClickAsync();
         await Expect(count.Output).ToContainTextAsync("Open your own file", Soon);
         await Expect(count.Button("Open your own file")).ToBeVisibleAsync();

@@ -47,9 +47,12 @@ public sealed partial class RunningCellsTests
         Assert.Contains("Error in an earlier cell", await RunAsync("blocked"));
         Assert.Equal("6", (await RunAsync("free")).Trim());
 
+        // None of an instructor's cells starts by itself.
         await new CellOnPage(open.Page, "read").ReplaceAsync("=5", "=3");
-        await Assertions.Expect(new CellOnPage(open.Page, "free").OutdatedNote).Not.ToBeEmptyAsync();
-        await Assertions.Expect(new CellOnPage(open.Page, "usings").OutdatedNote).ToBeEmptyAsync();
+        await RunAsync("read");
+        await Assertions.Expect(new CellOnPage(open.Page, "after").OutdatedNote).ToBeVisibleAsync();
+        await Assertions.Expect(new CellOnPage(open.Page, "free").OutdatedNote).ToBeVisibleAsync();
+        await Assertions.Expect(new CellOnPage(open.Page, "usings").OutdatedNote).ToBeHiddenAsync();
 
         async Task<string> RunAsync(string id)
         {

@@ -32,7 +32,7 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         await cell.Run.ClickAsync();
         await Assertions.Expect(cell.Output)
             .ToContainTextAsync("Logs of 5 servers (s1, s2, s3, s4 and s5)", new() { Timeout = Timeout.Timeout });
-        await Assertions.Expect(cell.Run).ToHaveTextAsync("Run");
+        await Assertions.Expect(cell.Run).ToHaveTextAsync("Run", Timeout);
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
 
@@ -64,24 +64,21 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
 
         await Assertions.Expect(cell.Outputs)
             .ToContainTextAsync(["A page can't ask for input", "the value contains itself"], Soon);
-        await Assertions.Expect(cell.Run).ToHaveTextAsync("Run");
+        await Assertions.Expect(cell.Run).ToHaveTextAsync("Run", Timeout);
     }
 
     private static async Task CheckObjectsAreFreshAfterAnUnrelatedRunAsync(OpenPage open, CellOnPage declaring)
     {
         var changing = await CellOnPage.FindAsync(open.Page, "cluster.Start(\"x=1\")");
         var unrelated = await CellOnPage.FindAsync(open.Page, "RaftExercises.CheckTiming(");
-        await SetCodeAsync(declaring, "var visits = new List<string>();");
-        await SetCodeAsync(unrelated, "40 + 2");
+        await declaring.SetCodeAsync("var visits = new List<string>();");
+        await unrelated.SetCodeAsync("40 + 2");
 
-        await SetCodeAsync(changing, "visits.Add(\"old\");\nstring.Join(' ', visits)");
+        await changing.SetCodeAsync("visits.Add(\"old\");\nstring.Join(' ', visits)");
         await RunAsync(changing, "old");
-        await SetCodeAsync(changing, "visits.Add(\"new\");\nstring.Join(' ', visits)");
+        await changing.SetCodeAsync("visits.Add(\"new\");\nstring.Join(' ', visits)");
         await RunAsync(unrelated, "42");
         await RunAsync(changing, "new");
-
-        static Task SetCodeAsync(CellOnPage cell, string code) =>
-            cell.CallAsync("(cell, code) => cellText.write(cell, code)", code);
 
         static async Task RunAsync(CellOnPage cell, string result)
         {
@@ -93,8 +90,9 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
 
     private static async Task CheckResultAndButtonsStayInPlaceAsync(OpenPage open)
     {
-        var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
+        var cell = await CellOnPage.FindAsync(open.Page, "set start figure-7");
         var above = open.Page.Locator($"#cell-{cell.Id} > .output:has(+ .input)");
+        await open.Page.ClickAsync($"#cell-{cell.Id} > .input > summary");
         await cell.WriteAsync("40 + 2");
         await cell.Run.ClickAsync();
         var top = (await cell.Run.BoundingBoxAsync())!.Y;

@@ -1,5 +1,6 @@
 import { cellText } from "../storage/cell-text.js";
 import { element, writeText } from "../element.js";
+import { cellResults } from "./results.js";
 import { runner } from "./runner.js";
 import { cellRuns } from "./running.js";
 
@@ -60,7 +61,8 @@ import { cellRuns } from "./running.js";
       openedPaths.add(path);
       const code = declaration.test(text) ? text : publishedCode;
       cellText.write(cell, code.replace(declaration, () => `var ${variable} = ${path};`));
-      cellRuns?.run(cell);
+      cellResults.outdateUsersOf(cell);
+      cellRuns?.runChain(cell);
     }
 
     // A reload keeps the code, but not the file.

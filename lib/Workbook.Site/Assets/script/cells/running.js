@@ -3,30 +3,39 @@ import { cellProblems } from "./cell-problems.js";
 import { cellText } from "../storage/cell-text.js";
 import { cellVersions } from "../storage/cell-versions.js";
 import { downloadButton, downloadMeter, downloadNotices } from "../loading/download-views.js";
-import { element, isShortcut, writeText } from "../element.js";
+import { element, isRendered, isShortcut, writeText } from "../element.js";
 import { pagePlan } from "./page-plan.js";
-import { isAnyCellChanged, listCaveats } from "./run-notes.js";
+import { cellResults } from "./results.js";
+import { listCaveats } from "./run-notes.js";
 import { runner } from "./runner.js";
 /** @import { BarState, CellRun, Content, OnProgress, RunState, TextOf } from "../types.js" */
 
 export const cellRuns = (function running() {
   // Each cell can be edited and run in place. Its output then replaces the published output, until
-  // the reader restores that.
+  // the reader restores that. A press on Run starts a *chain*: the cell, and then the results below
+  // it that have become outdated.
   if (!runner.isPossible) {
     document.body.classList.remove("runs");
     return;
   }
 
   const longRunSeconds = 10;
+  const chainGraceMs = 3000;
   /** @type {Map<PageElement, BarState>} */
   const statesByCell = new Map();
-  /** @type {WeakMap<Element, CellRun>} */
-  const runsByOutput = new WeakMap();
   /** @type {RunState | null} */
   let runningState = null;
+  // Grows with each edit, and with each run that the reader starts. An older chain goes no further.
+  let currentChain = 0;
+  const chainNote = element("span", {}, "Updating the results below…");
   document.querySelectorAll(".run-bar").forEach(setUpRunBar);
-  markOutdatedResults();
-  for (const name of ["workbook:edited", "workbook:began", "workbook:ran"]) addEventListener(name, markOutdatedResults);
+  updateResults();
+  for (const name of ["workbook:edited", "workbook:switched"]) {
+    addEventListener(name, ({ target }) => {
+      currentChain++;
+      keepRunBarStill(/** @type {PageElement} */ (target), updateResults);
+    });
+  }
 
   /** @param {PageElement} bar */
   function setUpRunBar(bar) {
@@ -43,16 +52,15 @@ export const cellRuns = (function running() {
     const status = protocol?.status ?? element("span", { class: "run-status", role: "status" });
     runButton.className = "run";
     editButton.className = "edit";
-    runButton.title = "Run this cell and any earlier cells it needs (Ctrl+Enter)";
+    runButton.title = "Run this cell, with any earlier cells that it needs (Ctrl+Enter)";
     restoreButton.title = "Restore the original code and result";
     const problems = element("span", { class: "problems", role: "status" });
-    const outdatedNote = element("span", { class: "outdated-note", role: "status" });
     bar.append(runButton, editButton, restoreButton, undoButton, versionsButton);
-    bar.append(protocol ? "" : status, outdatedNote, problems);
+    bar.append(protocol ? "" : status, problems);
 
     /** @type {BarState} */
     const state = {
-      cell, runButton, status, outdatedNote, protocol, updateButtons,
+      cell, runButton, status, protocol, updateButtons,
       // The published outputs, while the reader's own have replaced them.
       published: null,
       nodesByOutput: [],
@@ -62,7 +70,7 @@ export const cellRuns = (function running() {
     /** @type {string | null} */
     let discardedCode = null;
     let isSetUp = false;
-    const isRunning = () => runningState === state || runningState?.protocol === state;
+    const isRunning = () => runningState !== null && listBarsOf(runningState).includes(state);
 
     // The code stays plain text with links until the reader wants to edit it. A finger only scrolls.
     cellText.code(cell).addEventListener("click", event => {
@@ -74,7 +82,7 @@ export const cellRuns = (function running() {
     });
     // The window hears the event last, so any other listener can cancel it.
     addEventListener("workbook:run", event => {
-      if (event.target === cell && !event.defaultPrevented) beginRun(state);
+      if (event.target === cell && !event.defaultPrevented) runChain(state);
     });
     runButton.addEventListener("click", () => {
       if (isRunning()) stopRun("Stopped.");
@@ -85,9 +93,11 @@ export const cellRuns = (function running() {
       if (isRunning()) stopRun("");
       cellText.write(cell, cellText.published(cell), "before Restore");
       clearErrors(state);
-      keepRunBarStill(cell, () => restorePublishedOutput(state));
+      keepRunBarStill(cell, () => {
+        restorePublishedOutput(state);
+        updateResults();
+      });
       writeText(status, "");
-      markOutdatedResults();
       discardedCode = editedCode;
       updateButtons();
       runButton.focus();
@@ -127,35 +137,18 @@ export const cellRuns = (function running() {
     }
   }
 
-  /** @param {Element} output */
-  function findRun(output) {
-    return runsByOutput.get(output?.closest("[data-ran]"));
-  }
-
-  // Whether the reader has changed an earlier cell that this run has used.
-  /** @param {Pick<CellRun, "inputs" | "ownSources">} run */
-  function hasChangedInput(run) {
-    return isAnyCellChanged(run.inputs, run.ownSources, cellText.sources());
-  }
-
-  /** @param {PageElement} cell */
-  function listPublishedInputs(cell) {
-    return pagePlan.inputs[cellText.number(cell)] ?? [];
-  }
-
-  // The note goes away again when the reader takes the change back. A check has its own (protocol.js).
-  function markOutdatedResults() {
-    const message = "This result is from before your change. Run the cell to update it.";
-    for (const state of statesByCell.values())
-      writeText(state.outdatedNote, !state.protocol && state !== runningState && isOutdated(state.cell) ? message : "");
-
-    /** @param {PageElement} cell */
-    function isOutdated(cell) {
-      const output = cell.querySelector(".output:not(.interim)");
-      if (!output) return false;
-      const publishedRun = { inputs: listPublishedInputs(cell), ownSources: cellText.publishedSources() };
-      return hasChangedInput(findRun(output) ?? publishedRun);
+  // A published result comes back when the reader has taken back all changes that it depends on.
+  function updateResults() {
+    for (const state of statesByCell.values()) {
+      const { cell } = state;
+      if (!state.published || state === runningState || !cellResults.isForReading(cell)) continue;
+      if (!cellResults.isOutdated(cell) || !cellResults.isAsPublished(cell)) continue;
+      clearErrors(state);
+      restorePublishedOutput(state);
+      writeText(state.status, "");
+      state.updateButtons();
     }
+    cellResults.markAll(runningState?.cell);
   }
 
   // A lab's stage names the same classes as its other parts, but is of no use to them.
@@ -178,11 +171,51 @@ export const cellRuns = (function running() {
     return { sources: sourcesFor(cell, textOf), ownSources, isBorrowed, inputs: [], hasGap: false };
   }
 
+  // An instructor's cells may have side effects, so none of them starts by itself.
+  /** @param {BarState} first */
+  async function runChain(first) {
+    const firstRun = beginRun(first);
+    const chain = currentChain;
+    if (!await firstRun || pagePlan.runsAllCells) return;
+
+    const usedCells = [cellText.number(first.cell), ...cellResults.listInputs(first.cell)];
+    for (const cell of cellResults.listCellsBelow(first.cell)) {
+      const state = statesByCell.get(cell);
+      if (chain !== currentChain || hasUnapprovedCode(cell)) return;
+      if (!state || !cellResults.isForReading(cell) || !isRendered(cell)) continue;
+
+      const sharedInputs = cellResults.listInputs(cell).filter(input => usedCells.includes(input));
+      if (!cellResults.isOutdated(cell, sharedInputs)) continue;
+      if (!await beginRun(state, undefined, first)) return;
+    }
+  }
+
+  // Stored code may come from a stranger's file. It waits until the reader has edited or run it.
+  /** @param {PageElement} cell */
+  function hasUnapprovedCode(cell) {
+    const hasRun = statesByCell.get(cell)?.run?.ownSources[cellText.number(cell)] === cellText.text(cell);
+    return cellText.isFromStorage(cell) && !hasRun;
+  }
+
+  // Stopping a cell also loses the warm compiler, so a chain's cell gets a moment to end by itself.
+  /** @param {BarState} nextState */
+  function waitForChainsCell(nextState) {
+    writeText(nextState.status, "Another cell is finishing…");
+    return new Promise(resolve => {
+      addEventListener("workbook:ran", resolve, { once: true });
+      setTimeout(resolve, chainGraceMs);
+    });
+  }
+
   // Says whether the cell came to its end. `textOf` may give other code for a cell, for this run only.
-  /** @type {(barState: BarState, textOf?: TextOf) => Promise<boolean | undefined>} */
-  async function beginRun(barState, textOf = () => null) {
+  // `first` has begun the chain that starts this run; without it, the reader does.
+  /** @type {(barState: BarState, textOf?: TextOf, first?: BarState) => Promise<boolean | undefined>} */
+  async function beginRun(barState, textOf = () => null, first = undefined) {
+    if (!first) currentChain++;
+    if (runningState?.first) await waitForChainsCell(barState);
     if (runningState) stopRun("Stopped.");
     const { cell, runButton, status } = barState;
+    const pressedCell = (first ?? barState).cell;
     cellText.keepVersions("when you ran it");
     const number = cellText.number(cell);
     const startTime = performance.now();
@@ -213,12 +246,15 @@ export const cellRuns = (function running() {
     const clock = setInterval(updateStatus, 500);
     // A later run of the same cell has another clock.
     const isCurrentRun = () => runningState === state && state.clock === clock;
-    const state = Object.assign(barState, { clock, meter, hasOldOutputs: true, run: describeRun(cell, textOf) });
+    const run = describeRun(cell, textOf);
+    const state = Object.assign(barState, { clock, meter, first, run, hasOldOutputs: true });
     runningState = state;
     labelRunButton(state, "Stop");
     cell.classList.add("running");
+    first?.status.after(chainNote);
     clearErrors(state);
     updateStatus();
+    keepRunBarStill(pressedCell, updateResults);
     cell.dispatchEvent(new CustomEvent("workbook:began", { bubbles: true, detail: state.run.sources }));
     try {
       const isDone = await runner.run(number, state.run.sources, (...message) => {
@@ -226,16 +262,16 @@ export const cellRuns = (function running() {
         if (!isCurrentRun()) return;
         if (kind === "load") showDownload(message[1]);
         else if (kind === "begin") phase = describePhase(message[1]);
-        else if (kind === "inputs") state.run.inputs = [...message[1]];
+        else if (kind === "inputs") learnInputs(state, JSON.parse(message[1]));
         else if (kind === "gap") state.run.hasGap = true;
-        else if (kind === "show") keepRunBarStill(cell, () => showOutput(state, message[1], message[2]));
-        else if (kind === "progress") keepRunBarStill(cell, () => showProgress(state, message[1]));
+        else if (kind === "show") keepRunBarStill(pressedCell, () => showOutput(state, message[1], message[2]));
+        else if (kind === "progress") keepRunBarStill(pressedCell, () => showProgress(state, message[1]));
         else markError(state, message[1], message[2], message[3]);
         updateStatus();
       });
       if (!isCurrentRun()) return;
 
-      if (state.hasOldOutputs) keepRunBarStill(cell, () => clearOutputs(state));
+      if (state.hasOldOutputs) keepRunBarStill(pressedCell, () => clearOutputs(state));
       cell.querySelector(":scope > .interim")?.remove();
       const seconds = (performance.now() - startTime) / 1000;
       const failureMessage = isLabOrCheck ? "The code has an error." : "The cell failed.";
@@ -269,10 +305,21 @@ export const cellRuns = (function running() {
     return ["The check can't run with this code.", " ", link];
   }
 
-  /** @type {(state: BarState, label: string) => void} */
-  function labelRunButton({ runButton, protocol }, label) {
-    runButton.textContent = label;
-    if (protocol) protocol.runButton.textContent = label;
+  /** @type {(state: RunState, inputsByCell: number[][]) => void} */
+  function learnInputs({ cell, run }, inputsByCell) {
+    run.inputs = inputsByCell[cellText.number(cell)];
+    if (!run.isBorrowed) cellResults.learnInputs(inputsByCell);
+  }
+
+  // The bars whose button stops this run.
+  /** @param {RunState} state */
+  function listBarsOf(state) {
+    return [state, state.protocol, state.first, state.first?.protocol].flatMap(bar => bar ?? []);
+  }
+
+  /** @type {(state: RunState, label: string) => void} */
+  function labelRunButton(state, label) {
+    for (const { runButton } of listBarsOf(state)) runButton.textContent = label;
   }
 
   /** @param {string} message */
@@ -287,11 +334,13 @@ export const cellRuns = (function running() {
   function endRun(state, message, ...moreContent) {
     clearInterval(state.clock);
     state.meter.remove();
+    chainNote.remove();
     runningState = null;
     labelRunButton(state, "Run");
     state.cell.classList.remove("running");
     writeText(state.status, message, ...moreContent);
     state.updateButtons();
+    keepRunBarStill((state.first ?? state).cell, updateResults);
     state.cell.dispatchEvent(new Event("workbook:ran", { bubbles: true }));
   }
 
@@ -300,6 +349,7 @@ export const cellRuns = (function running() {
   function clearOutputs(state) {
     state.hasOldOutputs = false;
     state.cell.classList.remove("running");
+    state.cell.querySelector(":scope > .result-note")?.remove();
     const oldNodes = [...state.cell.querySelectorAll(":scope > :not(.label, .input, .run-bar)")];
     oldNodes.forEach(node => node.remove());
     if (!state.protocol) state.published ??= oldNodes;
@@ -317,10 +367,7 @@ export const cellRuns = (function running() {
       script.replaceWith(element("script", { type: script.type }, script.textContent));
     const nodes = [...template.content.children];
     // An output of the reader's own run can reach the classes that its cells have declared.
-    for (const node of nodes) {
-      node.setAttribute("data-ran", "");
-      runsByOutput.set(node, state.run);
-    }
+    for (const node of nodes) cellResults.addOutput(node, state.run);
     state.cell.querySelector(":scope > .interim")?.remove();
     if (!state.protocol && template.content.querySelector(".wb-stage:not([data-small])"))
       state.cell.classList.add("has-stage");
@@ -362,11 +409,13 @@ export const cellRuns = (function running() {
   // A result above the code may change its height. The buttons stay under the reader's hand.
   /** @type {(cell: PageElement, change: () => void) => void} */
   function keepRunBarStill(cell, change) {
-    const measureTop = () => cell.querySelector(".run-bar").getBoundingClientRect().top;
+    const measureTop = () => cell.querySelector(".run-bar")?.getBoundingClientRect().top ?? 0;
     const oldTop = measureTop();
     change();
-    if (!cell.dataset.judges && oldTop > 0 && oldTop < innerHeight)
-      scrollBy({ top: measureTop() - oldTop, behavior: "instant" });
+    if (cell.dataset.judges || oldTop <= 0 || oldTop >= innerHeight) return;
+    const newTop = measureTop();
+    // A folded cell's bar may have gone.
+    if (newTop !== oldTop && newTop !== 0) scrollBy({ top: newTop - oldTop, behavior: "instant" });
   }
 
   /** @param {BarState} state */
@@ -401,26 +450,16 @@ export const cellRuns = (function running() {
   return {
     /** @type {(cell: PageElement, textOf?: TextOf) => Promise<boolean | undefined>} */
     run: (cell, textOf) => beginRun(/** @type {BarState} */ (statesByCell.get(cell)), textOf),
+    /** @param {PageElement} cell */
+    runChain: cell => runChain(/** @type {BarState} */ (statesByCell.get(cell))),
     stop: () => stopRun("Stopped."),
     /** @param {PageElement} cell */
     isRunning: cell => runningState?.cell === cell,
 
-    // The numbers of the cells that a cell uses, as it was published or in its last run.
-    /** @param {PageElement} cell */
-    listInputs: cell => [...listPublishedInputs(cell), ...statesByCell.get(cell)?.run?.inputs ?? []],
-
     // The code of all cells, as it was when an output of the reader's own run was made.
     /** @param {Element} output */
-    sourcesOf: output => findRun(output)?.sources,
+    sourcesOf: output => cellResults.findRun(output)?.sources,
     /** @param {Element} output */
-    isBorrowed: output => findRun(output)?.isBorrowed,
-
-    // Whether the reader has changed such an output's cell since then, or a cell that it uses.
-    /** @param {Element} output */
-    isOutdated(output) {
-      const cell = output.closest(".cell");
-      const run = /** @type {CellRun} */ (findRun(output));
-      return run.ownSources[cellText.number(cell)] !== cellText.text(cell) || hasChangedInput(run);
-    },
+    isBorrowed: output => cellResults.findRun(output)?.isBorrowed,
   };
 })();

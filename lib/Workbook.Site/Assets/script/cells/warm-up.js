@@ -1,3 +1,4 @@
+import { cellResults } from "./results.js";
 import { cellText } from "../storage/cell-text.js";
 import { runner } from "./runner.js";
 
@@ -73,7 +74,10 @@ export const warmUp = (function warmUp() {
   /** @param {PageElement} cell */
   function warmCell(cell) {
     requestSample(codeSample);
-    if (/\bChart\./.test(cellText.published(cell))) requestSample(chartSample);
+    // Run goes on to the plots that use this cell.
+    const users = cellResults.listCellsBelow(cell)
+      .filter(user => cellResults.listInputs(user).includes(cellText.number(cell)));
+    if ([cell, ...users].some(candidate => /\bChart\./.test(cellText.published(candidate)))) requestSample(chartSample);
   }
 
   // A protocol warms the compiler with its own check (protocol.js).

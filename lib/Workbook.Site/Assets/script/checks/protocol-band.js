@@ -1,19 +1,29 @@
 import { downloadNotices } from "../loading/download-views.js";
 import { downloads } from "../loading/downloads.js";
-import { element, writeText } from "../element.js";
+import { element, isRendered, writeText } from "../element.js";
 import { liveChecks } from "./live-checks.js";
+import { keyLine, switchKeyLine } from "./protocol-text.js";
 /** @import { OnProgress, ProtocolRecording } from "../types.js" */
 
-// The groups: the indentation, the slashes if the line is off, the rest, and the statement alone.
-const keyLine = /^([ \t]*)(\/\/ ?)?((\S.*?) *\/\/ the key line)$/m;
+// The captions of the run in a check's outputs (stage-captions.js).
+/** @type {(html: string) => string[]} */
+function listCaptions(html) {
+  const template = element("template", {});
+  template.innerHTML = html;
+  const data = template.content.querySelector(".wb-check .wb-stage > script");
+  /** @type {[at: number, text: string][]} */
+  const lines = data ? JSON.parse(data.textContent).runs[0][1].lines : [];
+  return lines.slice(1).map(([, text]) => text);
+}
 
-// Turns the key line into a comment, or back. The slashes replace spaces, so that no code moves.
-/** @type {(code: string, isOn: boolean) => string} */
-export const switchKeyLine = (code, isOn) => code.replace(keyLine, (line, indent, slashes, rest) => {
-  const wasOn = !slashes;
-  if (isOn === wasOn) return line;
-  return isOn ? indent.padEnd(4 * Math.ceil(indent.length / 4)) + rest : `${indent.slice(3)}// ${rest}`;
-});
+// Tells a recording's stage which of its captions is the first that the other recording lacks.
+/** @type {(html: string, otherHtml: string) => string} */
+function markFirstDifference(html, otherHtml) {
+  if (!otherHtml) return html;
+  const otherCaptions = listCaptions(otherHtml);
+  const index = listCaptions(html).findIndex((caption, place) => caption !== otherCaptions[place]);
+  return html.replace('<div class="wb-stage"', `$& data-first-difference="${index}"`);
+}
 
 // Shows a protocol beside the run of its check: the switch, a phone's tabs, and the two recordings.
 export class ProtocolBand {
@@ -44,6 +54,7 @@ export class ProtocolBand {
       this.revealKeyLine();
       this.showTab(true);
       this.revealResult();
+      this.revealCaptions();
     };
     this.showTab(false);
 
@@ -87,6 +98,15 @@ export class ProtocolBand {
     const hiddenHeight = barHeight - this.check.getBoundingClientRect().top;
     if (isSticky && hiddenHeight > 0) scrollBy({ top: -hiddenHeight, behavior: "instant" });
     if (!isSticky && this.root.getBoundingClientRect().top < 0) this.root.scrollIntoView();
+  }
+
+  // On a phone, a run's captions may lie below the window, and the run waits for them.
+  revealCaptions() {
+    const stageRoot = this.check.querySelector(".wb-stage:has(.sg-talk)");
+    if (!stageRoot || !isRendered(this.tabs[0])) return;
+    // The picture may have been hidden until now.
+    Reflect.get(stageRoot, "stage").picture.measure();
+    stageRoot.querySelector(".sg-talk").scrollIntoView({ block: "nearest" });
   }
 
   // On a phone and on the first page, the code scrolls by itself. It moves only if the line is not
@@ -135,10 +155,12 @@ export class ProtocolBand {
   showRecording(isOn) {
     const { sources, on, off } = /** @type {ProtocolRecording} */ (this.recording);
     this.clearResult();
-    this.showOutputs(this.check, isOn ? on : off, switchKeyLine(sources[sources.length - 2], isOn));
+    const html = isOn ? markFirstDifference(on, off) : markFirstDifference(off, on);
+    this.showOutputs(this.check, html, switchKeyLine(sources[sources.length - 2], isOn));
   }
 
   clearResult() {
     for (const output of this.check.querySelectorAll(":scope > :not(.input, .run-bar)")) output.remove();
+    this.check.classList.remove("outdated");
   }
 }

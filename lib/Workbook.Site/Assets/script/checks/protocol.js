@@ -6,7 +6,8 @@ import { element, isRendered, writeText } from "../element.js";
 import { finishExercise } from "./exercises.js";
 import { liveChecks } from "./live-checks.js";
 import { pagePlan } from "../cells/page-plan.js";
-import { ProtocolBand, switchKeyLine } from "./protocol-band.js";
+import { ProtocolBand } from "./protocol-band.js";
+import { emptyMethodComment, isFromSkeleton, switchKeyLine } from "./protocol-text.js";
 import { runner } from "../cells/runner.js";
 import { cellRuns } from "../cells/running.js";
 import { applyTextEdit } from "./text-edit.js";
@@ -17,10 +18,6 @@ import { warmUp } from "../cells/warm-up.js";
   // Decides which result stands beside a protocol: a recording while the code is ours, and otherwise
   // only what the reader has run.
   const bands = [...document.querySelectorAll(".protocol[data-recording]")].map(root => new ProtocolBand(root));
-  // Skeleton.cs writes both comments.
-  /** @param {string} code */
-  const isFromSkeleton = code => /^\/\/ My own version/m.test(code);
-  const placeholder = "// Write this method.";
   for (const band of bands) {
     if (runner.isPossible && band.cell.id) followEdits(band);
     else followSwitch(band);
@@ -57,20 +54,15 @@ import { warmUp } from "../cells/warm-up.js";
     const note = element("p", { class: "result-note" });
     const codeWithKeyLine = cellText.published(cell);
     const codeWithoutKeyLine = switchKeyLine(codeWithKeyLine, false);
-    // Until the editor opens, the switch only strikes the line out, and nothing is saved.
-    let isStruck = false;
     // The code of the result in sight, and the reader's code when their last run began.
     /** @type {string[] | null} */
     let sourcesOfResult = null;
     /** @type {Pick<CellRun, "sources" | "ownSources">} */
     let lastRun;
-    const readCode = () => isStruck ? codeWithoutKeyLine : cellText.text(cell);
-    const readOwnSources = () =>
-      cellText.sources().map((text, number) => number === cellText.number(cell) ? readCode() : text);
+    const readCode = () => cellText.sources()[cellText.number(cell)];
     const isRecorded = () => [codeWithKeyLine, codeWithoutKeyLine].includes(readCode().trimEnd())
       && listInputCells().every(input => input === cell || !cellText.isChanged(input));
     const clearStatus = () => writeText(cell.querySelector(".run-status"), "");
-    const runCheck = () => cellRuns?.run(check, someCell => someCell === cell ? readCode() : null);
 
     // The cells that decide the result. The recording has no code for the others.
     function listInputCells() {
@@ -93,13 +85,15 @@ import { warmUp } from "../cells/warm-up.js";
 
     function showResult() {
       band.showSwitch(readCode());
-      if (showsResultOf(readOwnSources())) return note.remove();
+      const isCurrent = showsResultOf(cellText.sources());
+      check.classList.toggle("outdated", !isCurrent && check.querySelector("[data-ran]") !== null);
+      if (isCurrent) return note.remove();
       if (cellRuns?.isRunning(check) && isRecorded()) return;
       if (isRecorded()) {
         if (!band.recording) return;
         band.showRecording(band.toggle.checked);
         clearStatus();
-        sourcesOfResult = readOwnSources();
+        sourcesOfResult = cellText.sources();
       } else if (check.querySelector("[data-ran]")) showNote("This result is from before your change.");
       else {
         band.clearResult();
@@ -116,6 +110,7 @@ import { warmUp } from "../cells/warm-up.js";
       const ranCode = sources[cellText.number(cell)];
       const ranCheck = sources[cellText.number(check)];
       sourcesOfResult = sources;
+      check.classList.remove("outdated");
       if (!showsResultOf(lastRun.ownSources))
         return showNote("This result comes from the link's code, and not from yours.");
       const hasPassed = check.querySelector(".wb-check[data-passed=true]")
@@ -123,18 +118,19 @@ import { warmUp } from "../cells/warm-up.js";
       showResult();
       if (!hasPassed || !isFromSkeleton(ranCode) || !check.dataset.checks) return;
       finishExercise(check.dataset.checks);
-      if (showsResultOf(readOwnSources())) showNote("✓ Your own version passes, so this exercise is done.");
+      if (showsResultOf(cellText.sources())) showNote("✓ Your own version passes, so this exercise is done.");
     }
 
     band.onLoad = () => { if (sourcesOfResult === null) showResult(); };
     band.onSwitch = isOn => {
       if (cellRuns?.isRunning(check)) cellRuns?.stop();
+      // Until the editor opens, the switch only strikes the line out, and nothing is saved.
       if (cell.matches(".editing")) cellText.write(cell, switchKeyLine(readCode(), isOn), "before you used the switch");
-      else isStruck = !isOn;
+      else cellText.switchTo(cell, isOn ? null : codeWithoutKeyLine);
       showResult();
-      if (!isRecorded()) runCheck();
+      if (!isRecorded()) cellRuns?.run(check);
     };
-    cell.addEventListener("workbook:editing", () => { if (isStruck) cellText.write(cell, codeWithoutKeyLine); });
+    cell.addEventListener("workbook:editing", () => cellText.write(cell, readCode()));
     // The caret starts at the key line, because most edits begin there.
     cell.addEventListener("workbook:editing", () => {
       const field = /** @type {CodeField} */ (cellEditor.fieldOf(cell));
@@ -145,7 +141,6 @@ import { warmUp } from "../cells/warm-up.js";
       field.ready.then(() => requestAnimationFrame(() => setTimeout(() => box.style.removeProperty("--held-height"))));
     }, { once: true });
     cell.addEventListener("workbook:edited", ({ detail }) => {
-      isStruck = false;
       if (detail.by !== "storage" && !cellRuns?.isRunning(check)) clearStatus();
     });
     for (const name of ["workbook:editing", "workbook:reveal"])
@@ -153,11 +148,11 @@ import { warmUp } from "../cells/warm-up.js";
     addEventListener("workbook:edited", ({ target }) => { if (listInputCells().includes(target)) showResult(); });
     root.addEventListener("workbook:run", event => {
       event.preventDefault();
-      runCheck();
+      cellRuns?.runChain(check);
       band.revealResult();
     });
     check.addEventListener("workbook:began", ({ detail: sources }) => {
-      lastRun = { sources, ownSources: readOwnSources() };
+      lastRun = { sources, ownSources: cellText.sources() };
       band.showTab(true);
       showResult();
     });
@@ -189,8 +184,8 @@ import { warmUp } from "../cells/warm-up.js";
       if (isRendered(opener)) opener.click();
       else band.root.scrollIntoView({ behavior: "instant" });
       const field = cellProblems.focus(cell);
-      const start = field.text().indexOf(placeholder);
-      if (start >= 0) field.select(start, start + placeholder.length);
+      const start = field.text().indexOf(emptyMethodComment);
+      if (start >= 0) field.select(start, start + emptyMethodComment.length);
       field.ready.then(field.showCaret);
     };
     task.append(button);

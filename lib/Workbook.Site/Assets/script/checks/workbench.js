@@ -1,4 +1,5 @@
 import { cellProblems } from "../cells/cell-problems.js";
+import { cellResults } from "../cells/results.js";
 import { cellText } from "../storage/cell-text.js";
 import { element, writeText } from "../element.js";
 import { passesExercise } from "./exercises.js";
@@ -103,9 +104,9 @@ import { cellRuns } from "../cells/running.js";
     return blocksBetween.filter(block => block.matches(".prose.exercise"));
   }
 
-  /** @type {(cell: PageElement, part: PageElement) => boolean | undefined} */
+  /** @type {(cell: PageElement, part: PageElement) => boolean} */
   function isUsedBy(cell, part) {
-    return cellRuns?.listInputs(part).includes(cellText.number(cell));
+    return cellResults.listInputs(part).includes(cellText.number(cell));
   }
 
   /** @param {PageElement[]} texts */
@@ -196,7 +197,7 @@ import { cellRuns } from "../cells/running.js";
   // The code cells are compared with the code that ran, which may have come from a link.
   /** @type {(part: PageElement, output: Element) => boolean} */
   const isCurrent = (part, output) =>
-    !cellRuns?.isOutdated(output) && codeCells.every(cell => !isUsedBy(cell, part) || isUnchangedSince(cell, output));
+    !cellResults.isOutdated(part) && codeCells.every(cell => !isUsedBy(cell, part) || isUnchangedSince(cell, output));
 
   // A verdict holds only for the code that has run. An earlier pass outlasts edits and reloads.
   /** @param {PageElement} cell */

@@ -5,11 +5,12 @@ import { progress } from "./progress-store.js";
 /** @import { CellTexts, HistoryChange, TextState } from "../types.js" */
 
 // The reader's version of this page's cells. It stores each text, and keeps the earlier ones.
-// A cell sends two events, which bubble:
+// A cell sends three events, which bubble:
 //
-//   workbook:edited  after each change. `detail.by` is "typing", "writing" or "storage".
-//   workbook:stored  after the text has been stored. `detail` has `isKept`, and `isClash` if another
-//                    tab had stored other code meanwhile.
+//   workbook:edited    after each change. `detail.by` is "typing", "writing" or "storage".
+//   workbook:stored    after the text has been stored. `detail` has `isKept`, and `isClash` if another
+//                      tab had stored other code meanwhile.
+//   workbook:switched  after a switch has struck out a line, or brought it back.
 /** @type {CellTexts} */
 export const cellText = (function cellText() {
   const versionIntervalMs = 5 * 60_000;
@@ -20,8 +21,9 @@ export const cellText = (function cellText() {
     const published = code.textContent;
     // `stored` is what this page last saw in the storage. `due` are versions that wait to be stored.
     // `nodes` show the published code. `isOwn` is true if the last change was made in this tab.
+    // `switched` is the code with a line struck out, which runs in place of the text.
     return {
-      cell, code, published, nodes: [...code.childNodes], text: published,
+      cell, code, published, nodes: [...code.childNodes], text: published, switched: null,
       stored: null, timer: 0, due: [], versionedAt: 0, isOwn: false,
     };
   });
@@ -39,6 +41,7 @@ export const cellText = (function cellText() {
   /** @type {(state: TextState, text: string, by: "typing" | "writing" | "storage") => void} */
   function setText(state, text, by) {
     state.text = text;
+    state.switched = null;
     state.isOwn = by !== "storage";
     const { firstChild } = state.code;
     if (text === state.published) state.code.replaceChildren(...state.nodes);
@@ -104,7 +107,7 @@ export const cellText = (function cellText() {
   }
 
   return {
-    sources: () => states.map(state => state.cell.hasAttribute("data-inert") ? "" : state.text),
+    sources: () => states.map(state => state.cell.hasAttribute("data-inert") ? "" : state.switched ?? state.text),
     publishedSources: () => states.map(state => state.cell.hasAttribute("data-inert") ? "" : state.published),
     number: cell => states.indexOf(stateOf(cell)),
     cellAt: number => states[number].cell,
@@ -112,6 +115,13 @@ export const cellText = (function cellText() {
     text: cell => stateOf(cell).text,
     published: cell => stateOf(cell).published,
     isChanged: cell => isChanged(stateOf(cell)),
+    isFromStorage: cell => isChanged(stateOf(cell)) && !stateOf(cell).isOwn,
+
+    // Lets other code run in place of the text, until the next change. Nothing is stored.
+    switchTo(cell, code) {
+      stateOf(cell).switched = code;
+      sendEvent(stateOf(cell), "workbook:switched", {});
+    },
 
     // Shows the cell's `using` lines, because a selection or a line number would miss hidden ones.
     unfold: cell => cell.classList.add("unfolded"),
